@@ -2,7 +2,8 @@
 
 import { nodeFolder, readManifest } from '../../testnet/folders.ts';
 import { dataFolder } from '../config/data-folder.ts';
-import { type MeteringConfig, NodeConfig, NodeKeys } from '../config/node-config.ts';
+import type { MeteringConfig } from '../config/metering-config.ts';
+import { NodeConfig, NodeKeys } from '../config/node-config.ts';
 import { createClearness } from '../feeds/clearness.ts';
 import { createClimate } from '../feeds/climate.ts';
 import { expectedLoadW } from '../forecast/load-profile.ts';

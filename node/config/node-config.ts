@@ -2,18 +2,18 @@
 import * as z from 'zod';
 import { HEATING_TYPES } from '../protocol/households.ts';
 import { MAX_ZONES } from '../protocol/types.ts';
-import { holdsUser } from '../util/addresses.ts';
+import { FeedsConfig } from './feeds-config.ts';
+import { port, uint32, withoutUser } from './fields.ts';
+import { MeteringConfig } from './metering-config.ts';
 
 export const ROLES = ['miner', 'prosumer', 'regulator', 'oracle', 'network-operator', 'light'] as const;
 
 const seed = z.string().regex(/^\d+$/);
-const port = z.int().min(0).max(65_535);
 
 /** Locations are kept to a hundredth of a degree, about a kilometre: the chain shows them to everybody. */
 export const LOCATION_GRID_MICRO_DEG = 10_000;
 
 const uint16 = z.int().min(0).max(0xffff);
-const uint32 = z.int().min(0).max(0xffff_ffff);
 const location = (degrees: number) =>
   z
     .int()
@@ -21,96 +21,10 @@ const location = (degrees: number) =>
     .max(degrees * 1_000_000)
     .multipleOf(LOCATION_GRID_MICRO_DEG);
 
-/** Refuses an address with a user or a password in it; the remedy says where they belong. */
-const withoutUser = (remedy: string) =>
-  z.refine<string>((address) => !holdsUser(address), {
-    message: 'a user or a password does not belong into an address, which is shown and logged',
-    params: { remedy },
-  });
-
 /** What to do about a mistake, where its setting knows more than that it has to be mended. */
 export function remedyOf(issue: z.core.$ZodIssue): string | null {
   return issue.code === 'custom' ? ((issue.params?.remedy as string | undefined) ?? null) : null;
 }
-
-const meterName = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$/);
-
-/** A meter that the node reads by MQTT. */
-export const MeterConfig = z.strictObject({
-  id: meterName.meta({ description: 'Id of the meter: its topic is energy/meters/ID, its user name is ID.' }),
-  payload: z
-    .enum(['wattmesh', 'tasmota', 'shelly-gen1', 'shelly-gen2', 'dsmr'])
-    .default('wattmesh')
-    .meta({ description: 'Form of its messages.' }),
-  device: z
-    .string()
-    .min(1)
-    .max(100)
-    .regex(/^[^#+\0]+$/)
-    .nullable()
-    .default(null)
-    .meta({ description: 'Name of the device in its topics, for DSMR the topic; null: the id, dsmr/json.' }),
-  key: z
-    .string()
-    .regex(/^[0-9a-f]{64}$/)
-    .nullable()
-    .default(null)
-    .meta({
-      description: "Public ed25519 key of a meter that signs its readings; null: the node's own meter key.",
-    }),
-  maxPowerW: uint32
-    .nullable()
-    .default(null)
-    .meta({ description: 'What the connection carries, W: more is refused; null: not checked.' }),
-  importOffsetWh: z
-    .int()
-    .min(0)
-    .default(0)
-    .meta({ description: 'Added to the import register, Wh: what the meter before this one had counted.' }),
-  exportOffsetWh: z.int().min(0).default(0).meta({ description: 'The same for the export register, Wh.' }),
-});
-export type MeterConfig = z.infer<typeof MeterConfig>;
-
-/** How the node reads its member's meter by MQTT. */
-export const MeteringConfig = z.strictObject({
-  broker: z
-    .union([z.literal('embedded'), z.string().regex(/^(?:mqtts?|wss?|tcp|tls|ssl):\/\/\S+$/)])
-    .check(
-      withoutUser(
-        'name the user in metering.username, and in metering.passwordFile a file that holds the password',
-      ),
-    )
-    .default('embedded')
-    .meta({ description: 'embedded: a broker inside the node; or the URL of another, mqtt://HOST:PORT.' }),
-  host: z.string().default('127.0.0.1').meta({ description: 'Address of the embedded broker.' }),
-  port: port.default(1883).meta({ description: 'TCP port of the embedded broker; 0: any free one.' }),
-  protocolVersion: z
-    .union([z.literal(4), z.literal(5)])
-    .default(5)
-    .meta({ description: 'Spoken to another broker: 4 is MQTT 3.1.1.' }),
-  username: z.string().nullable().default(null).meta({ description: 'User at another broker; null: none.' }),
-  passwordFile: z
-    .string()
-    .nullable()
-    .default(null)
-    .meta({ description: 'File of the password at another broker, from the data folder; null: none.' }),
-  meters: z
-    .array(MeterConfig)
-    .max(64)
-    .refine((meters) => new Set(meters.map(({ id }) => id)).size === meters.length, {
-      message: 'every meter has an id of its own',
-    })
-    .default([])
-    .meta({ description: "Meters; the first is the member's. None: one named like the member, p-0003." }),
-  keepDays: z.int().min(1).max(3650).default(31).meta({ description: 'Days that readings are kept.' }),
-  homeAssistant: z
-    .string()
-    .regex(/^[A-Za-z0-9_-]+$/)
-    .nullable()
-    .default(null)
-    .meta({ description: "Prefix of Home Assistant's discovery topics, such as homeassistant; null: off." }),
-});
-export type MeteringConfig = z.infer<typeof MeteringConfig>;
 
 /** What a household says of itself when it asks to join. */
 export const HomeConfig = z.strictObject({
@@ -241,35 +155,7 @@ export const NodeConfig = z.strictObject({
     })
     .default({ start: 'genesis', keepBlocks: null })
     .meta({ description: 'How much of the chain the node fetches and keeps.' }),
-  feeds: z
-    .strictObject({
-      prices: z.string().nullable().default(null).meta({
-        description:
-          'File of wholesale prices (CSV, GME workbook or ENTSO-E XML, may be gzipped); null: the built-in synthetic year.',
-      }),
-      pricesFromMs: z.int().nullable().default(null).meta({
-        description:
-          'Instant (UTC ms) in the price file that stands for the calendar start; null: the same instant.',
-      }),
-      price: z.enum(['pun', 'nord']).optional().meta({
-        description:
-          'Which price of the file: the single national one, also when left out, or that of the zone NORD.',
-      }),
-      seed: z
-        .string()
-        .regex(/^\d+$/)
-        .default('1')
-        .meta({ description: 'Seed of the simulated weather of the community.' }),
-      weather: z
-        .union([z.enum(['climate', 'open-meteo']), z.string().regex(/^https?:\/\/\S+$/)])
-        .check(withoutUser('name a service that asks for no password'))
-        .default('climate')
-        .meta({
-          description:
-            'Where an oracle has temperatures from: the simulated climate, Open-Meteo over the internet, or the URL of a service that answers like it. Without an answer the climate stands in.',
-        }),
-    })
-    .meta({ description: 'Prices and weather that come from outside of the chain.' }),
+  feeds: FeedsConfig,
   household: z
     .strictObject({
       seed: seed.meta({ description: 'Seed of the simulated household.' }),

@@ -1,7 +1,8 @@
 /** The node's meters by MQTT: store, gateway and broker put together from the configuration. */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { MeteringConfig, NodeConfig, NodeKeys } from '../config/node-config.ts';
+import type { MeteringConfig } from '../config/metering-config.ts';
+import type { NodeConfig, NodeKeys } from '../config/node-config.ts';
 import type { Broker } from '../metering/mqtt/broker.ts';
 import { brokerPassword, brokerSecret } from '../metering/mqtt/credentials.ts';
 import { connectGateway, type External } from '../metering/mqtt/external.ts';
