@@ -74,7 +74,7 @@ async function takePictures(url, executablePath) {
       const name = address.slice(1);
       await page.goto(name === 'market' ? `${url}/market?step=${await matchedStep(url)}` : `${url}/${name}`);
       await page.locator('main table, main svg').first().waitFor();
-      await page.getByText('Reading from the node').first().waitFor({ state: 'detached' });
+      await page.getByText('Loading …').first().waitFor({ state: 'detached' });
       await takePicture(page, join(values.out, `${name}.png`));
       process.stdout.write(`${name}\n`);
     }

@@ -51,7 +51,7 @@ export function watch(page: Page, origin: string): Watch {
 export async function openPage(page: Page, origin: string, name: string): Promise<void> {
   await page.goto(`${origin}/${name}`);
   await page.locator('main h1').waitFor();
-  await page.getByText('Reading from the node').first().waitFor({ state: 'detached' });
+  await page.getByText('Loading …').first().waitFor({ state: 'detached' });
 }
 
 export async function screenshot(page: Page, name: string): Promise<void> {

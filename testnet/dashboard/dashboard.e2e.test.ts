@@ -22,32 +22,37 @@ const WAIT_MS = 120_000;
 
 /** What each page must show besides its table or picture; a selector of Playwright. */
 const SHOWS: Record<PageName, readonly string[]> = {
-  live: ['.sankey .flow', '.phase .delivery', 'dt:text("Price next")', 'dt:text("Residual")', 'footer li a'],
+  live: ['.sankey .flow', '.phase .delivery', 'dt:text("Next price")', 'dt:text("Residual")', 'footer li a'],
   prices: [
     '.band',
     'h2:text("Cheapest hours ahead")',
     'td:text("reference price")',
-    'h2:text("How right it was")',
+    'h2:text("Forecast accuracy")',
   ],
   market: [
     '.lines .line',
     'meter',
-    'strong:text("in force")',
+    'strong:text("active")',
     'h2:text("Contracts")',
-    'h2:text("negotiated")',
+    'h2:text("Negotiations")',
   ],
-  ledger: ['.tree circle', 'h2:text("Reorganisations")', 'h2:text("Blocks of the main chain")'],
+  ledger: ['.tree circle', 'h2:text("Reorganisations")', 'h2:text("Main chain blocks")'],
   map: ['.map .area.used', '.map .sun', 'h2:text("Energy between")'],
   network: ['.peers circle', '.dots circle', 'td:text("Broker")', 'td:text("Oracles and feeds")', 'td meter'],
   member: [
     '[data-reading]',
-    'figcaption:text("As the chain settled it")',
+    'figcaption:text("Values settled on the chain")',
     'h2:text("Household")',
     'h2:text("Statement")',
-    'h2:text("decided")',
+    'h2:text("Agent decisions")',
   ],
-  regulator: ['dt:text("Community fund")', 'h2:text("Counters")', 'h2:text("Acts")', 'button:text("Replay")'],
-  lab: ['[data-state="up"]', 'button:text("Cut in halves")', 'h2:text("Tamper")'],
+  regulator: [
+    'dt:text("Community fund")',
+    'h2:text("Counters")',
+    'h2:text("Actions")',
+    'button:text("Replay")',
+  ],
+  lab: ['[data-state="up"]', 'button:text("Partition")', 'h2:text("Tamper")'],
 };
 const DESK = { width: 1280, height: 900 };
 const PHONE = { width: 360, height: 740 };
@@ -78,7 +83,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
 
   const running = (name: string) => readRunningFile(nodeFolder(dir, name))!;
   const token = (name: string) => readToken(nodeFolder(dir, name))!;
-  const giveToken = (to: Page, text: string) => to.getByLabel('Token of this node').first().fill(text);
+  const giveToken = (to: Page, text: string) => to.getByLabel('RPC token').first().fill(text);
 
   beforeAll(async () => {
     home = mkdtempSync(join(tmpdir(), 'wattmesh-dashboard-'));
@@ -160,7 +165,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     // Blocks that were found while nobody told the page of them are there too.
     await expect.poll(() => missingInStrip(page), { timeout: WAIT_MS }).toEqual([]);
     await page.locator('nav a[href="/lab"]').click();
-    await page.getByText('The node does not know this token').waitFor();
+    await page.getByText('Invalid token').waitFor();
     // The laboratory would go on asking every node while others are looked at.
     await page.goto('about:blank');
   });
@@ -174,7 +179,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     asking.setDefaultTimeout(WAIT_MS);
     await openPage(asking, daemon.url, 'member');
     await giveToken(asking, readToken(folder)!);
-    await asking.getByRole('button', { name: 'Ask to be taken in' }).click();
+    await asking.getByRole('button', { name: 'Request membership' }).click();
     await openPage(asking, running('n12').url, 'regulator');
     await giveToken(asking, token('n12'));
     await asking.getByRole('button', { name: 'Admit' }).click();
@@ -188,7 +193,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     const call = callOf({ url: origin });
     await until('a settled step', async () => (await call('community_getKpis')).settledSteps > 1);
     await openPage(page, running('n12').url, 'regulator');
-    const propose = page.getByRole('button', { name: 'Sign and propose it' });
+    const propose = page.getByRole('button', { name: 'Sign and propose' });
     await giveToken(page, token('n12'));
     expect(await propose.isDisabled()).toBe(true);
     await page.getByRole('button', { name: 'Replay' }).click();
@@ -247,7 +252,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     await proven.waitFor();
     const text = await proven.textContent();
     for (const shown of [id, seller, 'ct/kWh', 'Contract']) expect(text).toContain(shown);
-    await page.getByRole('button', { name: 'Change one digit first' }).click();
+    await page.getByRole('button', { name: 'Tamper and verify' }).click();
     await page.locator('[data-verdict="refused"]').waitFor();
   });
 });
