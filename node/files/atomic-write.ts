@@ -1,0 +1,147 @@
+/**
+ * Writes that either complete or leave the file as it was. They use `writeFileSync`, which continues after a short
+ * write; `writeSync` (and the `write-file-atomic` package, which calls it once) silently truncates on a full disk.
+ */
+import { randomBytes } from 'node:crypto';
+import {
+  closeSync,
+  existsSync,
+  fchmodSync,
+  fchownSync,
+  fstatSync,
+  fsyncSync,
+  ftruncateSync,
+  openSync,
+  readdirSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  type Stats,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+
+export interface AtomicWriteOptions {
+  /** Permissions before the umask. Default: those of the replaced file, or 0o666. */
+  mode?: number;
+  /** Fail with EEXIST instead of replacing a file. */
+  exclusive?: boolean;
+}
+
+/** A file under construction. Call `close` in a `finally`: without a `commit` it discards the content. */
+export interface AtomicFile {
+  write(data: string | Uint8Array): void;
+  commit(): void;
+  close(): void;
+}
+
+const DESCRIPTOR_PATH = /^\/(dev\/(stdout|stderr|fd\/\d+)|proc\/[^/]+\/fd\/\d+)$/;
+const TEMPORARY_SUFFIX = /^(\.[0-9a-f]{8})?\.tmp$/;
+/** Windows, some network file systems and write-only directories cannot sync a directory. */
+const SYNC_UNSUPPORTED = ['EISDIR', 'EPERM', 'EACCES', 'EINVAL', 'ENOTSUP'];
+
+const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? '';
+
+/** Makes the creations and renames in a directory survive a power loss. */
+export function syncDirectory(dir: string): void {
+  let fd: number | undefined;
+  try {
+    fd = openSync(dir, 'r');
+    fsyncSync(fd);
+  } catch (error) {
+    if (!SYNC_UNSUPPORTED.includes(codeOf(error))) throw error;
+  } finally {
+    if (fd !== undefined) closeSync(fd);
+  }
+}
+
+/** Errors of calls on a descriptor name no path, and the others name the temporary file. */
+function naming<T>(path: string, action: () => T): T {
+  try {
+    return action();
+  } catch (error) {
+    throw Object.assign(error as Error, { path });
+  }
+}
+
+function inheritAccess(fd: number, replaced: Stats, mode: number | undefined): void {
+  try {
+    if (mode === undefined) fchmodSync(fd, replaced.mode & 0o777);
+    // A command run with sudo must not take a file away from the node's user.
+    if (process.getuid?.() === 0) fchownSync(fd, replaced.uid, replaced.gid);
+  } catch (error) {
+    // FAT and some container mounts have neither modes nor owners.
+    if (!['EPERM', 'EINVAL', 'ENOTSUP', 'ENOSYS'].includes(codeOf(error))) throw error;
+  }
+}
+
+/** `writeFileAtomic` for content that is produced piece by piece. */
+export function openAtomicFile(path: string, options: AtomicWriteOptions = {}): AtomicFile {
+  const { mode, exclusive = false } = options;
+  const replaced = statSync(path, { throwIfNoEntry: false });
+  // Pipes and devices cannot be replaced. For an exclusive write, opening the path itself raises EEXIST.
+  const isDirect =
+    replaced !== undefined && (exclusive || !replaced.isFile() || DESCRIPTOR_PATH.test(resolve(path)));
+  const target = replaced === undefined || isDirect ? path : realpathSync(path);
+  const written = isDirect ? path : `${target}.${randomBytes(4).toString('hex')}.tmp`;
+  const flags = isDirect && !exclusive ? 'w' : 'wx';
+  const fd = naming(path, () => openSync(written, flags, mode ?? (replaced?.mode ?? 0o666) & 0o777));
+
+  function commit(): void {
+    if (isDirect) return;
+    if (replaced !== undefined) inheritAccess(fd, replaced, mode);
+    fsyncSync(fd);
+    // Reserves the name. A hard link would do so in one step, but FAT backup drives have none.
+    if (exclusive) closeSync(openSync(target, 'wx', 0o600));
+    renameSync(written, target);
+    syncDirectory(dirname(target));
+  }
+
+  return {
+    write: (data) => naming(path, () => writeFileSync(fd, data)),
+    commit: () => naming(path, commit),
+    close() {
+      closeSync(fd);
+      if (!isDirect) rmSync(written, { force: true });
+    },
+  };
+}
+
+/** Writes and syncs a temporary file, renames it over `path` (following links), and syncs the directory. */
+export function writeFileAtomic(path: string, data: string | Uint8Array, options?: AtomicWriteOptions): void {
+  const file = openAtomicFile(path, options);
+  try {
+    file.write(data);
+    file.commit();
+  } finally {
+    file.close();
+  }
+}
+
+/** Removes the temporary files that killed writers of `path` left. No other writer may be running. */
+export function removeTemporaryFiles(path: string): void {
+  const target = existsSync(path) ? realpathSync(path) : path;
+  const [dir, base] = [dirname(target), basename(target)];
+  if (!existsSync(dir)) return;
+  for (const name of readdirSync(dir)) {
+    if (name.startsWith(base) && TEMPORARY_SUFFIX.test(name.slice(base.length))) rmSync(join(dir, name));
+  }
+}
+
+/** Appends all of `text` or none of it, so that a later line never continues a partial one. One writer at a time. */
+export function appendFileAtomic(path: string, text: string, options: { sync?: boolean } = {}): void {
+  const fd = openSync(path, 'a');
+  try {
+    const { size } = fstatSync(fd);
+    try {
+      naming(path, () => writeFileSync(fd, text));
+      if (options.sync) fsyncSync(fd);
+    } catch (error) {
+      ftruncateSync(fd, size);
+      throw error;
+    }
+  } finally {
+    closeSync(fd);
+  }
+}
