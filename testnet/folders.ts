@@ -101,10 +101,10 @@ export function configOf(manifest: Manifest, node: ManifestNode, seeds: readonly
     },
     household: {
       seed: String(deriveSeed(BigInt(manifest.seed), `household ${node.name}`)),
-      knowsPast: true,
+      knowsPast: node.meter === undefined,
       ...presetOf(manifest).household,
     },
-    metering: node.mqttPort === null ? null : { port: node.mqttPort },
+    metering: node.mqttPort === null ? null : { port: node.mqttPort, meters: node.meter ? [node.meter] : [] },
     log: {},
     // Its keys are no secret: a testnet is for play, and its faults are part of the play.
     dev: true,

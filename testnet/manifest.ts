@@ -20,6 +20,8 @@ const ManifestNode = z.strictObject({
   rpcPort: port,
   /** Of the broker that the member's meter publishes to; null: the node reads no meter. */
   mqttPort: port.nullable().default(null),
+  /** The user's own device; absent: the home is simulated. */
+  meter: z.strictObject({ id: z.string(), payload: z.string(), device: z.string().nullable() }).optional(),
   home: z
     .strictObject({
       neighbourhood: count,

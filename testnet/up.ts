@@ -1,6 +1,8 @@
 /** Makes a testnet, or takes one up again, and brings its nodes to life. */
+
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { parseSeedConfig } from '../node/config/seed-config.ts';
 import { WattmeshError } from '../node/util/errors.ts';
 import { CONFIGURED_PRESET, presetOf, requirePreset } from './configured.ts';
@@ -8,6 +10,7 @@ import { nodeFolder, readManifest, writeDataFolders } from './folders.ts';
 import { type StartedNode, type StartOptions, startNodes, waitUntilReady } from './launcher.ts';
 import { createManifest, lightOf, type Manifest, portsOf } from './manifest.ts';
 import { startMeters } from './meters.ts';
+import { withOwnMeters } from './own-meters.ts';
 import { holdPorts, type PortRange, reservePorts } from './ports.ts';
 import { preparePrices } from './prices.ts';
 import { birthOf, stopProcesses } from './processes.ts';
@@ -40,6 +43,8 @@ export interface UpOptions {
   nodesPerProcess?: number | undefined;
   /** Households on light nodes; undefined: as many as the preset has. */
   prosumers?: number | undefined;
+  /** The user's own devices, `NODE=PAYLOAD[:DEVICE]` each. */
+  meters?: readonly string[] | undefined;
   /** Only a new testnet will do. */
   fresh: boolean;
 }
@@ -89,7 +94,7 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
   const total = light === null ? prosumers : (light.prosumers ?? prosumers) + miners;
   const ports = await reservePorts(3 * total, options.portBase);
   try {
-    const manifest = createManifest({
+    const planned = createManifest({
       preset: preset.name,
       config,
       seed: options.seed ?? DEFAULT_SEED,
@@ -99,6 +104,7 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
       prices,
       light,
     });
+    const manifest = withOwnMeters(planned, options.meters ?? []);
     await writeDataFolders(dir, manifest);
     return { testnet: { dir, manifest }, ports, isNew: true };
   } catch (error) {
@@ -115,6 +121,9 @@ async function reopenTestnet(dir: string, manifest: Manifest, options: UpOptions
   }
   if (options.config != null && options.config !== manifest.config) {
     throw exists(dir, 'holds a testnet of another configuration');
+  }
+  if (!isDeepStrictEqual(withOwnMeters(manifest, options.meters ?? []), manifest)) {
+    throw exists(dir, 'holds a testnet that was created without this --meter');
   }
   const running = runningNodes(dir, manifest);
   const down = manifest.nodes.filter((node) => !running.has(node.name));

@@ -132,10 +132,13 @@ export function testnetHomes(dir: string): NodeHomes {
   }
   const path = dataFolder(nodeFolder(dir, first.name)).genesis;
   const { genesis } = readGenesis(path, { development: true });
-  const roots = manifest.nodes.map(({ name }) => nodeFolder(dir, name));
+  const simulated = manifest.nodes.filter(({ meter }) => meter === undefined);
+  const roots = simulated.map(({ name }) => nodeFolder(dir, name));
+  // A simulated feeder cannot include the energy of a real meter and would flag every step.
+  const hasFeeder = simulated.length === manifest.nodes.length;
   return {
     homes: roots.flatMap((root) => openHome(root, genesis) ?? []),
-    feeder: roots.flatMap((root) => openFeeder(root) ?? [])[0] ?? null,
+    feeder: hasFeeder ? (roots.flatMap((root) => openFeeder(root) ?? [])[0] ?? null) : null,
     ...calendarOf(genesis),
   };
 }

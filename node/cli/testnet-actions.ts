@@ -1,4 +1,5 @@
 /** What the testnet verbs do; loaded when one is called. */
+
 import { resolve } from 'node:path';
 import { readConfig } from '../../testnet/configured.ts';
 import { killNode, requireNode, startDownNode, stopTestnet } from '../../testnet/control.ts';
@@ -6,6 +7,7 @@ import { imposeFaults, readFaults } from '../../testnet/faults.ts';
 import type { StartOptions } from '../../testnet/launcher.ts';
 import { formatLogLine, type LogLevel } from '../../testnet/log-lines.ts';
 import { readLogs } from '../../testnet/logs.ts';
+import { ownMeterLines } from '../../testnet/own-meters.ts';
 import { downLine, type RunOutput, runTestnet } from '../../testnet/run.ts';
 import { currentTestnet, findTestnet } from '../../testnet/state.ts';
 import { statusLines, testnetStatus } from '../../testnet/status.ts';
@@ -45,7 +47,7 @@ export interface LaunchArguments {
   date: string | undefined;
 }
 
-function upOptions(args: LaunchArguments, more: Pick<UpOptions, 'steps' | 'fresh'>): UpOptions {
+function upOptions(args: LaunchArguments, more: Pick<UpOptions, 'steps' | 'fresh' | 'meters'>): UpOptions {
   return {
     preset: args.preset,
     config: readConfig(args.config),
@@ -111,13 +113,16 @@ export async function run(
   });
 }
 
-export async function up(args: LaunchArguments & { json: boolean }): Promise<void> {
+export async function up(
+  args: LaunchArguments & { json: boolean; meter?: string[] | undefined },
+): Promise<void> {
   await withInterrupt(async (signal) => {
-    const opened = await openTestnet(upOptions(args, { steps: undefined, fresh: false }));
+    const opened = await openTestnet(upOptions(args, { steps: undefined, fresh: false, meters: args.meter }));
     const { dir } = opened.testnet;
     printNote(`testnet in ${dir}`);
     const start = { ...startBase(signal), bound: false, onProgress: progressNotes() };
     const nodes = await bringUp(opened, start);
+    for (const line of ownMeterLines(opened.testnet)) printNote(line);
     if (args.json) return printJson({ nodes });
     printLine(`${nodes.length} nodes are up`);
     printLine(dashboardLine(nodes));

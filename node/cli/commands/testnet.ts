@@ -71,8 +71,15 @@ function upCommand(y: Argv): Argv {
     'starts a testnet that trades on until "down"; starts what is down of one that is there',
     (options) =>
       withLaunchOptions(options)
+        .option('meter', {
+          type: 'string',
+          array: true,
+          nargs: 1,
+          describe: 'NODE=PAYLOAD[:DEVICE]: this node reads your own MQTT meter instead of a simulated home',
+        })
         .option('json', { type: 'boolean', default: false, describe: 'the nodes as JSON on stdout' })
         .example('$0 testnet up', 'the demo in a new folder')
+        .example('$0 testnet up --meter n03=tasmota:kitchen', 'n03 reads tele/kitchen/SENSOR')
         .example('$0 testnet up --preset demo --dir ./net --json', 'for scripts'),
     async (args) => (await import('../testnet-actions.ts')).up(args),
   );
