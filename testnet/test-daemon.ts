@@ -34,17 +34,19 @@ export interface DaemonOptions {
   settings?: readonly string[];
   /** What the daemon can read from its descriptor 3. */
   secret?: string;
+  /** The daemon bundle; default: the one of this checkout. */
+  script?: string;
+  env?: NodeJS.ProcessEnv;
 }
 
 /** Starts a daemon and gives what became of it, up or not; it ends with the test process at the latest. */
 export function spawnDaemon(
   dataDir: string,
-  { settings = [], secret = '' }: DaemonOptions = {},
+  { settings = [], secret = '', script = fromRoot('dist/node.mjs'), env }: DaemonOptions = {},
 ): { child: ChildProcess; exit: Promise<Exit> } {
-  const script = fromRoot('dist/node.mjs');
   const given = settings.flatMap((setting) => ['--set', setting]);
   const argv = [script, 'start', '--data-dir', dataDir, '--die-with-parent', ...given];
-  const child = spawn(process.execPath, argv, { stdio: ['pipe', 'ignore', 'pipe', 'pipe'] });
+  const child = spawn(process.execPath, argv, { env, stdio: ['pipe', 'ignore', 'pipe', 'pipe'] });
   const descriptor = child.stdio[3] as Writable;
   // A daemon that reads nothing there may end first.
   descriptor.on('error', () => {});
