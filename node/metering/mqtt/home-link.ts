@@ -13,6 +13,8 @@ export interface HomeFigures {
   readonly pvWh: number;
   /** In the battery now. */
   readonly storedWh: number;
+  /** Set by `meters simulate`. */
+  readonly simulated?: boolean | undefined;
 }
 
 /** Bounds of a battery; null: as the seed's rule says. */
@@ -25,7 +27,7 @@ export interface BatteryBounds {
 
 const MAX_BYTES = 512;
 const wh = z.int().min(0);
-const Figures = z.object({ atMs: wh, loadWh: wh, pvWh: wh, storedWh: wh });
+const Figures = z.object({ atMs: wh, loadWh: wh, pvWh: wh, storedWh: wh, simulated: z.boolean().optional() });
 const Bounds = z.object({ floorWh: wh, capWh: wh }).nullable();
 
 /** Where a home publishes its figures. */
