@@ -5,6 +5,6 @@ datasources:
     uid: prometheus
     type: prometheus
     access: proxy
-    url: "http://prometheus:9090"
+    url: http://prometheus:9090
     isDefault: true
     editable: false

@@ -1,12 +1,6 @@
-/** Reads YAML in tests with the parser that the development tools bring along. */
-import { createRequire } from 'node:module';
+import { parseAllDocuments } from 'yaml';
 
-const fromVite = createRequire(createRequire(import.meta.url).resolve('vite/package.json'));
-const { parseAllDocuments } = fromVite('yaml') as {
-  parseAllDocuments(text: string): readonly { errors: readonly Error[]; toJS(): unknown }[];
-};
-
-/** Every document of a text; throws what is wrong with the first one that is. */
+/** Parses every document of a YAML stream; throws the first syntax error. */
 export function readYaml(text: string): unknown[] {
   return parseAllDocuments(text).map((document) => {
     for (const error of document.errors) throw error;

@@ -1,13 +1,12 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import * as z from 'zod';
 import packageJson from '../../package.json' with { type: 'json' };
 import { readYaml } from '../compose/test-yaml.ts';
 import { createManifest } from '../manifest.ts';
-import { renderChart } from './test-render.ts';
 
 const CHART = fileURLToPath(new URL('wattmesh', import.meta.url));
 const read = (name: string) => readFileSync(join(CHART, name), 'utf8');
@@ -50,9 +49,8 @@ interface Resource {
 }
 type Values = Record<string, Record<string, unknown>>;
 
-const templates = Object.fromEntries(
-  readdirSync(join(CHART, 'templates')).map((name) => [name, read(join('templates', name))]),
-);
+const HELM = 'helm';
+const hasHelm = spawnSync(HELM, ['version']).status === 0;
 const [chart] = readYaml(read('Chart.yaml')) as [{ version: string; appVersion: string }];
 const values = () => readYaml(read('values.yaml'))[0] as Values;
 
@@ -64,19 +62,21 @@ function render(change: (values: Values) => void = () => {}): {
   const given = values();
   given.community!.genesisTime = '2026-06-01T10:00:00Z';
   change(given);
-  const Release = { Name: 'turin', Namespace: 'energy', Service: 'Helm' };
-  const texts = renderChart({
-    templates,
-    root: { Values: given, Release, Chart: { AppVersion: chart.appVersion } },
+  const release = ['turin', CHART, '--namespace', 'energy', '--kube-version', '1.31.0'];
+  const output = execFileSync(HELM, ['template', ...release, '--values', '-'], {
+    input: JSON.stringify(given),
+    encoding: 'utf8',
+    stdio: 'pipe',
   });
-  const manifests = [...texts].filter(([name]) => name.endsWith('.yaml'));
-  const resources = manifests.flatMap(([, text]) => readYaml(text)).filter((one) => one !== null);
-  return { resources: resources as Resource[], texts };
+  const texts = new Map<string, string>();
+  for (const document of output.split(/^(?=---$)/m)) {
+    const name = /^# Source: wattmesh\/templates\/(.+)$/m.exec(document)![1]!;
+    texts.set(name, (texts.get(name) ?? '') + document);
+  }
+  const resources = [...texts.keys()].sort().flatMap((name) => readYaml(texts.get(name)!));
+  return { resources: resources.filter((one) => one !== null) as Resource[], texts };
 }
 
-const { resources, texts } = render();
-const sets = resources.filter(({ kind }) => kind === 'StatefulSet');
-const nodeSets = sets.filter(({ metadata }) => /-(miner|prosumer)$/.test(metadata.name));
 const schema = z.fromJSONSchema(JSON.parse(read('values.schema.json')));
 
 describe('the Helm chart', () => {
@@ -99,6 +99,18 @@ describe('the Helm chart', () => {
       spoil(spoilt);
       expect(schema.safeParse(spoilt).success, spoil.toString()).toBe(false);
     }
+  });
+});
+
+describe.skipIf(!hasHelm)('the rendered Helm chart (skipped where helm is not installed)', () => {
+  let resources: Resource[];
+  let texts: Map<string, string>;
+  let sets: Resource[];
+  let nodeSets: Resource[];
+  beforeAll(() => {
+    ({ resources, texts } = render());
+    sets = resources.filter(({ kind }) => kind === 'StatefulSet');
+    nodeSets = sets.filter(({ metadata }) => /-(miner|prosumer)$/.test(metadata.name));
   });
 
   it('wants a genesis time', () => {
@@ -202,22 +214,6 @@ describe('the Helm chart', () => {
   });
 
   it('leaves nothing of its templates behind', () => {
-    for (const [name, text] of texts) expect(text, name).not.toMatch(/\{\{|\}\}|undefined|\[object/);
+    for (const [name, text] of texts) expect(text, name).not.toMatch(/\{\{|\}\}|<no value>|<nil>|map\[/);
   });
-
-  const PROGRAM = 'helm';
-  const helm = spawnSync(PROGRAM, ['version']).status === 0;
-  it.skipIf(!helm)(
-    'is rendered by helm itself to the same resources (skipped where helm is not installed)',
-    () => {
-      const args = ['template', 'turin', CHART, '--namespace', 'energy', '--kube-version', '1.31.0'];
-      const text = execFileSync(PROGRAM, [...args, '--set', 'community.genesisTime=2026-06-01T10:00:00Z']);
-      const byName = (list: Resource[]) =>
-        list
-          .map((one) => [`${one.kind} ${one.metadata.name}`, one] as const)
-          .sort(([a], [b]) => (a < b ? -1 : 1));
-      const rendered = readYaml(text.toString()).filter((one) => one !== null) as Resource[];
-      expect(byName(rendered)).toEqual(byName(resources));
-    },
-  );
 });
