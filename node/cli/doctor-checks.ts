@@ -1,6 +1,15 @@
 /** What `wattmesh doctor` looks at: each check says how it is and, where something is amiss, what to do. */
 import { randomBytes } from 'node:crypto';
-import { accessSync, closeSync, existsSync, fsyncSync, openSync, rmSync, statSync, writeSync } from 'node:fs';
+import {
+  accessSync,
+  closeSync,
+  existsSync,
+  fsyncSync,
+  openSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:net';
 import { freemem } from 'node:os';
 import { delimiter, join } from 'node:path';
@@ -93,7 +102,7 @@ function existing(path: string): string {
   return at;
 }
 
-export function checkFolder({ dataDir }: Place): Finding {
+export function checkFolder({ dataDir }: Place, platform = process.platform): Finding {
   const place = existing(dataDir);
   try {
     // Write and search.
@@ -123,6 +132,15 @@ export function checkFolder({ dataDir }: Place): Finding {
       `${keys} is missing`,
       'restore it from a backup: without it the member is lost',
     );
+  // Windows uses access control lists; the mode that Node reports there is the same for every user.
+  if (platform === 'win32') {
+    return finding(
+      'folder',
+      'note',
+      `access to ${keys} is not checked on Windows`,
+      `confirm that only you can read it: icacls "${keys}"`,
+    );
+  }
   const isClosed = (mode & 0o077) === 0;
   return finding(
     'folder',
@@ -144,7 +162,7 @@ export function syncTimes(
   try {
     return Array.from({ length: count }, () => {
       const startMs = nowMs();
-      writeSync(file, bytes);
+      writeFileSync(file, bytes);
       fsyncSync(file);
       return nowMs() - startMs;
     });

@@ -44,6 +44,16 @@ describe('doctor', () => {
     ['24.0.0', 'ok'],
   ])('judges Node.js %s', (version, state) => expect(checkNode(version).state).toBe(state));
 
+  it('does not judge file modes on Windows', async () => {
+    await init();
+    chmodSync(dataFolder(place().dataDir).keys, 0o666);
+    expect(checkFolder(place(), 'linux').state).toBe('bad');
+    expect(checkFolder(place(), 'win32')).toMatchObject({
+      state: 'note',
+      remedy: expect.stringContaining('icacls'),
+    });
+  });
+
   it('takes the slowest of few, and one in a hundred less of many', () => {
     expect(quantile([3, 1, 2], 0.99)).toBe(3);
     const hundred = Array.from({ length: 100 }, (_, i) => i);
