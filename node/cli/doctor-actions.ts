@@ -1,4 +1,5 @@
 /** What `wattmesh doctor` does; loaded when it is called. */
+
 import { resolve } from 'node:path';
 import { readRunningFile } from '../../testnet/running-file.ts';
 import { WattmeshError } from '../util/errors.ts';
@@ -17,23 +18,25 @@ import {
   type Finding,
   type Place,
 } from './doctor-checks.ts';
+import { checkWarnings } from './doctor-warnings.ts';
 import { printJson, printLine } from './output.ts';
 import { defaultDataDir } from './paths.ts';
 
-/** Whether the process that the running file names is there. */
-function isRunning(dataDir: string): boolean {
+/** RPC address of the folder's node; null: its process is not running. */
+function runningUrl(dataDir: string): string | null {
   const running = readRunningFile(dataDir);
-  if (running === null) return false;
+  if (running === null) return null;
   try {
     process.kill(running.pid, 0);
-    return true;
+    return running.url;
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM';
+    return (error as NodeJS.ErrnoException).code === 'EPERM' ? running.url : null;
   }
 }
 
 export async function findAll(place: Place): Promise<Finding[]> {
   const folder = checkFolder(place);
+  const url = runningUrl(place.dataDir);
   const isWritable = !folder.detail.includes('may not be written');
   return [
     checkNode(process.versions.node),
@@ -44,7 +47,8 @@ export async function findAll(place: Place): Promise<Finding[]> {
     await checkTimer(),
     checkMemory(),
     checkClock(Date.now()),
-    ...(await checkConfig(place, isRunning(place.dataDir))),
+    ...(await checkConfig(place, url !== null)),
+    ...(await checkWarnings(place, url)),
     ...checkPrograms(place),
   ];
 }

@@ -144,7 +144,7 @@ async function readMeters(fleet: Fleet, ports: SimulateMetersPorts, signal: Abor
       const reading = meter.readAt(nextMs);
       port.publish(figuresOf(reading));
       const { utcMs: atMs, loadWh, pvWh, storedWh } = reading;
-      port.publishHome?.({ atMs, loadWh, pvWh, storedWh });
+      port.publishHome?.({ atMs, loadWh, pvWh, storedWh, simulated: true });
       return reading;
     });
     fleet.feeder?.publish(feederFigures(nextMs, homes));

@@ -7,7 +7,9 @@ import {
   notesOf,
   partsOf,
   printedLines,
+  SIMULATED_TEXT,
   type Statement,
+  sourceText,
 } from './statement-rows.ts';
 
 const ENTITIES: Readonly<Record<string, string>> = {
@@ -102,7 +104,7 @@ function readingTable({ readings }: Statement): string {
       ...[reading.importWh, reading.exportWh, reading.boughtWh, reading.soldWh, reading.correctedWh].map(
         (wh) => number(kwhText(wh)),
       ),
-      reading.substituted ? 'substituted' : 'metered',
+      sourceText(reading),
       blockLink(reading.blockHeight),
       escaped(reading.reasons.join(', ')),
     ]),
@@ -141,7 +143,7 @@ export function statementHtml(statement: Statement): string {
   return `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${title}</title>
 <style>${STYLE}</style></head><body>
-<h1>${title}</h1>
+<h1>${title}</h1>${statement.simulated ? `\n<p><strong>${SIMULATED_TEXT}</strong></p>` : ''}
 ${fieldList(balanceFields(statement))}
 <h2>Lines</h2>
 ${table(LINE_TITLES, lineRows(statement))}

@@ -32,6 +32,14 @@ export const minuteText = (utcMs: number): string => timeText(utcMs).slice(0, 16
 
 export const kindText = (kind: Line['kind']): string => KIND_TEXTS[kind];
 
+export const SIMULATED_TEXT = 'Simulated home: this statement includes energy that no meter measured.';
+
+/** Where the energy of a settled step comes from. */
+export function sourceText({ substituted, simulated }: Statement['readings'][number]): string {
+  if (substituted) return 'substituted';
+  return simulated ? 'simulated' : 'metered';
+}
+
 /** Name and amount of each part that is not zero, in nanoEUR. */
 export function partsOf(parts: Parts): [string, string][] {
   return Object.entries(PART_TEXTS).flatMap(([part, name]): [string, string][] => {

@@ -1,4 +1,5 @@
 /** A statement as text and as comma-separated values. */
+import { csvText } from '../files/csv-output.ts';
 import { TARIFF_PARTS } from '../rpc/schema/statement.ts';
 import { fieldLines, kwhText, moneyText, tableLines } from './output.ts';
 import {
@@ -10,7 +11,9 @@ import {
   type Parts,
   partsOf,
   printedLines,
+  SIMULATED_TEXT,
   type Statement,
+  sourceText,
 } from './statement-rows.ts';
 
 const TITLES = [
@@ -47,6 +50,7 @@ export function statementLines(statement: Statement): string[] {
   });
   return [
     `Statement of ${member} in ${community}, steps ${fromStep} to ${toStep}`,
+    ...(statement.simulated ? [SIMULATED_TEXT] : []),
     '',
     ...(rows.length === 0 ? ['no line in these steps'] : [titles!, ...withParts]),
     '',
@@ -72,7 +76,7 @@ function readingLines(readings: Statement['readings']): string[] {
       kwhText(reading.boughtWh),
       kwhText(reading.soldWh),
       reading.correctedWh === 0 ? '-' : kwhText(reading.correctedWh),
-      reading.substituted ? 'substituted' : 'metered',
+      sourceText(reading),
       String(reading.blockHeight),
       reading.reasons.join(' '),
     ]),
@@ -107,14 +111,16 @@ const COLUMNS: readonly (readonly [string, (line: Line) => string | number | boo
   ['final', (line) => line.final],
 ];
 
-/** A field of RFC 4180: quoted where it holds a comma, a quote or a line break. */
-function csvField(value: string | number | boolean | null): string {
-  const text = value === null ? '' : String(value);
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
-}
-
-/** One row per line of the statement under a row of names. */
-export function statementCsv(statement: Statement): string {
-  const rows = statement.lines.map((line) => COLUMNS.map(([, value]) => csvField(value(line))).join(','));
-  return [COLUMNS.map(([name]) => name).join(','), ...rows].map((row) => `${row}\n`).join('');
+/** One row per line. A step without an actual reading takes the `simulated` label of the whole statement. */
+export function statementCsv({ lines, readings, simulated }: Statement): string {
+  const byStep = new Map(
+    readings.filter(({ substituted }) => !substituted).map((reading) => [reading.step, reading.simulated]),
+  );
+  return csvText(
+    [...COLUMNS.map(([name]) => name), 'simulated'],
+    lines.map((line) => [
+      ...COLUMNS.map(([, value]) => value(line)),
+      byStep.get(line.step) ?? simulated ?? null,
+    ]),
+  );
 }

@@ -20,6 +20,8 @@ export interface DataFolder {
   readonly log: string;
   /** Registers and battery of the simulated household. */
   readonly household: string;
+  /** Steps in which the meter's readings came from `meters simulate`. */
+  readonly simulated: string;
   /** The member's sealed orders until they are shown, mode 0600. */
   readonly sealed: string;
   /** JSON lines: why transactions were dropped. */
@@ -42,6 +44,7 @@ export function dataFolder(root: string): DataFolder {
     running: join(root, 'running.json'),
     log: join(root, 'node.log'),
     household: join(root, 'household.json'),
+    simulated: join(root, 'simulated-steps.json'),
     sealed: join(root, 'sealed-orders.json'),
     dropped: join(root, 'dropped.jsonl'),
     readings: join(root, 'readings'),

@@ -40,6 +40,8 @@ export const messages = {
     notRenewed: 'Updates failed; this data may be out of date.',
     heard: (seconds: number) => (seconds === 0 ? 'now' : `${seconds} s ago`),
     jump: (digit: number) => `Shortcut: g ${digit}`,
+    warning: 'Warning:',
+    simulated: 'Simulated home: these figures include energy that no meter measured.',
     notFinal: 'Finality has stalled: too few miners are active.',
     safeMode: 'This node is in safe mode:',
     catchingUp: (behind: string) => `This node is ${behind} blocks behind.`,

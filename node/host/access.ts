@@ -9,11 +9,13 @@ import type { Network } from '../p2p/interface.ts';
 import type { LinkRule } from '../p2p/link-rules.ts';
 import type { Signer } from '../protocol/signing.ts';
 import type { Transaction } from '../protocol/types.ts';
+import type { Warning } from '../rpc/schema/warnings.ts';
 import type { ChainStore } from './chain-store.ts';
 import type { Metering } from './metering.ts';
 import type { SealedOrders } from './sealed-orders.ts';
 import type { Damage } from './stored-records.ts';
 import type { ChainVerification } from './verify-chain.ts';
+import type { SubmittedReading } from './warnings/readings.ts';
 
 /** A reorganisation as this node lived it. */
 export interface ReorgRecord {
@@ -78,6 +80,10 @@ export interface NodeAccess {
   readonly sealed?: SealedOrders | undefined;
   /** Times that the household's agent failed since the start. */
   agentFailures(): number;
+  /** The member's newest reading transaction since the start. */
+  readonly lastReading?: () => SubmittedReading | null;
+  /** Current problems of the oracle's price file. */
+  readonly priceProblems?: () => readonly Warning[];
   /** Absent: this node has no meter. */
   readonly meterKey?: Uint8Array;
   /** Absent: this node reads no meters by MQTT. */

@@ -1,9 +1,12 @@
 /** A member's services in the daemon: their own time, their words to other members, their transactions. */
+
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Core } from '../core/node.ts';
 import type { Logger } from '../log/logger.ts';
 import type { Violation } from '../market/violation.ts';
 import type { Network } from '../p2p/interface.ts';
+import { NETWORK_OPERATOR } from '../protocol/accounts.ts';
+import { kindOf, payloadOf } from '../protocol/codec.ts';
 import { MAX_FRAME_BYTES, NEGOTIATE_PROTOCOL } from '../protocol/negotiation-wire.ts';
 import type { Verifier } from '../protocol/signing.ts';
 import type { Genesis, Transaction } from '../protocol/types.ts';
@@ -21,6 +24,7 @@ import type { ObservationSource } from './oracle.ts';
 import { configuredPrices } from './price-fitting.ts';
 import type { SealedOrders } from './sealed-orders.ts';
 import { configuredStrategy } from './strategy-file.ts';
+import type { SubmittedReading } from './warnings/readings.ts';
 
 /** A word to another member that is not taken by then has failed. */
 const TALK_TIMEOUT_MS = 2000;
@@ -41,7 +45,7 @@ export function topicsOf(genesis: Genesis, { member, household }: NodeConfig): s
 
 export interface LiveMember {
   readonly services: MemberServices;
-  readonly shown: Pick<NodeAccess, 'sealed' | 'agentFailures'>;
+  readonly shown: Pick<NodeAccess, 'sealed' | 'agentFailures' | 'lastReading' | 'priceProblems'>;
   onTip(notice: TipNotice): void;
   onIntent(message: { topic: string; messageId: string; from: string; bytes: Uint8Array }): void;
   /** The answer to a peer's frame: empty, for what is to be said comes as a frame of its own; null: refused. */
@@ -85,6 +89,21 @@ function submitAll({ submit, log }: LiveMemberOptions, transactions: readonly Tr
   }
 }
 
+/** Submits transactions, and keeps what the warning monitor needs of them. */
+function createSubmitter(options: LiveMemberOptions) {
+  let lastReading: SubmittedReading | null = null;
+  return {
+    lastReading: () => lastReading,
+    submit(transactions: readonly Transaction[]): void {
+      for (const { body } of transactions) {
+        if (kindOf(body) !== 'reading' || body.account === NETWORK_OPERATOR) continue;
+        lastReading = { step: body.step, ...payloadOf(body, 'reading') };
+      }
+      submitAll(options, transactions);
+    },
+  };
+}
+
 /** What works for the agent in threads of its own. Throws STRATEGY_FILE. */
 function openThreads({ config, core, log }: LiveMemberOptions) {
   const strategy = configuredStrategy(config, {
@@ -114,7 +133,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
   const unheard = (error: unknown) => log.debug({ err: error }, 'a word to another member was not heard');
 
   const { genesis } = core.chain.rules;
-  const submit = (transactions: readonly Transaction[]) => submitAll(options, transactions);
+  const { submit, lastReading } = createSubmitter(options);
   let agentFailures = 0;
   const services = createMemberServices({
     config,
@@ -167,7 +186,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
 
   return {
     services,
-    shown: { sealed: options.sealed, agentFailures: () => agentFailures },
+    shown: { sealed: options.sealed, agentFailures: () => agentFailures, lastReading },
     onTip(notice) {
       // Effects of this event are still being performed: what the member does now is the next event.
       setImmediate(() => {

@@ -1,13 +1,24 @@
 /** The node's figures for a scrape. Loaded at the first one: a node that nobody scrapes does not pay for it. */
+
 import { createMetrics, type MetricValues } from '../metrics/registry.ts';
 import { accountName, FUND } from '../protocol/accounts.ts';
+import { NOTICE_CODES, WARNING_CODES, type Warning, type WarningReport } from '../rpc/schema/warnings.ts';
 import type { WattmeshError } from '../util/errors.ts';
 import type { NodeAccess } from './access.ts';
 
 const metrics = createMetrics();
 
-export function renderMetrics(access: NodeAccess): Promise<string> {
-  return metrics.render(valuesOf(access));
+export function renderMetrics(access: NodeAccess, report?: WarningReport): Promise<string> {
+  return metrics.render(valuesOf(access, report));
+}
+
+/** Every code has a series, so that an alert sees it return to 0. Without a report there are no series. */
+function activeByCode(
+  codes: readonly string[],
+  active: readonly Warning[] | undefined,
+): Record<string, number> {
+  if (active === undefined) return {};
+  return Object.fromEntries(codes.map((code) => [code, Number(active.some((entry) => entry.code === code))]));
 }
 
 /** NaN, which Prometheus takes for unknown, for what a light node does not hold. */
@@ -20,7 +31,7 @@ function held(read: () => number): number {
   }
 }
 
-function valuesOf(access: NodeAccess): MetricValues {
+function valuesOf(access: NodeAccess, report: WarningReport | undefined): MetricValues {
   const { core, network, miner } = access;
   const { chain, mempool } = core;
   const stats = core.stats();
@@ -49,6 +60,8 @@ function valuesOf(access: NodeAccess): MetricValues {
         .authors.map(({ author, omittedTransactions }) => [accountName(author), omittedTransactions]),
     ),
     wattmesh_agent_failures_total: access.agentFailures(),
+    wattmesh_warning: activeByCode(WARNING_CODES, report?.warnings),
+    wattmesh_notice: activeByCode(NOTICE_CODES, report?.notices),
     wattmesh_peers: network.peers().length,
     wattmesh_mesh_peers: network.meshPeers('block').length,
     wattmesh_peers_received_bytes_total: traffic.receivedBytes,

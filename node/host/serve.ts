@@ -1,4 +1,5 @@
 /** What a running node offers to others on its machine: the RPC with its subscriptions, the dashboard, the running file. */
+
 import { rmSync } from 'node:fs';
 import type { dataFolder } from '../config/data-folder.ts';
 import type { Logger } from '../log/logger.ts';
@@ -11,6 +12,7 @@ import { meterEvent } from './queries/meters.ts';
 import { healthOf } from './queries/node.ts';
 import { tipState } from './queries/queries.ts';
 import { createEvents } from './subscriptions.ts';
+import { startWarningMonitor, withWarnings } from './warnings/monitor.ts';
 
 export interface Served {
   url: string;
@@ -29,7 +31,8 @@ export async function serveRpc(given: {
   const { access, folder, log } = given;
   const { config, startedMs, network } = access;
   const isLight = config.roles.includes('light');
-  const handlers = createHandlers(access);
+  const monitor = startWarningMonitor(access, log);
+  const handlers = withWarnings(createHandlers(access), monitor.report);
   const server = createRpcServer({
     host: config.rpc.host,
     port: config.rpc.port,
@@ -38,12 +41,15 @@ export async function serveRpc(given: {
     callsPerMinute: config.rpc.callsPerMinute,
     tokenPath: folder.token,
     handlers: isLight ? lightHandlers(access, handlers) : handlers,
-    metrics: async () => (await import('./metrics.ts')).renderMetrics(access),
+    metrics: async () => (await import('./metrics.ts')).renderMetrics(access, monitor.report()),
     health: () => healthOf(access),
     log: (level, message, fields) => log[level](fields, message),
     pagesDir: given.pagesDir,
   });
-  const { url } = await server.start();
+  const { url } = await server.start().catch((error: unknown) => {
+    monitor.stop();
+    throw error;
+  });
   const events = createEvents(access, server, (error) =>
     log.warn({ err: error }, 'subscribers missed events'),
   );
@@ -59,6 +65,7 @@ export async function serveRpc(given: {
       showFigures(access);
     },
     async stop() {
+      monitor.stop();
       endReadings?.();
       rmSync(folder.running, { force: true });
       await server.stop();

@@ -18,7 +18,7 @@ export const METRICS = {
     help: 'Blocks that the deepest reorganisation undid',
   },
   wattmesh_chain_market_clock_seconds: { kind: 'gauge', help: 'Market clock of the next block, since 1970' },
-  wattmesh_chain_damaged_records: { kind: 'gauge', help: 'Damaged records that are not mended yet' },
+  wattmesh_chain_damaged_records: { kind: 'gauge', help: 'Damaged records that are not repaired yet' },
   wattmesh_blocks_mined_total: { kind: 'counter', help: 'Blocks that this node mined since the start' },
   wattmesh_blocks_stale_total: {
     kind: 'counter',
@@ -38,6 +38,12 @@ export const METRICS = {
     kind: 'counter',
     help: "Times that the household's agent failed since the start; its node went on",
   },
+  wattmesh_warning: {
+    kind: 'gauge',
+    help: '1 while the metering or price warning with this code is active',
+    label: 'code',
+  },
+  wattmesh_notice: { kind: 'gauge', help: '1 while the input with this code is simulated', label: 'code' },
   wattmesh_peers: { kind: 'gauge', help: 'Connected peers' },
   wattmesh_mesh_peers: { kind: 'gauge', help: 'Peers in the gossip mesh of blocks' },
   wattmesh_peers_received_bytes_total: {
@@ -66,26 +72,26 @@ export interface Metrics {
 
 export function createMetrics(): Metrics {
   const registry = new Registry();
+  // Standard names for stock dashboards, and the prefixed names that existing dashboards query.
+  collectDefaultMetrics({ register: registry });
   collectDefaultMetrics({ register: registry, prefix: 'wattmesh_' });
-  const gauges = new Map<string, Gauge>();
-  const counters = new Map<string, Counter>();
-  for (const [name, { kind, help, label }] of Object.entries<MetricDefinition>(METRICS)) {
+  const series = Object.entries<MetricDefinition>(METRICS).map(([name, { kind, help, label }]) => {
     const options = { name, help, registers: [registry], labelNames: label === undefined ? [] : [label] };
-    if (kind === 'gauge') gauges.set(name, new Gauge(options));
-    else counters.set(name, new Counter(options));
-  }
-  const setCounter = (name: MetricName, value: number | Record<string, number>): void => {
-    const counter = counters.get(name);
-    counter?.reset();
-    if (typeof value === 'number') return counter?.inc(value);
-    const { label }: MetricDefinition = METRICS[name];
-    for (const [of, count] of Object.entries(value)) counter?.inc({ [label!]: of }, count);
-  };
+    return {
+      name: name as MetricName,
+      label,
+      metric: kind === 'gauge' ? new Gauge(options) : new Counter(options),
+    };
+  });
   return {
     async render(values) {
-      for (const [name, value] of Object.entries(values)) {
-        if (typeof value === 'number') gauges.get(name)?.set(value);
-        setCounter(name as MetricName, value);
+      for (const { name, label, metric } of series) {
+        const set = (labels: Record<string, string>, to: number) =>
+          metric instanceof Gauge ? metric.set(labels, to) : metric.inc(labels, to);
+        const value = values[name];
+        metric.reset();
+        if (typeof value === 'number') set({}, value);
+        else for (const [of, count] of Object.entries(value)) set({ [label!]: of }, count);
       }
       return registry.metrics();
     },

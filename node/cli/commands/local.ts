@@ -1,4 +1,5 @@
 /** `wattmesh init` and `wattmesh start`: a node without a testnet. */
+
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import type { Joined } from '../../../testnet/join.ts';
@@ -7,6 +8,7 @@ import { WattmeshError } from '../../util/errors.ts';
 import { checkAddress } from '../options.ts';
 import { printNote, printResult } from '../output.ts';
 import { defaultDataDir, nodeScriptPath } from '../paths.ts';
+import { warningLines } from '../warning-lines.ts';
 
 const DATA_DIR = 'data-dir';
 
@@ -71,6 +73,13 @@ function joinedLines({ dataDir, chainName, genesisHash, home }: Joined): string[
   ];
 }
 
+/** Prints the result with the warnings that the new folder's settings imply. */
+async function printCreated(json: boolean, result: { dataDir: string }, lines: string[]): Promise<void> {
+  const { folderReport } = await import('../../host/warnings/folder.ts');
+  const report = folderReport(result.dataDir, {});
+  printResult(json, { ...result, ...report }, () => [...lines, ...warningLines(report)]);
+}
+
 export function initCommand(y: Argv): Argv {
   return y.command(
     'init',
@@ -94,13 +103,13 @@ export function initCommand(y: Argv): Argv {
             ...{ heating, residents, areaM2, yearBuilt },
           },
         });
-        printResult(args.json, joined, () => joinedLines(joined));
+        await printCreated(args.json, joined, joinedLines(joined));
         return;
       }
       const { initNode } = await import('../../../testnet/init.ts');
       const preset = args.preset ?? 'demo';
       const result = await initNode({ preset, ...place });
-      printResult(args.json, result, () => [
+      await printCreated(args.json, result, [
         `A node of the preset ${preset} stands in ${dataDir}.`,
         `Start it: wattmesh start${args.dataDir === undefined ? '' : ` --data-dir ${args.dataDir}`}`,
       ]);

@@ -1,10 +1,12 @@
 /** `wattmesh meters list|watch|password|simulate`. */
+
 import type { Argv } from 'yargs';
 import type { Result } from '../../rpc/schema/methods.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { withSimulateMetersOptions } from '../meters-simulate-options.ts';
 import { withNodeOptions } from '../options.ts';
 import { fieldLines, printLine, printNote, printResult, tableLines, timeText } from '../output.ts';
+import { warningLines } from '../warning-lines.ts';
 
 type Listed = Result<'meters_list'>;
 
@@ -43,7 +45,7 @@ function listCommand(y: Argv): Argv {
     async (args) => {
       const { findNode } = await import('../target.ts');
       const list = await (await findNode(args)).client.call('meters_list');
-      printResult(args.json, list, () => listLines(list));
+      printResult(args.json, list, () => [...listLines(list), ...warningLines(list)]);
     },
   );
 }

@@ -1,12 +1,14 @@
 /** `wattmesh status` and `wattmesh peers`. */
+
 import type { Argv } from 'yargs';
 import { withNodeOptions } from '../options.ts';
 import { fieldLines, printResult, tableLines, timeText } from '../output.ts';
+import { warningLines } from '../warning-lines.ts';
 
 export function statusCommand(y: Argv): Argv {
   return y.command(
     'status',
-    'what a node is and how it is',
+    'identity, health and warnings of a node',
     (options) =>
       withNodeOptions(options)
         .example('$0 status', 'the first node of the testnet that answers')
@@ -37,6 +39,7 @@ export function statusCommand(y: Argv): Argv {
           ['ready', health.ready ? 'yes' : 'no'],
         ]),
         ...health.checks.map((check) => `  ${check.ok ? 'ok    ' : 'not ok'} ${check.name}: ${check.detail}`),
+        ...warningLines(health),
       ]);
     },
   );

@@ -1,4 +1,5 @@
 /** What stands around every page: names, state of the node, navigation, the newest blocks. */
+
 import { type ReactNode, useEffect, useState } from 'react';
 import { PAGE_NAMES, type PageName } from '../../rpc/page-names.ts';
 import icon from '../favicon.svg';
@@ -10,6 +11,7 @@ import { BlockStrip } from './block-strip.tsx';
 import { Link, ledgerHref } from './router.tsx';
 import { Search } from './search.tsx';
 import { ThemeChoice } from './theme.tsx';
+import { NodeWarnings } from './warnings.tsx';
 
 const TICK_MS = 1000;
 
@@ -42,6 +44,7 @@ export function Frame({ page, children }: { page: PageName; children: ReactNode 
       </nav>
       <main id="content" tabIndex={-1}>
         <Warnings />
+        <NodeWarnings />
         {children}
       </main>
       <BlockStrip />

@@ -89,6 +89,12 @@ describe('prosumer_getStatement', () => {
     );
   });
 
+  it("labels another member's simulated home from the chain alone", async () => {
+    const { simulated, readings } = await fixture.call('prosumer_getStatement', { id: '3' });
+    expect(simulated).toBe(true);
+    for (const reading of readings) expect(reading.simulated).toBe(!reading.substituted);
+  });
+
   it('refuses what is no member, and steps that run backwards', async () => {
     for (const id of ['fund', 'p-0005']) {
       expect((await fixture.fail('prosumer_getStatement', { id })).data.reason).toBe('PROSUMER_NOT_FOUND');
@@ -152,7 +158,8 @@ describe('a statement in a community of sealed orders', () => {
       receipts: async (id: Uint8Array) => blocks.get(toHex(id))?.execution.receipts ?? null,
       block: async (_: number, id: Uint8Array) => blocks.get(toHex(id))?.block ?? null,
     };
-    const access = { core: { chain, clockMs: () => 0 }, store } as unknown as NodeAccess;
+    const config = { member: null, lab: null };
+    const access = { core: { chain, clockMs: () => 0 }, store, config } as unknown as NodeAccess;
     return { access, hidden: commits.slice(2) };
   }
 

@@ -1,4 +1,5 @@
 /** `prosumer_getStatement`: a member's account, line by line, checked against the state of the ledger. */
+
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { reasonNames } from '../../market/policies/decisions.ts';
 import { commitWindow } from '../../market/windows.ts';
@@ -15,6 +16,7 @@ import { accountOf, genesisOf, isFinal, nameOf, type Queries } from './queries.t
 import { firstHeightAt, mainChainFrom } from './receipt-walk.ts';
 import { depositLines, type Line, tradeLines } from './statement-lines.ts';
 import { createPolicyHistory } from './statement-policies.ts';
+import { labelSimulated } from './statement-simulated.ts';
 import type { TariffParts } from './statement-tariff.ts';
 
 type Statement = Result<'prosumer_getStatement'>;
@@ -61,6 +63,7 @@ async function getStatement(
   const balance = creditNanoEur - debitNanoEur;
   const amount = lines.reduce((sum, { line }) => sum + line.amountNanoEur, 0n);
   const closing = balance - later;
+  readings.sort((a, b) => a.step - b.step);
   lines.sort((a, b) => a.line.step - b.line.step || a.node.height - b.node.height);
   return {
     member: accountName(member),
@@ -74,7 +77,7 @@ async function getStatement(
     laterNanoEur: moneyToJson(later),
     balanceNanoEur: moneyToJson(balance),
     lines: lines.map((posted) => rowOf(queries, posted)),
-    readings: readings.sort((a, b) => a.step - b.step),
+    ...(await labelSimulated(access, nodes, member, readings)),
     totals: totalsOf(lines.map(({ line }) => line)),
     asOf: { height: tip.height, hash: tip.idHex },
   };

@@ -1,6 +1,8 @@
 /** Signed meter readings of members, and of the feeder that serves them all. */
+
 import { NETWORK_OPERATOR } from '../../protocol/accounts.ts';
 import { payloadOf } from '../../protocol/codec.ts';
+import type { Account } from '../../protocol/state.ts';
 import type { TransactionBody } from '../../protocol/types.ts';
 import type { BlockContext } from '../context.ts';
 import { meterLimitWh } from '../limits.ts';
@@ -57,14 +59,23 @@ function checkReading(context: BlockContext, body: TransactionBody): Violation |
   if (sequence !== 0) return violation('TX_OVER_QUOTA', 'one reading per meter and step, with sequence 0');
   if (context.hasReading(step, account)) return violation('TX_DUPLICATE', `account ${account} has a reading`);
   if (isFeeder) return checkFeeder(context, body);
-  const last = context.ledger.account(account);
+  return checkMemberRegisters(context, body, context.ledger.account(account), payloadOf(body, 'reading'));
+}
+
+/** Checks a member's reading against its last settled registers and its connection. */
+export function checkMemberRegisters(
+  context: Pick<BlockContext, 'genesis' | 'state'>,
+  { step, account }: Pick<TransactionBody, 'step' | 'account'>,
+  last: Readonly<Account>,
+  reading: Registers,
+): Violation | null {
   if (step < last.nextMeteredStep) {
     return violation('READING_BACKWARDS', `step ${step} was settled, or is from before the member joined`);
   }
   const steps = step + 1 - last.nextMeteredStep;
   const connectionWh = connectionLimitWh(context.genesis, context.state.member(account).connectionW) * steps;
   const limitWh = Math.min(connectionWh, meterLimitWh(context.state.memberCount()));
-  return checkRegisters(last, payloadOf(body, 'reading'), limitWh);
+  return checkRegisters(last, reading, limitWh);
 }
 
 export const readingRule: Rule = {

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { hash, limitParam, ms, text, uint } from './common.ts';
 import { method } from './method.ts';
+import { warningFields } from './warnings.ts';
 
 function meterId() {
   return z.string().regex(/^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$/);
@@ -76,6 +77,7 @@ export const meterMethods = {
         syncP99Ms: uint()
           .nullable()
           .describe('99 of 100 of the latest writes took no longer; null: none yet'),
+        ...warningFields(),
       }),
     example: () => ({
       params: {},

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { accountName, hash, ms, text, uint32 } from './common.ts';
 import { method } from './method.ts';
+import { warningFields } from './warnings.ts';
 
 export const NODE_ROLES = ['miner', 'prosumer', 'regulator', 'oracle', 'network-operator', 'light'] as const;
 
@@ -10,6 +11,7 @@ export function health() {
     live: z.boolean(),
     ready: z.boolean(),
     checks: z.array(z.strictObject({ name: text(40), ok: z.boolean(), detail: text() })),
+    ...warningFields(),
   });
 }
 

@@ -89,6 +89,7 @@ function reading() {
     soldWh: uint().describe('to members'),
     correctedWh: uint(),
     substituted: z.boolean(),
+    simulated: z.boolean().optional().describe('the answering node knows that the home was simulated'),
     bonusBps: bps(),
     penaltyBps: bps(),
     reasons: z.array(text(40)).describe('why the regulator counted'),
@@ -122,6 +123,7 @@ function statement() {
     ),
     laterNanoEur: nanoEur().describe('sum of the lines of later steps, posted already'),
     balanceNanoEur: nanoEur().describe('on the account at asOf: closing and later together'),
+    simulated: z.boolean().optional().describe('some or all of the energy is that of a simulated home'),
     lines: z.array(line()),
     readings: z.array(reading()).describe('settlement line of each settled step'),
     totals: z.strictObject({

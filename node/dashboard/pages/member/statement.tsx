@@ -13,6 +13,7 @@ export function Statement({ id }: { id: string }) {
     <Await query={statement}>
       {(data) => (
         <>
+          {data.simulated && <p className="notice">{messages.app.simulated}</p>}
           <Figures source={ledgerHref('account', id)}>
             <Figure label={text.opening} value={money(data.openingNanoEur)} />
             <Figure

@@ -1,0 +1,57 @@
+/** Warnings about the wholesale price that the chain uses. */
+import type { NodeConfig } from '../../config/node-config.ts';
+import { lastObserved, MIN_REPORTS } from '../../market/observations.ts';
+import type { MarketScalars } from '../../protocol/state.ts';
+import type { Genesis } from '../../protocol/types.ts';
+import type { Warning } from '../../rpc/schema/warnings.ts';
+
+type PriceConfig = Pick<NodeConfig, 'feeds' | 'oracle'>;
+
+const perMwh = (microEurPerKwh: number): string => `${microEurPerKwh / 1000} EUR/MWh`;
+
+/** `market` is null when the chain state is unavailable; only the genesis is checked then. */
+export function priceWarnings(
+  config: PriceConfig,
+  genesis: Genesis,
+  market: MarketScalars | null,
+): Warning[] {
+  const { params, oracles } = genesis;
+  if (oracles.length < MIN_REPORTS) {
+    const unused = config.feeds.prices === null ? '' : ', so feeds.prices has no effect on settlement';
+    return [
+      {
+        code: 'PRICE_DEFAULT',
+        message:
+          `every step uses the default wholesale price of ${perMwh(params.defaultWholesaleMicroEurPerKwh)}: ` +
+          `a price needs reports from ${MIN_REPORTS} oracles and this chain has ${oracles.length}${unused}`,
+        remedy:
+          'use a chain with at least three oracles, for example: wattmesh testnet up --prices FILE --date DAY; a tariff with bands does not depend on this price',
+      },
+    ];
+  }
+  if (market === null || market.wholesaleStepPlus1 >= market.nextToClear) return [];
+  const step = market.nextToClear - 1;
+  const since = market.wholesaleStepPlus1;
+  const isStale = since > 0 && step + 1 - since <= params.observationMaxAgeSteps;
+  const price = perMwh(lastObserved(params, market, step).wholesaleMicroEurPerKwh);
+  const used = isStale ? `the wholesale price of step ${since - 1}` : 'the default wholesale price';
+  return [
+    {
+      code: isStale ? 'PRICE_STALE' : 'PRICE_DEFAULT',
+      message: `step ${step} uses ${used}, ${price}: fewer than ${MIN_REPORTS} oracles have reported since step ${since}`,
+      remedy:
+        'run wattmesh status on each oracle node: it must be running, with a price file that covers these steps',
+    },
+  ];
+}
+
+export function priceNotices({ feeds, oracle }: PriceConfig, { oracles }: Genesis): Warning[] {
+  if (oracle === null || feeds.prices !== null || oracles.length < MIN_REPORTS) return [];
+  return [
+    {
+      code: 'PRICES_SIMULATED',
+      message: 'this oracle reports simulated wholesale prices',
+      remedy: 'for real prices, set feeds.prices in node.json, or create the testnet with --prices',
+    },
+  ];
+}

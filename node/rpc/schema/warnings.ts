@@ -1,0 +1,40 @@
+/** Conditions under which a running node bills something other than measured energy at reported prices. */
+import * as z from 'zod';
+
+export const WARNING_CODES = [
+  'METER_DISCONNECTED',
+  'METER_REFUSED',
+  'READING_REFUSED',
+  'READING_SUBSTITUTED',
+  'PRICE_DEFAULT',
+  'PRICE_STALE',
+  'PRICE_FILE_GAP',
+  'PRICE_FILE_ENDED',
+  'PRICE_FILE_ENDS_SOON',
+  'PRICE_FILE_UNREADABLE',
+] as const;
+
+/** Labels of simulated input: normal on a testnet, so they are kept apart from warnings. */
+export const NOTICE_CODES = ['HOME_SIMULATED', 'PRICES_SIMULATED'] as const;
+
+function warning() {
+  return z.strictObject({
+    code: z.enum([...WARNING_CODES, ...NOTICE_CODES]),
+    message: z.string().describe('effect and cause'),
+    remedy: z.string(),
+  });
+}
+export type Warning = z.infer<ReturnType<typeof warning>>;
+
+export interface WarningReport {
+  warnings: Warning[];
+  notices: Warning[];
+}
+
+/** Optional because older nodes do not send them. */
+export function warningFields() {
+  return {
+    warnings: z.array(warning()).optional().describe('current metering and price problems'),
+    notices: z.array(warning()).optional().describe('inputs that are simulated'),
+  };
+}
