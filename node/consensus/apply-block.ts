@@ -1,11 +1,7 @@
-/** Execution of a block: the one function by which every full node re-makes and verifies the whole market. */
+/** Validates and builds block bodies: limits, order, signatures and roots around the market's `executeBlock`. */
 
-import { checkEnergyConservation } from '../market/conservation.ts';
-import { type BlockContext, createBlockContext } from '../market/context.ts';
-import { totalBalanceNanoEur } from '../market/ledger.ts';
-import { runDuePhases } from '../market/pipeline.ts';
-import { noteRevealAuthor } from '../market/rules/sealed.ts';
-import { applyTransaction } from '../market/transactions.ts';
+import type { BlockInput } from '../market/context.ts';
+import { executeBlock } from '../market/pipeline.ts';
 import { type Violation, violation } from '../market/violation.ts';
 import {
   blockId,
@@ -27,7 +23,6 @@ import {
   Transactions,
 } from '../protocol/types.ts';
 import { equalBytes, toHex } from '../util/bytes.ts';
-import { assert } from '../util/errors.ts';
 import type { ChainRules } from './header.ts';
 import { signersName, signersOf } from './signers.ts';
 import { FLOOR_TARGET, isBelowTarget } from './target.ts';
@@ -65,25 +60,15 @@ function checkSigned(
   return checkSignatures(rules, parentState, transaction);
 }
 
-function begin(rules: ChainRules, input: ExecutionInput): BlockContext {
-  const context = createBlockContext({
-    genesis: rules.genesis,
-    genesisRoot: rules.genesisRoot,
-    state: input.parentState.fork(),
-    clockMs: input.clockMs,
-    height: input.height,
-    author: input.author,
-  });
-  runDuePhases(context);
-  noteRevealAuthor(context);
-  return context;
+function forkParent({ genesis, genesisRoot }: ChainRules, input: ExecutionInput): BlockInput {
+  const { clockMs, height, author } = input;
+  return { genesis, genesisRoot, state: input.parentState.fork(), clockMs, height, author };
 }
 
-function finish(context: BlockContext, transactions: readonly Transaction[]): Execution {
-  const { state, receipts, ledger } = context;
-  ledger.flush();
-  checkEnergyConservation(receipts);
-  assert(totalBalanceNanoEur(state) === 0n, 'the sum of all balances is not zero');
+function withRoots(
+  { state, receipts }: Pick<Execution, 'state' | 'receipts'>,
+  transactions: readonly Transaction[],
+): Execution {
   return {
     state,
     receipts,
@@ -179,12 +164,14 @@ export function executeBody(
 ): Execution | Violation {
   const malformed = checkBody(rules, input.parentState, body);
   if (malformed) return malformed;
-  const context = begin(rules, input);
-  for (const [i, transaction] of body.transactions.entries()) {
-    const refused = applyTransaction(context, transaction.body);
-    if (refused) return violation(refused.code, `transaction ${i}: ${refused.message}`);
-  }
-  return finish(context, body.transactions);
+  const executed = executeBlock(forkParent(rules, input), (apply) => {
+    for (const [i, transaction] of body.transactions.entries()) {
+      const refused = apply(transaction.body);
+      if (refused) return violation(refused.code, `transaction ${i}: ${refused.message}`);
+    }
+    return null;
+  });
+  return executed.outcome ?? withRoots(executed, body.transactions);
 }
 
 /**
@@ -202,28 +189,27 @@ export function buildBody(
   refused: { transaction: Transaction; violation: Violation }[];
 } {
   const { maxBlockTransactions, maxBlockBytes } = rules.genesis.params;
-  const context = begin(rules, input);
   const transactions: Transaction[] = [];
   const refused: { transaction: Transaction; violation: Violation }[] = [];
   const slots = new Set<string>();
   let bytes = BLOCK_OVERHEAD_BYTES;
-  for (const transaction of [...candidates].sort(compareTransactions)) {
-    if (transactions.length === maxBlockTransactions) break;
-    const size = transactionBytes(transaction);
-    const slot = slotKey(transaction.body);
-    if (slots.has(slot) || bytes + size > maxBlockBytes) continue;
-    const broken =
-      checkSigned(rules, input.parentState, transaction, isKnown) ??
-      applyTransaction(context, transaction.body);
-    if (broken) {
-      refused.push({ transaction, violation: broken });
-    } else {
-      slots.add(slot);
-      transactions.push(transaction);
-      bytes += size;
+  const executed = executeBlock(forkParent(rules, input), (apply) => {
+    for (const transaction of [...candidates].sort(compareTransactions)) {
+      if (transactions.length === maxBlockTransactions) break;
+      const size = transactionBytes(transaction);
+      const slot = slotKey(transaction.body);
+      if (slots.has(slot) || bytes + size > maxBlockBytes) continue;
+      const broken = checkSigned(rules, input.parentState, transaction, isKnown) ?? apply(transaction.body);
+      if (broken) {
+        refused.push({ transaction, violation: broken });
+      } else {
+        slots.add(slot);
+        transactions.push(transaction);
+        bytes += size;
+      }
     }
-  }
-  return { transactions, execution: finish(context, transactions), refused };
+  });
+  return { transactions, execution: withRoots(executed, transactions), refused };
 }
 
 /** Header, signature and offsets of an encoded block, rounded up. */

@@ -54,14 +54,13 @@ export function emptyReceipts(): Receipts {
   };
 }
 
-export function createBlockContext(given: {
-  genesis: Genesis;
-  genesisRoot: Uint8Array;
-  state: StateStore;
-  clockMs: number;
-  height: number;
-  author: number;
-}): BlockContext {
+/** The state that a block executes on, and its position in the chain. */
+export type BlockInput = Pick<
+  BlockContext,
+  'genesis' | 'genesisRoot' | 'state' | 'clockMs' | 'height' | 'author'
+>;
+
+export function createBlockContext(given: BlockInput): BlockContext {
   const books = new Map<number, Map<number, BookUse>>();
   const readings = new Map<number, Set<number>>();
   const { state } = given;

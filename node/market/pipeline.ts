@@ -1,17 +1,42 @@
 /**
- * The due phases of market steps: at most four per block, as many as fit its receipts, oldest first; an outage closes
- * as one range.
+ * Block execution. Due market phases run first: at most four per block, as many as fit its receipts, oldest first; an
+ * outage closes as one range.
  */
-import { STEP_RING } from '../protocol/types.ts';
+import { STEP_RING, type TransactionBody } from '../protocol/types.ts';
+import { assert } from '../util/errors.ts';
 import { clearStep } from './clear.ts';
-import type { BlockContext } from './context.ts';
+import { checkEnergyConservation } from './conservation.ts';
+import { type BlockContext, type BlockInput, createBlockContext } from './context.ts';
+import { totalBalanceNanoEur } from './ledger.ts';
 import { hasRoom } from './limits.ts';
 import { applyPending } from './rules/sanctions.ts';
-import { clearDueMs } from './rules/sealed.ts';
+import { clearDueMs, noteRevealAuthor } from './rules/sealed.ts';
 import { settleStep } from './settle.ts';
+import { applyTransaction } from './transactions.ts';
+import type { Violation } from './violation.ts';
 import { deliveryStartMs, readingWindow } from './windows.ts';
 
 export const MAX_PHASES_PER_BLOCK = 4;
+
+/**
+ * Executes one block, mutating `input.state`: due phases, transactions, then the energy and money invariants (throws if
+ * one fails). `include` passes each transaction to `apply`, which returns a violation and changes nothing if it is
+ * invalid. The return value of `include` becomes `outcome`.
+ */
+export function executeBlock<T>(
+  input: BlockInput,
+  include: (apply: (body: TransactionBody) => Violation | null) => T,
+): Pick<BlockContext, 'state' | 'receipts' | 'bonusesDueNanoEur'> & { outcome: T } {
+  const context = createBlockContext(input);
+  runDuePhases(context);
+  noteRevealAuthor(context);
+  const outcome = include((body) => applyTransaction(context, body));
+  context.ledger.flush();
+  const { state, receipts, bonusesDueNanoEur } = context;
+  checkEnergyConservation(receipts);
+  assert(totalBalanceNanoEur(state) === 0n, 'the sum of all balances is not zero');
+  return { state, receipts, bonusesDueNanoEur, outcome };
+}
 
 /** Performs what is due at the block's market clock. */
 export function runDuePhases(context: BlockContext): void {

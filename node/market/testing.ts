@@ -17,14 +17,10 @@ import {
   type TransactionBody,
 } from '../protocol/types.ts';
 import { assert } from '../util/errors.ts';
-import { checkEnergyConservation } from './conservation.ts';
-import { createBlockContext } from './context.ts';
-import { totalBalanceNanoEur } from './ledger.ts';
-import { runDuePhases } from './pipeline.ts';
+import { executeBlock } from './pipeline.ts';
 import { startErrorsBps } from './prediction/params.ts';
 import { openAccount, registrantOf } from './rules/joining.ts';
-import { commitmentOf, noteRevealAuthor } from './rules/sealed.ts';
-import { applyTransaction } from './transactions.ts';
+import { commitmentOf } from './rules/sealed.ts';
 import type { Violation } from './violation.ts';
 import { deliveryStartMs } from './windows.ts';
 
@@ -232,16 +228,10 @@ export function createTestMarket(genesis: GenesisValue, initial = createTestStat
     block(clockMs, bodies = [], author = 0) {
       const genesisRoot = state.genesisRoot;
       height++;
-      const at = { clockMs, height, author };
-      const context = createBlockContext({ genesis, genesisRoot, state: state.fork(), ...at });
-      runDuePhases(context);
-      noteRevealAuthor(context);
-      const violations = bodies.map((body) => applyTransaction(context, body));
-      context.ledger.flush();
-      checkEnergyConservation(context.receipts);
-      assert(totalBalanceNanoEur(context.state) === 0n, 'money was made or lost');
-      state = context.state;
-      return { receipts: context.receipts, violations };
+      const input = { genesis, genesisRoot, state: state.fork(), clockMs, height, author };
+      const { receipts, outcome } = executeBlock(input, (apply) => bodies.map(apply));
+      state = input.state;
+      return { receipts, violations: outcome };
     },
     accept(clockMs, bodies, author) {
       const { receipts, violations } = market.block(clockMs, bodies, author);

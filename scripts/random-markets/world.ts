@@ -2,11 +2,8 @@
  * One random community whose steps are markets. In some of them the same transactions are executed once more, in a
  * random order spread over two blocks: both must give the same trades, settlements and balances.
  */
-import { checkEnergyConservation } from '../../node/market/conservation.ts';
-import { createBlockContext } from '../../node/market/context.ts';
-import { runDuePhases } from '../../node/market/pipeline.ts';
+import { executeBlock } from '../../node/market/pipeline.ts';
 import { createTestState } from '../../node/market/testing.ts';
-import { applyTransaction } from '../../node/market/transactions.ts';
 import { deliveryStartMs } from '../../node/market/windows.ts';
 import type { Receipts } from '../../node/protocol/receipts.ts';
 import type { StateStore } from '../../node/protocol/state-store.ts';
@@ -49,12 +46,9 @@ function createChain(genesis: Genesis): Chain {
     state,
     execute(clockMs, bodies) {
       height++;
-      const context = createBlockContext({ genesis, genesisRoot, state, clockMs, height, author: AUTHOR });
-      runDuePhases(context);
-      const included = bodies.filter((body) => applyTransaction(context, body) === null);
-      context.ledger.flush();
-      checkEnergyConservation(context.receipts);
-      return { receipts: context.receipts, included };
+      const input = { genesis, genesisRoot, state, clockMs, height, author: AUTHOR };
+      const { receipts, outcome } = executeBlock(input, (apply) => bodies.filter((body) => !apply(body)));
+      return { receipts, included: outcome };
     },
   };
 }

@@ -7,13 +7,7 @@ import { FUND } from '../../protocol/accounts.ts';
 import { createBody, kindOf, payloadOf } from '../../protocol/codec.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import type { Genesis, Policy, TransactionBody } from '../../protocol/types.ts';
-import { assert } from '../../util/errors.ts';
-import { checkEnergyConservation } from '../conservation.ts';
-import { createBlockContext } from '../context.ts';
-import { totalBalanceNanoEur } from '../ledger.ts';
-import { runDuePhases } from '../pipeline.ts';
-import { noteRevealAuthor } from '../rules/sealed.ts';
-import { applyTransaction } from '../transactions.ts';
+import { executeBlock } from '../pipeline.ts';
 import { createTallyBook, type Tally } from './tally.ts';
 
 /** What of a block its execution reads. */
@@ -65,17 +59,13 @@ export function createChainReplay(options: ReplayOptions): ChainReplay {
   return {
     take({ height, clockMs, author, bodies }) {
       if (policy !== null) sortPending(state);
-      const context = createBlockContext({ genesis, genesisRoot, state, clockMs, height, author });
-      runDuePhases(context);
-      noteRevealAuthor(context);
-      for (const body of bodies) {
-        const broken = applyTransaction(context, policy === null ? body : underPolicy(body, options, policy));
-        if (broken !== null) refused.set(broken.code, (refused.get(broken.code) ?? 0) + 1);
-      }
-      context.ledger.flush();
-      checkEnergyConservation(context.receipts);
-      assert(totalBalanceNanoEur(state) === 0n, 'the sum of all balances is not zero');
-      book.add(context.receipts, state.policy());
+      const { receipts, outcome } = executeBlock(
+        { genesis, genesisRoot, state, clockMs, height, author },
+        (apply) =>
+          bodies.flatMap((body) => apply(policy === null ? body : underPolicy(body, options, policy)) ?? []),
+      );
+      for (const { code } of outcome) refused.set(code, (refused.get(code) ?? 0) + 1);
+      book.add(receipts, state.policy());
     },
     nextToSettle: () => state.market().nextToSettle,
     stateRoot: () => state.root(),
