@@ -3,7 +3,14 @@
  * weather and prices of a preset, and every rule of the market block by block. The same seed has the same homes, dice
  * and prices under every objective.
  */
-import { createExecutor, type Executor } from '../host/simulation/market-only/executor.ts';
+
+import { createGenesisState } from '../consensus/genesis.ts';
+import {
+  flowOf,
+  type HouseFlow,
+  type Participants,
+  runBlocks,
+} from '../host/simulation/market-only/runner.ts';
 import { ASK, BID } from '../market/clearing/interface.ts';
 import { createTallyBook } from '../market/counterfactual/tally.ts';
 import { communityCostNanoEur } from '../market/kpi/bills.ts';
@@ -19,18 +26,13 @@ import {
   type ResponsePolicy,
   type World,
 } from '../market/policies/response.ts';
-import { connectionLimitWh, deliveryStartMs } from '../market/windows.ts';
-import { createBody } from '../protocol/codec.ts';
-import type { Genesis, TransactionBody } from '../protocol/types.ts';
+import type { StateStore } from '../protocol/state-store.ts';
+import type { Genesis } from '../protocol/types.ts';
 import { valueNanoEur } from '../protocol/units.ts';
 import { createRng, deriveSeed, type Rng } from '../util/rng.ts';
 import { genesisUnder, objectiveOf, type StudiedCommunity } from './market-only-community.ts';
 
-/** Below this an order is worth nothing, as for the daemon's agents. */
-const MIN_ORDER_WH = 10;
 const MODEL_CONNECTION_W = 15_000;
-const BLOCKS_BEFORE = 2;
-const BLOCKS_AFTER = 2;
 /** Of a day's load this part may run at any time of the day (boiler, car, washing), in so many pieces. */
 const FLEXIBLE_SHARE = 0.3;
 const CHUNKS_PER_DAY = 3;
@@ -116,33 +118,15 @@ function worldOf({ genesis, nature, seed }: StudiedCommunity): World {
   };
 }
 
-interface Flow {
-  loadWh: number;
-  pvWh: number;
-  chargedWh: number;
-  dischargedWh: number;
-}
-
 /** A member between two blocks. */
-interface Answering {
+interface RespondingMember {
   home: Household;
   storedWh: number;
   /** Until the step is delivered. */
   plans: Map<number, Plan>;
-  importRegisterWh: number;
-  exportRegisterWh: number;
 }
 
-interface Running {
-  genesis: Genesis;
-  world: World;
-  policy: ResponsePolicy;
-  executor: Executor;
-  members: Answering[];
-  flows: Flow[][];
-}
-
-function standingOf({ executor: { state } }: Running, account: number): Standing {
+function standingOf(state: StateStore, account: number): Standing {
   const { p2pSteps, gridSteps, bonusBps, penaltyBps, brokenSteps } = state.account(account);
   const { suspendedUntilStep } = state.member(account);
   return {
@@ -156,68 +140,48 @@ function standingOf({ executor: { state } }: Running, account: number): Standing
 }
 
 /** What the battery holds before `step`, as far as the member knows: the step before is not delivered yet. */
-function expectedStoredWh({ home, storedWh, plans }: Answering, step: number): number {
+function expectedStoredWh({ home, storedWh, plans }: RespondingMember, step: number): number {
   const coming = plans.get(step - 1);
   if (coming === undefined) return storedWh;
   const rawNetWh = home.pvWh[step - 1]! - coming.loadWh;
   return battery(home, { storedWh, rawNetWh, extraWh: coming.extraWh }).storedWh;
 }
 
-function orders(running: Running, step: number): TransactionBody[] {
-  const { world, policy, members, genesis } = running;
-  if (step < 0 || step >= world.steps) return [];
-  return members.flatMap((member, account) => {
-    const standing = standingOf(running, account);
-    const storedWh = expectedStoredWh(member, step);
-    const planned = plan({ world, policy, home: member.home, standing, storedWh, step });
-    member.plans.set(step, planned);
-    const limitWh = connectionLimitWh(genesis, genesis.members[account]!.connectionW);
-    const energyWh = Math.min(Math.abs(planned.forecastNetWh), limitWh);
-    if (energyWh < MIN_ORDER_WH || standing.suspendedUntilStep > step) return [];
-    const side = planned.forecastNetWh < 0 ? BID : ASK;
-    const payload = { side, energyWh, limitMicroEurPerKwh: planned.limitMicroEurPerKwh };
-    return [createBody({ kind: 'order', step, account, sequence: 0, payload })];
-  });
+function participantsOf(world: World, policy: ResponsePolicy, state: StateStore): Participants {
+  const members = world.homes.map((home): RespondingMember => ({ home, storedWh: 0, plans: new Map() }));
+  return {
+    steps: world.steps,
+    observation: (step) => ({ temperatureCentiC: 2000, wholesaleMicroEurPerKwh: world.wholesale[step]! }),
+    orders: (step) =>
+      members.map((member, account) => {
+        const standing = standingOf(state, account);
+        const storedWh = expectedStoredWh(member, step);
+        const planned = plan({ world, policy, home: member.home, standing, storedWh, step });
+        member.plans.set(step, planned);
+        if (standing.suspendedUntilStep > step) return null;
+        const { forecastNetWh, limitMicroEurPerKwh } = planned;
+        return {
+          side: forecastNetWh < 0 ? BID : ASK,
+          energyWh: Math.abs(forecastNetWh),
+          limitMicroEurPerKwh,
+        };
+      }),
+    deliver: (step) =>
+      members.map((member) => {
+        const { home, storedWh, plans } = member;
+        const { loadWh, extraWh } = plans.get(step)!;
+        plans.delete(step);
+        const pvWh = home.pvWh[step]!;
+        const done = battery(home, { storedWh, rawNetWh: pvWh - loadWh, extraWh });
+        member.storedWh = done.storedWh;
+        return flowOf({ loadWh, pvWh }, -done.netWh, done.storedWh);
+      }),
+  };
 }
 
-function deliver({ world, members, flows }: Running, step: number): TransactionBody[] {
-  if (step < 0 || step >= world.steps) return [];
-  const delivered: Flow[] = [];
-  const readings = members.map((member, account) => {
-    const { home, storedWh } = member;
-    const { loadWh, extraWh } = member.plans.get(step)!;
-    member.plans.delete(step);
-    const pvWh = home.pvWh[step]!;
-    const rawNetWh = pvWh - loadWh;
-    const done = battery(home, { storedWh, rawNetWh, extraWh });
-    member.storedWh = done.storedWh;
-    member.importRegisterWh += Math.max(0, -done.netWh);
-    member.exportRegisterWh += Math.max(0, done.netWh);
-    delivered.push({
-      loadWh,
-      pvWh,
-      chargedWh: Math.max(0, rawNetWh - done.netWh),
-      dischargedWh: Math.max(0, done.netWh - rawNetWh),
-    });
-    const { importRegisterWh, exportRegisterWh } = member;
-    const payload = { importRegisterWh, exportRegisterWh, telemetryRoot: new Uint8Array(32), attested: true };
-    return createBody({ kind: 'reading', step, account, sequence: 0, payload });
-  });
-  flows[step] = delivered;
-  return readings;
-}
-
-function observations({ genesis, world }: Running, step: number): TransactionBody[] {
-  if (step < 0 || step >= world.steps) return [];
-  const payload = { temperatureCentiC: 2000, wholesaleMicroEurPerKwh: world.wholesale[step]! };
-  return genesis.oracles.map((_, account) =>
-    createBody({ kind: 'observation', step, account, sequence: 0, payload }),
-  );
-}
-
-function figuresOf({ world, members }: Running, steps: readonly CommunityStep[]) {
+function figuresOf(world: World, steps: readonly CommunityStep[], lastFlows: readonly HouseFlow[]) {
   const kpis = kpisOf(steps);
-  const leftWh = members.reduce((sum, { storedWh }) => sum + storedWh, 0);
+  const leftWh = lastFlows.reduce((sum, { storedWh }) => sum + storedWh, 0);
   const stored = valueNanoEur(leftWh, world.referenceMicroEurPerKwh);
   return {
     localShare: Number(kpis.localShare),
@@ -277,35 +241,26 @@ export function runObjective(
     policy: { ...community.genesis.policy, objective: objectiveOf(objective) },
   };
   const world = community.world();
-  const members = world.homes.map(
-    (home): Answering => ({
-      home,
-      storedWh: 0,
-      plans: new Map(),
-      importRegisterWh: 0,
-      exportRegisterWh: 0,
-    }),
-  );
-  const policy: ResponsePolicy = { ...genesis.policy, patience };
-  const running: Running = { genesis, world, policy, executor: createExecutor(genesis), members, flows: [] };
+  const state = createGenesisState(genesis);
+  const participants = participantsOf(world, { ...genesis.policy, patience }, state);
   const book = createTallyBook(genesis, { fromStep: 0, toStep: world.steps - 1 });
-  const { executor } = running;
-  const author = genesis.miners[0]!.member;
-  for (let step = -BLOCKS_BEFORE; step < world.steps + BLOCKS_AFTER; step++) {
-    const readings = deliver(running, step - 1);
-    const bodies = [...observations(running, step + 2), ...orders(running, step + 1), ...readings];
-    const { receipts } = executor.execute({ clockMs: deliveryStartMs(genesis, step), author }, bodies);
-    book.add(receipts, genesis.policy);
+  const flows: (readonly HouseFlow[])[] = [];
+  for (const block of runBlocks(genesis, state, participants)) {
+    book.add(block.receipts, genesis.policy);
+    if (block.flows.length > 0) flows.push(block.flows);
   }
   const { steps: settled, suspensions, members: tallies } = book.tally();
   const steps = settled.map((at) => ({
     ...at,
-    members: at.members.map((line) => ({ ...line, ...running.flows[at.step]![line.member]! })),
+    members: at.members.map((line) => {
+      const { loadWh, pvWh, chargedWh, dischargedWh } = flows[at.step]![line.member]!;
+      return { ...line, loadWh, pvWh, chargedWh, dischargedWh };
+    }),
   }));
   const sum = (of: 'bonusNanoEur' | 'penaltyNanoEur') =>
     [...tallies.values()].reduce((total, tally) => total + Number(tally[of]), 0);
   return {
-    ...figuresOf(running, steps),
+    ...figuresOf(world, steps, flows.at(-1)!),
     suspensions: suspensions.length,
     bonusesNanoEur: sum('bonusNanoEur'),
     penaltiesNanoEur: sum('penaltyNanoEur'),

@@ -6,16 +6,16 @@ import {
   type RuleName,
   studyCommunity,
 } from '../../../cli/market-only-community.ts';
+import { createGenesisState } from '../../../consensus/genesis.ts';
 import { AUCTION_RULES } from '../../../market/clearing/auction.ts';
 import { memberBills } from '../../../market/kpi/bills.ts';
 import { kpisOf } from '../../../market/kpi/kpi-table.ts';
 import { communityStepOf } from '../../../market/kpi/settled-step.ts';
 import { installHasher } from '../../hasher.ts';
 import { NODE_BATTERY, type StudyBattery } from './battery-control.ts';
-import { createReplay } from './executor.ts';
 import { createSavingBook } from './reasons.ts';
 import { clearAgain } from './replica.ts';
-import { runStudy, type SettledStep, type StudyOptions } from './run.ts';
+import { replayBlock, runStudy, type SettledStep, type StudyOptions } from './run.ts';
 
 const STEPS = 30;
 
@@ -84,9 +84,11 @@ describe('a study of the market alone', () => {
 
   it('is refused by a node when a block is another', async () => {
     const { genesis } = await study();
-    const replay = createReplay(genesis);
+    const state = createGenesisState(genesis);
     const body = { step: 0, account: 0, sequence: 0, payload: { selector: 12, value: {} } };
-    expect(() => replay.execute({ height: 1, clockMs: 0, author: 0, bodies: [body as never] })).toThrow();
+    expect(() =>
+      replayBlock(genesis, state, { height: 1, clockMs: 0, author: 0, bodies: [body as never] }),
+    ).toThrow();
   });
 
   it('lets nobody know what will happen', async () => {

@@ -1,32 +1,36 @@
-/**
- * A community's market at speed: one block per step, one executing node, every rule in full, and neither work nor
- * network, signatures or negotiation. The same options give the same blocks, receipts and state roots.
- *
- * The block of step s has the clock at which s begins to deliver. It settles step s - 2, whose readings are in, and
- * clears step s; then it takes the orders of step s + 1, observations for step s + 2 and the readings of step s - 1.
- */
+/** A market study whose members forecast, plan and bid like the daemon's agents. Deterministic for given options. */
 import type { MarketView } from '../../../agent/interface.ts';
 import { createOutlook, type Outlook } from '../../../agent/outlook.ts';
 import { createPriceMemory, type PriceMemory } from '../../../agent/price-memory.ts';
 import type { PricingStrategy } from '../../../agent/pricing.ts';
 import type { PastStep } from '../../../agent/rehearsal.ts';
 import { createSizing, type SizingName } from '../../../agent/sizing.ts';
+import { executeBody, isViolation } from '../../../consensus/apply-block.ts';
+import { createGenesisState } from '../../../consensus/genesis.ts';
 import type { SettledStep as MarketStep } from '../../../market/kpi/settled-step.ts';
 import { forecastReference } from '../../../market/observations.ts';
 import { type AggregatorPrices, stepPrices } from '../../../market/tariff.ts';
-import { deliveryStartMs, openSteps, stepsPerDay } from '../../../market/windows.ts';
-import { createBody } from '../../../protocol/codec.ts';
+import { openSteps, stepsPerDay } from '../../../market/windows.ts';
 import type { ClearingReceipt, Receipts, SettlementLine, Trade } from '../../../protocol/receipts.ts';
 import type { OrderEntry } from '../../../protocol/state.ts';
-import type { Genesis, TransactionBody } from '../../../protocol/types.ts';
+import type { StateStore } from '../../../protocol/state-store.ts';
+import type { Genesis } from '../../../protocol/types.ts';
 import { toHex } from '../../../util/bytes.ts';
 import { assert } from '../../../util/errors.ts';
+import { getOrInsert } from '../../../util/maps.ts';
 import { USUAL_COURSE } from '../../usual-course.ts';
 import { NODE_BATTERY, type StudyBattery } from './battery-control.ts';
-import { createExecutor, createReplay, type Executor, type Refusal } from './executor.ts';
 import { createOwnForecast, createPerfectForecast } from './forecast.ts';
 import type { Nature } from './nature.ts';
-import { createStudyMember, type HouseFlow, type StudyMember } from './planner.ts';
+import { createStudyMember, type StudyMember } from './planner.ts';
+import {
+  BLOCKS_AFTER,
+  BLOCKS_BEFORE,
+  type HouseFlow,
+  type Participants,
+  runBlocks,
+  type StudyBlock,
+} from './runner.ts';
 
 export interface StudyOptions {
   readonly genesis: Genesis;
@@ -60,16 +64,12 @@ export interface SettledStep extends MarketStep {
 export interface StudyResult {
   readonly blocks: number;
   readonly transactions: number;
-  readonly refusals: readonly Refusal[];
+  readonly refusals: StudyBlock['refusals'];
   /** After the last block, and at the end of every day, by height. */
   readonly stateRoot: string;
   readonly dailyRoots: readonly { height: number; stateRoot: string }[];
   readonly replayedBlocks: number;
 }
-
-/** Blocks before step 0 whose order windows are open, and after the last step until it is settled. */
-const BLOCKS_BEFORE = 2;
-const BLOCKS_AFTER = 2;
 
 /** What a step has until it is settled. */
 interface OpenStep {
@@ -82,15 +82,13 @@ interface OpenStep {
 
 interface Study {
   readonly options: StudyOptions;
-  readonly executor: Executor;
+  readonly state: StateStore;
   readonly members: readonly StudyMember[];
   /** One for all, for all see the same chain. */
   readonly outlook: Outlook;
   /** By zone: what everybody can read of past prices. */
   readonly memories: readonly PriceMemory[];
   readonly open: Map<number, OpenStep>;
-  readonly refusals: Refusal[];
-  transactions: number;
 }
 
 function createStudy(options: StudyOptions): Study {
@@ -108,7 +106,6 @@ function createStudy(options: StudyOptions): Study {
         : createOwnForecast({ genesis, member, outlook });
     return createStudyMember({
       genesis,
-      account,
       member,
       forecast: own,
       past: forecast === 'perfect' ? [] : pastOf(nature, account),
@@ -120,16 +117,7 @@ function createStudy(options: StudyOptions): Study {
       seed: agentSeeds[account]!,
     });
   });
-  return {
-    options,
-    executor: createExecutor(genesis),
-    members,
-    outlook,
-    memories,
-    open: new Map(),
-    refusals: [],
-    transactions: 0,
-  };
+  return { options, state: createGenesisState(genesis), members, outlook, memories, open: new Map() };
 }
 
 /** What a member knows of its home from before the study. */
@@ -141,8 +129,7 @@ function pastOf({ past }: Nature, account: number): PastStep[] {
 }
 
 /** What the chain shows before a block; members differ in their factors and suspensions. */
-function viewOf({ options, executor }: Study, clockMs: number): MarketView {
-  const { state } = executor;
+function viewOf({ options, state }: Study, clockMs: number, height: number): MarketView {
   const { genesis } = options;
   const { wholesaleMicroEurPerKwh, temperatureCentiC } = state.market();
   const references = new Map<number, number>();
@@ -155,7 +142,7 @@ function viewOf({ options, executor }: Study, clockMs: number): MarketView {
   }
   return {
     clockMs,
-    height: executor.height(),
+    height,
     wholesaleMicroEurPerKwh,
     temperatureCentiC,
     references,
@@ -166,7 +153,7 @@ function viewOf({ options, executor }: Study, clockMs: number): MarketView {
   };
 }
 
-function memberView({ executor: { state } }: Study, view: MarketView, account: number): MarketView {
+function memberView({ state }: Study, view: MarketView, account: number): MarketView {
   const { bonusBps, penaltyBps } = state.account(account);
   return { ...view, bonusBps, penaltyBps, suspendedUntilStep: state.member(account).suspendedUntilStep };
 }
@@ -185,44 +172,34 @@ function expectedPrices({ options, outlook }: Study, first: number, view: Market
   });
 }
 
-function isStudied({ options }: Study, step: number): boolean {
-  return step >= 0 && step < options.nature.steps;
-}
-
-function observations(study: Study, step: number): TransactionBody[] {
+function participantsOf(study: Study): Participants {
+  const { members, outlook } = study;
   const { genesis, nature } = study.options;
-  if (!isStudied(study, step)) return [];
-  const payload = {
-    temperatureCentiC: nature.temperatureCentiC[step]!,
-    wholesaleMicroEurPerKwh: nature.wholesaleMicroEurPerKwh[step]!,
+  let view: MarketView;
+  return {
+    steps: nature.steps,
+    beforeBlock(clockMs, parentHeight) {
+      view = viewOf(study, clockMs, parentHeight);
+      outlook.observe(view);
+    },
+    observation: (step) => ({
+      temperatureCentiC: nature.temperatureCentiC[step]!,
+      wholesaleMicroEurPerKwh: nature.wholesaleMicroEurPerKwh[step]!,
+    }),
+    orders(step) {
+      const prices = step % stepsPerDay(genesis) === 0 ? expectedPrices(study, step, view) : null;
+      return members.map((member, account) => {
+        const own = memberView(study, view, account);
+        if (prices !== null) member.plan(step, prices, own);
+        return member.order(step, own);
+      });
+    },
+    deliver: (step) =>
+      members.map((member, account) => {
+        const at = account * nature.steps + step;
+        return member.deliver(step, { loadWh: nature.loadWh[at]!, pvWh: nature.pvWh[at]! });
+      }),
   };
-  return genesis.oracles.map((_, account) =>
-    createBody({ kind: 'observation', step, account, sequence: 0, payload }),
-  );
-}
-
-function orders(study: Study, step: number, view: MarketView): TransactionBody[] {
-  const { options, members } = study;
-  if (!isStudied(study, step)) return [];
-  const perDay = stepsPerDay(options.genesis);
-  const prices = step % perDay === 0 ? expectedPrices(study, step, view) : null;
-  return members.flatMap((member, account) => {
-    const own = memberView(study, view, account);
-    if (prices !== null) member.plan(step, prices, own);
-    return member.order(step, own) ?? [];
-  });
-}
-
-function deliver(study: Study, step: number): TransactionBody[] {
-  const { options, members, open } = study;
-  const { nature } = options;
-  if (!isStudied(study, step)) return [];
-  const delivered = members.map((member, m) => {
-    const at = m * nature.steps + step;
-    return member.deliver(step, { loadWh: nature.loadWh[at]!, pvWh: nature.pvWh[at]! });
-  });
-  open.get(step)!.flows = delivered.map(({ flow }) => flow);
-  return delivered.map(({ reading }) => reading);
 }
 
 /** Members read the prices of what cleared. */
@@ -238,8 +215,20 @@ function remember({ options, outlook, memories }: Study, clearing: ClearingRecei
 }
 
 /** Sorts what a block decided into the steps that are still open; hands over those that it settled. */
-function record(study: Study, receipts: Receipts, bonusesDueNanoEur: bigint): void {
-  const { options, open } = study;
+function record(study: Study, block: StudyBlock): void {
+  const { options, open, state } = study;
+  const { receipts, bonusesDueNanoEur, flows } = block;
+  if (flows.length > 0) open.get(block.step - 1)!.flows = flows;
+  const next = block.step + 1;
+  if (next >= 0 && next < options.nature.steps) {
+    open.set(next, {
+      orders: state.orders(next),
+      clearing: null,
+      bonusesDueNanoEur: 0n,
+      trades: [],
+      flows: [],
+    });
+  }
   for (const clearing of receipts.clearings) {
     remember(study, clearing);
     // Steps after the study clear too, with empty books.
@@ -248,11 +237,7 @@ function record(study: Study, receipts: Receipts, bonusesDueNanoEur: bigint): vo
   }
   for (const trade of receipts.trades) open.get(trade.step)!.trades.push(trade);
   const settled = new Map<number, SettlementLine[]>();
-  for (const line of receipts.settlements) {
-    const lines = settled.get(line.step);
-    if (lines === undefined) settled.set(line.step, [line]);
-    else lines.push(line);
-  }
+  for (const line of receipts.settlements) getOrInsert(settled, line.step, () => []).push(line);
   for (const [step, lines] of settled) {
     const { clearing, ...rest } = open.get(step)!;
     assert(clearing !== null, `step ${step} is settled before it is cleared`);
@@ -265,32 +250,20 @@ function record(study: Study, receipts: Receipts, bonusesDueNanoEur: bigint): vo
   }
 }
 
-/** One block: `step` begins to deliver at its clock. */
-function runBlock(study: Study, step: number) {
-  const { options, executor, outlook, open } = study;
-  const { genesis } = options;
-  const clockMs = deliveryStartMs(genesis, step);
-  const view = viewOf(study, clockMs);
-  outlook.observe(view);
-  // A member knows its own meter before it orders; in the block readings come last.
-  const readings = deliver(study, step - 1);
-  const candidates = [...observations(study, step + 2), ...orders(study, step + 1, view), ...readings];
-  const author = genesis.miners[executor.height() % genesis.miners.length]!.member;
-  const { block, receipts, refusals, bonusesDueNanoEur } = executor.execute({ clockMs, author }, candidates);
-  if (isStudied(study, step + 1)) {
-    open.set(step + 1, {
-      orders: executor.state.orders(step + 1),
-      clearing: null,
-      bonusesDueNanoEur: 0n,
-      trades: [],
-      flows: [],
-    });
-  }
-  record(study, receipts, bonusesDueNanoEur);
-  options.onReceipts?.(receipts);
-  study.refusals.push(...refusals);
-  study.transactions += block.bodies.length;
-  return block;
+/** Validates a block as a node would, except for signatures, and returns the state after it. */
+export function replayBlock(
+  genesis: Genesis,
+  parentState: StateStore,
+  block: Pick<StudyBlock, 'height' | 'clockMs' | 'author' | 'bodies'>,
+): StateStore {
+  const { height, clockMs, author, bodies } = block;
+  const result = executeBody(
+    { genesis, genesisRoot: parentState.genesisRoot, verifier: { verify: () => false } },
+    { parentState, clockMs, height, author },
+    { transactions: bodies.map((body) => ({ body, signatures: [] })), isKnown: () => true },
+  );
+  assert(!isViolation(result), `block ${height} is refused: ${isViolation(result) ? result.message : ''}`);
+  return result.state;
 }
 
 /** Runs a study to the end of its nature; `signal` ends it between two days. Throws its reason, and broken invariants. */
@@ -301,33 +274,27 @@ export async function runStudy(options: StudyOptions, signal?: AbortSignal): Pro
   const daysAhead = (step: number) => options.reached?.(step + 3 * perDay);
   await daysAhead(0);
   const study = createStudy(options);
-  const { executor } = study;
-  const replay = options.replay ? createReplay(options.genesis) : null;
+  let replayed = options.replay ? createGenesisState(options.genesis) : null;
   const dailyRoots: { height: number; stateRoot: string }[] = [];
-  let replayedBlocks = 0;
-  for (let step = -BLOCKS_BEFORE; step < steps + BLOCKS_AFTER; step++) {
-    const block = runBlock(study, step);
-    const again = replay?.execute(block);
-    if (again !== undefined) replayedBlocks++;
+  const refusals: StudyBlock['refusals'][number][] = [];
+  let transactions = 0;
+  for (const block of runBlocks(options.genesis, study.state, participantsOf(study))) {
+    const { step, height } = block;
+    record(study, block);
+    options.onReceipts?.(block.receipts);
+    refusals.push(...block.refusals);
+    transactions += block.bodies.length;
+    replayed &&= replayBlock(options.genesis, replayed, block);
     if ((step + 1) % perDay !== 0 && step !== steps + BLOCKS_AFTER - 1) continue;
-    const stateRoot = executor.stateRoot();
-    if (again !== undefined) assertSameRoot(stateRoot, again.stateRoot, block.height);
-    dailyRoots.push({ height: block.height, stateRoot });
+    const stateRoot = toHex(study.state.root());
+    if (replayed)
+      assert(stateRoot === toHex(replayed.root()), `block ${height}: replayed state root differs`);
+    dailyRoots.push({ height, stateRoot });
     // Lets an interruption be noticed.
     await new Promise((resume) => setImmediate(resume));
     await daysAhead(step + 1);
     signal?.throwIfAborted();
   }
-  return {
-    blocks: executor.height(),
-    transactions: study.transactions,
-    refusals: study.refusals,
-    stateRoot: executor.stateRoot(),
-    dailyRoots,
-    replayedBlocks,
-  };
-}
-
-function assertSameRoot(stateRoot: string, again: Uint8Array, height: number): void {
-  assert(stateRoot === toHex(again), `block ${height}: executed again, the state root is another`);
+  const { height: blocks, stateRoot } = dailyRoots.at(-1)!;
+  return { blocks, transactions, refusals, stateRoot, dailyRoots, replayedBlocks: replayed ? blocks : 0 };
 }
