@@ -1,5 +1,6 @@
 /** Ridge regression per hour of the day from running moments: a day more of history costs one pass over that day. */
 import { assert } from '../../util/errors.ts';
+import { factor, solveFactored } from '../prices/matrix.ts';
 
 const HOURS = 24;
 
@@ -14,23 +15,9 @@ export function solveRidge(a: Float64Array, b: Float64Array, lambda: number): Fl
   for (let i = 0; i < n; i++) trace += a[i * n + i]!;
   const ridge = Math.max((lambda * trace) / n, 1e-12);
   for (let i = 0; i < n; i++) a[i * n + i]! += ridge;
-  for (let j = 0; j < n; j++) {
-    for (let i = j; i < n; i++) {
-      let sum = a[i * n + j]!;
-      for (let k = 0; k < j; k++) sum -= a[i * n + k]! * a[j * n + k]!;
-      // Rounding may leave a hair below zero where columns depend on one another.
-      a[i * n + j] = i === j ? Math.sqrt(Math.max(sum, 1e-14)) : sum / a[j * n + j]!;
-    }
-  }
+  factor(a, n);
   const x = Float64Array.from(b);
-  for (let i = 0; i < n; i++) {
-    for (let k = 0; k < i; k++) x[i]! -= a[i * n + k]! * x[k]!;
-    x[i]! /= a[i * n + i]!;
-  }
-  for (let i = n - 1; i >= 0; i--) {
-    for (let k = i + 1; k < n; k++) x[i]! -= a[k * n + i]! * x[k]!;
-    x[i]! /= a[i * n + i]!;
-  }
+  solveFactored(a, n, n, x);
   return x;
 }
 
