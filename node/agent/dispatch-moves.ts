@@ -1,5 +1,5 @@
 /** What one interval lets a battery do, and what each change of its charge costs. */
-import { type Battery, chargeLossWh, mostTakenWh, powerLimitWh } from './battery.ts';
+import { type Battery, chargeLossWh, mostTakenWh, powerLimitWh } from '../household/battery.ts';
 
 /** The forecast of one interval. */
 export interface DispatchInterval {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { type Battery, powerLimitWh } from '../household/battery.ts';
 import { createRng, type Rng } from '../util/rng.ts';
-import { type Battery, powerLimitWh } from './battery.ts';
 import {
   type DispatchInterval,
   type DispatchOptions,

@@ -1,7 +1,8 @@
 /** Self-balancing with foresight: when to charge and discharge, given a forecast of the own net load and both tariffs. */
+
+import { type Battery, type BatteryResult, greedyBattery, powerLimitWh } from '../household/battery.ts';
 import { BPS_ONE, floorDiv, valueNanoEur } from '../protocol/units.ts';
 import { assert } from '../util/errors.ts';
-import { type Battery, type BatteryResult, greedyBattery, powerLimitWh } from './battery.ts';
 import {
   clipMove,
   createMoves,

@@ -1,5 +1,6 @@
 /** The prosumer's agent: what it knows, what happens to it, what it does. Pure: `step(event) -> effects`. */
 import type { HomeAttributes } from '../forecast/load-profile.ts';
+import type { BatteryBounds } from '../household/battery.ts';
 import type { Policy, TransactionBody } from '../protocol/types.ts';
 import type { NegotiationDecision } from './negotiation/decisions.ts';
 import type { ContractTerms, Intent, NegotiationMessage } from './negotiation/messages.ts';
@@ -81,12 +82,7 @@ export type AgentEvent =
   | { type: 'failed'; nowMs: number; step: number; account: number };
 
 /** How the battery should behave in a step; null: as the seed's rule says. */
-export interface BatteryGuide {
-  /** Not discharged below. */
-  readonly floorWh: number;
-  /** Not charged above. */
-  readonly capWh: number;
-}
+export type BatteryGuide = BatteryBounds;
 
 /** One decision with its reasons, for people to inspect. */
 export interface Decision {

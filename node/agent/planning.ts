@@ -1,7 +1,8 @@
 /** Self-balancing: what the battery does in the steps to come, and what is left to trade. */
+
+import type { Battery } from '../household/battery.ts';
 import { stepAt } from '../market/windows.ts';
 import type { Genesis } from '../protocol/types.ts';
-import type { Battery } from './battery.ts';
 import type { Beliefs, StepForecast } from './beliefs.ts';
 import { FORECAST_CAUTION_MICRO_EUR_PER_KWH, greedyDispatch, planDispatch } from './dispatch.ts';
 import type { BatteryGuide, Decision, MarketView } from './interface.ts';

@@ -3,6 +3,8 @@
  * the rest at which price, and take what remains to the local auction. What nobody takes is the aggregator's, by the
  * settlement.
  */
+
+import type { Battery } from '../household/battery.ts';
 import { ASK, BID } from '../market/clearing/interface.ts';
 import { calendarMs, connectionLimitWh, openSteps, sendWindow } from '../market/windows.ts';
 import { createBody } from '../protocol/codec.ts';
@@ -10,7 +12,6 @@ import type { Genesis } from '../protocol/types.ts';
 import { centralEuropeanTime } from '../util/calendar.ts';
 import type { Rng } from '../util/rng.ts';
 import { type BargainingOptions, createBargaining, type Mandate } from './bargaining.ts';
-import type { Battery } from './battery.ts';
 import { type Beliefs, createBeliefs, type Surroundings } from './beliefs.ts';
 import type {
   Agent,

@@ -2,7 +2,7 @@
  * Learning from the time before the first order: step by step, what would have been expected of the home when it was time
  * to order, and what came. So a new member knows its home and its own mistakes on the first day.
  */
-import { type Battery, greedyBattery } from './battery.ts';
+import { type Battery, greedyBattery } from '../household/battery.ts';
 import type { ExpectedStep } from './forecast-errors.ts';
 import type { HomeEnergy, HomeForecast } from './home-forecast.ts';
 

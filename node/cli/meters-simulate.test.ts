@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { writeDataFolders } from '../../testnet/folders.ts';
 import { createManifest } from '../../testnet/manifest.ts';
-import type { BatteryBounds } from '../metering/home/meter.ts';
+import type { BatteryBounds } from '../household/battery.ts';
 import { startBroker } from '../metering/mqtt/broker.ts';
 import { brokerPassword } from '../metering/mqtt/credentials.ts';
 import { readPayload } from '../metering/mqtt/payload.ts';

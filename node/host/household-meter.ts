@@ -1,5 +1,5 @@
 /** The simulated household of a member and its meter. */
-import { guidedBattery } from '../agent/guided-battery.ts';
+
 import type { Agent, BatteryGuide, Home } from '../agent/interface.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Core } from '../core/node.ts';
@@ -7,6 +7,7 @@ import { createClearness } from '../feeds/clearness.ts';
 import { createClimate } from '../feeds/climate.ts';
 import { expectedLoadW } from '../forecast/load-profile.ts';
 import { clearSkyPvW } from '../forecast/solar.ts';
+import { greedyBattery } from '../household/battery.ts';
 import { calendarMs, readingWindow, stepAt } from '../market/windows.ts';
 import { createHousehold } from '../metering/household.ts';
 import { createBody } from '../protocol/codec.ts';
@@ -45,7 +46,7 @@ export function buildHousehold(config: NodeConfig, member: Member, guide: () => 
       expectedLoadW,
       clearSkyPvW,
       localTime: centralEuropeanTime,
-      battery: (interval) => guidedBattery(interval, guide()),
+      battery: (interval) => greedyBattery(interval, guide()),
       clearnessBpsAt: createClearness(community).clearnessBpsAt,
       temperatureAt: createClimate(community).temperatureAt,
     },

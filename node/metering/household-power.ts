@@ -1,3 +1,4 @@
+import type { BatteryInterval, BatteryResult } from '../household/battery.ts';
 import { createRng, deriveSeed } from '../util/rng.ts';
 import { LONGEST_CYCLE_HOURS } from './home/appliances.ts';
 import type { HouseholdAttributes, LoadMoment } from './home/attributes.ts';
@@ -32,20 +33,8 @@ export interface HouseholdWorld<Attributes> {
   /** Share of it that the community's sky lets through, seeded for the community (feeds/clearness). */
   clearnessBpsAt(utcMs: number): number;
   temperatureAt(utcMs: number): number;
-  /** What the battery does with the realised interval (agent/battery). */
-  battery(interval: {
-    readonly netLoadWh: number;
-    readonly storedWh: number;
-    readonly capacityWh: number;
-    readonly powerW: number;
-    readonly durationMs: number;
-    readonly efficiencyBps: number;
-  }): {
-    readonly storedWh: number;
-    readonly gridImportWh: number;
-    readonly gridExportWh: number;
-    readonly lossWh: number;
-  };
+  /** Battery control for a realised interval. */
+  battery(interval: BatteryInterval): BatteryResult;
 }
 
 export interface HouseholdLocation {
@@ -79,7 +68,6 @@ export const SLOTS_PER_HOUR = HOUR_MS / SLOT_MS;
 const SLOTS_PER_MINUTE = MINUTE_MS / SLOT_MS;
 const TICK_MS = 300_000;
 const TICKS_PER_HOUR = HOUR_MS / TICK_MS;
-export const SLOTS_PER_TICK = TICK_MS / SLOT_MS;
 
 /** Gaussian noise of single minutes and slots, relative to the hour's rest. */
 const MINUTE_SIGMA = 0.08;
@@ -204,14 +192,26 @@ export function createPower<Attributes extends HouseholdAttributes>(
   };
 }
 
-/** Load from the start of the hour to `atMs` after it, W x ms; `atMs` in 0..3 600 000. */
-export function loadWattMsAt({ loadW, loadWattMs }: HourTrace, atMs: number): number {
-  const slot = Math.min(SLOTS_PER_HOUR - 1, Math.floor(atMs / SLOT_MS));
-  return loadWattMs[slot]! + loadW[slot]! * (atMs - slot * SLOT_MS);
+/** Energy of a piecewise constant power from the start of its hour to `atMs` (0..3 600 000), W x ms. */
+function energyUntil(watts: Float64Array, sums: Float64Array, atMs: number): number {
+  const lengthMs = HOUR_MS / watts.length;
+  const i = Math.min(watts.length - 1, Math.floor(atMs / lengthMs));
+  return sums[i]! + watts[i]! * (atMs - i * lengthMs);
 }
 
-/** The same of PV. */
-export function pvWattMsAt({ pvW, pvWattMs }: HourTrace, atMs: number): number {
-  const tick = Math.min(TICKS_PER_HOUR - 1, Math.floor(atMs / TICK_MS));
-  return pvWattMs[tick]! + pvW[tick]! * (atMs - tick * TICK_MS);
+/** Exact load and PV energy of a home over `[startMs, endMs)`, W x ms. */
+export function integratePower(
+  hourAt: (index: number) => HourTrace,
+  startMs: number,
+  endMs: number,
+): { load: number; pv: number } {
+  const energy = { load: 0, pv: 0 };
+  for (let index = Math.floor(startMs / HOUR_MS); index * HOUR_MS < endMs; index++) {
+    const { loadW, loadWattMs, pvW, pvWattMs } = hourAt(index);
+    const fromMs = Math.max(0, startMs - index * HOUR_MS);
+    const untilMs = Math.min(HOUR_MS, endMs - index * HOUR_MS);
+    energy.load += energyUntil(loadW, loadWattMs, untilMs) - energyUntil(loadW, loadWattMs, fromMs);
+    energy.pv += energyUntil(pvW, pvWattMs, untilMs) - energyUntil(pvW, pvWattMs, fromMs);
+  }
+  return energy;
 }

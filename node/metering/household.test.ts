@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { greedyBattery } from '../agent/battery.ts';
 import { createClearness } from '../feeds/clearness.ts';
 import { createClimate } from '../feeds/climate.ts';
 import { expectedLoadW, type HomeAttributes } from '../forecast/load-profile.ts';
 import { clearSkyPvW } from '../forecast/solar.ts';
+import { greedyBattery } from '../household/battery.ts';
 import type { HeatingType } from '../protocol/households.ts';
 import { centralEuropeanTime } from '../util/calendar.ts';
 import { correlation, sum } from './home/test-statistics.ts';

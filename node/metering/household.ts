@@ -1,11 +1,12 @@
+import { DEFAULT_EFFICIENCY_BPS } from '../household/battery.ts';
+import { checkSnapshot } from '../household/snapshot.ts';
 import { WattmeshError } from '../util/errors.ts';
 import type { HouseholdAttributes } from './home/attributes.ts';
 import {
   createPower,
   type HouseholdOptions,
   type HouseholdWorld,
-  loadWattMsAt,
-  pvWattMsAt,
+  integratePower,
 } from './household-power.ts';
 
 /** A delivery interval of the nominal UTC calendar, `[startMs, startMs + durationMs)`. */
@@ -58,7 +59,6 @@ export interface Household {
 
 const HOUR_MS = 3_600_000;
 const MAX_GAP_INTERVALS = 100_000;
-const DEFAULT_EFFICIENCY_BPS = 9000;
 
 function invalid(
   code: string,
@@ -67,34 +67,6 @@ function invalid(
   details: Record<string, unknown>,
 ): WattmeshError {
   return new WattmeshError({ code, message, remedy, details });
-}
-
-function checkSnapshot(snapshot: HouseholdSnapshot, seed: bigint, batteryWh: number): void {
-  const counters = [
-    snapshot.nextStartMs ?? 0,
-    snapshot.loadWattMs,
-    snapshot.pvWattMs,
-    snapshot.storedWh,
-    snapshot.importRegisterWh,
-    snapshot.exportRegisterWh,
-  ];
-  const problem =
-    snapshot.version !== 1
-      ? `version ${snapshot.version} is unknown`
-      : snapshot.seed !== seed.toString()
-        ? 'it belongs to another house'
-        : counters.some((value) => !Number.isSafeInteger(value) || value < 0)
-          ? 'a counter is no integer >= 0'
-          : snapshot.storedWh > batteryWh
-            ? 'the battery holds more than its capacity'
-            : null;
-  if (problem === null) return;
-  throw invalid(
-    'HOUSEHOLD_SNAPSHOT_INVALID',
-    `the meter's snapshot cannot be used: ${problem}`,
-    'restore the snapshot this house wrote, or start a new house',
-    { problem },
-  );
 }
 
 /** Checks an interval against the meter's clock and returns the start of the time to live through, gap included. */
@@ -152,15 +124,9 @@ export function createHousehold<Attributes extends HouseholdAttributes>(
   };
   const live = (startMs: number, durationMs: number): Delivery => {
     const endMs = startMs + durationMs;
-    let { loadWattMs, pvWattMs } = state;
-    for (let fromMs = startMs; fromMs < endMs; ) {
-      const hour = hourAt(Math.floor(fromMs / HOUR_MS));
-      const hourMs = hour.index * HOUR_MS;
-      const untilMs = Math.min(endMs, hourMs + HOUR_MS);
-      loadWattMs += loadWattMsAt(hour, untilMs - hourMs) - loadWattMsAt(hour, fromMs - hourMs);
-      pvWattMs += pvWattMsAt(hour, untilMs - hourMs) - pvWattMsAt(hour, fromMs - hourMs);
-      fromMs = untilMs;
-    }
+    const { load, pv } = integratePower(hourAt, startMs, endMs);
+    const loadWattMs = state.loadWattMs + load;
+    const pvWattMs = state.pvWattMs + pv;
     const loadWh = Math.floor(loadWattMs / HOUR_MS) - Math.floor(state.loadWattMs / HOUR_MS);
     const pvWh = Math.floor(pvWattMs / HOUR_MS) - Math.floor(state.pvWattMs / HOUR_MS);
     const result = world.battery({
@@ -196,7 +162,12 @@ export function createHousehold<Attributes extends HouseholdAttributes>(
     },
     snapshot: () => ({ ...state }),
     restore(snapshot) {
-      checkSnapshot(snapshot, options.seed, options.batteryWh);
+      const { nextStartMs, loadWattMs, pvWattMs, storedWh, importRegisterWh, exportRegisterWh } = snapshot;
+      const counters = [nextStartMs ?? 0, loadWattMs, pvWattMs, storedWh, importRegisterWh, exportRegisterWh];
+      checkSnapshot(
+        { ...snapshot, stored: storedWh, counters },
+        { version: 1, seed: options.seed, capacity: options.batteryWh },
+      );
       state = { ...snapshot };
     },
   };

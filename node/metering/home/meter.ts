@@ -1,11 +1,17 @@
+import {
+  type BatteryBounds,
+  type BatteryLimits,
+  batteryFlow,
+  DEFAULT_EFFICIENCY_BPS,
+} from '../../household/battery.ts';
+import { checkSnapshot, requireSnapshot } from '../../household/snapshot.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import {
   createPower,
   type HouseholdOptions,
   type HouseholdWorld,
+  integratePower,
   SLOT_MS,
-  SLOTS_PER_HOUR,
-  SLOTS_PER_TICK,
 } from '../household-power.ts';
 import type { HouseholdAttributes } from './attributes.ts';
 
@@ -26,14 +32,6 @@ export interface HomeReading {
   /** Lost by the battery. */
   readonly lossWh: number;
   readonly temperatureCentiC: number;
-}
-
-/** Bounds on the battery, as the home's agent sets them; null: none. */
-export interface BatteryBounds {
-  /** Not discharged below. */
-  readonly floorWh: number;
-  /** Not charged above. */
-  readonly capWh: number;
 }
 
 /** All that a home's meter remembers, fit for JSON; energies in W x ms. */
@@ -73,71 +71,13 @@ export interface HomeMeter {
 export type HomeMeterWorld<Attributes> = Omit<HouseholdWorld<Attributes>, 'battery'>;
 
 const HOUR_MS = 3_600_000;
-const BPS_ONE = 10_000;
-const DEFAULT_EFFICIENCY_BPS = 9000;
 
-/** Where the energy of a slot went, W x ms, all integers >= 0. */
-interface Slot {
-  load: number;
-  pv: number;
-  import: number;
-  export: number;
-  /** Into the battery at its terminals; negative: out of it. */
-  taken: number;
-  loss: number;
-}
-
-interface BatteryLimits {
-  readonly slotLimit: number;
-  readonly floor: number;
-  readonly cap: number;
-  readonly efficiencyBps: number;
-}
-
-/**
- * Covers a deficit from the battery first, stores a surplus first, within the limits; all of the loss is taken while
- * charging, rounded up. Load + export + gain + loss = PV + import, exactly.
- */
-function balance(slot: Slot, stored: number, limits: BatteryLimits): void {
-  const net = slot.load - slot.pv;
-  slot.loss = 0;
-  if (net >= 0) {
-    const given = Math.max(0, Math.min(net, limits.slotLimit, stored - limits.floor));
-    slot.taken = -given;
-    slot.import = net - given;
-    slot.export = 0;
-    return;
-  }
-  const room = Math.max(0, limits.cap - stored);
-  const fits = Math.ceil((room * BPS_ONE) / limits.efficiencyBps);
-  slot.taken = Math.min(-net, limits.slotLimit, fits);
-  slot.loss = slot.taken - Math.min(room, Math.floor((slot.taken * limits.efficiencyBps) / BPS_ONE));
-  slot.import = 0;
-  slot.export = -net - slot.taken;
-}
-
-function checkSnapshot(snapshot: HomeMeterSnapshot, seed: bigint, capacity: number): void {
-  const { version: _version, seed: _seed, ...counters } = snapshot;
-  const problem =
-    snapshot.version !== 2
-      ? `version ${snapshot.version} is unknown`
-      : snapshot.seed !== seed.toString()
-        ? 'it belongs to another home'
-        : Object.values(counters).some((value) => !Number.isSafeInteger(value) || value < 0) ||
-            Object.keys(counters).length !== 11
-          ? 'a counter is no integer >= 0'
-          : snapshot.untilMs % SLOT_MS !== 0
-            ? 'it does not end with a slot'
-            : snapshot.stored > capacity
-              ? 'the battery holds more than its capacity'
-              : null;
-  if (problem === null) return;
-  throw new WattmeshError({
-    code: 'HOUSEHOLD_SNAPSHOT_INVALID',
-    message: `the meter's snapshot cannot be used: ${problem}`,
-    remedy: 'restore the snapshot this home wrote, or start a new meter',
-    details: { problem },
-  });
+function checkMeterSnapshot(snapshot: HomeMeterSnapshot, seed: bigint, capacity: number): void {
+  const { version: _version, seed: _seed, ...fields } = snapshot;
+  const counters = Object.values(fields);
+  checkSnapshot({ ...snapshot, counters }, { version: 2, seed, capacity });
+  requireSnapshot(counters.length === 11, `it has ${counters.length} counters, expected 11`);
+  requireSnapshot(snapshot.untilMs % SLOT_MS === 0, 'it does not end on a slot boundary');
 }
 
 function refuseTime(utcMs: number, untilMs: number): never {
@@ -162,12 +102,13 @@ export function createHomeMeter<Attributes extends HouseholdAttributes>(
 ): HomeMeter {
   const hourAt = createPower(options, world);
   const capacity = options.batteryWh * HOUR_MS;
-  const slotLimit = options.batteryPowerW * SLOT_MS;
+  const throughput = options.batteryPowerW * SLOT_MS;
   const efficiencyBps = options.batteryEfficiencyBps ?? DEFAULT_EFFICIENCY_BPS;
-  const unbounded: BatteryLimits = { slotLimit, floor: 0, cap: capacity, efficiencyBps };
+  const unbounded: BatteryLimits = { throughput, floor: 0, cap: capacity, efficiencyBps };
   let limits = unbounded;
   let next = unbounded;
-  const slot: Slot = { load: 0, pv: 0, import: 0, export: 0, taken: 0, loss: 0 };
+  /** Energy flows of the current slot, W x ms. */
+  let slot = { load: 0, pv: 0, import: 0, export: 0, taken: 0, loss: 0 };
   const total = { load: 0, pv: 0, import: 0, export: 0, loss: 0, stored: 0 };
   let untilMs = startMs - (startMs % SLOT_MS);
   /** Start of the slot that `slot` describes. */
@@ -175,11 +116,9 @@ export function createHomeMeter<Attributes extends HouseholdAttributes>(
 
   const enter = (): void => {
     if (slotMs === untilMs) return;
-    const hour = hourAt(Math.floor(untilMs / HOUR_MS));
-    const at = (untilMs / SLOT_MS) % SLOTS_PER_HOUR;
-    slot.load = hour.loadW[at]! * SLOT_MS;
-    slot.pv = hour.pvW[Math.floor(at / SLOTS_PER_TICK)]! * SLOT_MS;
-    balance(slot, total.stored, limits);
+    const { load, pv } = integratePower(hourAt, untilMs, untilMs + SLOT_MS);
+    const { taken, loss, grid } = batteryFlow(load - pv, total.stored, limits, Math.ceil);
+    slot = { load, pv, import: Math.max(0, grid), export: Math.max(0, -grid), taken, loss };
     slotMs = untilMs;
   };
   const leave = (): void => {
@@ -199,8 +138,7 @@ export function createHomeMeter<Attributes extends HouseholdAttributes>(
       while (utcMs - untilMs >= SLOT_MS) leave();
       enter();
       const part = utcMs - untilMs;
-      const wh = (before: number, within: number) =>
-        Math.floor((before + (within / SLOT_MS) * part) / HOUR_MS);
+      const wh = (before: number, gain: number) => Math.floor((before + (gain / SLOT_MS) * part) / HOUR_MS);
       return {
         utcMs,
         gridW: Math.round((slot.import - slot.export) / SLOT_MS),
@@ -224,11 +162,17 @@ export function createHomeMeter<Attributes extends HouseholdAttributes>(
           : { ...unbounded, floor: inside(bounds.floorWh), cap: inside(bounds.capWh) };
     },
     snapshot: () => ({
-      ...{ version: 2, seed: options.seed.toString(), untilMs, ...total },
-      ...{ floor: limits.floor, cap: limits.cap, nextFloor: next.floor, nextCap: next.cap },
+      version: 2,
+      seed: options.seed.toString(),
+      untilMs,
+      ...total,
+      floor: limits.floor,
+      cap: limits.cap,
+      nextFloor: next.floor,
+      nextCap: next.cap,
     }),
     restore(snapshot) {
-      checkSnapshot(snapshot, options.seed, capacity);
+      checkMeterSnapshot(snapshot, options.seed, capacity);
       const { load, pv, loss, stored } = snapshot;
       Object.assign(total, { load, pv, import: snapshot.import, export: snapshot.export, loss, stored });
       limits = { ...unbounded, floor: snapshot.floor, cap: snapshot.cap };

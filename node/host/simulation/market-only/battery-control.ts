@@ -1,10 +1,10 @@
 /** A study member's battery: planned once a day, run by the daemon's own rule within the bounds of the plan. */
-import { type Battery, type BatteryResult, greedyBattery } from '../../../agent/battery.ts';
+
 import { FORECAST_CAUTION_MICRO_EUR_PER_KWH, planDispatch } from '../../../agent/dispatch.ts';
-import { guidedBattery } from '../../../agent/guided-battery.ts';
 import type { HomeEnergy, HomeForecast } from '../../../agent/home-forecast.ts';
 import type { BatteryGuide } from '../../../agent/interface.ts';
 import type { Dispatcher } from '../../../agent/planning.ts';
+import { type Battery, type BatteryResult, greedyBattery } from '../../../household/battery.ts';
 import type { AggregatorPrices } from '../../../market/tariff.ts';
 import { batteryPowerW } from '../../../protocol/households.ts';
 import { BPS_ONE } from '../../../protocol/units.ts';
@@ -59,7 +59,7 @@ export function createBatteryControl(given: {
   let nextStep = 0;
 
   const balance = (step: number, netLoadWh: number, fromWh: number): BatteryResult =>
-    guidedBattery(
+    greedyBattery(
       { netLoadWh, storedWh: fromWh, durationMs, capacityWh, powerW, efficiencyBps },
       guides[step - plannedFrom] ?? null,
     );

@@ -1,3 +1,4 @@
+/** Battery physics, shared by the simulated homes and by the agents that plan for them. */
 import { BPS_ONE } from '../protocol/units.ts';
 import { assert } from '../util/errors.ts';
 
@@ -35,6 +36,15 @@ export interface BatteryResult {
   readonly lossWh: number;
 }
 
+/** Limits on the state of charge, set by the home's agent. */
+export interface BatteryBounds {
+  /** Not discharged below. */
+  readonly floorWh: number;
+  /** Not charged above. */
+  readonly capWh: number;
+}
+
+export const DEFAULT_EFFICIENCY_BPS = 9000;
 const MS_PER_HOUR = 3_600_000;
 
 /** Greatest energy through the terminals in an interval, rounded down: below 1 Wh in very short intervals it is 0. */
@@ -52,13 +62,42 @@ export function mostTakenWh(gainWh: number, efficiencyBps: number): number {
   return Math.floor((gainWh * BPS_ONE) / efficiencyBps);
 }
 
+/** Limits of one interval, in the energy unit of the caller. */
+export interface BatteryLimits {
+  /** Maximum energy through the terminals. */
+  readonly throughput: number;
+  readonly floor: number;
+  readonly cap: number;
+  readonly efficiencyBps: number;
+}
+
 /**
- * The seed's rule: cover a deficit from the battery first, store a surplus first; no planning.
+ * Self-consumption control in any integer energy unit: covers a deficit from the battery and stores a surplus.
+ * `taken` is the energy into the terminals (negative when discharging), `grid` is import minus export.
+ * `roundFill` rounds the energy needed to reach the cap.
+ */
+export function batteryFlow(
+  netLoad: number,
+  stored: number,
+  { throughput, floor, cap, efficiencyBps }: BatteryLimits,
+  roundFill = Math.floor,
+): { taken: number; loss: number; grid: number } {
+  if (netLoad >= 0) {
+    const given = Math.max(0, Math.min(netLoad, throughput, stored - floor));
+    return { taken: -given, loss: 0, grid: netLoad - given };
+  }
+  const room = Math.max(0, cap - stored);
+  const taken = Math.min(-netLoad, throughput, roundFill((room * BPS_ONE) / efficiencyBps));
+  return { taken, loss: Math.max(chargeLossWh(taken, efficiencyBps), taken - room), grid: netLoad + taken };
+}
+
+/**
+ * `batteryFlow` for one interval in whole Wh, within optional bounds.
  * Conserves exactly: load + export + (stored after - stored before) + loss = PV + import.
  * The charging loss is rounded down (less than 1 Wh per interval), so a battery can always be filled.
  * Asserts integer inputs in their ranges.
  */
-export function greedyBattery(interval: BatteryInterval): BatteryResult {
+export function greedyBattery(interval: BatteryInterval, bounds: BatteryBounds | null = null): BatteryResult {
   const { netLoadWh, storedWh, capacityWh, efficiencyBps } = interval;
   assert(Number.isSafeInteger(netLoadWh), 'netLoadWh is an integer');
   assert(Number.isSafeInteger(capacityWh) && capacityWh >= 0, 'capacityWh is an integer >= 0');
@@ -71,24 +110,16 @@ export function greedyBattery(interval: BatteryInterval): BatteryResult {
     Number.isInteger(efficiencyBps) && efficiencyBps >= 1 && efficiencyBps <= BPS_ONE,
     'efficiencyBps in 1..10000',
   );
-  const limitWh = powerLimitWh(interval.powerW, interval.durationMs);
-  if (netLoadWh >= 0) {
-    const dischargedWh = Math.min(netLoadWh, storedWh, limitWh);
-    return {
-      storedWh: storedWh - dischargedWh,
-      gridImportWh: netLoadWh - dischargedWh,
-      gridExportWh: 0,
-      lossWh: 0,
-    };
-  }
-  const surplusWh = -netLoadWh;
-  const roomWh = capacityWh - storedWh;
-  const takenWh = Math.min(surplusWh, limitWh, mostTakenWh(roomWh, efficiencyBps));
-  const lossWh = chargeLossWh(takenWh, efficiencyBps);
+  const { taken, loss, grid } = batteryFlow(netLoadWh, storedWh, {
+    throughput: powerLimitWh(interval.powerW, interval.durationMs),
+    floor: Math.max(0, bounds?.floorWh ?? 0),
+    cap: Math.min(capacityWh, bounds?.capWh ?? capacityWh),
+    efficiencyBps,
+  });
   return {
-    storedWh: storedWh + takenWh - lossWh,
-    gridImportWh: 0,
-    gridExportWh: surplusWh - takenWh,
-    lossWh,
+    storedWh: storedWh + taken - loss,
+    gridImportWh: Math.max(0, grid),
+    gridExportWh: Math.max(0, -grid),
+    lossWh: loss,
   };
 }
