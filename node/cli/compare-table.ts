@@ -1,5 +1,6 @@
 /** The table of a comparison: every measure of every scheme with its confidence interval, and paired differences. */
 import type { SizingName } from '../agent/sizing.ts';
+import { type CsvCell, csvText } from '../files/csv-output.ts';
 import { whyEmpty } from '../market/kpi/empty-kpis.ts';
 import { KPI_CATALOGUE, KPI_KEYS } from '../market/kpi/kpi-table.ts';
 import { type Summary, summarise, summarisePairs } from '../market/kpi/statistics.ts';
@@ -14,7 +15,6 @@ import {
   type WorseOff,
 } from './compare-run.ts';
 import type { DispatcherName } from './market-only-community.ts';
-import { type Cell, csvText } from './market-only-files.ts';
 import { numberText } from './report-svg.ts';
 
 type SchemeResult = SchemeRuns['results'][number];
@@ -210,9 +210,9 @@ const CSV_COLUMNS = [
 
 /** One line per scheme and measure; where there is no mean, a note says why. */
 export function compareCsv({ schemes }: CompareDocument): string {
-  const ends = ({ mean, ci95Low, ci95High }: Summary): Cell[] => [mean, ci95Low, ci95High];
+  const ends = ({ mean, ci95Low, ci95High }: Summary): CsvCell[] => [mean, ci95Low, ci95High];
   const rows = schemes.flatMap(({ name, kind, policy, measures }) =>
-    measures.map(({ key, unit, better, summary, lessGridOnly, lessReference }): Cell[] => [
+    measures.map(({ key, unit, better, summary, lessGridOnly, lessReference }): CsvCell[] => [
       name,
       kind,
       policy,

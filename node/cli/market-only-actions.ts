@@ -1,6 +1,7 @@
 /** What `simulate run --market-only` does; loaded when it is called. */
 import { presetOf, readConfig } from '../../testnet/configured.ts';
 import type { SizingName } from '../agent/sizing.ts';
+import { csvText } from '../files/csv-output.ts';
 import { installHasher } from '../host/hasher.ts';
 import { createNatureThread, type NatureThread } from '../host/simulation/market-only/nature-thread.ts';
 import {
@@ -34,7 +35,7 @@ import {
   studyCommunity,
 } from './market-only-community.ts';
 import { createFigureBook } from './market-only-figures.ts';
-import { csvText, jsonText, makeOutFolder, writeOutFiles } from './market-only-files.ts';
+import { jsonText, makeOutFolder, writeOutFiles } from './market-only-files.ts';
 import { checkSteps } from './options.ts';
 import { fieldLines, kwhText, moneyText, priceText, printJson, printLine, printNote } from './output.ts';
 import type { FigureData } from './report-data.ts';

@@ -1,6 +1,7 @@
 /** Folders and files of studies. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { writeFileAtomic } from '../files/atomic-write.ts';
 import { WattmeshError } from '../util/errors.ts';
 
 function outFolderError(path: string, cause: unknown): WattmeshError {
@@ -30,23 +31,12 @@ export function writeOutFiles(folder: string, files: Readonly<Record<string, str
     const path = join(folder, name);
     try {
       mkdirSync(dirname(path), { recursive: true });
-      writeFileSync(path, content);
+      writeFileAtomic(path, content);
     } catch (cause) {
       throw outFolderError(path, cause);
     }
     return path;
   });
-}
-
-export type Cell = string | number | bigint | null;
-
-/** A table with a line of titles (RFC 4180, with line feeds). */
-export function csvText(columns: readonly string[], rows: readonly (readonly Cell[])[]): string {
-  const cell = (value: Cell) => {
-    const text = value === null ? '' : String(value);
-    return /[",\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
-  };
-  return `${[columns, ...rows].map((row) => row.map(cell).join(',')).join('\n')}\n`;
 }
 
 /** JSON with exact integers as decimal text. */

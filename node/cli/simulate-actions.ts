@@ -1,6 +1,4 @@
 /** What the simulate verbs do; loaded when one is called. */
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
 import { type ChainData, collectFrom } from '../../testnet/collect.ts';
 import { CONFIGURED_PRESET, presetOf, readConfig } from '../../testnet/configured.ts';
 import { blockchainCsv, type FlowsOf, type MinerPower, prosumerCsv } from '../../testnet/csv.ts';
@@ -24,6 +22,7 @@ import type { Preset } from '../protocol/presets/interface.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { deriveSeed } from '../util/rng.ts';
 import { withInterrupt } from './interrupt.ts';
+import { makeOutFolder, writeOutFiles } from './market-only-files.ts';
 import { checkSteps } from './options.ts';
 import { printJson, printLine, printNote } from './output.ts';
 import { communityOf } from './simulated-community.ts';
@@ -167,8 +166,15 @@ async function verdictsOf({ nodes }: HouseholdRun): Promise<NodeVerdict[]> {
       const { peerId } = await call('node_info');
       const { hash, stateRoot } = await call('chain_getBlock', { height });
       const verdict = {
-        ...{ name, peerId, isLight: false, height, hash, stateRoot },
-        ...{ verified: false, problem: null, failedHeight: null },
+        name,
+        peerId,
+        isLight: false,
+        height,
+        hash,
+        stateRoot,
+        verified: false,
+        problem: null,
+        failedHeight: null,
       };
       if (i > 0) return verdict;
       const { ok, checked, firstFailure } = await call('chain_verify', { to: height });
@@ -320,47 +326,13 @@ export async function simulateCommunity(
   };
 }
 
-function outFolderError(path: string, cause: unknown): WattmeshError {
-  return new WattmeshError({
-    code: 'OUT_FOLDER',
-    message: `${path} cannot be written: ${(cause as Error).message}`,
-    remedy: 'name a folder that you may write to, for example --out ./books',
-    details: { path },
-    cause,
-  });
-}
-
-/** Makes the folder before any work is done; throws OUT_FOLDER. */
-function makeFolder(path: string): string {
-  const folder = resolve(path);
-  try {
-    mkdirSync(folder, { recursive: true });
-  } catch (cause) {
-    throw outFolderError(folder, cause);
-  }
-  return folder;
-}
-
-/** Replaces files of the same names; returns their paths. Throws OUT_FOLDER. */
-function writeBooks(folder: string, files: Record<string, string>): string[] {
-  return Object.entries(files).map(([name, content]) => {
-    const path = join(folder, name);
-    try {
-      writeFileSync(path, content);
-    } catch (cause) {
-      throw outFolderError(path, cause);
-    }
-    return path;
-  });
-}
-
 /** `simulate run`. Throws CHECK_FAILED after the files are written, OUT_FOLDER, PRESET_UNKNOWN, CONFIG_*, USAGE. */
 export async function run(args: SimulateRunArguments): Promise<void> {
   checkSteps(args.steps);
   const config = readConfig(args.config);
   const preset = args.preset ?? (config === null ? DEFAULT_PRESET : CONFIGURED_PRESET);
   presetOf({ preset, config });
-  const folder = makeFolder(args.out);
+  const folder = makeOutFolder(args.out);
   const startedMs = performance.now();
   const strategy = strategyOf(args);
   const given = { ...args, preset, config, strategy };
@@ -368,7 +340,7 @@ export async function run(args: SimulateRunArguments): Promise<void> {
     strategy?.use.close(),
   );
   const print = args.json ? printNote : printLine;
-  const paths = writeBooks(folder, files);
+  const paths = writeOutFiles(folder, files);
   for (const line of [...simulationLines(summary), ...paths]) print(line);
   const cpu = process.cpuUsage();
   const seconds = (ms: number) => (ms / 1000).toFixed(1);
