@@ -4,6 +4,7 @@
  * beside them until enough were seen.
  */
 import { BPS_ONE } from '../protocol/units.ts';
+import { hazenQuantile } from '../util/statistics.ts';
 
 /** What a member expected of a step when it decided how much to trade. */
 export interface ExpectedStep {
@@ -69,7 +70,7 @@ export function createForecastErrors(): ForecastErrors {
     const weight = Math.max(0, prior.length - Math.floor(errors.length / ERRORS_PER_PRIOR));
     const sample = new Float64Array(weight + errors.length);
     for (let i = 0; i < weight; i++) {
-      sample[i] = quantile(prior, Math.floor(((2 * i + 1) * BPS_ONE) / (2 * weight)));
+      sample[i] = hazenQuantile(prior, Math.floor(((2 * i + 1) * BPS_ONE) / (2 * weight)));
     }
     sample.set(errors, weight);
     return sample.sort();
@@ -93,7 +94,7 @@ export function createForecastErrors(): ForecastErrors {
     },
     quantileWh(expected, shareBps) {
       if (expected.imbalanceWh === 0) return 0;
-      return reachedWh(expected, quantile(sampleBps(expected), shareBps));
+      return reachedWh(expected, hazenQuantile(sampleBps(expected), shareBps));
     },
     shortfallBps(expected, energyWh) {
       if (energyWh <= 0) return 0;
@@ -103,17 +104,6 @@ export function createForecastErrors(): ForecastErrors {
       return Math.ceil((missingWh * BPS_ONE) / (energyWh * sample.length));
     },
   };
-}
-
-/** Between order statistics, the i-th of n standing for the share (i - 1/2) / n (Hazen 1914); rounded down. */
-function quantile(sorted: ArrayLike<number>, shareBps: number): number {
-  const last = sorted.length - 1;
-  // In parts of BPS_ONE from the first value on.
-  const at = Math.max(0, Math.min(last * BPS_ONE, shareBps * sorted.length - BPS_ONE / 2));
-  const index = Math.floor(at / BPS_ONE);
-  const low = sorted[index]!;
-  const high = sorted[Math.min(last, index + 1)]!;
-  return low + Math.floor(((high - low) * (at % BPS_ONE)) / BPS_ONE);
 }
 
 function reachedWh(expected: ExpectedStep, errorBps: number): number {

@@ -7,6 +7,7 @@ import { calendarMs, stepsPerDay } from '../market/windows.ts';
 import { accountName } from '../protocol/accounts.ts';
 import type { Preset } from '../protocol/presets/interface.ts';
 import type { Genesis } from '../protocol/types.ts';
+import { meanBy } from '../util/statistics.ts';
 import { raceForBlocks } from './compare-mining.ts';
 import type { FigureData, FigureMember, FigureStep } from './report-data.ts';
 
@@ -81,9 +82,8 @@ function stepOf(settled: SettledStep, community: CommunityStep, startMs: number)
   const local = trades.filter(isBetweenMembers);
   const sum = <T>(values: readonly T[], of: (value: T) => number) =>
     values.reduce((total, value) => total + of(value), 0);
-  const mean = (of: (flow: (typeof flows)[number]) => number) => sum(flows, of) / flows.length;
-  const storedMean = mean(({ storedWh }) => storedWh);
-  const variance = mean(({ storedWh }) => (storedWh - storedMean) ** 2);
+  const storedMean = meanBy(flows, ({ storedWh }) => storedWh);
+  const variance = meanBy(flows, ({ storedWh }) => (storedWh - storedMean) ** 2);
   return {
     step,
     startMs,
@@ -97,8 +97,8 @@ function stepOf(settled: SettledStep, community: CommunityStep, startMs: number)
     bonusNanoEur: sum(trades, (trade) => Number(trade.sellerBonusNanoEur + trade.buyerBonusNanoEur)),
     penaltyNanoEur: sum(trades, (trade) => Number(trade.penaltyNanoEur)),
     storedWh: { mean: storedMean, deviation: Math.sqrt(variance) },
-    pvMeanWh: mean(({ pvWh }) => pvWh),
-    loadMeanWh: mean(({ loadWh }) => loadWh),
+    pvMeanWh: meanBy(flows, ({ pvWh }) => pvWh),
+    loadMeanWh: meanBy(flows, ({ loadWh }) => loadWh),
   };
 }
 

@@ -3,6 +3,7 @@ import { CONFIGURED_PRESET, readConfig } from '../../testnet/configured.ts';
 import { installHasher } from '../host/hasher.ts';
 import { type Summary, summarise } from '../market/kpi/statistics.ts';
 import { MEMBERS as MODEL_HOMES, STEPS as MODEL_STEPS } from '../market/policies/model-community.ts';
+import { meanBy } from '../util/statistics.ts';
 import { withInterrupt } from './interrupt.ts';
 import { POLICY_NAMES, studyCommunity } from './market-only-community.ts';
 import {
@@ -93,7 +94,7 @@ const KEYS: readonly (keyof ObjectiveRun)[] = [
 ];
 
 const meanOf = (runs: readonly ObjectiveRun[], key: keyof ObjectiveRun): number =>
-  runs.reduce((sum, run) => sum + run[key], 0) / runs.length;
+  meanBy(runs, (run) => run[key]);
 
 /** Compares an objective's runs with those of no policy, seed by seed. */
 export function rowOf(

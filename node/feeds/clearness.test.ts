@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { mean } from '../util/statistics.ts';
 import { createClearness } from './clearness.ts';
 
 const HOUR_MS = 3_600_000;
 
 function correlation(a: number[], b: number[]): number {
-  const mean = (values: number[]) => values.reduce((sum, value) => sum + value, 0) / values.length;
   const [ma, mb] = [mean(a), mean(b)];
   const cov = mean(a.map((value, i) => (value - ma) * (b[i]! - mb)));
   return cov / Math.sqrt(mean(a.map((x) => (x - ma) ** 2)) * mean(b.map((x) => (x - mb) ** 2)));

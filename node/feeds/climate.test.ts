@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { mean } from '../util/statistics.ts';
 import { createClimate, temperatureAt, usualTemperatureAt } from './climate.ts';
 
 const HOUR_MS = 3_600_000;
 const year = Array.from({ length: 8760 }, (_, h) => Date.UTC(2023, 0, 1) + h * HOUR_MS);
-const mean = (values: number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
 
 describe('climate of Turin', () => {
   it('keeps the normals: yearly mean about 12.5 C, January about 2.5 C, July about 22.5 C', () => {

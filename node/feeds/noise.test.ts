@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { mean } from '../util/statistics.ts';
 import { createAr1 } from './noise.ts';
-
-const mean = (values: number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
 
 describe('createAr1', () => {
   it.each([0, 0.5, 0.9])('has mean 0, variance 1 and the asked persistence %d', (phi) => {

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { mean } from '../util/statistics.ts';
 import { localTimeAt } from './local-time.ts';
 import { createSyntheticYear, MEAN_EUR_PER_MWH, RESIDUAL } from './synthetic-year.ts';
 import { loadWholesaleFile } from './wholesale/load.ts';
@@ -9,8 +10,6 @@ const PUN_FILE = new URL('../../../shared/data/pun-hourly-2021-2025.csv.gz', imp
 const HOUR_MS = 3_600_000;
 const FIT_START = Date.UTC(2022, 11, 31, 23);
 const FIT_END = Date.UTC(2025, 3, 30, 22);
-
-const mean = (values: number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
 
 const deviation = (values: number[]): number => {
   const centre = mean(values);

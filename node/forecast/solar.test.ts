@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { upperRankQuantile } from '../util/statistics.ts';
 import { clearSkyPvW, clearSkyPvWh, solarPosition } from './solar.ts';
 
 const TURIN = { latitudeMicroDeg: 45_073_900, longitudeMicroDeg: 7_676_900 };
@@ -110,9 +111,6 @@ function readPv(): PvRow[] {
   });
 }
 
-const quantile = (values: number[], q: number): number =>
-  [...values].sort((a, b) => a - b)[Math.min(values.length - 1, Math.floor(q * values.length))]!;
-
 describe.skipIf(!existsSync(PV_FILE))(
   'clear sky against two years of PVGIS in Turin (skipped without its file)',
   () => {
@@ -129,11 +127,11 @@ describe.skipIf(!existsSync(PV_FILE))(
           );
           if (sun < 10) continue;
           cells++;
-          const data = quantile(
+          const data = upperRankQuantile(
             index.map((i) => rows[i]!.kwPerKwp),
             0.99,
           );
-          const model = quantile(
+          const model = upperRankQuantile(
             index.map((i) => clear[i]!),
             0.99,
           );

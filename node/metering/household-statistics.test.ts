@@ -3,13 +3,13 @@ import { describe, expect, it } from 'vitest';
 import { createClimate } from '../feeds/climate.ts';
 import { expectedLoadW, type HomeAttributes } from '../forecast/load-profile.ts';
 import { centralEuropeanTime } from '../util/calendar.ts';
+import { mean } from '../util/statistics.ts';
 import {
   correlation,
   dayShape,
   type Figures,
   figuresOf,
   grouped,
-  mean,
   readColumns,
   sum,
 } from './home/test-statistics.ts';

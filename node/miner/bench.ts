@@ -1,6 +1,7 @@
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { promisify } from 'node:util';
+import { upperRankQuantile } from '../util/statistics.ts';
 import { loadBatchHasher } from './native-hash.ts';
 import { createSearcher } from './search.ts';
 
@@ -36,8 +37,8 @@ export async function benchHashRate(roundMs: number = DEFAULT_ROUND_MS): Promise
     rounds.searched.push(hashesPerCpuSecond(searched, roundMs));
     rounds.single.push(hashesPerCpuSecond(hashOneByOne, roundMs));
   }
-  const value = median(rounds.searched);
-  const single = median(rounds.single);
+  const value = upperRankQuantile(rounds.searched, 0.5);
+  const single = upperRankQuantile(rounds.single, 0.5);
   const openssl = await opensslHashesPerSecond();
   return {
     name: 'miner-hash-rate',
@@ -86,10 +87,6 @@ function hashesPerCpuSecond(work: () => number, roundMs: number): number {
   while (performance.now() < until) hashes += work();
   const used = process.cpuUsage(from);
   return (hashes * 1_000_000) / (used.user + used.system);
-}
-
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[values.length >> 1]!;
 }
 
 async function opensslHashesPerSecond(): Promise<number | null> {

@@ -5,11 +5,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { dataFolder } from '../../node/config/data-folder.ts';
+import { nearestRankQuantile } from '../../node/util/statistics.ts';
 import { createLineReader, parseLogLine } from '../../testnet/log-lines.ts';
 import { clientOf } from '../../testnet/rpc.ts';
 import { measureFlood } from './flood.ts';
 import { type Benchmark, round } from './interface.ts';
-import { load, quantile } from './load.ts';
+import { load } from './load.ts';
 import { type BenchNode, withTestnet } from './testnet.ts';
 
 const MEASURE_MS = 40_000;
@@ -69,7 +70,11 @@ async function measureTravel(nodes: readonly BenchNode[]): Promise<Benchmark[]> 
     value: round(await meanSpacingMs(nodes[0]!.rpc)),
     unit: 'ms',
   };
-  const [p50, p99, wait] = [quantile(delays, 0.5), quantile(delays, 0.99), quantile(waited, 0.5)];
+  const [p50, p99, wait] = [
+    nearestRankQuantile(delays, 0.5),
+    nearestRankQuantile(delays, 0.99),
+    nearestRankQuantile(waited, 0.5),
+  ];
   return [
     {
       name: `propagation-${nodes.length}`,
@@ -81,7 +86,7 @@ async function measureTravel(nodes: readonly BenchNode[]): Promise<Benchmark[]> 
     {
       name: `inclusion-${nodes.length}`,
       value: round(wait),
-      unit: `ms from a node's mempool into a block, p50 of ${waited.length}; p99 ${round(quantile(waited, 0.99))}`,
+      unit: `ms from a node's mempool into a block, p50 of ${waited.length}; p99 ${round(nearestRankQuantile(waited, 0.99))}`,
       yardstick: spacing,
       ratio: round(wait / spacing.value),
     },

@@ -1,5 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { nearestRankQuantile } from '../../node/util/statistics.ts';
 
 /** One figure beside what limits it, from the same run. */
 export interface Benchmark {
@@ -24,8 +25,7 @@ export function cpuTimeMs(): number {
 }
 
 export function median(values: readonly number[]): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  return sorted[Math.floor((sorted.length - 1) / 2)]!;
+  return nearestRankQuantile(values, 0.5);
 }
 
 export function round(value: number, digits = 3): number {

@@ -1,6 +1,7 @@
 /** Load on an RPC server by raw sockets: a client library would cost as much as what is measured. */
 import { connect, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
+import { nearestRankQuantile } from '../../node/util/statistics.ts';
 
 export interface LoadResult {
   /** Answers per second. */
@@ -36,11 +37,6 @@ function lengthOf(bytes: Buffer): number | null {
   return end + HEADER_END.length + Number(length?.[1] ?? 0);
 }
 
-export function quantile(values: readonly number[], share: number): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  return sorted[Math.max(0, Math.ceil(sorted.length * share) - 1)] ?? Number.NaN;
-}
-
 /** Asks one thing over many connections that stay open. */
 export async function load(options: LoadOptions): Promise<LoadResult> {
   const url = new URL(options.url);
@@ -71,8 +67,8 @@ export async function load(options: LoadOptions): Promise<LoadResult> {
   const seconds = (performance.now() - fromMs) / 1000;
   return {
     perSecond: latencies.length / seconds,
-    p50Ms: quantile(latencies, 0.5),
-    p99Ms: quantile(latencies, 0.99),
+    p50Ms: nearestRankQuantile(latencies, 0.5),
+    p99Ms: nearestRankQuantile(latencies, 0.99),
     ended,
   };
 }

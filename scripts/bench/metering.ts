@@ -18,6 +18,7 @@ import { CHILD_SECRET, silentLog, sourceOf } from '../../node/metering/mqtt/test
 import { createRpcClient } from '../../node/rpc/client.ts';
 import type { RpcHandlers } from '../../node/rpc/schema/methods.ts';
 import { createRpcServer } from '../../node/rpc/server.ts';
+import { nearestRankQuantile } from '../../node/util/statistics.ts';
 import { type Benchmark, round } from './interface.ts';
 
 const LOAD_METERS = 8;
@@ -29,11 +30,6 @@ const LATENCY_METERS = 10;
 const PER_SECOND = 100;
 const LATENCY_MS = 30_000;
 const SINGLE_WRITES = 300;
-
-function quantile(values: readonly number[], share: number): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  return sorted[Math.max(0, Math.ceil(sorted.length * share) - 1)]!;
-}
 
 const namesOf = (count: number) => Array.from({ length: count }, (_, n) => `meter-${n + 1}`);
 
@@ -220,12 +216,12 @@ async function benchLatency(): Promise<Benchmark> {
     const limitMs = performance.now() + 10_000;
     while (latencies.length < total && performance.now() < limitMs) await delay(10);
     if (latencies.length !== total) throw new Error(`${total - latencies.length} readings did not arrive`);
-    const p99 = quantile(latencies, 0.99);
-    const syncP99 = quantile(node.store.syncMs(), 0.99);
+    const p99 = nearestRankQuantile(latencies, 0.99);
+    const syncP99 = nearestRankQuantile(node.store.syncMs(), 0.99);
     return {
       name: 'metering-latency',
       value: round(p99),
-      unit: `ms from meter to RPC subscriber, p99 of ${total} at ${PER_SECOND}/s (median ${round(quantile(latencies, 0.5))}, longest ${round(Math.max(...latencies))})`,
+      unit: `ms from meter to RPC subscriber, p99 of ${total} at ${PER_SECOND}/s (median ${round(nearestRankQuantile(latencies, 0.5))}, longest ${round(Math.max(...latencies))})`,
       yardstick: {
         name: "p99 of the disk's syncs in this run + 30 ms",
         value: round(syncP99 + 30),

@@ -3,6 +3,7 @@ import { closeSync, fsyncSync, openSync, rmSync, writeSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { nearestRankQuantile } from '../../node/util/statistics.ts';
 
 export interface Calibration {
   /** Of 50 synced writes of 4 KiB in the folder of the testnet. */
@@ -24,8 +25,7 @@ const MAX_LOAD_PER_CORE = 4;
 
 /** The value below which the share `q` of the values lies, by nearest rank; 0 for none. */
 export function quantile(values: readonly number[], q: number): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  return sorted[Math.max(0, Math.ceil(q * sorted.length) - 1)] ?? 0;
+  return values.length === 0 ? 0 : nearestRankQuantile(values, q);
 }
 
 function diskSyncP99Ms(dir: string): number {

@@ -1,5 +1,6 @@
 /** What negotiation is worth: bilateral contracts of 100 truthful prosumers against the optimum of the call auction. */
 import { beforeAll, describe, expect, it } from 'vitest';
+import { meanBy } from '../../util/statistics.ts';
 import { concession } from './concession.ts';
 import { NEGOTIATION_STRATEGIES } from './strategies.ts';
 import { type Outcome, runMarket, type Scenario, STANDARD } from './test-market.ts';
@@ -21,10 +22,8 @@ function runs(count: number, variant: Partial<Scenario> = {}): Outcome[] {
   });
 }
 
-const mean = (outcomes: readonly Outcome[], of: (outcome: Outcome) => number) =>
-  outcomes.reduce((sum, outcome) => sum + of(outcome), 0) / outcomes.length;
-const negotiated = (outcomes: readonly Outcome[]) => mean(outcomes, (outcome) => outcome.negotiated);
-const withAuction = (outcomes: readonly Outcome[]) => mean(outcomes, (outcome) => outcome.withAuction);
+const negotiated = (outcomes: readonly Outcome[]) => meanBy(outcomes, (outcome) => outcome.negotiated);
+const withAuction = (outcomes: readonly Outcome[]) => meanBy(outcomes, (outcome) => outcome.withAuction);
 const mostMessages = (outcomes: readonly Outcome[]) =>
   Math.max(...outcomes.map((outcome) => outcome.mostMessages));
 

@@ -1,4 +1,6 @@
 /** What the models look at: one row of numbers per day, from nothing that is not known before the day begins. */
+
+import { upperRankQuantile } from '../../util/statistics.ts';
 import type { Holidays } from './holidays.ts';
 import { HOURS, type PriceTable, weekdayOf } from './market-days.ts';
 
@@ -54,7 +56,7 @@ interface Scale {
 }
 
 function median(values: Float64Array): number {
-  return values.slice().sort()[values.length >> 1] ?? 0;
+  return values.length === 0 ? 0 : upperRankQuantile(values, 0.5);
 }
 
 /** Median and median absolute deviation of each exogenous quantity before `row` (Uniejewski, Weron and Ziel 2018). */

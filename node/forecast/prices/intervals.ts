@@ -1,4 +1,6 @@
 /** Quantiles around any point forecast, from that forecast's own recent errors. */
+
+import { weibullQuantile } from '../../util/statistics.ts';
 import { LEVELS } from './metrics.ts';
 
 /** Days of errors that quantiles are read from. */
@@ -23,13 +25,6 @@ export interface Intervals {
   quantiles(hour: number, point: number): number[];
   /** Takes a day's errors; afterwards the next day can be asked for. */
   observe(errors: DayErrors): void;
-}
-
-function quantileOf(sorted: readonly number[], level: number): number {
-  const at = Math.min(Math.max(level * (sorted.length + 1) - 1, 0), sorted.length - 1);
-  const low = Math.floor(at);
-  const high = Math.min(low + 1, sorted.length - 1);
-  return sorted[low]! + (at - low) * (sorted[high]! - sorted[low]!);
 }
 
 /** Error size by hour, smoothed over time; the size of now and of the long run. */
@@ -87,9 +82,9 @@ export function createIntervals(): Intervals {
     const around = sortedAround(hour);
     if (around.length === 0) return LEVELS.map(() => point);
     const size = sizes.at(hour);
-    const middle = quantileOf(around, 0.5);
+    const middle = weibullQuantile(around, 0.5);
     const width = Math.exp(logWidth);
-    return LEVELS.map((level) => point + size * (middle + width * (quantileOf(around, level) - middle)));
+    return LEVELS.map((level) => point + size * (middle + width * (weibullQuantile(around, level) - middle)));
   };
   return {
     quantiles,

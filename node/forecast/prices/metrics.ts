@@ -1,4 +1,5 @@
 /** How far forecasts were from what happened. */
+import { meanBy } from '../../util/statistics.ts';
 
 /** Levels at which every forecast states a quantile: the deciles. */
 export const LEVELS: readonly number[] = [0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9];
@@ -42,14 +43,12 @@ function pinballOf({ price, quantiles }: Scored): number {
 
 /** Figures over all periods alike. `scored` must not be empty. */
 export function metricsOf(scored: readonly Scored[]): Metrics {
-  const mean = (value: (one: Scored) => number): number =>
-    scored.reduce((sum, one) => sum + value(one), 0) / scored.length;
-  const centre = mean(({ price }) => price);
-  const mae = mean(({ price, point }) => Math.abs(price - point));
-  const mse = mean(({ price, point }) => (price - point) ** 2);
+  const centre = meanBy(scored, ({ price }) => price);
+  const mae = meanBy(scored, ({ price, point }) => Math.abs(price - point));
+  const mse = meanBy(scored, ({ price, point }) => (price - point) ** 2);
   const unexplained = ratio(
     mse,
-    mean(({ price }) => (price - centre) ** 2),
+    meanBy(scored, ({ price }) => (price - centre) ** 2),
   );
   const low = (one: Scored) => one.quantiles[0]!;
   const high = (one: Scored) => one.quantiles.at(-1)!;
@@ -59,16 +58,16 @@ export function metricsOf(scored: readonly Scored[]): Metrics {
     R2: unexplained === null ? null : 1 - unexplained,
     sMAPE:
       100 *
-      mean(({ price, point }) => {
+      meanBy(scored, ({ price, point }) => {
         const size = Math.abs(price) + Math.abs(point);
         return size === 0 ? 0 : (2 * Math.abs(price - point)) / size;
       }),
     rMAE: ratio(
       mae,
-      mean(({ price, lastWeek }) => Math.abs(price - lastWeek)),
+      meanBy(scored, ({ price, lastWeek }) => Math.abs(price - lastWeek)),
     ),
-    coverage80: mean((one) => (one.price >= low(one) && one.price <= high(one) ? 1 : 0)),
-    width80: mean((one) => high(one) - low(one)),
-    pinball: mean(pinballOf),
+    coverage80: meanBy(scored, (one) => (one.price >= low(one) && one.price <= high(one) ? 1 : 0)),
+    width80: meanBy(scored, (one) => high(one) - low(one)),
+    pinball: meanBy(scored, pinballOf),
   };
 }

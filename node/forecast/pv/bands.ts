@@ -1,4 +1,6 @@
 /** Quantiles of what an hour will bring, from the recent errors of forecasts for hours like it. */
+
+import { weibullQuantile } from '../../util/statistics.ts';
 import { DAY_HOURS } from './history.ts';
 
 /** Errors older than this many days are another season's. */
@@ -32,13 +34,6 @@ export interface ErrorBands {
   judge(hour: ForecastHour, quantiles: readonly number[], value: number): void;
   /** Quantiles of an hour's output, in the order of the shares: within zero and a fifth above cloudless, 0 at night. */
   quantiles(hour: ForecastHour): number[];
-}
-
-function quantileOf(sorted: Float64Array, share: number): number {
-  const position = Math.min(sorted.length - 1, Math.max(0, share * (sorted.length + 1) - 1));
-  const below = Math.floor(position);
-  const above = Math.min(sorted.length - 1, below + 1);
-  return sorted[below]! + (position - below) * (sorted[above]! - sorted[below]!);
 }
 
 /** First position whose clearness is not below the given one. */
@@ -109,7 +104,7 @@ export function createErrorBands(shares: readonly number[]): ErrorBands {
         const value =
           errors.length === 0
             ? forecast * (1 + FIRST_SPREAD * (2 * share - 1))
-            : forecast + clear * quantileOf(errors, share);
+            : forecast + clear * weibullQuantile(errors, share);
         return Math.min(1.2 * clear, Math.max(0, value));
       });
       return values.sort((a, b) => a - b);

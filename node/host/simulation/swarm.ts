@@ -1,8 +1,9 @@
 /** Many seeds, one after the other, and what came of them. */
+
+import { upperRankQuantile } from '../../util/statistics.ts';
 import type { Violation } from './checkers.ts';
 import { type DrawOptions, drawPlan } from './draw-plan.ts';
 import { FAULT_CLASSES, type FaultClass, type FaultCounts, noFaults, plannedClasses } from './faults.ts';
-import { quantile } from './mining/statistics.ts';
 import type { Plan } from './plan.ts';
 import { runPlan } from './run-plan.ts';
 
@@ -88,7 +89,7 @@ export async function runSwarm(options: SwarmOptions): Promise<SwarmReport> {
 function spread(values: number[]): SwarmReport['healingSpacings'] {
   if (values.length === 0) return null;
   values.sort((a, b) => a - b);
-  return { p50: quantile(values, 0.5), p99: quantile(values, 0.99), max: values.at(-1)! };
+  return { p50: upperRankQuantile(values, 0.5), p99: upperRankQuantile(values, 0.99), max: values.at(-1)! };
 }
 
 /**

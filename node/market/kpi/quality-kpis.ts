@@ -1,5 +1,6 @@
 /** KPIs of what stands behind a market: how far bonuses were covered, rules can be bent, prices foretold, damage found. */
 import { assert } from '../../util/errors.ts';
+import { mean } from '../../util/statistics.ts';
 import { ratioOf } from './community-step.ts';
 
 /**
@@ -52,7 +53,6 @@ export interface PriceErrors {
 
 export function priceErrors(pairs: readonly PricePair[]): PriceErrors {
   if (pairs.length === 0) return { mae: null, rmse: null, rMae: null, pinball: null };
-  const mean = (values: readonly number[]) => values.reduce((sum, value) => sum + value, 0) / values.length;
   const misses = pairs.map((pair) => pair.realisedMicroEurPerKwh - pair.forecastMicroEurPerKwh);
   const mae = mean(misses.map(Math.abs));
   const both = pairs.flatMap((pair, i) => {

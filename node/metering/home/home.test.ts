@@ -2,10 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { expectedLoadW, type HomeAttributes } from '../../forecast/load-profile.ts';
 import { centralEuropeanTime } from '../../util/calendar.ts';
 import { createRng } from '../../util/rng.ts';
+import { mean } from '../../util/statistics.ts';
 import { createPower } from '../household-power.ts';
 import { APPLIANCES, createKitchen, drawCycles } from './appliances.ts';
 import { fillNoise, gaussian, logNormal, poisson } from './random.ts';
-import { deviation, mean, sum } from './test-statistics.ts';
+import { deviation, sum } from './test-statistics.ts';
 import { applianceLimitW, householdPeakW, ratedThermal, runningAt, thermalNeed } from './thermal.ts';
 import { drawSession, LONGEST_SESSION_HOURS } from './vehicle.ts';
 

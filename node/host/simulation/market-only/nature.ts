@@ -9,6 +9,7 @@ import { createHousehold, type Household } from '../../../metering/household.ts'
 import type { HouseholdWorld } from '../../../metering/household-power.ts';
 import type { Genesis } from '../../../protocol/types.ts';
 import { centralEuropeanTime } from '../../../util/calendar.ts';
+import { meanBy } from '../../../util/statistics.ts';
 import { homeOf } from '../../household-meter.ts';
 
 /** Realised values; those of member m in step s stand at m x steps + s. */
@@ -66,11 +67,9 @@ const NIGHT_DEG = 1;
 
 /** Instants at which no roof of the community sees the sun: their PV is 0 and need not be computed. */
 function createNight({ members }: Genesis, fromMs: number): (utcMs: number) => boolean {
-  const mean = (of: (member: (typeof members)[number]) => number) =>
-    members.reduce((sum, member) => sum + of(member), 0) / members.length;
   const centre = {
-    latitudeMicroDeg: mean((member) => member.latitudeMicroDeg),
-    longitudeMicroDeg: mean((member) => member.longitudeMicroDeg),
+    latitudeMicroDeg: meanBy(members, (member) => member.latitudeMicroDeg),
+    longitudeMicroDeg: meanBy(members, (member) => member.longitudeMicroDeg),
   };
   const spread = members.reduce((most, { latitudeMicroDeg, longitudeMicroDeg }) => {
     const north = Math.abs(latitudeMicroDeg - centre.latitudeMicroDeg);

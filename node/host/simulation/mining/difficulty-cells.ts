@@ -1,8 +1,9 @@
 /** What the retarget does under shocks, pauses, lies and miners that come and go. */
 import type { HeaderNode } from '../../../consensus/header-chain.ts';
 import { FLOOR_TARGET, workOf } from '../../../consensus/target.ts';
+import { upperRankQuantile } from '../../../util/statistics.ts';
 import { type Retarget, WTEMA } from './retargets.ts';
-import { overSeeds, quantile, type Summary, summarise } from './statistics.ts';
+import { overSeeds, type Summary, summarise } from './statistics.ts';
 import { createWorld, type MinerOptions, type MiningWorld, type Stamp } from './world.ts';
 
 /** Hashes that ten miners at full power make in one spacing, by the hash unit of the presets. */
@@ -182,8 +183,7 @@ export function onOffMining(cell: DifficultyCell, power: number): OnOffResult {
     }
     const elapsedMs = world.scheduler.nowMs() - startMs;
     const perHash = hopper.found / Math.max(1, onMs * power) / ((steady.found - startFound) / elapsedMs);
-    spacings.sort((a, b) => a - b);
-    return { spacingMs: elapsedMs / 1000, advantage: perHash, p99: quantile(spacings, 0.99) };
+    return { spacingMs: elapsedMs / 1000, advantage: perHash, p99: upperRankQuantile(spacings, 0.99) };
   });
   return {
     spacingMs: summarise(runs.map((run) => run.spacingMs)),

@@ -1,8 +1,9 @@
 /** Attacks on finality: partitions that move, sleepers that come back, miners that sign on both sides. */
 import { ancestorAt, type HeaderNode } from '../../../consensus/header-chain.ts';
+import { mean } from '../../../util/statistics.ts';
 import { communityRate, equilibriumTarget } from './difficulty-cells.ts';
 import type { FinalityGiven, FinalityRule } from './finality-rules.ts';
-import { meanOf, overSeeds, rngOf, type Summary, summarise } from './statistics.ts';
+import { overSeeds, rngOf, type Summary, summarise } from './statistics.ts';
 import { createWorld, type MinerOptions, type MiningWorld, type SimMiner } from './world.ts';
 
 const SPACING_MS = 5000;
@@ -72,7 +73,7 @@ export function searchConflicts(options: SplitOptions): SplitResult {
     conflicts: hit.length,
     runs: runs.length,
     blocksToConflict: hit.length === 0 ? null : summarise(hit).median,
-    finalPer100: meanOf(runs.map((run) => (100 * run.final) / run.done)),
+    finalPer100: mean(runs.map((run) => (100 * run.final) / run.done)),
     nodeHours: hours * miners,
   };
 }

@@ -3,6 +3,7 @@ import { admittedSpacing, mayAuthor } from '../../../consensus/author-spacing.ts
 import { earliestTimestampMs, latestTimestampMs, targetAfter } from '../../../consensus/header.ts';
 import type { HeaderNode } from '../../../consensus/header-chain.ts';
 import { workOf } from '../../../consensus/target.ts';
+import { meanBy } from '../../../util/statistics.ts';
 import { communityRate, equilibriumTarget } from './difficulty-cells.ts';
 import { twoQuorums } from './finality-rules.ts';
 import { overSeeds, type Summary, summarise } from './statistics.ts';
@@ -136,13 +137,12 @@ export function insider(options: CommunityOptions, seeds: number): InsiderResult
       stale: Math.max(0, 1 - blocks / (world.blocks() - fromBlocks)),
     };
   });
-  const mean = (pick: (run: (typeof runs)[0]) => number) => summarise(runs.map(pick)).mean;
   return {
     share: summarise(runs.map((run) => run.share)),
-    spacing: mean((run) => run.spacing),
-    finalLag: mean((run) => run.lag),
-    finalWithin60: mean((run) => run.within),
-    stale: mean((run) => run.stale),
+    spacing: meanBy(runs, (run) => run.spacing),
+    finalLag: meanBy(runs, (run) => run.lag),
+    finalWithin60: meanBy(runs, (run) => run.within),
+    stale: meanBy(runs, (run) => run.stale),
   };
 }
 

@@ -1,5 +1,6 @@
 /** Figures over many seeds. */
 import { createRng, deriveSeed } from '../../../util/rng.ts';
+import { mean, upperRankQuantile } from '../../../util/statistics.ts';
 
 export interface Summary {
   mean: number;
@@ -11,25 +12,15 @@ export interface Summary {
 
 /** Of at least one value. */
 export function summarise(values: readonly number[]): Summary {
-  const sorted = [...values].sort((a, b) => a - b);
-  const mean = meanOf(values);
+  const average = mean(values);
   const variance =
-    values.reduce((sum, value) => sum + (value - mean) ** 2, 0) / Math.max(1, values.length - 1);
+    values.reduce((sum, value) => sum + (value - average) ** 2, 0) / Math.max(1, values.length - 1);
   return {
-    mean,
+    mean: average,
     error: Math.sqrt(variance / values.length),
-    median: quantile(sorted, 0.5),
-    p95: quantile(sorted, 0.95),
+    median: upperRankQuantile(values, 0.5),
+    p95: upperRankQuantile(values, 0.95),
   };
-}
-
-export function meanOf(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0) / values.length;
-}
-
-/** Element of an ascending list below which the share lies. */
-export function quantile(sorted: readonly number[], share: number): number {
-  return sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))]!;
 }
 
 /** One value per seed; the label keeps the cells of a table independent of each other. */
