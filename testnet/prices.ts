@@ -1,7 +1,8 @@
-/** Real wholesale prices for a testnet: checked before anything starts. */
+/** Real wholesale prices for a testnet or a simulation: checked before anything starts. */
 import { resolve } from 'node:path';
 import { localDateAt, localDayStartUtcMs } from '../node/feeds/local-time.ts';
 import { loadWholesaleFile } from '../node/feeds/wholesale/load.ts';
+import { type PriceReadOptions, pickReadOptions } from '../node/feeds/wholesale/options.ts';
 import { priceSeries } from '../node/feeds/wholesale/series.ts';
 import type { Preset } from '../node/protocol/presets/interface.ts';
 import { WattmeshError } from '../node/util/errors.ts';
@@ -9,15 +10,28 @@ import type { Manifest } from './manifest.ts';
 
 const TIME_ZONE = 'Europe/Rome';
 
+interface ReplayOptions extends PriceReadOptions {
+  readonly file: string;
+  readonly date: string | undefined;
+  readonly steps: number;
+}
+
+interface PriceReplay {
+  /** What a testnet's manifest records. */
+  readonly source: NonNullable<Manifest['prices']>;
+  /** Mean price of the step that starts at a calendar instant, integer microEUR/kWh; null outside the file. */
+  stepPriceAt(calendarMs: number): number | null;
+}
+
 /**
  * The local day `date` of the file, at the preset's local hour, stands for the calendar start. Throws PRICE_DATE_NEEDED,
  * PRICE_FILE_MISSING, PRICE_FILE_FORMAT, PRICE_DATE_MISSING, DATE_INVALID.
  */
-export async function preparePrices(
-  preset: Preset,
-  given: { file: string; date: string | undefined; steps: number; price: 'pun' | 'nord' },
-): Promise<NonNullable<Manifest['prices']>> {
-  const { date, price } = given;
+export async function loadPriceReplay(
+  { calendarStartMs, stepNominalMs }: Pick<Preset['params'], 'calendarStartMs' | 'stepNominalMs'>,
+  given: ReplayOptions,
+): Promise<PriceReplay> {
+  const { date, price = 'pun' } = given;
   if (date === undefined) {
     throw new WattmeshError({
       code: 'PRICE_DATE_NEEDED',
@@ -26,14 +40,13 @@ export async function preparePrices(
     });
   }
   const file = resolve(given.file);
-  const prices = await loadWholesaleFile(file, { price });
+  const prices = await loadWholesaleFile(file, given);
   const series = priceSeries(prices);
-  const { calendarStartMs, stepNominalMs } = preset.params;
   const startOfDayMs = localDayStartUtcMs(localDateAt(calendarStartMs, TIME_ZONE), TIME_ZONE);
   const fromMs = localDayStartUtcMs(date, TIME_ZONE) + calendarStartMs - startOfDayMs;
   for (let step = 0; step < given.steps; step++) {
     const utcMs = fromMs + step * stepNominalMs;
-    if (series.at(utcMs) !== null) continue;
+    if (series.meanOver(utcMs, stepNominalMs) !== null) continue;
     const [first, last] = [prices[0]!, prices.at(-1)!].map(({ startUtcMs }) =>
       localDateAt(startUtcMs, TIME_ZONE),
     );
@@ -44,5 +57,13 @@ export async function preparePrices(
       details: { path: file, date, step, first, last },
     });
   }
-  return { file, date, fromMs, price };
+  return {
+    source: { ...pickReadOptions(given), file, date, fromMs, price: price as 'pun' | 'nord' },
+    stepPriceAt: (calendarMs) => series.meanOver(fromMs + calendarMs - calendarStartMs, stepNominalMs),
+  };
+}
+
+/** Checks the file as `loadPriceReplay` does, and returns its entry for the manifest. */
+export async function preparePrices(preset: Preset, given: ReplayOptions): Promise<PriceReplay['source']> {
+  return (await loadPriceReplay(preset.params, given)).source;
 }

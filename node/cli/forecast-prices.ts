@@ -1,6 +1,7 @@
 /** `forecast evaluate --market pun|epf`: forecasts of past prices beside naive ones, each made from what was known. */
 import { localDayStartUtcMs } from '../feeds/local-time.ts';
 import { loadEpfFile, loadWholesaleFile } from '../feeds/wholesale/load.ts';
+import type { PriceReadOptions } from '../feeds/wholesale/options.ts';
 import { type Evaluation, evaluate } from '../forecast/prices/evaluate.ts';
 import { holidaysOf } from '../forecast/prices/holidays.ts';
 import {
@@ -19,7 +20,7 @@ import {
 } from '../forecast/prices/model.ts';
 import { WattmeshError } from '../util/errors.ts';
 
-export interface EvaluatePricesOptions {
+export interface EvaluatePricesOptions extends PriceReadOptions {
   readonly market: 'pun' | 'epf';
   readonly prices: string;
   /** First and last local market day, YYYY-MM-DD, both included. */
@@ -27,16 +28,14 @@ export interface EvaluatePricesOptions {
   readonly to: string;
   /** 1: from the prices up to the hour before; 24: a whole day from the prices up to the end of the day before. */
   readonly horizon: 1 | 24;
-  /** Column of the file (GME: a zone); default PUN. */
-  readonly zone?: string | undefined;
 }
 
 const DAY_MS = 86_400_000;
 const HOUR_MS = 3_600_000;
 
-async function tableFor({ market, prices, zone }: EvaluatePricesOptions): Promise<PriceTable> {
+async function tableFor({ market, prices, ...options }: EvaluatePricesOptions): Promise<PriceTable> {
   if (market === 'pun') {
-    const loaded = await loadWholesaleFile(prices, zone === undefined ? {} : { price: zone });
+    const loaded = await loadWholesaleFile(prices, options);
     const periods = loaded.map(
       ({ startUtcMs, lengthMs, priceMicroEurPerKwh }): PricePeriod => ({
         startUtcMs,

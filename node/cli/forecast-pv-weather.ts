@@ -1,6 +1,7 @@
 /** Weather beside PV output: an answer of the weather service, saved as a file, laid on the hours of the history. */
-import { readFileSync } from 'node:fs';
+
 import { parseHourly, type WeatherHour } from '../feeds/weather/open-meteo.ts';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../files/read-file.ts';
 import type { WeatherOutlook } from '../forecast/pv/day-ahead.ts';
 import { HOUR_MS, type PvHistory } from '../forecast/pv/history.ts';
 import { clearSkyAt, type Place } from '../forecast/solar.ts';
@@ -13,8 +14,9 @@ const ENOUGH_WM2 = 20;
 export function readWeatherFile(path: string): WeatherHour[] {
   let text: string;
   try {
-    text = readFileSync(path, 'utf8');
+    text = readTextFile(path, MAX_BYTES.document);
   } catch (cause) {
+    rethrowTooLarge(cause, 'WEATHER_FILE_FORMAT');
     throw new WattmeshError({
       code: 'WEATHER_FILE_MISSING',
       message: `cannot read the weather file ${path}`,

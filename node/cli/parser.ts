@@ -12,6 +12,7 @@ import { devCommand } from './commands/dev.ts';
 import { doctorCommand } from './commands/doctor.ts';
 import { exportCommand } from './commands/export.ts';
 import { forecastCommand } from './commands/forecast.ts';
+import { inspectCommand } from './commands/inspect.ts';
 import { keyCommand } from './commands/key.ts';
 import { lessonCommand } from './commands/lesson.ts';
 import { initCommand, startCommand } from './commands/local.ts';
@@ -52,6 +53,7 @@ const COMMANDS: readonly ((y: Argv) => Argv)[] = [
   priceCommand,
   auditCommand,
   metersCommand,
+  inspectCommand,
   forecastCommand,
   mineCommand,
   exportCommand,

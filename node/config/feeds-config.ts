@@ -2,20 +2,52 @@
 import * as z from 'zod';
 import { withoutUser } from './fields.ts';
 
+/** Settings that override what is detected in the price file. */
+export const PRICE_READ_FIELDS = {
+  price: z.string().min(1).optional().meta({
+    description:
+      'Bidding zone in the price file, such as `nord` or `DE-LU`; `pun` or absent: PUN, or the only zone.',
+  }),
+  priceColumn: z
+    .string()
+    .min(1)
+    .optional()
+    .meta({ description: 'Name or number of the price column; absent: detected.' }),
+  priceUnit: z
+    .enum(['EUR/MWh', 'EUR/kWh', 'ct/kWh'])
+    .optional()
+    .meta({ description: 'Unit of the prices; absent: detected.' }),
+  priceTimeZone: z
+    .string()
+    .min(1)
+    .optional()
+    .meta({ description: 'IANA time zone of local times in the price file; absent: detected.' }),
+  priceDateOrder: z
+    .enum(['dmy', 'mdy', 'ymd'])
+    .optional()
+    .meta({ description: 'Order of dates such as 01/02/2025 in the price file; absent: detected.' }),
+  priceDecimalMark: z
+    .enum(['point', 'comma'])
+    .optional()
+    .meta({ description: 'Decimal mark in the price file; absent: detected.' }),
+  priceSheet: z
+    .string()
+    .min(1)
+    .optional()
+    .meta({ description: 'Workbook sheet with the prices; absent: detected.' }),
+};
+
 export const FeedsConfig = z
   .strictObject({
     prices: z.string().nullable().default(null).meta({
       description:
-        'File of wholesale prices (CSV, GME workbook or ENTSO-E XML, may be gzipped); null: the built-in synthetic year.',
+        'File of wholesale prices (CSV, workbook or XML, may be gzipped); null: the built-in synthetic year.',
     }),
     pricesFromMs: z.int().nullable().default(null).meta({
       description:
         'Instant (UTC ms) in the price file that stands for the calendar start; null: the same instant.',
     }),
-    price: z.enum(['pun', 'nord']).optional().meta({
-      description:
-        'Which price of the file: the single national one, also when left out, or that of the zone NORD.',
-    }),
+    ...PRICE_READ_FIELDS,
     seed: z
       .string()
       .regex(/^\d+$/)

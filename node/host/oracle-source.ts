@@ -4,6 +4,7 @@ import { createFolderCache } from '../feeds/weather/cache.ts';
 import { createWeatherClient } from '../feeds/weather/client.ts';
 import { OPEN_METEO, type ServiceAddresses } from '../feeds/weather/open-meteo.ts';
 import { createSystemPorts } from '../feeds/weather/system-ports.ts';
+import { pickReadOptions } from '../feeds/wholesale/options.ts';
 import type { Logger } from '../log/logger.ts';
 import type { Genesis } from '../protocol/types.ts';
 import { createSyntheticObservations, type ObservationSource } from './oracle.ts';
@@ -26,11 +27,17 @@ async function withPriceFile(
   source: ObservationSource,
   { config, genesis, nowMs, log }: ObservationsOptions,
 ): Promise<ObservationSource> {
-  const { prices: path, price, pricesFromMs } = config.feeds;
+  const { prices: path, pricesFromMs } = config.feeds;
   if (path === null) return source;
-  const file = await openPriceFile({ path, price, nowMs, log });
-  const shiftMs = pricesFromMs === null ? 0 : pricesFromMs - genesis.params.calendarStartMs;
-  return { ...source, wholesaleMicroEurPerKwhAt: (utcMs) => file.at(utcMs + shiftMs) };
+  const file = await openPriceFile({ ...pickReadOptions(config.feeds), path, nowMs, log });
+  const { calendarStartMs, stepNominalMs } = genesis.params;
+  const stepStartInFile = (utcMs: number) =>
+    (pricesFromMs ?? calendarStartMs) + Math.floor((utcMs - calendarStartMs) / stepNominalMs) * stepNominalMs;
+  return {
+    ...source,
+    wholesaleMicroEurPerKwhAt: (utcMs) => file.at(stepStartInFile(utcMs), stepNominalMs),
+    priceProblems: file.problems,
+  };
 }
 
 const addressesOf = (weather: string): ServiceAddresses => {
@@ -67,11 +74,12 @@ export async function openObservations(options: ObservationsOptions): Promise<Ob
     addresses: addressesOf(weather),
     signal,
   });
-  return createWeatherObservations({
+  const withWeather = createWeatherObservations({
     client,
     usual,
     nowMs,
     onProblem: ({ source, problem }) =>
       log.warn({ err: problem, source }, 'the weather service gives no answer'),
   });
+  return { ...usual, ...withWeather };
 }

@@ -8,10 +8,20 @@ import { calendarMs, openSteps } from '../market/windows.ts';
 import { createBody } from '../protocol/codec.ts';
 import type { Genesis, TransactionBody } from '../protocol/types.ts';
 
+/** Why an oracle has no price for a step, or soon will have none. */
+export interface PriceProblem {
+  readonly code: 'PRICE_FILE_GAP' | 'PRICE_FILE_ENDED' | 'PRICE_FILE_ENDS_SOON' | 'PRICE_FILE_UNREADABLE';
+  readonly message: string;
+  readonly remedy: string;
+}
+
 /** What an oracle looks at, by instants of the community's calendar (UTC ms); null: nothing is known of it. */
 export interface ObservationSource {
   temperatureCentiCAt(utcMs: number): number | null;
+  /** Price of the step that contains the instant. */
   wholesaleMicroEurPerKwhAt(utcMs: number): number | null;
+  /** Problems with the steps requested last. Absent from sources that always have a price. */
+  priceProblems?(): PriceProblem[];
 }
 
 /** What an oracle looks at when nothing else is configured: the seeded climate and year, without file or network. */

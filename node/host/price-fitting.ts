@@ -1,6 +1,7 @@
 /** Price forecasts whose weights are fitted anew every day, in a thread: that may take seconds, which a node does not have. */
 import { Worker } from 'node:worker_threads';
 import type { NodeConfig } from '../config/node-config.ts';
+import { type PriceReadOptions, pickReadOptions } from '../feeds/wholesale/options.ts';
 import {
   createPriceForecaster,
   type ObservedPrice,
@@ -10,10 +11,9 @@ import {
 import type { Genesis } from '../protocol/types.ts';
 import { USUAL_COURSE } from './usual-course.ts';
 
-export interface PriceThreadData {
+export interface PriceThreadData extends PriceReadOptions {
   /** File of past prices; null: only what the chain reports is known. */
   readonly path: string | null;
-  readonly price: string | undefined;
   /** How much later an instant stands in the file than on the chain's calendar. */
   readonly shiftMs: number;
 }
@@ -76,7 +76,7 @@ export function configuredPrices(
   given: Pick<FittedPricesOptions, 'onError'> & { readonly genesis: Genesis },
 ): FittedPrices | null {
   if (household?.priceWeights !== 'daily') return null;
-  const { prices: path, price, pricesFromMs } = feeds;
+  const { prices: path, pricesFromMs } = feeds;
   const shiftMs = pricesFromMs === null ? 0 : pricesFromMs - given.genesis.params.calendarStartMs;
-  return createFittedPrices({ path, price, shiftMs, onError: given.onError });
+  return createFittedPrices({ ...pickReadOptions(feeds), path, shiftMs, onError: given.onError });
 }

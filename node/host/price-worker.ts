@@ -9,7 +9,7 @@ import { USUAL_COURSE } from './usual-course.ts';
 /** What was learnt from prices that end earlier says little. */
 const MAX_GAP_MS = 28 * 86_400_000;
 
-const { path, price, shiftMs } = workerData as PriceThreadData;
+const { path, shiftMs, ...readOptions } = workerData as PriceThreadData;
 
 function endsTooSoon(endMs: number, neededMs: number): WattmeshError {
   const [end, needed] = [endMs, neededMs].map((ms) => new Date(ms).toISOString());
@@ -22,7 +22,7 @@ function endsTooSoon(endMs: number, neededMs: number): WattmeshError {
 }
 
 async function main(port: NonNullable<typeof parentPort>): Promise<void> {
-  const file = path === null ? [] : await loadWholesaleFile(path, price === undefined ? {} : { price });
+  const file = path === null ? [] : await loadWholesaleFile(path, readOptions);
   const forecaster = createPriceForecaster({ typicalEurPerMwh: USUAL_COURSE.priceEurPerMwh });
   let isFirst = true;
   // What was sent before this line waits for it.

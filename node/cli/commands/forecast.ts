@@ -2,6 +2,7 @@
 import type { Argv } from 'yargs';
 import { WattmeshError } from '../../util/errors.ts';
 import { printNote, printResult, tableLines } from '../output.ts';
+import { type PriceReadArguments, priceReadOptions, withPriceReadOptions } from '../price-options.ts';
 
 interface Figures {
   readonly MAE: number;
@@ -24,11 +25,10 @@ interface Report {
 
 const MARKETS = ['pun', 'epf', 'pv'] as const;
 
-interface EvaluateArguments {
+interface EvaluateArguments extends PriceReadArguments {
   readonly market: (typeof MARKETS)[number];
   readonly prices: string | undefined;
   readonly pv: string | undefined;
-  readonly zone: string | undefined;
   readonly weather: string | undefined;
   readonly latitude: number | undefined;
   readonly longitude: number | undefined;
@@ -58,7 +58,7 @@ async function evaluateMarket(args: EvaluateArguments): Promise<Report> {
   }
   const prices = fileOf(args.prices, 'prices', market);
   const { evaluatePrices } = await import('../forecast-prices.ts');
-  return evaluatePrices({ market, prices, from, to, horizon, zone: args.zone });
+  return evaluatePrices({ market, prices, from, to, horizon, ...priceReadOptions(args) });
 }
 
 const cell = (value: number | null | undefined, digits: number): string =>
@@ -102,7 +102,7 @@ function reportLines(report: Report, market: string): string[] {
 const FIGURES = `Every period is forecast from what was known before it: --horizon 24 from the values up to the end of the day
 before, --horizon 1 up to the hour before. rMAE: MAE / MAE of the same time last week. COVER 80 is the share of values
 between the 10 % and the 90 % quantile, WIDTH 80 their mean distance, PINBALL the mean loss over the deciles.
-pun: GME workbook (.xlsx) or CSV, ENTSO-E XML, or CSV with UTC instants; days are Italian market days.
+pun: any file that "wattmesh inspect prices" reads; days are Italian market days.
 epf: layout of epftoolbox: date and hour, price, forecasts known the day before. All files may be gzip'd.`;
 
 const WEATHER_BOUND =
@@ -113,11 +113,10 @@ function evaluateCommand(y: Argv): Argv {
     'evaluate',
     'forecasts a past period day by day and compares with what came, naive forecasts beside the model',
     (options) =>
-      options
+      withPriceReadOptions(options)
         .option('market', { choices: MARKETS, demandOption: true, describe: 'what is forecast' })
         .option('prices', { type: 'string', describe: 'file of prices: history and period together' })
         .option('pv', { type: 'string', describe: 'file of PV output, for --market pv' })
-        .option('zone', { type: 'string', describe: 'column of the price (pun: default PUN; NORD, ...)' })
         .option('weather', {
           type: 'string',
           describe:

@@ -6,6 +6,7 @@ import { entsoePrices } from './entsoe.ts';
 import { type EpfHour, epfHours } from './epf.ts';
 import { findGmeColumns, gmePrices } from './gme.ts';
 import { fileError, type WholesalePrice } from './interface.ts';
+import type { PriceReadOptions } from './options.ts';
 
 /** More than any year of quarter hours with all zones; a larger file is refused before it fills the memory. */
 const MAX_BYTES = 64 * 1024 * 1024;
@@ -50,7 +51,7 @@ async function workbookRows(bytes: Buffer, path: string): Promise<unknown[][]> {
  */
 export async function loadWholesaleFile(
   path: string,
-  options: { readonly price?: string } = {},
+  options: PriceReadOptions = {},
 ): Promise<WholesalePrice[]> {
   const bytes = readBytes(path);
   if (isWorkbook(bytes)) return gmePrices(await workbookRows(bytes, path), path, options.price);

@@ -1,0 +1,48 @@
+/** Command-line options shared by every command that accepts a price file. */
+import type { Argv, Options } from 'yargs';
+import { PRICE_FLAGS, PRICE_UNITS, type PriceReadOptions } from '../feeds/wholesale/options.ts';
+
+export type PriceReadArguments = {
+  readonly [Key in keyof PriceReadOptions as (typeof PRICE_FLAGS)[Key]]: PriceReadOptions[Key];
+};
+
+const READ_OPTIONS: Record<keyof PriceReadArguments, Options> = {
+  zone: { describe: 'bidding zone, such as NORD or DE-LU (default: PUN, or the only one)' },
+  'price-column': { describe: 'name or number of the price column' },
+  'price-unit': { choices: PRICE_UNITS, describe: 'unit of the prices' },
+  'price-time-zone': { describe: 'time zone of local times, such as Europe/Berlin' },
+  'price-date-order': { choices: ['dmy', 'mdy', 'ymd'], describe: 'order of dates such as 01/02/2025' },
+  'price-decimal-mark': { choices: ['point', 'comma'], describe: 'decimal mark of numbers such as 1,234' },
+  'price-sheet': { describe: 'name of the workbook sheet' },
+};
+
+/** Adds the options that override what is detected in a price file. `shared` applies to each of them. */
+export function withPriceReadOptions<T>(y: Argv<T>, shared: Options = {}): Argv<T & PriceReadArguments> {
+  for (const [flag, option] of Object.entries(READ_OPTIONS)) {
+    const coerce = (value: unknown) => {
+      if (Array.isArray(value)) throw new Error(`--${flag} is given more than once`);
+      if (value === '') throw new Error(`--${flag} needs a value`);
+      return value;
+    };
+    y.option(flag, { type: 'string', coerce, ...option, ...shared });
+  }
+  return y as Argv<T & PriceReadArguments>;
+}
+
+/** Adds `--prices`, `--date` and the read options, for commands that replay real prices. */
+export function withPriceReplayOptions<T>(y: Argv<T>) {
+  const withFile = y
+    .option('prices', { type: 'string', describe: 'file of wholesale prices: docs/guides/prices.md' })
+    .option('date', {
+      type: 'string',
+      implies: 'prices',
+      describe: 'day of that file, YYYY-MM-DD (default: that of --config)',
+    });
+  return withPriceReadOptions(withFile, { implies: 'prices' });
+}
+
+/** The read options given on the command line; the others are absent. */
+export function priceReadOptions(args: PriceReadArguments): PriceReadOptions {
+  const given = Object.entries(PRICE_FLAGS).filter(([, flag]) => args[flag] !== undefined);
+  return Object.fromEntries(given.map(([key, flag]) => [key, args[flag]]));
+}
