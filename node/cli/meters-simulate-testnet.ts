@@ -22,6 +22,7 @@ import type { Genesis } from '../protocol/types.ts';
 import { fromHex } from '../util/bytes.ts';
 import { centralEuropeanTime } from '../util/calendar.ts';
 import { WattmeshError } from '../util/errors.ts';
+import { listenerUrl } from '../util/hosts.ts';
 import type { SimulatedMeter } from './meters-simulate-homes.ts';
 
 /** Where the readings of a home go, and how the meter signs them. */
@@ -80,9 +81,9 @@ function openHome(root: string, genesis: Genesis): NodeHome | null {
   return { meterId, meter, broker: { ...brokerOf(metering, keys, meterId), signer } };
 }
 
-function brokerOf({ broker, port }: MeteringConfig, keys: NodeKeys, meterId: string) {
+function brokerOf({ broker, host, port }: MeteringConfig, keys: NodeKeys, meterId: string) {
   return {
-    url: broker === 'embedded' ? `mqtt://127.0.0.1:${port}` : broker,
+    url: broker === 'embedded' ? listenerUrl('mqtt', host, port) : broker,
     password: brokerPassword(meteringSecret(keys), meterId),
   };
 }

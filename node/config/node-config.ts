@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { HEATING_TYPES } from '../protocol/households.ts';
 import { MAX_ZONES } from '../protocol/types.ts';
 import { FeedsConfig } from './feeds-config.ts';
-import { port, uint32, withoutUser } from './fields.ts';
+import { listenHost, port, uint32, withoutUser } from './fields.ts';
 import { MeteringConfig } from './metering-config.ts';
 
 export const ROLES = ['miner', 'prosumer', 'regulator', 'oracle', 'network-operator', 'light'] as const;
@@ -79,7 +79,12 @@ export const NodeConfig = z.strictObject({
   }),
   p2p: z
     .strictObject({
-      host: z.string().default('127.0.0.1').meta({ description: 'Address to listen on for peers.' }),
+      host: listenHost
+        .default('127.0.0.1')
+        .meta({
+          description:
+            'Address or name to listen on for peers; 0.0.0.0: all IPv4 addresses; "::": all IPv6 ones.',
+        }),
       port: port.meta({ description: 'TCP port for peers; 0: any free one.' }),
       seeds: z
         .array(z.string().check(withoutUser('give it as /dns4/HOST/tcp/PORT: peers know no passwords')))
@@ -112,7 +117,7 @@ export const NodeConfig = z.strictObject({
     .meta({ description: 'How the node meets its peers.' }),
   rpc: z
     .strictObject({
-      host: z.string().default('127.0.0.1').meta({ description: 'Address of the JSON-RPC server.' }),
+      host: listenHost.default('127.0.0.1').meta({ description: 'Address of the JSON-RPC server.' }),
       port: port.meta({ description: 'TCP port of JSON-RPC, metrics and health; 0: any free one.' }),
       insecureNonLoopback: z.boolean().default(false).meta({
         description:

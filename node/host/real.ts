@@ -8,6 +8,7 @@ import { createLogger, type Logger } from '../log/logger.ts';
 import { createMiner, type Miner } from '../miner/miner.ts';
 import { identityFromSeed } from '../p2p/identity.ts';
 import type { Network } from '../p2p/interface.ts';
+import { addressOptions } from '../p2p/listen-address.ts';
 import { createNetwork } from '../p2p/network.ts';
 import { kindOf, transactionIdHex } from '../protocol/codec.ts';
 import type { Signer, Verifier } from '../protocol/signing.ts';
@@ -268,9 +269,7 @@ async function createPeerNetwork(node: LiveNode, identity: { privateKey: Uint8Ar
   return createNetwork(
     {
       privateKey: identity.privateKey,
-      listen: `/ip4/${config.p2p.host}/tcp/${config.p2p.port}`,
-      announce: config.p2p.announce,
-      seeds: config.p2p.seeds,
+      ...(await addressOptions(config.p2p)),
       chain: core.chain.genesis.idHex.slice(0, 16),
       ...node.side.options,
       topics: [...node.side.options.topics, ...topicsOf(document.genesis, config)],

@@ -1,0 +1,35 @@
+/** Converts `p2p.host` and `p2p.port` to the numeric multiaddress that libp2p listens on. */
+import { lookup } from 'node:dns/promises';
+import { WattmeshError } from '../util/errors.ts';
+import { bindHost } from '../util/hosts.ts';
+import type { NetworkOptions } from './interface.ts';
+
+type Resolver = (host: string) => Promise<{ address: string; family: number }>;
+
+/** A name is resolved once, to its first address. Throws P2P_LISTEN_FAILED. */
+export async function listenAddress(host: string, port: number, resolve: Resolver = lookup): Promise<string> {
+  try {
+    const { address, family } = await resolve(bindHost(host) || '0.0.0.0');
+    if (address.includes('%')) throw new Error('peers cannot dial a link-local address');
+    return `/ip${family}/${address}/tcp/${port}`;
+  } catch (cause) {
+    throw new WattmeshError({
+      code: 'P2P_LISTEN_FAILED',
+      message: `cannot listen on p2p.host "${host}": ${(cause as Error).message}`,
+      remedy:
+        'use an address or name of this machine, 0.0.0.0 for all IPv4 addresses, or :: for all IPv6 ones',
+      details: { host, port },
+      cause,
+    });
+  }
+}
+
+/** The network's addresses according to the `p2p` settings. */
+export async function addressOptions(p2p: {
+  host: string;
+  port: number;
+  announce: string[];
+  seeds: string[];
+}): Promise<Pick<NetworkOptions, 'listen' | 'announce' | 'seeds'>> {
+  return { listen: await listenAddress(p2p.host, p2p.port), announce: p2p.announce, seeds: p2p.seeds };
+}
