@@ -154,4 +154,38 @@ describe('headers', () => {
   });
 });
 
+describe('behind a TLS proxy', () => {
+  const login = `Basic ${btoa('member:secret')}`;
+
+  it.each([
+    ['https://node.example', 'node.example', 200],
+    ['https://node.example', 'node.example:443', 200],
+    ['https://node.example:8443', 'node.example:8443', 200],
+    ['https://node.example:8443', 'node.example', 403],
+    ['http://node.example', 'node.example:443', 403],
+    ['https://other.example', 'node.example', 403],
+    ['https://other.example', 'other.example', 403],
+  ])('Origin %s with Host %s: %i', async (origin, host, status) => {
+    const { url } = await startTestServer({ allowedHosts: ['node.example'] });
+    expect((await http(url, { body: JSON.stringify(info), headers: { origin, host } })).status).toBe(status);
+  });
+
+  it.each([login, 'Digest username="member"', 'Bearer e30.e30.c2ln'])(
+    '%s may only read',
+    async (authorization) => {
+      const { url } = await startTestServer();
+      expect(await rpc(url, info, { authorization })).toHaveProperty('result');
+      expect((await rpc(url, callBody('mining_stop'), { authorization })).error.code).toBe(-32002);
+    },
+  );
+
+  it('takes the token from X-Wattmesh-Token', async () => {
+    const { url, token } = await startTestServer();
+    const stop = (given: string) =>
+      rpc(url, callBody('mining_stop'), { authorization: login, 'x-wattmesh-token': given });
+    expect((await stop(token)).result).toEqual({ enabled: false });
+    for (const wrong of ['', '0'.repeat(64)]) expect((await stop(wrong)).error.code).toBe(-32002);
+  });
+});
+
 const json = (line: string) => (line.includes('Content-Type') ? '' : 'Content-Type: application/json\r\n');

@@ -3,7 +3,7 @@ import { WattmeshError } from '../util/errors.ts';
 import { limitExceeded } from './errors.ts';
 import type { RpcLimits } from './limits.ts';
 
-export type RpcId = string | number | null;
+type RpcId = string | number | null;
 
 export interface RpcRequest {
   jsonrpc: '2.0';
@@ -14,7 +14,10 @@ export interface RpcRequest {
 }
 
 /** One member of a request: an envelope, or why it is none. */
-export type ParsedEntry = { request: RpcRequest } | { id: RpcId; error: WattmeshError };
+export type ParsedEntry = ({ request: RpcRequest } | { id: RpcId; error: WattmeshError }) & {
+  /** Source text of a numeric id that a double may not represent exactly. */
+  idSource?: string;
+};
 
 export interface ParsedBody {
   batch: boolean;
@@ -40,7 +43,7 @@ export function parseBody(text: string, limits: RpcLimits): ParsedBody {
   if (flaw === 'proto') {
     return refusal('RPC_INVALID_REQUEST', 'the key "__proto__" is not allowed', 'leave that key out');
   }
-  if (!Array.isArray(value)) return { batch: false, entries: [envelope(value)] };
+  if (!Array.isArray(value)) return { batch: false, entries: withIdSources([envelope(value)], text) };
   if (value.length === 0) {
     return refusal('RPC_INVALID_REQUEST', 'the batch is empty', 'put at least one request into the array');
   }
@@ -52,7 +55,26 @@ export function parseBody(text: string, limits: RpcLimits): ParsedBody {
     );
     return { batch: false, entries: [{ id: null, error }] };
   }
-  return { batch: true, entries: value.map(envelope) };
+  return { batch: true, entries: withIdSources(value.map(envelope), text) };
+}
+
+const idOf = (entry: ParsedEntry): RpcId | undefined => ('error' in entry ? entry.id : entry.request.id);
+
+/** The JSON text of the id that the response must carry; undefined for a notification. */
+export function responseId(entry: ParsedEntry): string | undefined {
+  return entry.idSource ?? JSON.stringify(idOf(entry));
+}
+
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+
+/** `JSON.parse` of Node.js 20 does not expose source text, so the valid body is parsed again with its numbers quoted. */
+function withIdSources(entries: ParsedEntry[], text: string): ParsedEntry[] {
+  const isInexact = (entry: ParsedEntry) =>
+    typeof idOf(entry) === 'number' && !Number.isSafeInteger(idOf(entry));
+  if (!entries.some(isInexact)) return entries;
+  const quoted = text.replace(STRING_OR_NUMBER, (token) => (token.startsWith('"') ? token : `"${token}"`));
+  const sources = [JSON.parse(quoted)].flat() as { id: string }[];
+  return entries.map((entry, i) => (isInexact(entry) ? { ...entry, idSource: sources[i]!.id } : entry));
 }
 
 function refusal(code: string, message: string, remedy: string): ParsedBody {

@@ -2,7 +2,7 @@
 import { type JSONRPCRequest, type JSONRPCResponse, JSONRPCServer } from 'json-rpc-2.0';
 import type * as z from 'zod';
 import { WattmeshError } from '../util/errors.ts';
-import { type ParsedEntry, parseBody, type RpcId } from './body.ts';
+import { type ParsedEntry, parseBody, responseId } from './body.ts';
 import { invalidParams, limitExceeded, toRpcError } from './errors.ts';
 import type { RpcLimits } from './limits.ts';
 import type { Log } from './log.ts';
@@ -52,17 +52,21 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
   const server = createServer(options);
 
   const answer = async (entry: ParsedEntry, context: CallContext): Promise<string | null> => {
-    if ('error' in entry) return errorText(entry.id, entry.error);
+    const id = responseId(entry) ?? 'null';
+    if ('error' in entry) return errorText(id, entry.error);
     const response = await server.receive(entry.request as JSONRPCRequest, context);
     if (response === null) return null;
     try {
-      return JSON.stringify(response);
+      return responseText(
+        id,
+        response.error ? { error: response.error } : { result: response.result ?? null },
+      );
     } catch (error) {
       log('error', 'an RPC result has no form in JSON', {
         method: entry.request.method,
         error: String(error),
       });
-      return errorText(response.id, error);
+      return errorText(id, error);
     }
   };
 
@@ -85,13 +89,17 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
   };
 }
 
-/** The text of an error answer. */
-export function errorText(id: RpcId, error: unknown): string {
-  return JSON.stringify({ jsonrpc: '2.0', id, error: toRpcError(error) });
+function responseText(idJson: string, outcome: { result: unknown } | { error: unknown }): string {
+  return `{"jsonrpc":"2.0","id":${idJson},${JSON.stringify(outcome).slice(1)}`;
+}
+
+/** An error response; `idJson` is the request's id as JSON text. */
+export function errorText(idJson: string, error: unknown): string {
+  return responseText(idJson, { error: toRpcError(error) });
 }
 
 function tooLarge(entry: ParsedEntry, limits: RpcLimits): string | null {
-  const id = 'error' in entry ? entry.id : entry.request.id;
+  const id = responseId(entry);
   if (id === undefined) return null;
   return errorText(
     id,

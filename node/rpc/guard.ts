@@ -2,6 +2,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { isIP } from 'node:net';
 import { WattmeshError } from '../util/errors.ts';
+import { bindHost, canonicalHost } from '../util/hosts.ts';
 import type { Access } from './schema/method.ts';
 import type { Token } from './token.ts';
 
@@ -23,16 +24,17 @@ export function checkHeaders(method: string, headers: IncomingHttpHeaders, optio
   if (host === undefined || !isAllowedHost(hostName(host), options)) {
     return refuse(403, {
       code: 'RPC_FORBIDDEN_HOST',
-      message: 'this name is none of the node',
-      remedy: 'use localhost, 127.0.0.1, [::1] or the address that the node is bound to',
+      message: 'the Host header does not name this node',
+      remedy: 'use localhost, 127.0.0.1, [::1] or the bound address, or add the name to rpc.allowedHosts',
     });
   }
   const { origin } = headers;
-  if (origin !== undefined && origin.toLowerCase() !== `http://${host.toLowerCase()}`) {
+  if (origin !== undefined && !isOwnOrigin(origin, host)) {
     return refuse(403, {
       code: 'RPC_FORBIDDEN_ORIGIN',
       message: 'pages of other origins may not use this node',
-      remedy: 'send no Origin header, or open the page from the node itself',
+      remedy:
+        'open the page from the node itself; a reverse proxy must forward the Host header with its port',
     });
   }
   if (method === 'POST' && !/^application\/json\s*(?:;|$)/i.test(headers['content-type'] ?? '')) {
@@ -42,13 +44,33 @@ export function checkHeaders(method: string, headers: IncomingHttpHeaders, optio
       remedy: 'send the header "Content-Type: application/json"',
     });
   }
-  return checkToken(headers.authorization, options.token);
+  return checkToken(headers, options.token);
 }
 
-function checkToken(authorization: string | undefined, token: Token): Verdict {
-  if (authorization === undefined) return { access: 'read' };
-  const given = /^Bearer +(\S+)$/i.exec(authorization)?.[1];
-  if (given !== undefined && token.matches(given)) return { access: 'admin' };
+/** Either scheme is accepted because a reverse proxy may terminate TLS. Browsers omit the default port. */
+function isOwnOrigin(origin: string, host: string): boolean {
+  const own = [`http://${host}`, `https://${host}`];
+  const given = origin.toLowerCase();
+  return own.some(
+    (url) => given === url.toLowerCase() || (URL.canParse(url) && given === new URL(url).origin),
+  );
+}
+
+/** A login that a reverse proxy checked and forwarded. It grants nothing here. */
+function isProxyLogin(authorization: string): boolean {
+  const basic = /^Basic +(\S+)$/i.exec(authorization)?.[1];
+  if (basic !== undefined) return Buffer.from(basic, 'base64').includes(':');
+  // A JSON Web Token has three parts; the node's token contains no dot.
+  return /^(?:(?:Digest|Negotiate|NTLM) +\S|Bearer +[\w-]+\.[\w-]+\.[\w-]+$)/i.test(authorization);
+}
+
+/** `X-Wattmesh-Token` carries the token when a proxy's login occupies `Authorization`. */
+function checkToken(headers: IncomingHttpHeaders, token: Token): Verdict {
+  const { authorization, 'x-wattmesh-token': explicit } = headers;
+  const isAnonymous = authorization === undefined || isProxyLogin(authorization);
+  if (explicit === undefined && isAnonymous) return { access: 'read' };
+  const given = explicit ?? /^Bearer +(\S+)$/i.exec(authorization ?? '')?.[1];
+  if (typeof given === 'string' && token.matches(given)) return { access: 'admin' };
   return refuse(401, {
     code: 'RPC_UNAUTHORISED',
     message: 'this is not the token of the running node',
@@ -62,16 +84,16 @@ function refuse(status: number, fields: { code: string; message: string; remedy:
 
 /** The name without the port; an IPv6 address without its brackets. */
 function hostName(host: string): string {
-  const bare = host.toLowerCase().replace(/:\d+$/, '');
-  return bare.startsWith('[') && bare.endsWith(']') ? bare.slice(1, -1) : bare;
+  return canonicalHost(host.replace(/:\d+$/, ''));
 }
 
 function isAllowedHost(name: string, options: GuardOptions): boolean {
   if (name === 'localhost' || name === '127.0.0.1' || name === '::1') return true;
-  if (name === options.host.toLowerCase() || options.allowedHosts.includes(name)) return true;
+  if (name === canonicalHost(options.host) || options.allowedHosts.includes(name)) return true;
   return options.nonLoopback && isIP(name) !== 0;
 }
 
 export function isLoopback(host: string): boolean {
-  return host === 'localhost' || host === '::1' || (isIP(host) === 4 && host.startsWith('127.'));
+  const bound = bindHost(host);
+  return bound === '::1' || (isIP(bound) === 4 && bound.startsWith('127.'));
 }

@@ -3,6 +3,7 @@ import type { AddressInfo } from 'node:net';
 import webSocketPlugin from '@fastify/websocket';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { WattmeshError } from '../util/errors.ts';
+import { bindHost, hostAndPort, listenerUrl } from '../util/hosts.ts';
 import { createDispatcher, type Dispatcher, errorText } from './dispatch.ts';
 import { limitExceeded } from './errors.ts';
 import { checkHeaders, type GuardOptions, isLoopback } from './guard.ts';
@@ -238,7 +239,7 @@ function refuse(reply: FastifyReply, status: number, error: unknown): FastifyRep
     .code(status)
     .header('connection', 'close')
     .type('application/json')
-    .send(errorText(null, error));
+    .send(errorText('null', error));
 }
 
 function refuseFastify({ limits, options }: Parts, reply: FastifyReply, error: unknown): FastifyReply {
@@ -298,8 +299,8 @@ async function start({ app, options }: Parts, token: Token): Promise<{ url: stri
     });
   }
   try {
-    // The name would be two listeners, and limits apply to each of them apart.
-    await app.listen({ host: host === 'localhost' ? '127.0.0.1' : host, port });
+    // Fastify would open two listeners for `localhost`, each with its own limits.
+    await app.listen({ host: bindHost(host), port });
   } catch (cause) {
     throw listenError(cause as NodeJS.ErrnoException, options);
   }
@@ -310,13 +311,7 @@ async function start({ app, options }: Parts, token: Token): Promise<{ url: stri
     throw error;
   }
   const bound = (app.server.address() as AddressInfo).port;
-  return { url: `http://${urlHost(host)}:${bound}`, port: bound };
-}
-
-function urlHost(host: string): string {
-  if (host === 'localhost' || host === '0.0.0.0') return '127.0.0.1';
-  if (host === '::') return '[::1]';
-  return host.includes(':') ? `[${host}]` : host;
+  return { url: listenerUrl('http', host, bound), port: bound };
 }
 
 function listenError(cause: NodeJS.ErrnoException, { host, port }: RpcServerOptions): WattmeshError {
@@ -325,7 +320,7 @@ function listenError(cause: NodeJS.ErrnoException, { host, port }: RpcServerOpti
     code: busy ? 'RPC_PORT_BUSY' : 'RPC_LISTEN_FAILED',
     message: busy
       ? `port ${port} on ${host} is in use by another program`
-      : `the RPC server cannot listen on ${host}:${port}: ${cause.message}`,
+      : `the RPC server cannot listen on ${hostAndPort(host, port)}: ${cause.message}`,
     remedy: busy
       ? 'stop that program, or choose another port (0 takes a free one)'
       : 'choose an address of this machine and a port that this user may open',
