@@ -2,6 +2,8 @@
 import { createPrivateKey, createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
 import { createRequire } from 'node:module';
 import type { Signer, Verifier } from '../protocol/signing.ts';
+import vectors from '../protocol/vectors/mixed-order.json' with { type: 'json' };
+import { WattmeshError } from '../util/errors.ts';
 
 const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
 const SPKI_PREFIX = Buffer.from('302a300506032b6570032100', 'hex');
@@ -37,21 +39,44 @@ interface Sodium {
   crypto_sign_verify_detached(signature: Uint8Array, message: Uint8Array, publicKey: Uint8Array): boolean;
 }
 
-/** The fastest verifier that is installed; `only` asks for one by name. */
-export function loadVerifier(only?: 'sodium' | 'node'): { name: 'sodium' | 'node'; verifier: Verifier } {
+function createSodiumVerifier(): Verifier {
+  const sodium = createRequire(import.meta.url)('sodium-native') as Sodium;
+  return {
+    verify: (publicKey, message, signature) =>
+      sodium.crypto_sign_verify_detached(signature, message, publicKey),
+  };
+}
+
+/** Libraries differ on mixed-order points; one that deviates from the protocol could fork the chain. */
+function selfTested(library: string, verifier: Verifier): Verifier {
+  const bytes = (hex: string) => Buffer.from(hex, 'hex');
+  const failed = vectors.find(
+    ({ publicKey, message, signature, valid }) =>
+      verifier.verify(bytes(publicKey), bytes(message), bytes(signature)) !== valid,
+  );
+  if (failed === undefined) return verifier;
+  throw new WattmeshError({
+    code: 'SIGNATURE_SELF_TEST',
+    message: `${library} disagrees with the protocol on the Ed25519 test vector "${failed.name}"`,
+    remedy: 'use an official Node.js build and the version of sodium-native that Wattmesh pins',
+  });
+}
+
+/** The fastest installed verifier that passes the self-test; `only` selects one. Throws SIGNATURE_SELF_TEST. */
+export function loadVerifier(
+  only?: 'sodium' | 'node',
+  create = { sodium: createSodiumVerifier, node: createNodeVerifier },
+): { name: 'sodium' | 'node'; verifier: Verifier } {
   if (only !== 'node') {
     try {
-      const sodium = createRequire(import.meta.url)('sodium-native') as Sodium;
-      return {
-        name: 'sodium',
-        verifier: {
-          verify: (publicKey, message, signature) =>
-            sodium.crypto_sign_verify_detached(signature, message, publicKey),
-        },
-      };
+      return { name: 'sodium', verifier: selfTested('sodium-native', create.sodium()) };
     } catch (cause) {
       if (only === 'sodium') throw cause;
+      // The package is optional, so only a failed self-test deserves a warning.
+      if (cause instanceof WattmeshError) {
+        process.emitWarning(`${cause.message}; using node:crypto instead`, { code: cause.code });
+      }
     }
   }
-  return { name: 'node', verifier: createNodeVerifier() };
+  return { name: 'node', verifier: selfTested('node:crypto', create.node()) };
 }

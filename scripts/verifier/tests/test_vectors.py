@@ -12,6 +12,11 @@ from .support import vector
 
 
 class Vectors(unittest.TestCase):
+    def test_mixed_order_signatures(self):
+        for entry in vector("mixed-order"):
+            given = (bytes.fromhex(entry[field]) for field in ("publicKey", "message", "signature"))
+            self.assertEqual(ed25519.verify(*given), entry["valid"], entry["name"])
+
     def test_headers(self):
         for entry in vector("header"):
             header = Header.from_json(entry["header"])

@@ -1,27 +1,19 @@
 /** Proofs checked without trust in the node: the same code as `wattmesh proof verify`, with the browser's arithmetic. */
 import './ssz-runtime.ts';
-import { ed25519 } from '@noble/curves/ed25519.js';
 import { FLOOR_TARGET, isBelowTarget } from '../../../consensus/target.ts';
 import { checkProofText, type ProofRules } from '../../../protocol/proof-check.ts';
 import { proofTextOf } from '../../../rpc/proof-text.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { toHex } from '../../../util/bytes.ts';
 import { type Facts, factsOf } from './facts.ts';
+import { browserVerifier } from './signature.ts';
 
 export type Verdict =
   | { ok: true; ms: number; headers: number; blockHash: string; genesisRoot: string; facts: Facts }
   | { ok: false; where: string; message: string; changed: number | null };
 
 const RULES: ProofRules = {
-  verifier: {
-    verify(publicKey, message, signature) {
-      try {
-        return ed25519.verify(signature, message, publicKey, { zip215: false });
-      } catch {
-        return false;
-      }
-    },
-  },
+  verifier: browserVerifier,
   hasWork: ({ body }, id) => body.target <= FLOOR_TARGET && isBelowTarget(id, body.target),
 };
 
