@@ -3,7 +3,12 @@ import { createClimate } from '../feeds/climate.ts';
 import { createSyntheticYear } from '../feeds/synthetic-year.ts';
 import { createMemoryCache } from '../feeds/weather/cache.ts';
 import { createWeatherClient } from '../feeds/weather/client.ts';
-import { createTestService, hourlyAnswer, type TestAnswer } from '../feeds/weather/test-service.ts';
+import {
+  createTestService,
+  hourlyAnswer,
+  NO_BACKOFF,
+  type TestAnswer,
+} from '../feeds/weather/test-service.ts';
 import { createTestGenesis, TEST_PARAMS } from '../market/testing.ts';
 import { deliveryStartMs } from '../market/windows.ts';
 import { payloadOf } from '../protocol/codec.ts';
@@ -95,6 +100,7 @@ describe('createWeatherObservations', () => {
     const client = createWeatherClient({
       place: { latitudeMicroDeg: 45_073_900, longitudeMicroDeg: 7_676_900 },
       ports: service.ports,
+      limits: NO_BACKOFF,
       cache: createMemoryCache(),
     });
     const problems: string[] = [];

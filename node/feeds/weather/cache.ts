@@ -1,8 +1,10 @@
 /** Where answers of the weather service are kept: in memory, or in a folder that outlives the process. */
 import { createHash } from 'node:crypto';
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
+import { writeFileAtomic } from '../../files/atomic-write.ts';
+import { MAX_BYTES, readTextFile } from '../../files/read-file.ts';
 
 export interface CachedAnswer {
   /** UTC ms at which the service gave it. */
@@ -43,7 +45,7 @@ export function createFolderCache(folder: string): WeatherCache {
       const known = memory.get(key);
       if (known !== null) return known;
       try {
-        const file = CachedFile.parse(JSON.parse(readFileSync(pathOf(key), 'utf8')));
+        const file = CachedFile.parse(JSON.parse(readTextFile(pathOf(key), MAX_BYTES.document)));
         return file.key === key ? { savedAtMs: file.savedAtMs, text: file.text } : null;
       } catch {
         return null;
@@ -53,9 +55,7 @@ export function createFolderCache(folder: string): WeatherCache {
       memory.put(key, answer);
       try {
         mkdirSync(folder, { recursive: true });
-        const temporary = `${pathOf(key)}.tmp`;
-        writeFileSync(temporary, JSON.stringify({ key, ...answer }));
-        renameSync(temporary, pathOf(key));
+        writeFileAtomic(pathOf(key), JSON.stringify({ key, ...answer }));
       } catch {
         // A full disk costs the copy that outlives the process, no more.
       }

@@ -1,12 +1,12 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { usualTemperatureAt } from '../climate.ts';
 import { createFolderCache, createMemoryCache, type WeatherCache } from './cache.ts';
 import { createWeatherClient } from './client.ts';
-import { ASK_LIMITS, pauseMs, retryAfterMs } from './retry.ts';
-import { createTestService, hourlyAnswer, type TestAnswer } from './test-service.ts';
+import { ASK_LIMITS, ask, retryAfterMs } from './retry.ts';
+import { createTestService, hourlyAnswer, NO_BACKOFF, type TestAnswer } from './test-service.ts';
 
 const START_MS = Date.UTC(2024, 5, 1);
 const NOW_MS = START_MS + 9 * 3_600_000 + 123;
@@ -25,7 +25,7 @@ function start(
   signal?: AbortSignal,
 ) {
   const service = createTestService(answers, NOW_MS);
-  const base = { place: PLACE, ports: service.ports, cache };
+  const base = { place: PLACE, ports: service.ports, cache, limits: NO_BACKOFF };
   const client = createWeatherClient(signal === undefined ? base : { ...base, signal });
   return { ...service, client };
 }
@@ -55,11 +55,11 @@ describe('createWeatherClient', () => {
     expect(reports.every(({ source }) => source === 'service')).toBe(true);
   });
 
-  it('tries again with growing random pauses when the service is away, busy or broken', async () => {
+  it('retries network and server errors, and waits as long as Retry-After says', async () => {
     const { client, asked, pauses } = start([AWAY, { status: 503 }, { status: 429, retryAfter: '7' }, GOOD]);
     expect((await client.forecast()).source).toBe('service');
     expect(asked).toHaveLength(4);
-    expect(pauses).toEqual([500, 1000, 7000]);
+    expect(pauses).toEqual([7000]);
   });
 
   it('gives the usual weather, flagged, when nobody answers', async () => {
@@ -191,12 +191,28 @@ describe('createFolderCache', () => {
 });
 
 describe('pauses', () => {
-  it('double up to the longest, drawn from zero on', () => {
+  it('double up to the longest', async () => {
+    vi.useFakeTimers({ now: 0 });
+    const random = vi.spyOn(Math, 'random').mockReturnValue(0.5);
+    onTestFinished(() => {
+      vi.useRealTimers();
+      random.mockRestore();
+    });
+    const times: number[] = [];
+    const fetch = () => {
+      times.push(Date.now());
+      return Promise.reject(AWAY);
+    };
     const limits = { ...ASK_LIMITS, firstPauseMs: 1000, longestPauseMs: 5000 };
-    expect([1, 2, 3, 4, 60].map((attempt) => pauseMs(attempt, limits, 0.999999))).toEqual([
-      999, 1999, 3999, 4999, 4999,
-    ]);
-    expect(pauseMs(3, limits, 0)).toBe(0);
+    const done = ask(
+      'http://127.0.0.1/',
+      { ...start([]).ports, fetch },
+      limits,
+      new AbortController().signal,
+    );
+    await vi.runAllTimersAsync();
+    await done;
+    expect(times).toEqual([0, 1500, 4500, 9500]);
   });
 
   it('follow Retry-After in seconds or as a date, and no nonsense', () => {

@@ -86,6 +86,8 @@ function periodError(from: string, to: string): WattmeshError {
   });
 }
 
+const originOf = (url: string): string => new URL(url).origin;
+
 interface Task<T> {
   readonly question: WeatherQuestion;
   readonly parse: (text: string) => T;
@@ -139,7 +141,8 @@ export function createWeatherClient(options: WeatherClientOptions): WeatherClien
     }
     const nowMs = ports.nowMs();
     const untilMs = Math.min(Math.max(nowMs + QUIET_MS, notBeforeMs ?? 0), nowMs + LONGEST_QUIET_MS);
-    failed.set(key, { problem, untilMs });
+    // A rate limit applies to every request to that server.
+    failed.set(problem.details?.status === 429 ? originOf(key) : key, { problem, untilMs });
     return without(key, task, problem);
   };
 
@@ -147,8 +150,10 @@ export function createWeatherClient(options: WeatherClientOptions): WeatherClien
     const key = questionUrl(task.question, place, addresses);
     const fresh = cached(key, task, FRESH_MS[task.question.kind]);
     if (fresh !== null) return Promise.resolve({ source: 'service', ...fresh, problem: null });
-    const failure = failed.get(key);
-    if (failure !== undefined && ports.nowMs() < failure.untilMs) {
+    const failure = [failed.get(originOf(key)), failed.get(key)].find(
+      (entry) => entry !== undefined && ports.nowMs() < entry.untilMs,
+    );
+    if (failure !== undefined) {
       return Promise.resolve(without(key, task, failure.problem));
     }
     const known = underway.get(key) as Promise<WeatherReport<T>> | undefined;

@@ -1,4 +1,5 @@
-/** Asking a service that may be slow, busy or away. */
+/** HTTP requests to the weather service, with retries and rate-limit handling. */
+import pRetry from 'p-retry';
 import { WattmeshError } from '../../util/errors.ts';
 
 /** What asking needs of the world. */
@@ -7,14 +8,12 @@ export interface AskPorts {
   readonly nowMs: () => number;
   /** Resolves after a time, or when the signal is aborted. */
   readonly sleep: (durationMs: number, signal: AbortSignal) => Promise<void>;
-  /** In [0, 1). */
-  readonly random: () => number;
 }
 
 export interface AskLimits {
   /** At least 1. */
   readonly attempts: number;
-  /** The pause before attempt n + 1 is drawn from 0 to this times 2^(n-1). */
+  /** The first retry waits one to two times this long; each further one doubles it. */
   readonly firstPauseMs: number;
   readonly longestPauseMs: number;
   readonly timeoutMs: number;
@@ -23,7 +22,7 @@ export interface AskLimits {
 
 export const ASK_LIMITS: AskLimits = {
   attempts: 4,
-  firstPauseMs: 1000,
+  firstPauseMs: 500,
   longestPauseMs: 30_000,
   timeoutMs: 15_000,
   maxBytes: 4_000_000,
@@ -42,10 +41,22 @@ export function retryAfterMs(header: string | null, nowMs: number): number | nul
   return Number.isNaN(atMs) ? null : Math.max(0, atMs - nowMs);
 }
 
-/** Exponential pause with full jitter (Brooker 2015, "Exponential backoff and jitter"), before attempt `attempt` + 1. */
-export function pauseMs(attempt: number, limits: AskLimits, random: number): number {
-  const most = Math.min(limits.longestPauseMs, limits.firstPauseMs * 2 ** (attempt - 1));
-  return Math.floor(most * random);
+const MINUTE_MS = 60_000;
+const QUOTA_PERIOD_MS: Readonly<Record<string, number>> = {
+  minutely: MINUTE_MS,
+  hourly: 60 * MINUTE_MS,
+  daily: 24 * 60 * MINUTE_MS,
+};
+
+/**
+ * Time until the quota named in a 429 body resets; null if it names none. Open-Meteo sends no Retry-After, and clears
+ * its counters during the first minute of each UTC period.
+ */
+function quotaResetMs(body: string, nowMs: number): number | null {
+  const period = /\b(minutely|hourly|daily) API request limit/i.exec(body)?.[1];
+  if (period === undefined) return null;
+  const periodMs = QUOTA_PERIOD_MS[period.toLowerCase()]!;
+  return periodMs - (nowMs % periodMs) + MINUTE_MS;
 }
 
 function unreachable(url: string, cause: unknown): WattmeshError {
@@ -63,7 +74,8 @@ function refused(url: string, status: number, text: string): WattmeshError {
   return new WattmeshError({
     code: 'WEATHER_REFUSED',
     message: `${new URL(url).host} answered ${status}${reason === undefined ? '' : `: ${reason}`}`,
-    remedy: 'check place, dates and address of the weather service; 429 means too many questions a day',
+    remedy:
+      'check place, dates and address of the weather service; 429 means that its request limit is reached',
     details: { status },
   });
 }
@@ -85,28 +97,49 @@ async function textOf(response: Response, maxBytes: number): Promise<string> {
   return Buffer.concat(chunks).toString('utf8');
 }
 
-/** Whether asking again may help: the service is busy or broken, not the question. */
-const isPassing = (status: number): boolean => status === 408 || status === 429 || status >= 500;
+class FailedAttempt extends Error {
+  readonly problem: WattmeshError;
+  readonly isRetryable: boolean;
+  /** The delay that the service requested. */
+  readonly waitMs: number | null;
 
-/** One attempt: the text, or what went wrong, whether asking again may help, and the pause the service asks for. */
-async function askOnce(url: string, ports: AskPorts, limits: AskLimits, signal: AbortSignal) {
-  try {
-    const response = await ports.fetch(url, {
-      signal: AbortSignal.any([signal, AbortSignal.timeout(limits.timeoutMs)]),
-    });
-    const text = await textOf(response, limits.maxBytes);
-    if (response.ok) return { text };
-    const waitMs = retryAfterMs(response.headers.get('retry-after'), ports.nowMs());
-    return { problem: refused(url, response.status, text), again: isPassing(response.status), waitMs };
-  } catch (cause) {
-    return { problem: unreachable(url, cause), again: true, waitMs: null };
+  constructor(problem: WattmeshError, isRetryable: boolean, waitMs: number | null) {
+    super(problem.message);
+    this.problem = problem;
+    this.isRetryable = isRetryable;
+    this.waitMs = waitMs;
   }
 }
 
+/** Returns the response body; throws FailedAttempt. */
+async function attempt(
+  url: string,
+  ports: AskPorts,
+  limits: AskLimits,
+  signal: AbortSignal,
+): Promise<string> {
+  let response: Response;
+  let text: string;
+  try {
+    response = await ports.fetch(url, {
+      signal: AbortSignal.any([signal, AbortSignal.timeout(limits.timeoutMs)]),
+    });
+    text = await textOf(response, limits.maxBytes);
+  } catch (cause) {
+    throw new FailedAttempt(unreachable(url, cause), true, null);
+  }
+  if (response.ok) return text;
+  const { status, headers } = response;
+  const nowMs = ports.nowMs();
+  const waitMs = retryAfterMs(headers.get('retry-after'), nowMs) ?? quotaResetMs(text, nowMs);
+  const isTransient = status === 408 || status >= 500 || (status === 429 && waitMs !== null);
+  const isRetryable = isTransient && (waitMs ?? 0) <= limits.longestPauseMs;
+  throw new FailedAttempt(refused(url, status, text), isRetryable, waitMs);
+}
+
 /**
- * Asks until there is an answer, at most `attempts` times, with growing random pauses, longer ones where the service
- * names them. A pause beyond the longest one is not waited for; it comes back as `notBeforeMs`. Never rejects: an aborted
- * signal is a problem like others, and the last.
+ * Requests `url` up to `attempts` times with exponential backoff, on top of any delay that the service requests. A
+ * delay beyond `longestPauseMs` is returned as `notBeforeMs`. Failures and an aborted signal are returned, not thrown.
  */
 export async function ask(
   url: string,
@@ -114,14 +147,27 @@ export async function ask(
   limits: AskLimits,
   signal: AbortSignal,
 ): Promise<Asked> {
-  for (let attempt = 1; ; attempt++) {
+  try {
+    const text = await pRetry(() => attempt(url, ports, limits, signal), {
+      retries: limits.attempts - 1,
+      minTimeout: limits.firstPauseMs,
+      maxTimeout: limits.longestPauseMs,
+      randomize: true,
+      unref: true,
+      signal,
+      async shouldRetry({ error }) {
+        if (!(error instanceof FailedAttempt && error.isRetryable)) return false;
+        if (error.waitMs !== null) await ports.sleep(error.waitMs, signal);
+        return true;
+      },
+    });
+    return { text };
+  } catch (error) {
     if (signal.aborted) return { problem: unreachable(url, 'stopped'), notBeforeMs: null };
-    const once = await askOnce(url, ports, limits, signal);
-    if ('text' in once) return { text: once.text! };
-    const { problem, again, waitMs } = once;
-    const notBeforeMs = waitMs === null ? null : ports.nowMs() + waitMs;
-    const tooLong = waitMs !== null && waitMs > limits.longestPauseMs;
-    if (!again || tooLong || attempt >= limits.attempts || signal.aborted) return { problem, notBeforeMs };
-    await ports.sleep(Math.max(waitMs ?? 0, pauseMs(attempt, limits, ports.random())), signal);
+    if (!(error instanceof FailedAttempt)) throw error;
+    return {
+      problem: error.problem,
+      notBeforeMs: error.waitMs === null ? null : ports.nowMs() + error.waitMs,
+    };
   }
 }

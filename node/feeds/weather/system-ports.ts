@@ -1,4 +1,4 @@
-/** The world as the weather client needs it: the network, the clock, a pause, chance. Nothing of it is used unasked. */
+/** The network, clock and timer of the weather client. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { AskPorts } from './retry.ts';
 
@@ -11,6 +11,5 @@ export function createSystemPorts(): AskPorts {
       // Aborted: the pause is over, and whoever paused looks at the signal.
       await pause(durationMs, undefined, { signal, ref: false }).catch(() => {});
     },
-    random: () => Math.random(),
   };
 }

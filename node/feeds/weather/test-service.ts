@@ -1,5 +1,7 @@
 /** A weather service and a clock of tests: answers in a row, pauses that pass at once. */
-import type { AskPorts } from './retry.ts';
+import { ASK_LIMITS, type AskPorts } from './retry.ts';
+
+export const NO_BACKOFF = { ...ASK_LIMITS, firstPauseMs: 0 };
 
 export interface TestService {
   readonly ports: AskPorts;
@@ -32,7 +34,6 @@ export function createTestService(answers: readonly TestAnswer[], startMs: numbe
       pauses.push(durationMs);
       nowMs += durationMs;
     },
-    random: () => 0.5,
   };
   return {
     ports,
