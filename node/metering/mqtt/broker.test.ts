@@ -137,6 +137,26 @@ describe('the embedded broker', () => {
     });
   });
 
+  it.each([
+    ['reader', 'homeassistant/status'],
+    ['reader', 'wattmesh/m1/availability'],
+    ['m1', 'energy/meters/m1/status'],
+    ['m1', 'energy/meters/m2/battery'],
+    ['m1', 'esphome/discover/m1'],
+  ])('discards a status message of %s on %s and keeps the connection', async (user, topic) => {
+    await withBroker(async ({ join, broker }) => {
+      const listener = await join('reader');
+      const first = new Promise((resolve) => listener.once('message', resolve));
+      await listener.subscribeAsync('#');
+      const client = await join(user);
+      await client.publishAsync(topic, 'online', { qos: 1, retain: true });
+      broker.publish('marker', '');
+      expect(await first).toBe('marker');
+      expect(client.connected).toBe(true);
+      expect(broker.stats().forbidden).toBe(0);
+    });
+  });
+
   it('lets a meter hear what concerns it, a reader everything', async () => {
     await withBroker(async ({ join, broker }) => {
       const meter = await join('m1');

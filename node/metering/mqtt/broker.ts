@@ -6,6 +6,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { Aedes, type AuthenticateError, type Client } from 'aedes';
 import { WattmeshError } from '../../util/errors.ts';
+import { bindHost, hostAndPort, listenerUrl } from '../../util/hosts.ts';
 import { brokerPassword, isPassword, READER } from './credentials.ts';
 import type { Message } from './gateway.ts';
 import { homeTopic } from './home-link.ts';
@@ -54,6 +55,8 @@ const MAX_CLIENTS = 256;
 const MAX_PACKET_BYTES = 16_384;
 /** The library gives whatever it acknowledges to those who subscribed: here nobody does. */
 const UNREAD = '$wattmesh/unread';
+const NO_MQTT_5 =
+  'the embedded broker does not support MQTT 5: use MQTT 3.1.1, or set metering.broker to a broker such as mosquitto';
 const NOT_AUTHORISED = 5;
 const BAD_PASSWORD = 4;
 
@@ -81,13 +84,13 @@ function listen(server: Server, { host, port }: BrokerOptions): Promise<number> 
       reject(
         new WattmeshError({
           code: 'METER_BROKER_PORT',
-          message: `the broker cannot listen on ${host}:${port}: ${cause.message}`,
+          message: `the broker cannot listen on ${hostAndPort(host, port)}: ${cause.message}`,
           remedy: 'choose another metering.port, 0 for any free one, or name an external broker by its URL',
           cause,
         }),
       );
     });
-    server.listen(port, host, () => resolve((server.address() as { port: number }).port));
+    server.listen(port, bindHost(host), () => resolve((server.address() as { port: number }).port));
   });
 }
 
@@ -98,11 +101,13 @@ interface Users {
 
 function createUsers(options: BrokerOptions, stats: BrokerStats): Users {
   const names = new Set([READER, ...options.meters.map(({ meterId }) => meterId)]);
+  // A meter can gain a name while the broker runs, when its member is admitted.
+  const isAlias = (name: string) => options.meterOf(readingTopic(name))?.meterId === name;
   const users = new WeakMap<Client, string>();
   return {
     userOf: (client) => users.get(client) ?? null,
     authenticate(client, username, password, done) {
-      const isKnown = username !== undefined && names.has(username);
+      const isKnown = username !== undefined && (names.has(username) || isAlias(username));
       if (!isKnown || !isPassword(password ?? new Uint8Array(0), brokerPassword(options.secret, username))) {
         stats.refusedLogins += 1;
         options.log.warn({ client: client.id, username }, 'a client of the broker was refused');
@@ -120,6 +125,11 @@ function isOwnBranch(user: string, filter: string): boolean {
   return filter === own || filter.startsWith(`${own}/`);
 }
 
+/** A reading on the wrong topic must not be acknowledged, or the meter would drop it from its queue. */
+function isReading(payload: string | Buffer): boolean {
+  return payload.includes('"meterId"') && payload.includes('"importWh"');
+}
+
 function createAedes(options: BrokerOptions, stats: BrokerStats): Aedes {
   const { receive, log, meterOf, maxClients = MAX_CLIENTS } = options;
   const { authenticate, userOf } = createUsers(options, stats);
@@ -133,6 +143,7 @@ function createAedes(options: BrokerOptions, stats: BrokerStats): Aedes {
     maxClientsIdLength: 128,
     preConnect(_client, packet, done) {
       if (stats.connected > maxClients) return done(new Error('too many clients'), false);
+      if (packet.protocolVersion === 5) log.warn({ client: packet.clientId }, NO_MQTT_5);
       packet.clean = true;
       done(null, true);
     },
@@ -152,8 +163,8 @@ function createAedes(options: BrokerOptions, stats: BrokerStats): Aedes {
         return done(null);
       }
       const owner = meterOf(packet.topic)?.meterId;
-      if (owner === undefined && user !== null && devices.has(user)) {
-        // Devices of others also say who they are and how they do; to refuse that would end their connection.
+      if (owner === undefined && user !== null && (devices.has(user) || !isReading(packet.payload))) {
+        // Birth, status and discovery messages are discarded: MQTT 3.1.1 can refuse one only by disconnecting.
         packet.topic = UNREAD;
         packet.retain = false;
         return done(null);
@@ -200,10 +211,9 @@ export async function startBroker(options: BrokerOptions): Promise<Broker> {
     aedes.close();
     throw error;
   }
-  const host = options.host.includes(':') ? `[${options.host}]` : options.host;
   return {
     port,
-    url: `mqtt://${host}:${port}`,
+    url: listenerUrl('mqtt', options.host, port),
     publish(topic, payload, { retain = false } = {}) {
       aedes.publish(
         { cmd: 'publish', topic, payload: Buffer.from(payload), qos: 0, retain, dup: false },

@@ -26,6 +26,8 @@ const RETRY_MS = 250;
 const MAX_RETRY_MS = 15_000;
 const CONNECT_TIMEOUT_MS = 10_000;
 const CLOSE_GRACE_MS = 1000;
+const TLS_REMEDY =
+  "check metering.caFile, certFile and keyFile, and that the broker's certificate names the host in its URL";
 
 /** Starts to connect; a broker that is down is tried until `close`. */
 export async function connect(options: ConnectionOptions): Promise<Connection> {
@@ -36,6 +38,8 @@ export async function connect(options: ConnectionOptions): Promise<Connection> {
   let isUp = false;
   let isClosed = false;
   let attempts = 0;
+  /** A repeated error is logged once. */
+  let lastError: string | null = null;
 
   function retry(): void {
     if (isClosed || timer !== null) return;
@@ -65,6 +69,7 @@ export async function connect(options: ConnectionOptions): Promise<Connection> {
     client.on('connect', () => {
       if (isClosed) return;
       attempts = 0;
+      lastError = null;
       isUp = true;
       try {
         options.onUp(client);
@@ -74,7 +79,10 @@ export async function connect(options: ConnectionOptions): Promise<Connection> {
       }
     });
     client.on('error', (error) => {
-      if (attempts <= 1) log.warn({ url, err: error.message }, 'the broker does not answer as it should');
+      if (error.message === lastError) return;
+      lastError = error.message;
+      const advice = /certificate/i.test(error.message) ? { remedy: TLS_REMEDY } : {};
+      log.warn({ url, err: error.message, ...advice }, 'the connection to the broker failed');
     });
     client.on('close', () => {
       if (current !== client) return;

@@ -99,6 +99,8 @@ export function discoveryMessages(
     payload: JSON.stringify({
       ...sensor,
       unique_id: `${node}_${id}`,
+      default_entity_id: `sensor.${`${node}_${id}`.toLowerCase().replace(/[^a-z0-9]+/g, '_')}`,
+      // For Home Assistant before 2025.10; ignored since 2026.4.
       object_id: `${node}_${id}`,
       state_topic: figuresTopic(member),
       value_template: `{{ value_json.${id} }}`,

@@ -29,17 +29,23 @@ async function isListening(port: number): Promise<boolean> {
   return result;
 }
 
-/** The `acl_file` of the guide. */
+/** The `acl_file` of the meters guide, with the additions for Home Assistant. */
 async function guideAcl(): Promise<string> {
-  const guide = await readFile(new URL('../../../docs/guides/meters.md', import.meta.url), 'utf8');
-  return /^```text\n(# A meter is the user[\s\S]*?)^```$/m.exec(guide)![1]!;
+  const block = async (page: string, start: string) => {
+    const guide = await readFile(new URL(`../../../docs/guides/${page}`, import.meta.url), 'utf8');
+    return new RegExp(`^${start}[^\`]*`, 'm').exec(guide)![0];
+  };
+  return `${await block('meters.md', '# A meter is the user')}\n${await block('home-assistant.md', '# The node publishes')}`;
 }
 
 /**
- * Not started yet; `persistence` keeps sessions over a clean restart, not over a kill. With `guarded` users may do what
- * the guide's `acl_file` says; their passwords are not asked for.
+ * Not started yet. Sessions survive a clean restart, but not a kill. `guarded` applies the guides' `acl_file`;
+ * `settings` are further lines of mosquitto.conf.
  */
-export async function createMosquitto(dir: string, { guarded = false } = {}): Promise<Mosquitto> {
+export async function createMosquitto(
+  dir: string,
+  { guarded = false, settings = [] }: { guarded?: boolean; settings?: string[] } = {},
+): Promise<Mosquitto> {
   if (MOSQUITTO === null) throw new Error('mosquitto is not installed');
   const port = await freePort();
   const file = join(dir, 'mosquitto.conf');
@@ -57,7 +63,9 @@ export async function createMosquitto(dir: string, { guarded = false } = {}): Pr
       'max_inflight_messages 1000',
       'log_dest none',
       // Started by root it would become a user who may not read this folder.
-      ...(guarded ? [`acl_file ${acl}`, 'user root'] : []),
+      'user root',
+      ...(guarded ? [`acl_file ${acl}`] : []),
+      ...settings,
       '',
     ].join('\n'),
   );
@@ -66,7 +74,11 @@ export async function createMosquitto(dir: string, { guarded = false } = {}): Pr
     url: `mqtt://127.0.0.1:${port}`,
     async start() {
       child = spawn(MOSQUITTO, ['-c', file], { stdio: 'ignore' });
-      while (!(await isListening(port))) await new Promise((resolve) => setTimeout(resolve, 10));
+      while (!(await isListening(port))) {
+        if (child.exitCode !== null)
+          throw new Error(`mosquitto exited with ${child.exitCode}; check ${file}`);
+        await new Promise((resolve) => setTimeout(resolve, 10));
+      }
     },
     async kill() {
       if (child === null || child.exitCode !== null || child.signalCode !== null) return;

@@ -1,7 +1,7 @@
 /** TLS material for the connection to an external broker. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { decodeText, MAX_BYTES, readFileLimited } from '../../files/read-file.ts';
 import { WattmeshError } from '../../util/errors.ts';
 
 export interface TlsSettings {
@@ -18,7 +18,6 @@ export interface BrokerTls {
   key?: string;
 }
 
-const MAX_FILE_BYTES = 1024 * 1024;
 const TLS_URL = /^(?:mqtts|wss|tls|ssl):/;
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]*(?:-----END CERTIFICATE-----)?/g;
 
@@ -26,15 +25,23 @@ function invalid(message: string, remedy: string, cause?: unknown): WattmeshErro
   return new WattmeshError({ code: 'METER_TLS_INVALID', message, remedy, cause });
 }
 
+/** Removes what editors and pasting add: other encodings and line endings, indentation, blank lines. */
+function pemText(bytes: Buffer): string {
+  const lines = decodeText(bytes).text.split(/[\r\n]/);
+  return lines
+    .map((line) => line.trim())
+    .filter(Boolean)
+    .join('\n');
+}
+
 function parseCertificates(bytes: Buffer): X509Certificate[] {
-  const blocks = bytes.toString('latin1').match(CERTIFICATE) ?? [bytes];
+  const blocks = pemText(bytes).match(CERTIFICATE) ?? [bytes];
   return blocks.map((block) => new X509Certificate(block));
 }
 
 function load<T>(setting: string, path: string, parse: (bytes: Buffer) => T): T {
   try {
-    if (statSync(path).size > MAX_FILE_BYTES) throw new Error('the file is larger than 1 MiB');
-    return parse(readFileSync(path));
+    return parse(readFileLimited(path, MAX_BYTES.secret));
   } catch (cause) {
     const expected = setting === 'keyFile' ? 'an unencrypted PEM private key' : 'a PEM or DER certificate';
     throw invalid(
@@ -47,7 +54,7 @@ function load<T>(setting: string, path: string, parse: (bytes: Buffer) => T): T 
 
 function loadClientIdentity(certPath: string, keyPath: string): BrokerTls {
   const chain = load('certFile', certPath, parseCertificates);
-  const key = load('keyFile', keyPath, (bytes) => createPrivateKey(bytes));
+  const key = load('keyFile', keyPath, (bytes) => createPrivateKey(pemText(bytes)));
   if (!chain[0]!.checkPrivateKey(key)) {
     throw invalid(
       `the private key ${keyPath} does not match the certificate ${certPath}`,
