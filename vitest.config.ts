@@ -7,6 +7,7 @@ const APART = [
   'node/protocol/hashers.test.ts',
   'node/rpc/specification.test.ts',
   'testnet/launcher.test.ts',
+  'testnet/process-lock.test.ts',
 ];
 
 /** They start nodes and other programs. */

@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { WattmeshError } from '../node/util/errors.ts';
 import { nodeFolder } from './folders.ts';
 import { type StartOptions, startNode } from './launcher.ts';
+import { stopLegacyNodes } from './legacy-stop.ts';
 import { type ManifestNode, portsOf } from './manifest.ts';
 import { runningMeters, startMeters } from './meters.ts';
 import { mapPool } from './pool.ts';
@@ -11,6 +12,7 @@ import { holdPorts, isPortFree } from './ports.ts';
 import {
   isRunning,
   type ProcessRecord,
+  resumeProcesses,
   type StopResult,
   signalProcess,
   stopProcesses,
@@ -144,22 +146,37 @@ export interface DownResult extends StopResult {
   busyPorts: number[];
 }
 
-/** Stops every process of a testnet, the supervisor first, and looks whether anything is left. */
+/** Stops the supervisor, the meters and the nodes, in this order, and reports anything that is left. */
 export async function stopTestnet(testnet: Testnet, graceMs: number): Promise<DownResult> {
   const { dir, manifest } = testnet;
+  // When a node is down, the meters wait about one grace period for it before they exit.
+  const metersGraceMs = 2 * graceMs;
   const supervisor = livingSupervisor(dir);
   if (supervisor !== null && supervisor.pid !== process.pid) {
     signalProcess(supervisor, 'SIGTERM');
-    const stubborn = await waitForExit([supervisor], graceMs + KILL_LIMIT_MS);
+    // It stops the meters and then the nodes, each with a grace period.
+    const stubborn = await waitForExit([supervisor], metersGraceMs + graceMs + KILL_LIMIT_MS);
     for (const record of stubborn) signalProcess(record, 'SIGKILL');
     await waitForExit(stubborn, KILL_LIMIT_MS);
   }
   const meters = runningMeters(dir);
-  const records = [...runningNodes(dir, manifest).values(), ...(meters === null ? [] : [meters])];
-  const result = await stopProcesses(records, graceMs);
+  const nodes = [...runningNodes(dir, manifest).values()];
+  // The meters exit once their last readings are acknowledged, which needs the nodes' brokers.
+  resumeProcesses(nodes);
+  const stages = [
+    await stopProcesses(meters === null ? [] : [meters], metersGraceMs),
+    await stopProcesses(nodes, graceMs),
+    await stopLegacyNodes(testnet, graceMs),
+  ];
+  const result = stages.reduce((total, stage) => ({
+    stopped: total.stopped + stage.stopped,
+    killed: total.killed + stage.killed,
+    left: [...total.left, ...stage.left],
+  }));
   rmSync(faultsPath(dir), { force: true });
   // A testnet that ended long ago has no claim on its ports.
-  const ports = records.length === 0 ? [] : manifest.nodes.flatMap(portsOf);
+  const ports =
+    result.stopped + result.killed + result.left.length === 0 ? [] : manifest.nodes.flatMap(portsOf);
   const busyPorts: number[] = [];
   for (const port of ports) if (!(await isPortFree(port))) busyPorts.push(port);
   return { ...result, busyPorts };

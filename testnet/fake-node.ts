@@ -31,6 +31,7 @@ const server = createServer((request, response) => {
   request.on('data', (part) => { body += part; });
   request.on('end', () => {
     const call = JSON.parse(body);
+    if (call.method === 'node_shutdown') response.on('finish', () => process.exit(0));
     response.setHeader('content-type', 'application/json');
     response.end(JSON.stringify(Array.isArray(call) ? call.map(answer) : answer(call)));
   });

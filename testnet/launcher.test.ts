@@ -4,7 +4,7 @@ import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pc from 'picocolors';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { killNode, startDownNode, stopTestnet } from './control.ts';
 import { writeFakeNode } from './fake-node.ts';
 import { nodeFolder, writeDataFolders } from './folders.ts';
@@ -121,6 +121,43 @@ describe('the launcher', () => {
     expect(details.logLines.at(-1)).toContain('it hurts');
     expect(details.logLines.at(-2)).toContain('line 30');
     expect(runningNodes(opened.testnet.dir, opened.testnet.manifest).size).toBe(0);
+  });
+
+  it('keeps the nodes running, even a paused one, until the meters have exited', async () => {
+    const opened = await open();
+    const { dir, manifest } = opened.testnet;
+    const urls = manifest.nodes.map(({ rpcPort }) => `http://127.0.0.1:${rpcPort}`);
+    writeFileSync(
+      join(home, 'cli.mjs'),
+      `process.on('SIGTERM', async () => {
+        for (const url of ${JSON.stringify(urls)}) await fetch(url, { method: 'POST', body: '{}' });
+        console.log('delivered');
+        process.exit(0);
+      });
+      setInterval(() => {}, 1000);
+      console.log('ready');`,
+    );
+    await bringUp(opened, options);
+    const output = () => readFileSync(join(dir, 'meters', 'output.log'), 'utf8');
+    await expect.poll(output, { timeout: 60_000 }).toBe('ready\n');
+    signalProcess(readNodeProcess(dir, 'n02')!, 'SIGSTOP');
+    expect(await stopTestnet(opened.testnet, 20_000)).toMatchObject({ stopped: 13, killed: 0 });
+    expect(output()).toBe('ready\ndelivered\n');
+  });
+
+  it('stops nodes recorded by version 0.1 on macOS, and signals no pid that it cannot verify', async () => {
+    const opened = await open();
+    const { dir } = opened.testnet;
+    await bringUp(opened, options);
+    const [node, meters] = ['n01', 'meters'].map((name) => {
+      const record = readNodeProcess(dir, name)!;
+      onTestFinished(() => void signalProcess(record, 'SIGKILL'));
+      writeNodeProcess(dir, name, { ...record, birth: 'Fri Dec 25 05:36:44 2026' });
+      return record;
+    });
+    const result = await stopTestnet(opened.testnet, 20_000);
+    expect(result).toMatchObject({ stopped: 12, killed: 0, left: [{ pid: meters!.pid }], busyPorts: [] });
+    expect([isRunning(node!), isRunning(meters!)]).toEqual([false, true]);
   });
 
   it('needs SIGKILL for a node that ignores SIGTERM', async () => {

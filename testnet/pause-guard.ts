@@ -1,6 +1,6 @@
 /** A paused process cannot notice that its supervisor has died; this lets it go on, so that it can. */
 import { spawn } from 'node:child_process';
-import type { ProcessRecord } from './processes.ts';
+import { type ProcessRecord, resumeProcesses } from './processes.ts';
 
 /** Ends by itself: when the node goes on or is gone, or after it was resumed because the supervisor is gone. */
 const WATCH = `
@@ -28,11 +28,7 @@ setInterval(() => {
 export function guardPaused(node: ProcessRecord, supervisor: ProcessRecord): void {
   const args = ['-e', WATCH, String(supervisor.pid), String(node.pid)];
   const child = spawn(process.execPath, args, { detached: true, stdio: 'ignore' });
-  child.on('error', () => signalAnyway(node));
+  // Without its guard, a paused node could be left behind.
+  child.on('error', () => resumeProcesses([node]));
   child.unref();
-}
-
-/** Without its guard a paused node could be left behind for ever: better not paused. */
-function signalAnyway({ pid }: ProcessRecord): void {
-  process.kill(pid, 'SIGCONT');
 }

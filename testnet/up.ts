@@ -13,7 +13,7 @@ import { startMeters } from './meters.ts';
 import { withOwnMeters } from './own-meters.ts';
 import { holdPorts, type PortRange, reservePorts } from './ports.ts';
 import { preparePrices } from './prices.ts';
-import { birthOf, stopProcesses } from './processes.ts';
+import { ownRecord, stopProcesses } from './processes.ts';
 import { readRunningFile } from './running-file.ts';
 import {
   livingSupervisor,
@@ -177,9 +177,7 @@ export async function bringUp(
   const { dir, manifest } = testnet;
   const before = runningNodes(dir, manifest);
   const down = manifest.nodes.filter((node) => !before.has(node.name));
-  const supervisor = options.bound
-    ? { pid: process.pid, birth: birthOf(process.pid) ?? '' }
-    : livingSupervisor(dir);
+  const supervisor = options.bound ? ownRecord(dir) : livingSupervisor(dir);
   writeState(dir, { version: 1, startedMs: Date.now(), supervisor });
   rememberTestnet(dir);
   try {
