@@ -9,7 +9,8 @@ import type { Logger } from '../log/logger.ts';
 import { type GenesisDocument, genesisFromJson } from '../protocol/genesis-file.ts';
 import type { Signer, Verifier } from '../protocol/signing.ts';
 import type { Store } from '../storage/interface.ts';
-import { type LevelStore, openLevelStore, type StoreLog } from '../storage/level-store.ts';
+import type { StoreLog } from '../storage/level-open.ts';
+import { type LevelStore, openLevelStore } from '../storage/level-store.ts';
 import {
   createPatientStore,
   folderHasSpace,

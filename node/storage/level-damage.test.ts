@@ -1,7 +1,7 @@
 import { cp, readdir, readFile, stat, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { equalBytes } from '../util/bytes.ts';
+import { equalBytes, toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { createRng, type Rng } from '../util/rng.ts';
 import { decodeCommit, encodeCommit } from './commit.ts';
@@ -10,7 +10,7 @@ import { addressesKey, blockKey, receiptsKey, tipKey } from './layout.ts';
 import type { LevelStore } from './level-store.ts';
 import { openForTest, withFolder } from './test-folder.ts';
 
-const BLOCKS = 40;
+const BLOCKS = 60;
 
 /** What a caller can conclude about a folder that somebody damaged. */
 type Outcome = 'intact' | 'reported' | 'missing' | 'older' | 'refused';
@@ -102,6 +102,19 @@ async function rangeAgrees(store: Store): Promise<void> {
   }
 }
 
+/** The keys that a start finds in a folder that needs no more recovery. */
+async function keysAtRestart(dir: string): Promise<string[]> {
+  const store = await openForTest(dir);
+  expect(store.losses).toEqual([]);
+  return keysOf(store).finally(() => store.close());
+}
+
+async function keysOf(store: Store): Promise<string[]> {
+  const keys: string[] = [];
+  for await (const { key } of store.range(Uint8Array.of(0), Uint8Array.of(0xff))) keys.push(toHex(key));
+  return keys;
+}
+
 async function outcomeOf(dir: string): Promise<Outcome> {
   let store: LevelStore;
   try {
@@ -112,7 +125,10 @@ async function outcomeOf(dir: string): Promise<Outcome> {
   }
   try {
     await rangeAgrees(store);
-    return await judge(store);
+    const [outcome, keys] = [await judge(store), await keysOf(store)];
+    await store.close();
+    for (let restart = 0; restart < 2; restart++) expect(await keysAtRestart(dir)).toEqual(keys);
+    return outcome;
   } catch (error) {
     if (error instanceof WattmeshError && error.code === 'STORE_DAMAGED') return 'refused';
     throw error;

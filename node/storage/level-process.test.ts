@@ -156,11 +156,19 @@ describe('a folder and its processes', () => {
 });
 
 describe('a folder that cannot be opened', () => {
+  /** Enough for LevelDB's repair to compress an index. */
+  const LOGGED = Array.from({ length: 100 }, (_, n) => stampKey(n));
+
   async function filled(dir: string): Promise<void> {
     const store = await openForTest(dir);
     await store.write([{ type: 'put', key: Uint8Array.of(1), value: new Uint8Array(100) }], { sync: true });
     await store.close();
-    await (await openForTest(dir)).close(); // moves the record from the log to a table
+    const next = await openForTest(dir); // moves the record from the log to a table
+    await next.write(
+      LOGGED.map((key) => ({ type: 'put', key, value: new Uint8Array(5000) })),
+      { sync: true },
+    );
+    await next.close();
   }
 
   async function nameOf(dir: string, pattern: RegExp): Promise<string> {
@@ -199,11 +207,14 @@ describe('a folder that cannot be opened', () => {
         expect(await store.get(Uint8Array.of(1))).toEqual(isKept ? new Uint8Array(100) : null);
         await store.write([{ type: 'put', key: Uint8Array.of(2), value: Uint8Array.of(2) }], { sync: true });
         await store.close();
-        const again = await openForTest(dir);
-        expect(again.losses).toEqual([]);
-        expect(await again.get(Uint8Array.of(1))).toEqual(isKept ? new Uint8Array(100) : null);
-        expect(await again.get(Uint8Array.of(2))).toEqual(Uint8Array.of(2));
-        await again.close();
+        for (let restart = 0; restart < 2; restart++) {
+          const again = await openForTest(dir);
+          expect(again.losses).toEqual([]);
+          expect(await stamps(again)).toEqual([Uint8Array.of(2), ...LOGGED]);
+          expect(await again.get(Uint8Array.of(1))).toEqual(isKept ? new Uint8Array(100) : null);
+          expect(await again.get(Uint8Array.of(2))).toEqual(Uint8Array.of(2));
+          await again.close();
+        }
         expect((await readdir(join(dir, 'data'))).filter((name) => name === 'lost')).toEqual([]);
       }));
   }

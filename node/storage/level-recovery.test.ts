@@ -8,7 +8,7 @@ import { checkTable } from './table-check.ts';
 import { openForTest, withFolder, withRawLevel } from './test-folder.ts';
 import { verifyRecords } from './verify.ts';
 
-const BLOCKS = 12;
+const BLOCKS = 40;
 const BLOCK_BYTES = 6000;
 
 function key(height: number): Uint8Array {
@@ -23,7 +23,7 @@ function put(height: number) {
   return { type: 'put' as const, key: key(height), value: value(height) };
 }
 
-/** Blocks 1 to 12, each larger than a block of LevelDB, in one table. */
+/** Blocks 1 to 40, each larger than a block of LevelDB, in one table. */
 async function fill(dir: string): Promise<void> {
   const store = await openForTest(dir);
   await store.write(
@@ -58,6 +58,15 @@ async function expectAllBut(store: Store, lost: readonly number[]): Promise<void
   }
 }
 
+async function expectTwoRestarts(dir: string, lost: readonly number[]): Promise<void> {
+  for (let restart = 0; restart < 2; restart++) {
+    const store = await openForTest(dir);
+    expect(store.losses).toEqual([]);
+    await expectAllBut(store, lost);
+    await store.close();
+  }
+}
+
 describe('opening a folder with a damaged table', () => {
   it('names what is lost, keeps the rest, and is sound again once that is written anew', () =>
     withFolder(async (dir) => {
@@ -73,10 +82,7 @@ describe('opening a folder with a damaged table', () => {
       expect(compareBytes(to, key(8))).toBeLessThan(0);
       await store.write([put(7)], { sync: true });
       await store.close();
-      const again = await openForTest(dir);
-      expect(again.losses).toEqual([]);
-      await expectAllBut(again, []);
-      await again.close();
+      await expectTwoRestarts(dir, []);
       expect((await readdir(dir)).sort()).toEqual(['data', 'lock']);
     }));
 
@@ -106,6 +112,7 @@ describe('opening a folder with a damaged table', () => {
         expect(store.losses).toHaveLength(1);
         await expectAllBut(store, [7]);
         await store.close();
+        await expectTwoRestarts(root, [7]);
         expect((await readdir(root)).sort()).toEqual(['data', 'lock']);
       }
     }));
@@ -121,7 +128,7 @@ describe('opening a folder with a damaged table', () => {
         const name = `${String(orphan).padStart(6, '0')}.ldb`;
         await writeFile(join(dir, 'data', name), whole.subarray(0, whole.length / 2));
       }
-      for (let start = 0; start < 2; start++) {
+      for (let start = 0; start < 3; start++) {
         const store = await openForTest(dir);
         expect(store.losses).toEqual([]);
         await expectAllBut(store, []);
@@ -141,6 +148,10 @@ describe('opening a folder with a damaged table', () => {
       expect(store.losses).toHaveLength(1);
       expect(await store.get(key(1))).toBeNull();
       await store.close();
+      await expectTwoRestarts(
+        dir,
+        Array.from({ length: BLOCKS }, (_, i) => i + 1),
+      );
     }));
 });
 
@@ -174,9 +185,9 @@ describe('a table damaged under a running store', () => {
         for await (const entry of store.range(all.from, all.to)) seen.push(entry.key[4]!);
       })();
       await expect(walk).rejects.toMatchObject({ code: 'STORE_DAMAGED' });
-      expect(seen).toEqual([1, 2, 3, 4, 5, 6, 8, 9, 10, 11, 12]);
+      expect(seen).toEqual(Array.from({ length: BLOCKS }, (_, i) => i + 1).filter((height) => height !== 7));
       const report = await verifyRecords(store, all.from, all.to, () => null);
-      expect(report).toMatchObject({ checked: 11, damaged: [{ key: all.from }] });
+      expect(report).toMatchObject({ checked: BLOCKS - 1, damaged: [{ key: all.from }] });
       await store.close();
     }));
 

@@ -1,27 +1,30 @@
-import { open, readdir, readFile, rename, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { copyFile, link, mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { syncDirectory } from '../files/atomic-write.ts';
 import type { KeyRange } from './layout.ts';
-import { type Db, openDb, repairDb, walk } from './level-walk.ts';
+import { currentLogNumber } from './level-manifest.ts';
+import { type Db, openDb, repairDb, walk, writeBatch } from './level-walk.ts';
 import { folderDamagedError, isCorruption } from './store-errors.ts';
-import { checkTable, type TableDamage } from './table-check.ts';
+import { checkTable, hasReadableBlock, type TableDamage } from './table-check.ts';
 
+const TABLE_NAME = /^\d+\.(ldb|sst)$/;
+const LOG_NAME = /^\d+\.log$/;
 const SEAL = 0xff;
 const BATCH_BYTES = 1024 * 1024;
 
-/** Where one store keeps its files; the caller holds the lock on `root`. */
+/** Where one store keeps its files; recovery runs only while `lock` is held. */
 export type StoreFolders = {
   /** The LevelDB. */
   data: string;
+  /** An empty LevelDB that serves as the lock. */
+  lock: string;
   /** A LevelDB under construction that is to replace a damaged one. */
   rebuilt: string;
   /** The damaged one, between its replacement and its removal. */
   damaged: string;
+  /** Where to keep the damaged one instead of removing it, for data that no peer has. */
+  keepDamagedAs?: string;
 };
-
-/** Names the folders of a store below its root. */
-export function storeFolders(root: string): StoreFolders {
-  return { data: join(root, 'data'), rebuilt: join(root, 'rebuilt'), damaged: join(root, 'damaged') };
-}
 
 /**
  * Checks all tables of a closed LevelDB and, where one is damaged, replaces the whole by what can be read of it.
@@ -32,43 +35,79 @@ export function storeFolders(root: string): StoreFolders {
 export async function recoverTables(folders: StoreFolders): Promise<KeyRange[]> {
   await finishReplacement(folders);
   const names = await namesIn(folders.data);
-  const tables = await tablesIn(folders.data);
-  const log = names.find((name) => /^\d+\.log$/.test(name));
-  if ((tables.length > 0 || log !== undefined) && !names.includes('CURRENT')) {
-    // LevelDB would start an empty database here and delete the tables.
-    throw folderDamagedError(folders.data, `the file CURRENT is missing beside ${tables[0] ?? log}`);
-  }
+  await requireCurrentManifest(folders.data, names);
   const suspects: string[] = [];
-  for (const table of tables) {
+  for (const table of names.filter((name) => TABLE_NAME.test(name))) {
     const path = join(folders.data, table);
-    const found = checkTable(await readFile(path));
-    if (found.length === 0) continue;
+    const bytes = await readFile(path);
+    const found = checkTable(bytes);
     await seal(path, found);
-    suspects.push(path);
+    if (found.length > 0 || bytes.length === 0) suspects.push(path);
   }
   return suspects.length === 0 ? [] : rebuild(folders, suspects);
 }
 
-/**
- * Makes a LevelDB again of the tables and logs of one whose own directory of files (CURRENT, MANIFEST) is damaged, or
- * one of whose tables is missing or cut off. Doing it twice does no harm, so a kill loses nothing more.
- *
- * It is LevelDB's own repair, which says nothing of the records it misses: every record must be held against the chain
- * afterwards, as a start does. Returns the key ranges whose records may be gone or older than they were: all.
- */
-export async function salvage({ data }: StoreFolders): Promise<KeyRange[]> {
-  for (const table of await tablesIn(data)) {
-    const path = join(data, table);
-    await seal(path, checkTable(await readFile(path)));
+/** Without CURRENT, or with a truncated MANIFEST, LevelDB opens and deletes every table that it does not know. */
+async function requireCurrentManifest(data: string, names: readonly string[]): Promise<void> {
+  const content = names.find((name) => TABLE_NAME.test(name) || LOG_NAME.test(name));
+  if (!names.includes('CURRENT')) {
+    if (content === undefined) return;
+    throw folderDamagedError(data, `the file CURRENT is missing beside ${content}`);
   }
-  await repairDb(data);
-  // What it could not use.
-  await rm(join(data, 'lost'), { recursive: true, force: true });
+  const manifest = (await readFile(join(data, 'CURRENT'), 'utf8')).slice(0, -1);
+  if (!names.includes(manifest)) throw folderDamagedError(data, 'the file CURRENT names no manifest');
+  // A log is deleted only after the manifest has recorded its successor.
+  const logNumber = currentLogNumber(await readFile(join(data, manifest)));
+  const log = `${String(logNumber).padStart(6, '0')}.log`;
+  if (logNumber > 0 && !names.includes(log)) {
+    throw folderDamagedError(data, `${manifest} is truncated, or ${log} is missing`);
+  }
+}
+
+/**
+ * Replaces a LevelDB whose CURRENT or MANIFEST is damaged, or which lacks a file, by the records of its tables and
+ * logs. The original stays until its replacement is complete, so a kill or a full disk loses nothing more.
+ *
+ * Nothing tells which records are missing, so the range of losses that it returns holds all keys.
+ */
+export async function salvage(folders: StoreFolders): Promise<KeyRange[]> {
+  await finishReplacement(folders);
+  const scratch = join(folders.rebuilt, 'salvage');
+  await repairInto(scratch, folders.data);
+  // A repair puts all tables on level 0, where `get` may find an overwritten value first; iterators never do.
+  const source = await openDb(scratch);
+  try {
+    await copyInto(folders.rebuilt, source);
+  } finally {
+    await source.close();
+  }
+  await rm(scratch, { recursive: true });
+  await replaceData(folders);
   return [{ from: new Uint8Array(0), to: Uint8Array.of(0xff) }];
 }
 
-async function tablesIn(data: string): Promise<string[]> {
-  return (await namesIn(data)).filter((name) => /^\d+\.(ldb|sst)$/.test(name));
+/** LevelDB's repair discards any file on which it meets an I/O error, and still reports success. */
+async function repairInto(scratch: string, data: string): Promise<void> {
+  await mkdir(scratch, { recursive: true });
+  const names = await namesIn(data);
+  let readable = 0;
+  for (const table of names.filter((name) => TABLE_NAME.test(name))) {
+    const [from, to] = [join(data, table), join(scratch, table)];
+    const bytes = await readFile(from);
+    if (!hasReadableBlock(bytes)) continue;
+    await seal(from, checkTable(bytes));
+    // A hard link saves space, where the file system has them.
+    await link(from, to).catch(() => copyFile(from, to));
+    readable++;
+  }
+  await repairDb(scratch);
+  const kept = (await namesIn(scratch)).filter((name) => TABLE_NAME.test(name)).length;
+  if (kept < readable)
+    throw new Error(`the repair wrote ${kept} of ${readable} tables; the disk may be full`);
+  // Added only now, so that opening replays them: unlike the repair, it fails when it cannot write.
+  for (const log of names.filter((name) => LOG_NAME.test(name))) {
+    await copyFile(join(data, log), join(scratch, log));
+  }
 }
 
 async function namesIn(dir: string): Promise<string[]> {
@@ -91,6 +130,7 @@ async function finishReplacement({ data, rebuilt, damaged }: StoreFolders): Prom
 }
 
 async function seal(path: string, damages: readonly TableDamage[]): Promise<void> {
+  if (damages.length === 0) return;
   const file = await open(path, 'r+');
   try {
     for (const { sealAt } of damages) await file.write(Uint8Array.of(SEAL), 0, 1, sealAt);
@@ -102,34 +142,46 @@ async function seal(path: string, damages: readonly TableDamage[]): Promise<void
 
 /** A LevelDB with an unreadable block stops to write at its next compaction, so a sound one takes its place. */
 async function rebuild(folders: StoreFolders, suspects: readonly string[]): Promise<KeyRange[]> {
-  const { data, rebuilt, damaged } = folders;
-  const source = await openDb(data);
+  const source = await openDb(folders.data);
   let damages: TableDamage[];
   try {
     damages = (await Promise.all(suspects.map(damagesLeft))).flat();
     if (damages.length === 0) return [];
-    const target = await openDb(rebuilt);
-    try {
-      await copyReadable(source, target);
-    } finally {
-      await target.close();
-    }
+    await copyInto(folders.rebuilt, source);
   } finally {
     await source.close();
   }
-  await rename(data, damaged);
-  await rename(rebuilt, data);
-  await rm(damaged, { recursive: true, force: true });
+  await replaceData(folders);
   return damages.flatMap(({ lost }) => (lost === null ? [] : [lost]));
 }
 
 /** A table that a killed process left half-written belongs to nothing: LevelDB removed or rewrote it as it opened. */
 async function damagesLeft(path: string): Promise<TableDamage[]> {
   try {
-    return checkTable(await readFile(path));
+    const bytes = await readFile(path);
+    if (bytes.length === 0) throw folderDamagedError(dirname(path), `the table ${path} is empty`);
+    return checkTable(bytes);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
     throw error;
+  }
+}
+
+async function replaceData({ data, rebuilt, damaged, keepDamagedAs }: StoreFolders): Promise<void> {
+  syncDirectory(rebuilt);
+  await rename(data, damaged);
+  await rename(rebuilt, data);
+  syncDirectory(dirname(data));
+  if (keepDamagedAs === undefined) await rm(damaged, { recursive: true, force: true });
+  else await rename(damaged, keepDamagedAs);
+}
+
+async function copyInto(dir: string, source: Db): Promise<void> {
+  const target = await openDb(dir);
+  try {
+    await copyReadable(source, target);
+  } finally {
+    await target.close();
   }
 }
 
@@ -144,12 +196,12 @@ async function copyReadable(source: Db, target: Db): Promise<void> {
         bytes += value.length;
       }
       if (bytes < BATCH_BYTES) continue;
-      await target.batch(batch, { sync: true });
+      await writeBatch(target, batch, { sync: true });
       batch = [];
       bytes = 0;
     }
   } catch (error) {
     if (!isCorruption(error)) throw error; // the sealed blocks, known already
   }
-  await target.batch(batch, { sync: true });
+  await writeBatch(target, batch, { sync: true });
 }

@@ -1,4 +1,7 @@
+import { open } from 'node:fs/promises';
+import { join } from 'node:path';
 import { Level } from 'level';
+import type { StoreOp } from './interface.ts';
 import { isCorruption } from './store-errors.ts';
 
 /** A LevelDB of bytes, without the framing of records. */
@@ -13,7 +16,7 @@ type Snapshot = ReturnType<Db['snapshot']>;
 const PAGE_ENTRIES = 256;
 const PAGE_BYTES = 256 * 1024;
 
-/** Opens a LevelDB folder, or creates it; fails with the errors of `level`. */
+/** Opens or creates a LevelDB without any check: stores use `openGuardedDb`. Fails with the errors of `level`. */
 export async function openDb(dir: string): Promise<Db> {
   const db: Db = new Level(dir, {
     keyEncoding: 'view',
@@ -23,6 +26,23 @@ export async function openDb(dir: string): Promise<Db> {
   });
   await db.open();
   return db;
+}
+
+/** Writes a batch atomically; with `sync`, it is on the medium when this resolves. */
+export async function writeBatch(
+  db: Db,
+  ops: readonly StoreOp[],
+  { sync }: { sync: boolean },
+): Promise<void> {
+  await db.batch(ops as StoreOp[], { sync });
+  if (!sync || process.platform !== 'darwin') return;
+  // On macOS, LevelDB's fsync stops at the drive's cache. Node's uses F_FULLFSYNC, which flushes that whole cache.
+  const file = await open(join(db.location, 'CURRENT'), 'r+');
+  try {
+    await file.sync();
+  } finally {
+    await file.close();
+  }
 }
 
 /** LevelDB's own repair of a closed folder; fails with the errors of `level`. */

@@ -61,7 +61,8 @@ const BY_MESSAGE: readonly (readonly [RegExp, Kind])[] = [
 
 type Causes = { codes: string[]; text: string };
 
-function causesOf(error: unknown): Causes {
+/** The codes and joined messages of an error and its causes. */
+export function causesOf(error: unknown): Causes {
   const causes: Causes = { codes: [], text: '' };
   for (let e = error; e instanceof Error; e = e.cause) {
     const { code } = e as Error & { code?: unknown };

@@ -4,15 +4,19 @@ import { describe, expect, it } from 'vitest';
 import { compareBytes } from '../util/bytes.ts';
 import { checkTable, crc32c } from './table-check.ts';
 import { openForTest, withFolder } from './test-folder.ts';
+import { repairInPlace } from './testing/level-damage.ts';
 
-async function makeTable(dir: string, records: number): Promise<Uint8Array> {
+async function makeTable(dir: string, records: number, compressed = false): Promise<Uint8Array> {
   const store = await openForTest(dir);
   for (let i = 0; i < records; i++) {
     const value = new Uint8Array(200 + 37 * i).fill(i);
-    await store.write([{ type: 'put', key: Uint8Array.of(1, i), value }], { sync: false });
+    await store.write([{ type: 'put', key: Uint8Array.of(...new Uint8Array(16), i), value }], {
+      sync: false,
+    });
   }
   await store.close();
-  await (await openForTest(dir)).close();
+  if (compressed) await repairInPlace(join(dir, 'data'));
+  else await (await openForTest(dir)).close();
   const name = (await readdir(join(dir, 'data'))).find((file) => file.endsWith('.ldb'));
   return new Uint8Array(await readFile(join(dir, 'data', name!)));
 }
@@ -29,9 +33,12 @@ describe('crc32c', () => {
 });
 
 describe('checkTable', () => {
-  it('finds every flipped byte of a real table but those of the padding of the footer', () =>
+  it.each([
+    ['plain', 20],
+    ['compressed', 40],
+  ])('finds every flipped byte of a %s table, except in the padding of the footer', (kind, records) =>
     withFolder(async (dir) => {
-      const table = await makeTable(dir, 20);
+      const table = await makeTable(dir, records, kind === 'compressed');
       expect(checkTable(table)).toEqual([]);
       const harmless: number[] = [];
       for (let at = 0; at < table.length; at++) {
@@ -48,7 +55,8 @@ describe('checkTable', () => {
         expect(at).toBeGreaterThanOrEqual(table.length - 48 + 4);
         expect(table[at]).toBe(0);
       }
-    }));
+    }),
+  );
 
   it('finds the damage again in a sealed table, at the same place', () =>
     withFolder(async (dir) => {

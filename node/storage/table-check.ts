@@ -1,10 +1,13 @@
 import type { KeyRange } from './layout.ts';
+import { decompressSnappy } from './snappy.ts';
+import { readVarint } from './varint.ts';
 
 // The file format is that of LevelDB (doc/table_format.md): blocks of `data, type u8, masked CRC-32C u32 LE`, then a
 // footer of 48 bytes: handles of the metaindex and index blocks, padding, magic number.
 const FOOTER_BYTES = 48;
 const TRAILER_BYTES = 5;
 const TYPE_PLAIN = 0;
+const TYPE_SNAPPY = 1;
 const INTERNAL_SUFFIX_BYTES = 8;
 const MAGIC = Uint8Array.of(0x57, 0xfb, 0x80, 0x8b, 0x24, 0x75, 0x47, 0xdb);
 const EVERYTHING: KeyRange = { from: new Uint8Array(0), to: Uint8Array.of(0xff) };
@@ -27,17 +30,10 @@ export type TableDamage = {
  * misses keys through a damaged filter, or ends the process on an assertion.
  */
 export function checkTable(file: Uint8Array): TableDamage[] {
-  const whole: TableDamage[] = [{ sealAt: file.length - 1, lost: EVERYTHING }];
-  const footerAt = file.length - FOOTER_BYTES;
-  if (footerAt < 0) return file.length === 0 ? [] : whole;
-  if (MAGIC.some((byte, i) => file[file.length - MAGIC.length + i] !== byte)) return whole;
-  const metaindex = readHandle(file, footerAt);
-  const index = metaindex === null ? null : readHandle(file, metaindex.next);
-  if (metaindex === null || index === null) return whole;
-  // The footer has no checksum of its own, but the two blocks lie side by side before it.
-  if (endOf(index.handle) !== footerAt || endOf(metaindex.handle) !== index.handle.offset) return whole;
-  const entries = readBlock(file, index.handle);
-  if (entries === null) return whole;
+  if (file.length === 0) return [];
+  const index = readIndex(file);
+  if (index === null) return [{ sealAt: file.length - 1, lost: EVERYTHING }];
+  const { entries, metaindex } = index;
 
   const damages: TableDamage[] = [];
   let from = EVERYTHING.from;
@@ -46,12 +42,31 @@ export function checkTable(file: Uint8Array): TableDamage[] {
     if (!isSound(file, handle)) damages.push({ sealAt: handle.offset + handle.size, lost: { from, to } });
     from = to;
   }
-  const metas = readBlock(file, metaindex.handle);
-  const aids = metas === null ? [metaindex.handle] : metas.map((meta) => meta.handle);
+  const metas = readBlock(file, metaindex);
+  const aids = metas === null ? [metaindex] : metas.map((meta) => meta.handle);
   for (const aid of aids) {
     if (metas === null || !isSound(file, aid)) damages.push({ sealAt: aid.offset + aid.size, lost: null });
   }
   return damages;
+}
+
+/** Whether any record of a table can still be read. */
+export function hasReadableBlock(file: Uint8Array): boolean {
+  return readIndex(file)?.entries.some(({ handle }) => isSound(file, handle)) ?? false;
+}
+
+/** The data blocks of a table and the place of its metaindex; null where footer or index is damaged. */
+function readIndex(file: Uint8Array): { entries: BlockEntry[]; metaindex: Handle } | null {
+  const footerAt = file.length - FOOTER_BYTES;
+  if (footerAt < 0) return null;
+  if (MAGIC.some((byte, i) => file[file.length - MAGIC.length + i] !== byte)) return null;
+  const metaindex = readHandle(file, footerAt);
+  const index = metaindex === null ? null : readHandle(file, metaindex.next);
+  if (metaindex === null || index === null) return null;
+  // The footer has no checksum of its own, but the two blocks lie side by side before it.
+  if (endOf(index.handle) !== footerAt || endOf(metaindex.handle) !== index.handle.offset) return null;
+  const entries = readBlock(file, index.handle);
+  return entries && { entries, metaindex: metaindex.handle };
 }
 
 function endOf(handle: Handle): number {
@@ -66,27 +81,35 @@ function isSound(file: Uint8Array, { offset, size }: Handle): boolean {
   return stored === (((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0;
 }
 
-/** Entries of an index-like block; `null` unless it is sound and plain. */
+/** We write plain blocks, but LevelDB's repair compresses. The checksum covers the stored bytes in both cases. */
+function contentOf(file: Uint8Array, handle: Handle): Uint8Array | null {
+  if (!isSound(file, handle)) return null;
+  const typeAt = handle.offset + handle.size;
+  const stored = file.subarray(handle.offset, typeAt);
+  if (file[typeAt] === TYPE_SNAPPY) return decompressSnappy(stored);
+  return file[typeAt] === TYPE_PLAIN ? stored : null;
+}
+
+/** Entries of an index or metaindex block; `null` where it is damaged. */
 function readBlock(file: Uint8Array, handle: Handle): BlockEntry[] | null {
-  if (handle.size < 4 || !isSound(file, handle) || file[handle.offset + handle.size] !== TYPE_PLAIN)
-    return null;
-  const blockEnd = handle.offset + handle.size;
-  const restarts = new DataView(file.buffer, file.byteOffset, file.length).getUint32(blockEnd - 4, true);
-  const entriesEnd = blockEnd - 4 - 4 * restarts;
+  const block = contentOf(file, handle);
+  if (block === null || block.length < 4) return null;
+  const restarts = new DataView(block.buffer, block.byteOffset).getUint32(block.length - 4, true);
+  const entriesEnd = block.length - 4 - 4 * restarts;
   const entries: BlockEntry[] = [];
-  let at = handle.offset;
+  let at = 0;
   let key = new Uint8Array(0);
   while (at < entriesEnd) {
-    const shared = readVarint(file, at);
-    const fresh = shared && readVarint(file, shared.next);
-    const size = fresh && readVarint(file, fresh.next);
+    const shared = readVarint(block, at);
+    const fresh = shared && readVarint(block, shared.next);
+    const size = fresh && readVarint(block, fresh.next);
     if (!size) return null;
     const valueAt = size.next + fresh.value;
     const next = new Uint8Array(shared.value + fresh.value);
     next.set(key.subarray(0, shared.value));
-    next.set(file.subarray(size.next, valueAt), shared.value);
+    next.set(block.subarray(size.next, valueAt), shared.value);
     key = next;
-    const value = readHandle(file, valueAt);
+    const value = readHandle(block, valueAt);
     if (value === null) return null;
     entries.push({ key, handle: value.handle });
     at = valueAt + size.value;
@@ -98,17 +121,6 @@ function readHandle(file: Uint8Array, at: number): { handle: Handle; next: numbe
   const offset = readVarint(file, at);
   const size = offset && readVarint(file, offset.next);
   return size && { handle: { offset: offset.value, size: size.value }, next: size.next };
-}
-
-function readVarint(file: Uint8Array, at: number): { value: number; next: number } | null {
-  let value = 0;
-  for (let i = 0; i < 7; i++) {
-    const byte = file[at + i];
-    if (byte === undefined) return null;
-    value += (byte & 0x7f) * 2 ** (7 * i);
-    if (byte < 0x80) return { value, next: at + i + 1 };
-  }
-  return null;
 }
 
 /** Eight tables for the CRC-32C polynomial, so that eight bytes are taken at a time (Kounavis, Berry 2005). */

@@ -1,10 +1,14 @@
 /** Opens the folder of the readings, whatever state it is in. */
-import { mkdir, rename } from 'node:fs/promises';
-import { dirname } from 'node:path';
-import { Level } from 'level';
+import { existsSync } from 'node:fs';
+import { rename } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { openGuardedDb } from '../../storage/level-open.ts';
+import type { StoreFolders } from '../../storage/level-recovery.ts';
+import type { Db } from '../../storage/level-walk.ts';
+import { causesOf, storeError } from '../../storage/store-errors.ts';
 import { WattmeshError } from '../../util/errors.ts';
 
-export type ReadingsDb = Level<Uint8Array, Uint8Array>;
+export type ReadingsDb = Db;
 
 /** What metering needs of a logger. */
 export interface MeteringLog {
@@ -12,26 +16,12 @@ export interface MeteringLog {
   warn(fields: object, message: string): void;
 }
 
-interface Causes {
-  codes: string[];
-  text: string;
-}
-
-function causesOf(error: unknown): Causes {
-  const causes: Causes = { codes: [], text: '' };
-  for (let at = error; at instanceof Error; at = at.cause) {
-    const { code } = at as Error & { code?: unknown };
-    if (typeof code === 'string') causes.codes.push(code);
-    causes.text += `${causes.text === '' ? '' : ': '}${at.message}`;
-  }
-  return causes;
-}
-
 /** METER_STORE_LOCKED, METER_STORE_DAMAGED, or METER_STORE_FAILED with the words of the system. */
 export function readingsError(error: unknown, dir: string): WattmeshError {
-  if (error instanceof WattmeshError) return error;
-  const { codes, text } = causesOf(error);
-  if (codes.includes('LEVEL_LOCKED')) {
+  const named = storeError(error, dir);
+  if (!named.code.startsWith('STORE_')) return named;
+  const { text } = causesOf(named.cause ?? named);
+  if (named.code === 'STORE_LOCKED') {
     return new WattmeshError({
       code: 'METER_STORE_LOCKED',
       message: `the readings in ${dir} are in use by another process`,
@@ -40,7 +30,7 @@ export function readingsError(error: unknown, dir: string): WattmeshError {
       cause: error,
     });
   }
-  const isDamaged = codes.includes('LEVEL_CORRUPTION') || /corrupt|no such file|CURRENT/i.test(text);
+  const isDamaged = named.code === 'STORE_DAMAGED';
   return new WattmeshError({
     code: isDamaged ? 'METER_STORE_DAMAGED' : 'METER_STORE_FAILED',
     message: `the readings in ${dir} cannot be ${isDamaged ? 'read' : 'written'} (${text})`,
@@ -52,45 +42,43 @@ export function readingsError(error: unknown, dir: string): WattmeshError {
   });
 }
 
-async function openLevel(dir: string): Promise<ReadingsDb> {
-  const db: ReadingsDb = new Level(dir, { keyEncoding: 'view', valueEncoding: 'view', compression: false });
-  await db.open();
-  return db;
-}
-
-async function repairLevel(dir: string): Promise<void> {
-  // Inherited, but not in the types of `level`.
-  const { repair } = Level as unknown as { repair(dir: string): Promise<void> };
-  await repair(dir);
+function unusedAsidePath(dir: string, nowMs: number): string {
+  const path = `${dir}.damaged-${nowMs}`;
+  return existsSync(path) ? unusedAsidePath(dir, nowMs + 1) : path;
 }
 
 /**
- * Opens or creates the folder. One that does not open is repaired by LevelDB; one that cannot be repaired is renamed
- * to `{dir}.damaged-{ms}` and begun anew: registers are cumulative, so the next reading holds what the lost ones held.
+ * Opens or creates the folder. A damaged one is replaced by what can be read of it, or else by an empty one: registers
+ * are cumulative, so the next reading holds the energy of the lost ones. The original is kept as `{dir}.damaged-{ms}`.
  */
 export async function openReadings(
   dir: string,
-  options: { log: MeteringLog; nowMs: () => number },
+  { log, nowMs }: { log: MeteringLog; nowMs: () => number },
 ): Promise<ReadingsDb> {
-  await mkdir(dirname(dir), { recursive: true });
+  let [root, aside] = ['', ''];
+
+  /** The folder is the LevelDB itself, so the others are its siblings. */
+  function foldersOf(data: string): StoreFolders {
+    [root, aside] = [data, unusedAsidePath(data, nowMs())];
+    const lock = `${resolve(dir)}.lock`;
+    return { data, lock, rebuilt: `${data}.rebuilt`, damaged: `${data}.damaged`, keepDamagedAs: aside };
+  }
+
   try {
-    return await openLevel(dir);
+    const { db, losses } = await openGuardedDb(dir, foldersOf, log);
+    if (losses.length > 0) {
+      log.warn({ dir, aside }, 'the readings were recovered from a damaged folder: some may be missing');
+    }
+    return db;
   } catch (error) {
     const named = readingsError(error, dir);
-    if (named.code !== 'METER_STORE_DAMAGED') throw named;
-    options.log.warn({ dir, err: named }, 'the readings do not open: LevelDB repairs what is left of them');
+    if (named.code !== 'METER_STORE_DAMAGED' || root === '') throw named;
+    log.warn({ dir, aside, err: named }, 'the readings are set aside');
   }
   try {
-    await repairLevel(dir);
-    return await openLevel(dir);
+    await rename(root, aside);
+    return (await openGuardedDb(root, foldersOf, log)).db;
   } catch (error) {
-    const aside = `${dir}.damaged-${options.nowMs()}`;
-    options.log.warn({ dir, aside, err: readingsError(error, dir) }, 'the readings are set aside');
-    try {
-      await rename(dir, aside);
-      return await openLevel(dir);
-    } catch (final) {
-      throw readingsError(final, dir);
-    }
+    throw readingsError(error, dir);
   }
 }

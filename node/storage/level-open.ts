@@ -1,0 +1,107 @@
+/** How every LevelDB folder is opened: locked, checked and, where damaged, recovered before LevelDB reads it. */
+import { mkdir, readdir, readFile, realpath, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { KeyRange } from './layout.ts';
+import { recoverTables, type StoreFolders, salvage } from './level-recovery.ts';
+import { type Db, openDb } from './level-walk.ts';
+import { lockedError, storeError } from './store-errors.ts';
+
+/** What a store needs of a logger. */
+export type StoreLog = {
+  info(fields: object, message: string): void;
+  warn(fields: object, message: string): void;
+};
+
+export type GuardedDb = {
+  /** Closing it releases the lock. */
+  db: Db;
+  /** Key ranges, ends included, in which records were lost or may be older than they were. */
+  losses: KeyRange[];
+};
+
+// A POSIX lock belongs to the process: a second attempt to take it inside this process would release it, so that
+// attempt must not reach LevelDB.
+const openFolders = new Set<string>();
+
+/**
+ * Opens or creates the database of `dir`, for one process at a time. `foldersOf` gets the real path of `dir`.
+ * Fails with STORE_LOCKED, STORE_DAMAGED, STORE_NO_SPACE, STORE_NO_PERMISSION, STORE_NOT_A_FOLDER,
+ * STORE_TOO_MANY_FILES or STORE_IO_FAILED.
+ */
+export async function openGuardedDb(
+  dir: string,
+  foldersOf: (root: string) => StoreFolders,
+  log: StoreLog,
+): Promise<GuardedDb> {
+  const root = await prepareFolder(dir);
+  if (openFolders.has(root)) throw lockedError(dir);
+  openFolders.add(root);
+  // In the order of closing: the lock last.
+  const closers: (() => Promise<void>)[] = [];
+  async function release(): Promise<void> {
+    for (const close of closers) await close();
+    openFolders.delete(root);
+  }
+  try {
+    const folders = foldersOf(root);
+    const lock = await openLock(folders.lock);
+    closers.unshift(lock.close.bind(lock));
+    const { db, losses } = await openRecovered(folders, log);
+    closers.unshift(db.close.bind(db));
+    await warnOfDroppedWrites(folders.data, log);
+    let closing: Promise<void> | undefined;
+    db.close = () => {
+      closing ??= release();
+      return closing;
+    };
+    return { db, losses };
+  } catch (error) {
+    await release();
+    throw storeError(error, dir);
+  }
+}
+
+/** LevelDB skips damaged parts of its write-ahead log and reports that only in its own LOG file. */
+async function warnOfDroppedWrites(data: string, log: StoreLog): Promise<void> {
+  const text = await readFile(join(data, 'LOG'), 'utf8');
+  let bytes = 0;
+  for (const [, count] of text.matchAll(/\.log: dropping (\d+) bytes/g)) bytes += Number(count);
+  if (bytes > 0)
+    log.warn({ dir: data, bytes }, 'the write-ahead log is damaged: some recent records are lost');
+}
+
+async function prepareFolder(dir: string): Promise<string> {
+  try {
+    await mkdir(dir, { recursive: true });
+    return await realpath(dir);
+  } catch (error) {
+    throw storeError(error, dir);
+  }
+}
+
+/** A database that does not open is salvaged from its tables and logs, once. */
+async function openRecovered(folders: StoreFolders, log: StoreLog): Promise<GuardedDb> {
+  try {
+    const losses = await recoverTables(folders);
+    return { db: await openDb(folders.data), losses };
+  } catch (error) {
+    const named = storeError(error, folders.data);
+    if (named.code !== 'STORE_DAMAGED') throw error;
+    log.warn({ dir: folders.data, err: named }, 'the store does not open: it is made anew of what is left');
+    const losses = await salvage(folders);
+    return { db: await openDb(folders.data), losses };
+  }
+}
+
+/** An empty LevelDB held for its lock alone, as the tables are checked and replaced before their own is opened. */
+async function openLock(dir: string): Promise<Db> {
+  try {
+    return await openDb(dir);
+  } catch (error) {
+    const { code } = storeError(error, dir);
+    if (code !== 'STORE_DAMAGED') throw error;
+    const names = await readdir(dir);
+    for (const name of names.filter((name) => name !== 'LOCK')) await rm(join(dir, name));
+    return openDb(dir);
+  }
+}
