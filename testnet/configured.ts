@@ -1,6 +1,6 @@
 /** A preset with a configuration file of the seed's shape laid over it. */
-import { readFileSync } from 'node:fs';
 import { parseSeedConfig, type SeedConfig } from '../node/config/seed-config.ts';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../node/files/read-file.ts';
 import { MAX_PRICE_ROWS } from '../node/protocol/prediction-params.ts';
 import type { Preset } from '../node/protocol/presets/interface.ts';
 import { findPreset, PRESETS } from '../node/protocol/presets/presets.ts';
@@ -29,8 +29,9 @@ export function requirePreset(name: string): Preset {
 export function readConfig(path: string | undefined): string | null {
   if (path === undefined) return null;
   try {
-    return readFileSync(path, 'utf8');
+    return readTextFile(path, MAX_BYTES.settings);
   } catch (cause) {
+    rethrowTooLarge(cause, 'CONFIG_INVALID');
     throw new WattmeshError({
       code: 'CONFIG_INVALID',
       message: `${path} cannot be read: ${(cause as Error).message}`,

@@ -5,6 +5,7 @@
  * `testnet run` for the homes that it simulates), and stay empty for others and in `export csv`.
  */
 import { localTimeAt } from '../node/feeds/local-time.ts';
+import { type CsvCell, csvText } from '../node/files/csv-output.ts';
 import { NEIGHBOURHOODS, type Neighbourhood } from '../node/protocol/presets/neighbourhoods.ts';
 import { getOrInsert } from '../node/util/maps.ts';
 import type { ChainData, TradeReceipt } from './collect.ts';
@@ -96,17 +97,11 @@ export interface MinerPower {
 const TIME_ZONE = 'Europe/Rome';
 const KINDS = { P2P: 'P2P', AUCTION: 'AUCTION', GRID_BUY: 'GRID_buy', GRID_SELL: 'GRID_sell' } as const;
 
-type Cell = string | number | null;
-
-function cellText(cell: Cell): string {
-  if (cell === null) return '';
-  const text = String(cell);
-  return /[",\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
-}
-
-function table(columns: readonly string[], rows: readonly Record<string, Cell>[]): string {
-  const lines = rows.map((row) => columns.map((column) => cellText(row[column] ?? null)).join(','));
-  return `${[columns.join(','), ...lines].join('\n')}\n`;
+function table(columns: readonly string[], rows: readonly Record<string, CsvCell>[]): string {
+  return csvText(
+    columns,
+    rows.map((row) => columns.map((column) => row[column] ?? null)),
+  );
 }
 
 const kilo = (value: number): number => value / 1000;
@@ -150,7 +145,7 @@ function extrasOf(trades: readonly TradeReceipt[], member: string) {
 }
 
 /** The project's columns in kWh, and ours. */
-function flowCells(flows: HouseFlows | null): Record<string, Cell> {
+function flowCells(flows: HouseFlows | null): Record<string, CsvCell> {
   if (flows === null) return {};
   const { pvWh, loadWh, storedWh } = flows;
   return {

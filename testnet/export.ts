@@ -1,6 +1,7 @@
 /** The CSV files of a running node's chain. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { writeFileAtomic } from '../node/files/atomic-write.ts';
 import { NEIGHBOURHOODS, type Neighbourhood } from '../node/protocol/presets/neighbourhoods.ts';
 import { collectChain } from './collect.ts';
 import { presetOf } from './configured.ts';
@@ -53,7 +54,7 @@ export async function exportCsv(
   };
   const files = Object.entries(contents).map(([name, content]) => {
     const path = join(folder, name);
-    writeFileSync(path, content);
+    writeFileAtomic(path, content);
     return path;
   });
   return { files, height, complete: data.complete };

@@ -1,6 +1,7 @@
 /** Faults that people impose on a running testnet; what stands is kept in `faults.json`, so that a restart brings it back. */
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import * as z from 'zod';
+import { writeFileAtomic } from '../node/files/atomic-write.ts';
 import { identityFromSeed } from '../node/p2p/identity.ts';
 import type { LinkRule } from '../node/p2p/link-rules.ts';
 import { WattmeshError } from '../node/util/errors.ts';
@@ -45,7 +46,7 @@ export function readFaults(dir: string): Faults {
 function writeFaults(dir: string, faults: Faults): void {
   const isEmpty = Object.keys(faults.links).length === 0 && Object.keys(faults.skewsMs).length === 0;
   if (isEmpty) rmSync(faultsPath(dir), { force: true });
-  else writeFileSync(faultsPath(dir), `${JSON.stringify(faults, null, 2)}\n`);
+  else writeFileAtomic(faultsPath(dir), `${JSON.stringify(faults, null, 2)}\n`);
 }
 
 /** A call with the node's own token; it must run. Throws NODE_NOT_RUNNING. */

@@ -1,11 +1,13 @@
 /** Writes what the nodes of a testnet start from: genesis, configuration and keys in one data folder per node. */
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setHasher } from '@chainsafe/persistent-merkle-tree';
 import { hasher } from '@chainsafe/persistent-merkle-tree/hasher/as-sha256';
 import { dataFolder } from '../node/config/data-folder.ts';
 import { NodeConfig, NodeKeys } from '../node/config/node-config.ts';
 import { createGenesisBlock, createGenesisState, requireGenesis } from '../node/consensus/genesis.ts';
+import { createFiles, writeFileAtomic } from '../node/files/atomic-write.ts';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../node/files/read-file.ts';
 import { identityFromSeed } from '../node/p2p/identity.ts';
 import { genesisToJson } from '../node/protocol/genesis-file.ts';
 import type { Genesis } from '../node/protocol/types.ts';
@@ -35,8 +37,9 @@ export function readManifest(dir: string): Manifest | null {
   const path = manifestPath(dir);
   let text: string;
   try {
-    text = readFileSync(path, 'utf8');
+    text = readTextFile(path, MAX_BYTES.document);
   } catch (cause) {
+    rethrowTooLarge(cause, 'MANIFEST_DAMAGED');
     if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return null;
     throw cause;
   }
@@ -137,9 +140,11 @@ export function writeNodeFolder(root: string, files: NodeFiles): void {
   mkdirSync(root, { recursive: true });
   const json = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;
   try {
-    writeFileSync(folder.genesis, files.genesis, { flag: 'wx' });
-    writeFileSync(folder.config, json(files.config), { flag: 'wx' });
-    writeFileSync(folder.keys, json(files.keys), { flag: 'wx', mode: 0o600 });
+    createFiles([
+      { path: folder.genesis, text: files.genesis },
+      { path: folder.config, text: json(files.config) },
+      { path: folder.keys, text: json(files.keys), mode: 0o600 },
+    ]);
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code !== 'EEXIST') throw cause;
     throw new WattmeshError({
@@ -162,13 +167,11 @@ export async function writeDataFolders(dir: string, manifest: Manifest): Promise
       keys: keysOf(manifest, node),
     });
   }
-  writeFileSync(manifestPath(dir), `${JSON.stringify(manifest, null, 2)}\n`, { flag: 'wx' });
+  writeFileAtomic(manifestPath(dir), `${JSON.stringify(manifest, null, 2)}\n`, { exclusive: true });
 }
 
 /** Replaces the manifest of the testnet in `dir`: a reader sees the old one or the new one. */
 export function writeManifest(dir: string, manifest: Manifest): void {
   const path = manifestPath(dir);
-  const temporary = `${path}.${process.pid}.tmp`;
-  writeFileSync(temporary, `${JSON.stringify(manifest, null, 2)}\n`);
-  renameSync(temporary, path);
+  writeFileAtomic(path, `${JSON.stringify(manifest, null, 2)}\n`);
 }

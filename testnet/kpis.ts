@@ -1,4 +1,6 @@
 /** The KPIs of a finished run: out of the receipts of its chain, and what the run knows of its households. */
+
+import { csvText } from '../node/files/csv-output.ts';
 import { ASK, BID } from '../node/market/clearing/interface.ts';
 import { whyEmpty } from '../node/market/kpi/empty-kpis.ts';
 import {
@@ -127,8 +129,6 @@ export function kpisCsv({ kpis, quality }: RunKpis): string {
     ['tradesGoodForSellerShare', share(quality.goodForSeller), 'share'] as const,
     ['tradesGoodForBuyerShare', share(quality.goodForBuyer), 'share'] as const,
   ];
-  const lines = rows.map(([key, value, unit]) =>
-    value === null ? `${key},,${unit},"${whyEmpty(key)}"` : `${key},${value},${unit},`,
-  );
-  return `${['kpi,value,unit,note', ...lines].join('\n')}\n`;
+  const noted = rows.map(([key, value, unit]) => [key, value, unit, value === null ? whyEmpty(key) : null]);
+  return csvText(['kpi', 'value', 'unit', 'note'], noted, { alwaysQuote: 'note' });
 }

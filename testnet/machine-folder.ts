@@ -1,8 +1,9 @@
 /** The data folder of one node of a testnet whose nodes run on machines apart: each makes its own, all the same chain. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { dataFolder } from '../node/config/data-folder.ts';
 import { NodeConfig } from '../node/config/node-config.ts';
+import { writeFileAtomic } from '../node/files/atomic-write.ts';
 import { identityFromSeed } from '../node/p2p/identity.ts';
 import { WattmeshError } from '../node/util/errors.ts';
 import {
@@ -133,8 +134,9 @@ function complete(root: string, files: NodeFiles): void {
       details: { path: root },
     });
   }
-  if (!existsSync(folder.config)) writeFileSync(folder.config, `${JSON.stringify(files.config, null, 2)}\n`);
-  if (!existsSync(folder.keys)) writeFileSync(folder.keys, keys, { mode: 0o600 });
+  if (!existsSync(folder.config))
+    writeFileAtomic(folder.config, `${JSON.stringify(files.config, null, 2)}\n`);
+  if (!existsSync(folder.keys)) writeFileAtomic(folder.keys, keys, { mode: 0o600 });
 }
 
 function manifestOf({ preset, config, seed, timeMs }: MachineFolderOptions): Manifest {

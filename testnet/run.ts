@@ -1,9 +1,9 @@
 /** `testnet run`: a community trades a number of steps, is verified on every node, and leaves its books behind. */
 
-import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { writeFileAtomic } from '../node/files/atomic-write.ts';
 import { openSteps } from '../node/market/windows.ts';
 import type { Preset } from '../node/protocol/presets/interface.ts';
 import { type ChainData, collectChain } from './collect.ts';
@@ -327,7 +327,7 @@ async function writeBooks(watch: Watch, summary: Summary, books: Books): Promise
   }
   for (const [name, content] of Object.entries(files)) {
     const path = join(testnet.dir, name);
-    writeFileSync(path, content);
+    writeFileAtomic(path, content);
     output.line(path);
   }
 }

@@ -1,9 +1,9 @@
 /** What a testnet remembers about its processes, and which testnet was started last. */
-import { randomBytes } from 'node:crypto';
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import * as z from 'zod';
+import { writeFileAtomic } from '../node/files/atomic-write.ts';
 import { WattmeshError } from '../node/util/errors.ts';
 import { nodeFolder, readManifest } from './folders.ts';
 import type { Manifest } from './manifest.ts';
@@ -34,9 +34,7 @@ function readJson<T>(path: string, schema: z.ZodType<T>): T | null {
 
 function writeJson(path: string, value: unknown): void {
   mkdirSync(dirname(path), { recursive: true });
-  const temporary = `${path}.${randomBytes(6).toString('hex')}.tmp`;
-  writeFileSync(temporary, `${JSON.stringify(value, null, 2)}\n`);
-  renameSync(temporary, path);
+  writeFileAtomic(path, `${JSON.stringify(value, null, 2)}\n`);
 }
 
 const statePath = (dir: string): string => join(dir, 'testnet.json');
@@ -101,9 +99,7 @@ const pointerPath = (env?: NodeJS.ProcessEnv): string => join(stateHome(env), 'c
 export function rememberTestnet(dir: string, env?: NodeJS.ProcessEnv): void {
   const path = pointerPath(env);
   mkdirSync(dirname(path), { recursive: true });
-  const temporary = `${path}.${randomBytes(6).toString('hex')}.tmp`;
-  writeFileSync(temporary, `${dir}\n`);
-  renameSync(temporary, path);
+  writeFileAtomic(path, `${dir}\n`);
 }
 
 export function currentTestnet(env?: NodeJS.ProcessEnv): string | null {
@@ -148,7 +144,7 @@ const requestPath = (dir: string, name: string): string => join(processFolder(di
 
 /** Asks the supervisor to start a node. */
 export function requestStart(dir: string, name: string): void {
-  writeFileSync(requestPath(dir, name), '');
+  writeFileAtomic(requestPath(dir, name), '');
 }
 
 /** Whether a start was asked for; forgets the request. */

@@ -8,20 +8,23 @@ import {
   readFileSync,
   rmSync,
   statSync,
-  writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import * as z from 'zod';
 import { type DataFolder, dataFolder } from '../config/data-folder.ts';
 import { readNodeConfig } from '../config/layers.ts';
+import { createFiles, writeFileAtomic } from '../files/atomic-write.ts';
+import { MAX_BYTES, readTextFile } from '../files/read-file.ts';
 import { readJsonFile } from '../host/files.ts';
+import { isKeystoreFile } from '../host/keys-file.ts';
 import { meterSources } from '../host/metering.ts';
+import { readingsSiblings } from '../metering/mqtt/open-readings.ts';
 import type { StoredReading } from '../metering/mqtt/reading.ts';
 import { openReadingStore } from '../metering/mqtt/reading-store.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { stoppedFolder } from './lesson-folder.ts';
-import { printResult, tableLines } from './output.ts';
+import { printNote, printResult, tableLines } from './output.ts';
 import { defaultDataDir } from './paths.ts';
 
 interface FolderArguments {
@@ -76,10 +79,11 @@ async function readingsOf(folder: DataFolder): Promise<Record<string, StoredRead
   const meters = meterSources(config, config.metering, null).map(({ meterId }) => meterId);
   const copy = mkdtempSync(join(tmpdir(), 'wattmesh-readings-'));
   try {
-    cpSync(folder.readings, copy, { recursive: true });
-    const log = { info() {}, warn() {}, error() {} };
+    const dir = join(copy, 'readings');
+    cpSync(folder.readings, dir, { recursive: true, dereference: true });
+    const log = { info() {}, warn: (_: object, message: string) => printNote(`warning: ${message}`) };
     const store = await openReadingStore({
-      dir: copy,
+      dir,
       meters,
       log,
       nowMs: Date.now,
@@ -103,7 +107,7 @@ async function readingsOf(folder: DataFolder): Promise<Record<string, StoredRead
 /** Never over another file. Throws DATA_FILE. */
 function writeNew(path: string, value: unknown): void {
   try {
-    writeFileSync(path, `${JSON.stringify(value, null, 2)}\n`, { flag: 'wx', mode: 0o600 });
+    writeFileAtomic(path, `${JSON.stringify(value, null, 2)}\n`, { exclusive: true, mode: 0o600 });
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code !== 'EEXIST') throw cause;
     throw new WattmeshError({
@@ -145,7 +149,8 @@ export function deleteData(
       remedy: `to do so, add --yes${args.what === 'everything' ? '; keep the member first: wattmesh data backup' : ''}`,
     });
   }
-  rmSync(path, { recursive: true, force: true });
+  const siblings = args.what === 'readings' ? readingsSiblings(path) : [];
+  for (const target of [...siblings, path]) rmSync(target, { recursive: true, force: true });
   printResult(args.json, { deleted: path }, () => [`${path} is deleted. What is on the chain stays there.`]);
 }
 
@@ -161,13 +166,13 @@ const SAVED = ['genesis', 'config', 'keys'] as const;
 
 export function backupData(args: FolderArguments & { out: string }): void {
   const folder = folderOf(args);
-  const [genesis, config, keys] = SAVED.map((name) => readFileSync(folder[name], 'utf8'));
+  const [genesis, config, keys] = SAVED.map((name) => readTextFile(folder[name], MAX_BYTES.document));
+  const isEncrypted = isKeystoreFile(folder.keys);
   const path = resolve(args.out);
   writeNew(path, { format: 'wattmesh-backup', version: 1, genesis, config, keys } satisfies Record<
     string,
     unknown
   >);
-  const isEncrypted = 'crypto' in JSON.parse(keys!);
   printResult(args.json, { path, encrypted: isEncrypted }, () => [
     `${path} is the member: keep it apart from this computer.`,
     isEncrypted
@@ -178,7 +183,7 @@ export function backupData(args: FolderArguments & { out: string }): void {
 
 export function restoreData(args: FolderArguments & { file: string }): void {
   const folder = folderOf(args);
-  const backup = readJsonFile(resolve(args.file), Backup);
+  const backup = readJsonFile(resolve(args.file), Backup, MAX_BYTES.records);
   if (existsSync(folder.genesis) || existsSync(folder.keys)) {
     throw new WattmeshError({
       code: 'DATA_FOLDER_IN_USE',
@@ -187,7 +192,7 @@ export function restoreData(args: FolderArguments & { file: string }): void {
     });
   }
   mkdirSync(folder.root, { recursive: true, mode: 0o700 });
-  for (const name of SAVED) writeFileSync(folder[name], backup[name], { flag: 'wx', mode: 0o600 });
+  createFiles(SAVED.map((name) => ({ path: folder[name], text: backup[name], mode: 0o600 })));
   const { config } = readNodeConfig({ path: folder.config, env: {}, settings: [] });
   const isMiner = config.roles.includes('miner');
   const start = `wattmesh start --data-dir ${folder.root}`;

@@ -1,4 +1,12 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
@@ -80,4 +88,27 @@ it('makes the same node from a backup, in an empty folder only', async () => {
   expect(await data('again', 'delete', 'everything', '--yes')).toMatchObject({ code: 0 });
   expect(existsSync(after.root)).toBe(false);
   expect(await data('again', 'delete', 'everything', '--yes')).toMatchObject({ code: 4 });
+});
+
+it('exports from a damaged readings folder, and deletes the copy that its recovery kept', async () => {
+  const store = await openStore(at('node'), ['m1']);
+  await store.add(readingOf(1), ARRIVAL);
+  await store.close();
+  rmSync(at('node/readings/CURRENT'));
+  expect(await data('node', 'export', '--out', at('mine.json'))).toMatchObject({
+    out: expect.stringContaining('1 readings'),
+    err: expect.stringContaining('damaged folder'),
+  });
+  await (await openStore(at('node'), ['m1'])).close();
+  await data('node', 'delete', 'readings', '--yes');
+  expect(readdirSync(at('node')).sort()).toEqual(['genesis.json', 'keys.json', 'node.json']);
+});
+
+it('backs up and restores settings that were saved as UTF-16', async () => {
+  const text = `// Città\n${readFileSync(at('node/node.json'), 'utf8')}`;
+  writeFileSync(at('node/node.json'), `\uFEFF${text}`, 'utf16le');
+  expect(await data('node', 'export', '--out', at('mine.json'))).toMatchObject({ code: 0 });
+  await data('node', 'backup', '--out', at('saved'));
+  await data('restored', 'restore', at('saved'));
+  expect(readFileSync(at('restored/node.json'), 'utf8')).toBe(text);
 });

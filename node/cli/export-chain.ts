@@ -1,6 +1,6 @@
 /** A node's main chain as a file for verifiers in other languages: the genesis, then every block and its receipts. */
-import { closeSync, openSync, writeSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { openAtomicFile } from '../files/atomic-write.ts';
 import type { ChainStore } from '../host/chain-store.ts';
 import { requireKept } from '../host/queries/kept.ts';
 import { encode } from '../protocol/codec.ts';
@@ -66,19 +66,20 @@ async function writeBlocks(
   first: object,
   { store, nodes }: { store: ChainStore; nodes: readonly { height: number; id: Uint8Array }[] },
 ): Promise<number> {
-  const handle = openSync(file, 'w');
+  const output = openAtomicFile(file);
   let withoutReceipts = 0;
   try {
-    writeSync(handle, `${JSON.stringify(first)}\n`);
+    output.write(`${JSON.stringify(first)}\n`);
     for (const { height, id } of nodes) {
       const block = await store.block(height, id);
       if (block === null) throw missing(height);
       const receipts = await receiptsHex(store, id);
       if (receipts === null) withoutReceipts++;
-      writeSync(handle, `${JSON.stringify({ height, block: toHex(encode(Block, block)), receipts })}\n`);
+      output.write(`${JSON.stringify({ height, block: toHex(encode(Block, block)), receipts })}\n`);
     }
+    output.commit();
   } finally {
-    closeSync(handle);
+    output.close();
   }
   return withoutReceipts;
 }

@@ -1,12 +1,12 @@
 /** What `wattmesh key` does; loaded when it is called. */
 import { randomBytes } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { clientOf } from '../../testnet/rpc.ts';
 import { readRunningFile } from '../../testnet/running-file.ts';
 import { type DataFolder, dataFolder } from '../config/data-folder.ts';
 import type { Kdf } from '../config/keystore.ts';
 import type { NodeKeys } from '../config/node-config.ts';
+import { writeFileAtomic } from '../files/atomic-write.ts';
 import {
   type KeysFile,
   keystoreOfKey,
@@ -53,8 +53,8 @@ export async function openKeys({
 
 /** A password that nobody has typed before is typed twice. Throws KEYS_PASSWORD_DIFFERS. */
 async function newPassword(file: string | undefined, what: string): Promise<string> {
-  const password = await findPassword(fileOf(file), `New password of ${what}: `);
-  if (file !== undefined || password === (await findPassword(null, 'The same again: '))) return password;
+  const { text: password } = await findPassword(fileOf(file), `New password of ${what}: `);
+  if (file !== undefined || password === (await findPassword(null, 'The same again: ')).text) return password;
   throw new WattmeshError({
     code: 'KEYS_PASSWORD_DIFFERS',
     message: 'the two passwords differ',
@@ -65,7 +65,7 @@ async function newPassword(file: string | undefined, what: string): Promise<stri
 /** Never over another file: it may be somebody's only copy. */
 function writeNew(path: string, text: string): void {
   try {
-    writeFileSync(path, text, { flag: 'wx', mode: 0o600 });
+    writeFileAtomic(path, text, { exclusive: true, mode: 0o600 });
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException;
     throw new WattmeshError({

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { Keystore } from '../config/keystore.ts';
+import { encryptSecret, Keystore } from '../config/keystore.ts';
 import { NodeKeys } from '../config/node-config.ts';
 import { main } from './main.ts';
 
@@ -123,4 +123,25 @@ it('refuses keys in the clear that others may read', async () => {
   rmSync(at('keys.json'));
   writeFileSync(at('keys.json'), JSON.stringify(KEYS), { mode: 0o644 });
   expect(await key('list')).toMatchObject({ code: 5, err: expect.stringContaining('chmod 600') });
+});
+
+it('uses the chosen key derivation, and keeps it when a key changes', async () => {
+  await key('encrypt', '--new-password-file', at('one'), ...fast);
+  expect(await key('rotate', '--password-file', at('one'))).toMatchObject({ code: 0 });
+  expect(JSON.parse(stored()).crypto.kdf.function).toBe('pbkdf2');
+});
+
+it.each([
+  ['UTF-8 with a byte order mark', Buffer.from('\uFEFFcittà\r\n')],
+  ['UTF-16', Buffer.from('\uFEFFcittà\r\n', 'utf16le')],
+  ['Windows-1252', Buffer.from('città', 'latin1')],
+])('opens keys with a password file in %s, whether it was decoded at encryption or not', async (_, bytes) => {
+  writeFileSync(at('one'), bytes);
+  for (const password of ['città', bytes.toString('utf8')]) {
+    const about = { description: '', publicKey: seed('00'), kdf: 'pbkdf2' } as const;
+    const keystore = encryptSecret(Buffer.from(JSON.stringify(KEYS)), password, about);
+    writeFileSync(at('keys.json'), `\uFEFF${JSON.stringify(keystore)}`, 'utf16le');
+    expect(await key('decrypt', '--password-file', at('one'))).toMatchObject({ code: 0 });
+    expect(JSON.parse(stored())).toEqual(KEYS);
+  }
 });

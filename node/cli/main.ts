@@ -1,7 +1,8 @@
 /** The command line: parses, runs one command, turns every outcome into an exit code. */
 import '../util/polyfill.ts';
+import { completeShortWrites } from '../files/redirected-output.ts';
 import { asPathError } from '../host/path-errors.ts';
-import { exitCodeOf } from './exit-codes.ts';
+import { EXIT, exitCodeOf } from './exit-codes.ts';
 import { nextCommand } from './mistakes.ts';
 import { printError, printNote } from './output.ts';
 import { createParser } from './parser.ts';
@@ -9,13 +10,15 @@ import { createParser } from './parser.ts';
 function onOutputError(error: NodeJS.ErrnoException): void {
   // The reader of our output has gone: there is nobody left to tell.
   if (error.code === 'EPIPE') process.exit(0);
-  throw error;
+  printError(asPathError(Object.assign(error, { path: 'standard output' })));
+  process.exit(EXIT.failure);
 }
 
 /** Runs `wattmesh` with the arguments after the program's name; sets the process's exit code and never throws. */
 export async function main(argv: readonly string[]): Promise<void> {
   process.stdout.off('error', onOutputError).on('error', onOutputError);
   try {
+    completeShortWrites(process.stdout);
     await createParser(argv).parseAsync();
   } catch (thrown) {
     const error = asPathError(thrown);

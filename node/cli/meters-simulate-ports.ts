@@ -1,7 +1,7 @@
 /** The world in which meters are simulated: a clock, and a broker or the standard output for their readings. */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../files/read-file.ts';
 import type { HomeMeter } from '../metering/home/meter.ts';
 import { brokerPassword } from '../metering/mqtt/credentials.ts';
 import type { HomeFigures } from '../metering/mqtt/home-link.ts';
@@ -47,8 +47,9 @@ export type ConnectedHome = Pick<SimulatedMeter, 'meterId'> & {
 function lineIn(path: string, option: string): string {
   let line: string;
   try {
-    line = readFileSync(path, 'utf8').trim();
+    line = readTextFile(path, MAX_BYTES.secret).trim();
   } catch (cause) {
+    rethrowTooLarge(cause, 'USAGE');
     const { code } = cause as NodeJS.ErrnoException;
     throw usageError(`--${option} ${path} cannot be read (${code})`, 'name a file that this user may read');
   }

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeFileAtomic } from '../host/files.ts';
+import { writeFileAtomic } from '../files/atomic-write.ts';
 import type { HomeMeterSnapshot } from '../metering/home/meter.ts';
 import { WattmeshError } from '../util/errors.ts';
 import type { SimulatedMeter } from './meters-simulate-homes.ts';

@@ -1,6 +1,7 @@
 /** Notes for the books of a testnet what its homes did in every step, which no chain tells. */
-import { appendFileSync, existsSync, mkdirSync, readFileSync, truncateSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, truncateSync } from 'node:fs';
 import { type HomesLine, homesPath } from '../../testnet/homes.ts';
+import { appendFileAtomic } from '../files/atomic-write.ts';
 import type { SimulatedMeter } from './meters-simulate-homes.ts';
 import type { NodeHomes } from './meters-simulate-testnet.ts';
 
@@ -39,6 +40,6 @@ export function createStepNotes(
   return (untilMs) => {
     const lines: string[] = [];
     for (; step < MOST_STEPS && endMs(step) <= untilMs; step++) lines.push(lineOf(step, endMs(step), homes));
-    if (lines.length > 0) appendFileSync(path, lines.join(''), { flush: true });
+    if (lines.length > 0) appendFileAtomic(path, lines.join(''), { sync: true });
   };
 }

@@ -1,7 +1,7 @@
 /** What `regulator simulate-policy` does; loaded when it is called. */
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { readRunningFile } from '../../testnet/running-file.ts';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../files/read-file.ts';
 import type { ParamsInput, Result } from '../rpc/schema/methods.ts';
 import { OBJECTIVE_NAMES } from '../rpc/schema/regulator.ts';
 import { WattmeshError } from '../util/errors.ts';
@@ -30,8 +30,9 @@ export function policyChangeOf(argument: string): Change {
   const objective = OBJECTIVE_NAMES.find((name) => name === argument);
   if (objective !== undefined) return { objective };
   try {
-    return JSON.parse(readFileSync(argument, 'utf8')) as Change;
+    return JSON.parse(readTextFile(argument, MAX_BYTES.settings)) as Change;
   } catch (cause) {
+    rethrowTooLarge(cause, 'USAGE');
     throw new WattmeshError({
       code: 'USAGE',
       message: `"${argument}" is neither an objective nor a JSON file that can be read: ${(cause as Error).message}`,

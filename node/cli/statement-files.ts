@@ -1,15 +1,18 @@
 /** Reads and writes the files that statements and proofs are. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { genesisRoot } from '../consensus/genesis.ts';
+import { writeFileAtomic } from '../files/atomic-write.ts';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../files/read-file.ts';
 import { genesisFromJson } from '../protocol/genesis-file.ts';
 import { fromHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 
 /** The text of a file. Throws FILE_NOT_FOUND, FILE_UNREADABLE. */
-export function readText(path: string): string {
+export function readText(path: string, maxBytes = MAX_BYTES.records): string {
   try {
-    return readFileSync(path, 'utf8');
+    return readTextFile(path, maxBytes);
   } catch (cause) {
+    rethrowTooLarge(cause, 'FILE_UNREADABLE');
     const isMissing = (cause as NodeJS.ErrnoException).code === 'ENOENT';
     throw new WattmeshError({
       code: isMissing ? 'FILE_NOT_FOUND' : 'FILE_UNREADABLE',
@@ -27,7 +30,7 @@ export function writeText(path: string | undefined, text: string): void {
     return;
   }
   try {
-    writeFileSync(path, text);
+    writeFileAtomic(path, text);
   } catch (cause) {
     throw new WattmeshError({
       code: 'FILE_UNWRITABLE',
@@ -41,7 +44,7 @@ export function writeText(path: string | undefined, text: string): void {
 /** The genesis root behind its hex digits or a genesis document. Throws USAGE, FILE_NOT_FOUND or GENESIS_FILE. */
 export function genesisRootFrom(given: string): Uint8Array {
   if (existsSync(given) || /[/\\]|\.json$/.test(given))
-    return genesisRoot(genesisFromJson(readText(given)).genesis);
+    return genesisRoot(genesisFromJson(readText(given, MAX_BYTES.document)).genesis);
   const root = /^(?:0[xX])?[0-9a-fA-F]{64}$/.test(given) ? fromHex(given.replace(/^0x/i, '')) : null;
   if (root !== null) return root;
   throw new WattmeshError({

@@ -1,7 +1,9 @@
 /** What `simulate swarm` and `simulate replay` do; loaded when one is called. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
+import { writeFileAtomic } from '../files/atomic-write.ts';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../files/read-file.ts';
 import { installHasher } from '../host/hasher.ts';
 import type { Violation } from '../host/simulation/checkers.ts';
 import { drawPlan, type Pace } from '../host/simulation/draw-plan.ts';
@@ -121,7 +123,7 @@ async function keepPlan({ plan, violations }: SeedResult, folder: string): Promi
   const smallest = checker === 'determinism' ? { plan, runs: 0 } : await minimise(plan, checker);
   mkdirSync(folder, { recursive: true });
   const path = join(folder, `${checker}-${plan.seed}.json`);
-  writeFileSync(path, `${JSON.stringify(smallest.plan)}\n`);
+  writeFileAtomic(path, `${JSON.stringify(smallest.plan)}\n`);
   const { nodes, faults } = smallest.plan;
   printNote(`${nodes} nodes and ${faults.length} faults are enough: wattmesh simulate replay ${path}`);
   return path;
@@ -161,8 +163,9 @@ export async function replay(args: ReplayArguments): Promise<void> {
 
 function readPlan(path: string): Plan {
   try {
-    return Plan.parse(JSON.parse(readFileSync(path, 'utf8')));
+    return Plan.parse(JSON.parse(readTextFile(path, MAX_BYTES.settings)));
   } catch (cause) {
+    rethrowTooLarge(cause, 'PLAN_NOT_FOUND');
     throw new WattmeshError({
       code: 'PLAN_NOT_FOUND',
       message: `${path} holds no plan of a simulation`,

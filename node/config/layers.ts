@@ -1,6 +1,7 @@
 /** The configuration of a node from its layers: defaults < file < environment < command line. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import * as z from 'zod';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../files/read-file.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { JsonTextError, readJsonText } from './json-text.ts';
 import { NodeConfig, remedyOf } from './node-config.ts';
@@ -108,9 +109,10 @@ function readFile(path: string) {
     });
   }
   try {
-    const { value, lines } = readJsonText(readFileSync(path, 'utf8'));
+    const { value, lines } = readJsonText(readTextFile(path, MAX_BYTES.settings));
     if (isObject(value)) return { value, lines };
   } catch (error) {
+    rethrowTooLarge(error, 'CONFIG_INVALID');
     if (!(error instanceof JsonTextError)) throw error;
     throw invalid(
       `${path}: line ${error.line}: not JSON: ${error.message}`,

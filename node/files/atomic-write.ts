@@ -119,6 +119,18 @@ export function writeFileAtomic(path: string, data: string | Uint8Array, options
   }
 }
 
+/** Creates all of the files or, after an error, none, so that the command can be repeated. Never replaces a file. */
+export function createFiles(files: readonly { path: string; text: string; mode?: number }[]): void {
+  for (const [index, { path, text, ...options }] of files.entries()) {
+    try {
+      writeFileAtomic(path, text, { ...options, exclusive: true });
+    } catch (error) {
+      for (const created of files.slice(0, index)) rmSync(created.path);
+      throw error;
+    }
+  }
+}
+
 /** Removes the temporary files that killed writers of `path` left. No other writer may be running. */
 export function removeTemporaryFiles(path: string): void {
   const target = existsSync(path) ? realpathSync(path) : path;
@@ -130,18 +142,22 @@ export function removeTemporaryFiles(path: string): void {
 }
 
 /** Appends all of `text` or none of it, so that a later line never continues a partial one. One writer at a time. */
-export function appendFileAtomic(path: string, text: string, options: { sync?: boolean } = {}): void {
-  const fd = openSync(path, 'a');
+export function appendFileAtomic(
+  file: string | number,
+  text: string,
+  options: { sync?: boolean } = {},
+): void {
+  const fd = typeof file === 'number' ? file : openSync(file, 'a');
   try {
     const { size } = fstatSync(fd);
     try {
-      naming(path, () => writeFileSync(fd, text));
+      writeFileSync(fd, text);
       if (options.sync) fsyncSync(fd);
     } catch (error) {
       ftruncateSync(fd, size);
-      throw error;
+      throw fd === file ? error : Object.assign(error as Error, { path: file });
     }
   } finally {
-    closeSync(fd);
+    if (fd !== file) closeSync(fd);
   }
 }

@@ -8,12 +8,22 @@ const NEGATIVE_DECIMAL = /^-\d+(\.\d+)?(e[+-]?\d+)?$/;
 const FORMULA_ESCAPE = /^'(?=[-=+@\t\r\uFF1D\uFF0B\uFF0D\uFF20])/;
 
 /** A header line and the rows. Text that a spreadsheet would evaluate gets a leading apostrophe; numbers never do. */
-export function csvText(columns: readonly string[], rows: readonly (readonly CsvCell[])[]): string {
-  return stringify([columns, ...rows], {
+export function csvText(
+  columns: readonly string[],
+  rows: readonly (readonly CsvCell[])[],
+  options: { alwaysQuote?: string } = {},
+): string {
+  const quotedIndex = options.alwaysQuote === undefined ? -1 : columns.indexOf(options.alwaysQuote);
+  return stringify([...rows], {
+    header: true,
+    columns: [...columns],
     escape_formulas: true,
     cast: {
       boolean: String,
-      string: (value) => (NEGATIVE_DECIMAL.test(value) ? { value, escape_formulas: false } : value),
+      string(value, { header, index }) {
+        if (!header && index === quotedIndex) return { value, quoted: true };
+        return NEGATIVE_DECIMAL.test(value) ? { value, escape_formulas: false } : value;
+      },
     },
   });
 }

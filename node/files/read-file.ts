@@ -7,13 +7,13 @@ export const MIB = 1024 * 1024;
 
 /** Size limits in bytes by kind of file; docs/guides/operations.md lists them. */
 export const MAX_BYTES = {
-  /** Passwords, tokens, seeds and TLS files. */
+  /** Broker passwords and TLS files. */
   secret: MIB,
   /** Hand-written JSON: settings, keys, policies and plans. */
   settings: 16 * MIB,
-  /** Genesis, backup, certificate and weather files. */
+  /** Genesis and weather files, and files that serve as the password of a keystore. */
   document: 128 * MIB,
-  /** Proofs, exports and results of runs. Just under the longest string that V8 can hold. */
+  /** Proofs, backups, exports and results of runs. Just under the longest string that V8 can hold. */
   records: 500 * MIB,
 } as const;
 
@@ -65,6 +65,9 @@ export function readFileLimited(source: string | number, maxBytes: number): Buff
       if (length > maxBytes) throw tooLargeError(source, null, maxBytes);
       if (length === buffer.length) buffer = Buffer.concat([buffer], Math.min(2 * length, maxBytes + 1));
     }
+  } catch (error) {
+    // Errors of calls on a descriptor, such as EISDIR, name no path.
+    throw isTooLarge(error) || fd === source ? error : Object.assign(error as Error, { path: source });
   } finally {
     if (fd !== source) closeSync(fd);
   }

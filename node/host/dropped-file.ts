@@ -1,8 +1,8 @@
 /** Why transactions were dropped, across restarts: their owners may ask later. */
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import { appendFileAtomic, writeFileAtomic } from '../files/atomic-write.ts';
 import type { Logger } from '../log/logger.ts';
 import type { Violation } from '../market/violation.ts';
-import { writeFileAtomic } from './files.ts';
 
 /** The newest are kept; the file holds up to twice as many before the oldest go. */
 const MAX_KEPT = 4096;
@@ -55,7 +55,7 @@ export function openDroppedFile(path: string, log: Pick<Logger, 'warn'>): Droppe
   return {
     before,
     add(id, { code, message }) {
-      write(() => appendFileSync(path, lineOf({ id, code, message })));
+      write(() => appendFileAtomic(path, lineOf({ id, code, message })));
       if (++lines >= 2 * MAX_KEPT) lines = trim().length;
     },
   };

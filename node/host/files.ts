@@ -1,23 +1,12 @@
-/** Small files of a data folder, written so that a crash leaves the old or the new one. */
-import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeSync } from 'node:fs';
+/** Reads the JSON files of a data folder. */
+import { existsSync } from 'node:fs';
 import type { z } from 'zod';
 import { JsonTextError, readJsonText } from '../config/json-text.ts';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../files/read-file.ts';
 import { WattmeshError } from '../util/errors.ts';
 
-export function writeFileAtomic(path: string, text: string, mode = 0o644): void {
-  const temporary = `${path}.tmp`;
-  const file = openSync(temporary, 'w', mode);
-  try {
-    writeSync(file, text);
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
-  }
-  renameSync(temporary, path);
-}
-
 /** Reads and checks a JSON5 file. Throws CONFIG_MISSING or CONFIG_INVALID with the path and the line or field. */
-export function readJsonFile<T>(path: string, schema: z.ZodType<T>): T {
+export function readJsonFile<T>(path: string, schema: z.ZodType<T>, maxBytes = MAX_BYTES.settings): T {
   if (!existsSync(path)) {
     throw new WattmeshError({
       code: 'CONFIG_MISSING',
@@ -28,8 +17,9 @@ export function readJsonFile<T>(path: string, schema: z.ZodType<T>): T {
   let parsed: unknown;
   try {
     // JSON.parse would quote the text around a mistake, which may be a key.
-    parsed = readJsonText(readFileSync(path, 'utf8')).value;
+    parsed = readJsonText(readTextFile(path, maxBytes)).value;
   } catch (cause) {
+    rethrowTooLarge(cause, 'CONFIG_INVALID');
     if (!(cause instanceof JsonTextError)) throw cause;
     throw new WattmeshError({
       code: 'CONFIG_INVALID',

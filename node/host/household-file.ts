@@ -1,9 +1,9 @@
 /** The meter's memory across restarts. */
 import { existsSync, readFileSync } from 'node:fs';
 import type { DeliveredStep } from '../agent/interface.ts';
+import { removeTemporaryFiles, writeFileAtomic } from '../files/atomic-write.ts';
 import type { HouseholdSnapshot } from '../metering/household.ts';
 import { WattmeshError } from '../util/errors.ts';
-import { writeFileAtomic } from './files.ts';
 
 export interface SavedHousehold {
   /** The last step that was read. */
@@ -25,6 +25,7 @@ function isObject(value: unknown): boolean {
 export function createHouseholdFile(path: string): HouseholdFile {
   return {
     load() {
+      removeTemporaryFiles(path);
       if (!existsSync(path)) return null;
       try {
         const saved = JSON.parse(readFileSync(path, 'utf8')) as SavedHousehold | null;

@@ -1,26 +1,23 @@
 /** `keys.json` of a data folder: plain JSON for this user alone, or the same under a password. */
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import * as z from 'zod';
 import type { DataFolder } from '../config/data-folder.ts';
 import { decryptSecret, encryptSecret, type Kdf, Keystore } from '../config/keystore.ts';
 import { type NodeConfig, NodeKeys } from '../config/node-config.ts';
+import { removeTemporaryFiles, writeFileAtomic } from '../files/atomic-write.ts';
 import { fromHex, toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { signerFromSeed } from './crypto.ts';
-import { readJsonFile, writeFileAtomic } from './files.ts';
-import { findPassword } from './password.ts';
+import { readJsonFile } from './files.ts';
+import { findPassword, type Password } from './password.ts';
 
 /** Asked only where the file is encrypted. */
-export type PasswordSource = () => Promise<string>;
+export type PasswordSource = () => Promise<Password>;
 
-function looksEncrypted(path: string): boolean {
-  try {
-    return 'crypto' in JSON.parse(readFileSync(path, 'utf8'));
-  } catch {
-    // Missing or damaged: reading it as plain keys says how.
-    return false;
-  }
+/** Whether a key file is encrypted. Throws CONFIG_MISSING and CONFIG_INVALID. */
+export function isKeystoreFile(path: string): boolean {
+  return 'crypto' in readJsonFile(path, z.looseObject({}));
 }
 
 /**
@@ -40,10 +37,16 @@ function requireClosed(path: string): void {
   });
 }
 
-/** Opens a keystore. Throws KEYS_PASSWORD. */
-export function openKeystore(path: string, keystore: Keystore, password: string): Uint8Array {
-  const secret = decryptSecret(keystore, password);
-  if (secret !== null) return secret;
+/** The secret of a keystore, and the form of the password that opened it. Throws KEYS_PASSWORD. */
+function openKeystore(
+  path: string,
+  keystore: Keystore,
+  given: Password,
+): { secret: Uint8Array; password: string } {
+  for (const password of new Set([given.text, given.undecoded ?? given.text])) {
+    const secret = decryptSecret(keystore, password);
+    if (secret !== null) return { secret, password };
+  }
   throw new WattmeshError({
     code: 'KEYS_PASSWORD',
     message: `this password does not open ${path}`,
@@ -62,15 +65,19 @@ export interface KeysFile {
 
 /** Throws CONFIG_MISSING, CONFIG_INVALID, KEYS_OPEN, KEYS_PASSWORD and what the source of the password throws. */
 export async function readKeysFile(path: string, password: PasswordSource): Promise<KeysFile> {
-  if (!looksEncrypted(path)) {
+  if (!isKeystoreFile(path)) {
     const keys = readJsonFile(path, NodeKeys);
     requireClosed(path);
     return { keys, password: null, kdf: 'scrypt' };
   }
   const keystore = readJsonFile(path, Keystore);
-  const given = await password();
-  const text = new TextDecoder().decode(openKeystore(path, keystore, given));
-  return { keys: NodeKeys.parse(JSON.parse(text)), password: given, kdf: keystore.crypto.kdf.function };
+  const opened = openKeystore(path, keystore, await password());
+  const text = new TextDecoder().decode(opened.secret);
+  return {
+    keys: NodeKeys.parse(JSON.parse(text)),
+    password: opened.password,
+    kdf: keystore.crypto.kdf.function,
+  };
 }
 
 /** The keys a node starts with. Throws as `readKeysFile` and `findPassword`. */
@@ -83,15 +90,17 @@ export async function readNodeKeys(folder: DataFolder, config: NodeConfig): Prom
 export const publicKeyHex = (seedHex: string): string => toHex(signerFromSeed(fromHex(seedHex)!).publicKey);
 
 /** Writes the keys, under the password where there is one; a crash leaves the old file or the new one. */
-export function writeKeysFile(path: string, { keys, password }: KeysFile, kdf: Kdf = 'scrypt'): void {
+export function writeKeysFile(path: string, { keys, password, kdf }: KeysFile): void {
+  // An interrupted write may have left the keys unencrypted.
+  removeTemporaryFiles(path);
   const text = `${JSON.stringify(keys, null, 2)}\n`;
-  if (password === null) return writeFileAtomic(path, text, 0o600);
+  if (password === null) return writeFileAtomic(path, text, { mode: 0o600 });
   const keystore = encryptSecret(new TextEncoder().encode(text), password, {
     description: 'keys of a wattmesh node',
     publicKey: publicKeyHex(keys.account ?? keys.peer),
     kdf,
   });
-  writeFileAtomic(path, `${JSON.stringify(keystore, null, 2)}\n`, 0o600);
+  writeFileAtomic(path, `${JSON.stringify(keystore, null, 2)}\n`, { mode: 0o600 });
 }
 
 /** One key as others exchange it: a keystore whose secret is the 32-byte seed. */
@@ -107,7 +116,7 @@ export function keystoreOfKey(name: string, seedHex: string, password: string, k
 /** The seed in a keystore of one key, hex. Throws KEYS_PASSWORD, CONFIG_MISSING and CONFIG_INVALID. */
 export async function readKeystoreOfKey(path: string, password: PasswordSource): Promise<string> {
   const keystore = readJsonFile(path, Keystore);
-  const seed = toHex(openKeystore(path, keystore, await password()));
+  const seed = toHex(openKeystore(path, keystore, await password()).secret);
   const isKey = z
     .string()
     .regex(/^[0-9a-f]{64}$/)

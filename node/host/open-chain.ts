@@ -1,10 +1,10 @@
 /** From a data folder to a core that stands on its stored tip. */
-import { readFileSync } from 'node:fs';
 import type { DataFolder } from '../config/data-folder.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { genesisRoot, requireGenesis } from '../consensus/genesis.ts';
 import type { ChainRules } from '../consensus/header.ts';
 import { type Core, createCore } from '../core/node.ts';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../files/read-file.ts';
 import type { Logger } from '../log/logger.ts';
 import { type GenesisDocument, genesisFromJson } from '../protocol/genesis-file.ts';
 import type { Signer, Verifier } from '../protocol/signing.ts';
@@ -38,8 +38,9 @@ export interface OpenChain {
 export function readGenesis(path: string, options: { development: boolean }): GenesisDocument {
   let text: string;
   try {
-    text = readFileSync(path, 'utf8');
+    text = readTextFile(path, MAX_BYTES.document);
   } catch (cause) {
+    rethrowTooLarge(cause, 'GENESIS_FILE');
     throw new WattmeshError({
       code: 'GENESIS_MISSING',
       message: `there is no genesis at ${path}`,

@@ -1,7 +1,13 @@
 /** Where a password comes from: a file, an open descriptor, or a person at a terminal. Never from arguments. */
-import { readFileSync } from 'node:fs';
 import type { ReadStream } from 'node:tty';
+import { decodeText, MAX_BYTES, readFileLimited, rethrowTooLarge } from '../files/read-file.ts';
 import { WattmeshError } from '../util/errors.ts';
+
+export interface Password {
+  text: string;
+  /** The file read as UTF-8 whatever its encoding, byte order mark included: older keystores are encrypted under it. */
+  undecoded?: string;
+}
 
 /** Reads one line from a terminal without showing it. Throws INTERRUPTED at Ctrl-C. */
 function ask(question: string, input: ReadStream): Promise<string> {
@@ -33,12 +39,14 @@ function interrupted(): WattmeshError {
   return new WattmeshError({ code: 'INTERRUPTED', message: 'no password was given', remedy: '' });
 }
 
-function readPassword(file: string): string {
+function readPassword(file: string): Password {
   // Read as it is: what another program left open may be a socket, which has no path to open it by.
   const descriptor = /^\/dev\/fd\/(\d+)$/.exec(file)?.[1];
   try {
-    return readFileSync(descriptor === undefined ? file : Number(descriptor), 'utf8');
+    const bytes = readFileLimited(descriptor === undefined ? file : Number(descriptor), MAX_BYTES.document);
+    return { text: decodeText(bytes).text, undecoded: bytes.toString('utf8') };
   } catch (cause) {
+    rethrowTooLarge(cause, 'KEYS_PASSWORD_MISSING');
     throw new WattmeshError({
       code: 'KEYS_PASSWORD_MISSING',
       message: `the password file ${file} cannot be read (${(cause as NodeJS.ErrnoException).code})`,
@@ -52,7 +60,7 @@ function readPassword(file: string): string {
  * The password in a file, else as typed at the terminal after the question. Throws KEYS_PASSWORD_MISSING where there is
  * neither, and where it is empty.
  */
-export async function findPassword(file: string | null, question: string): Promise<string> {
+export async function findPassword(file: string | null, question: string): Promise<Password> {
   if (file === null && !process.stdin.isTTY) {
     throw new WattmeshError({
       code: 'KEYS_PASSWORD_MISSING',
@@ -60,8 +68,8 @@ export async function findPassword(file: string | null, question: string): Promi
       remedy: 'give --password-file FILE, or set keysPasswordFile',
     });
   }
-  const password = file === null ? await ask(question, process.stdin) : readPassword(file);
-  if (password.trim() !== '') return password;
+  const password = file === null ? { text: await ask(question, process.stdin) } : readPassword(file);
+  if (password.text.trim() !== '') return password;
   throw new WattmeshError({
     code: 'KEYS_PASSWORD_MISSING',
     message: file === null ? 'the password is empty' : `the password file ${file} is empty`,

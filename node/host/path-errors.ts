@@ -10,18 +10,24 @@ const REASONS: Readonly<Record<string, string>> = {
   EISDIR: 'it is a folder',
   ENOENT: 'there is no such file or folder',
   ENOSPC: 'the disk is full',
+  EDQUOT: 'the disk quota is used up',
+  EFBIG: 'it would exceed the file size limit',
 };
+
+const NO_SPACE = ['ENOSPC', 'EDQUOT', 'EFBIG'];
 
 /** An error of the system that names a path becomes FILE_ACCESS; anything else stays as it is. */
 export function asPathError(error: unknown): unknown {
   const { code, path, syscall } = (error ?? {}) as NodeJS.ErrnoException;
   const reason = code === undefined ? undefined : REASONS[code];
   if (path === undefined || reason === undefined || error instanceof WattmeshError) return error;
-  const verb = syscall === 'open' || syscall === 'scandir' || syscall === 'stat' ? 'opened' : 'written';
+  const verb = ['open', 'read', 'scandir', 'stat'].includes(syscall ?? '') ? 'opened' : 'written';
   return new WattmeshError({
     code: 'FILE_ACCESS',
     message: `${path} cannot be ${verb}: ${reason}`,
-    remedy: 'name a place that this user may use',
+    remedy: NO_SPACE.includes(code!)
+      ? 'free disk space or raise the limit, then try again'
+      : 'name a place that this user may use',
     details: { path },
     cause: error,
   });

@@ -6,6 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import * as z from 'zod';
 import type { Core } from '../core/node.ts';
+import { removeTemporaryFiles, writeFileAtomic } from '../files/atomic-write.ts';
 import { checkOrderTerms, enterOrder } from '../market/rules/orders.ts';
 import { commitmentOf, hiddenOrders } from '../market/rules/sealed.ts';
 import { reserve } from '../market/rules/shared.ts';
@@ -15,7 +16,6 @@ import { createBody, kindOf, payloadOf } from '../protocol/codec.ts';
 import { Genesis, type OrderPayload, type TransactionBody } from '../protocol/types.ts';
 import { equalBytes, fromHex, toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
-import { writeFileAtomic } from './files.ts';
 import { nextBlock } from './next-block.ts';
 
 /** Blocks after which a reveal that is not on the chain is sent again. */
@@ -71,6 +71,7 @@ interface Entry {
 export function createSealedFile(path: string): SealedFile {
   return {
     load() {
+      removeTemporaryFiles(path);
       if (!existsSync(path)) return [];
       try {
         return z.array(KeptOrder).parse(JSON.parse(readFileSync(path, 'utf8')));
@@ -84,7 +85,7 @@ export function createSealedFile(path: string): SealedFile {
       }
     },
     // Who reads an order before its reveal could trade on it.
-    save: (orders) => writeFileAtomic(path, `${JSON.stringify(orders)}\n`, 0o600),
+    save: (orders) => writeFileAtomic(path, `${JSON.stringify(orders)}\n`, { mode: 0o600 }),
   };
 }
 

@@ -2,10 +2,10 @@
 
 import { rmSync } from 'node:fs';
 import type { dataFolder } from '../config/data-folder.ts';
+import { writeFileAtomic } from '../files/atomic-write.ts';
 import type { Logger } from '../log/logger.ts';
 import { createRpcServer } from '../rpc/server.ts';
 import type { NodeAccess } from './access.ts';
-import { writeFileAtomic } from './files.ts';
 import { lightHandlers } from './light/handlers.ts';
 import { createHandlers } from './queries/index.ts';
 import { meterEvent } from './queries/meters.ts';

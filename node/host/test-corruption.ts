@@ -146,9 +146,12 @@ async function live(specimen: Specimen, dir: string): Promise<Result> {
     return { outcome: anew.outcome === 'silent' ? 'silent' : 'refused', detail: code };
   }
   if (first.outcome === 'silent') return first;
-  const second = await run(specimen, dir);
-  const isWhole = second.outcome !== 'silent' && !second.neededRepair;
-  return isWhole ? first : { ...first, outcome: 'stuck', detail: `after a restart: ${second.detail}` };
+  for (const restart of [1, 2]) {
+    const { outcome, neededRepair, detail } = await run(specimen, dir);
+    if (outcome === 'silent' || neededRepair)
+      return { ...first, outcome: 'stuck', detail: `after restart ${restart}: ${detail}` };
+  }
+  return first;
 }
 
 /** Starts, heals and stops a node; compares before and after. */

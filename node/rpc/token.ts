@@ -1,6 +1,7 @@
 /** The secret that writes need: new at every start, in a file that only its owner reads. */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
-import { open, readFile, rename, rm } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
+import { writeFileAtomic } from '../files/atomic-write.ts';
 import { WattmeshError } from '../util/errors.ts';
 
 export interface Token {
@@ -18,16 +19,8 @@ export function createToken(path: string): Token {
   return {
     matches: (given) => timingSafeEqual(sha256(given), digest),
     async publish() {
-      const temporary = `${path}.${process.pid}.tmp`;
       try {
-        await rm(temporary, { force: true });
-        const file = await open(temporary, 'wx', 0o600);
-        try {
-          await file.writeFile(`${text}\n`);
-        } finally {
-          await file.close();
-        }
-        await rename(temporary, path);
+        writeFileAtomic(path, `${text}\n`, { mode: 0o600 });
       } catch (cause) {
         throw new WattmeshError({
           code: 'RPC_TOKEN_FILE',

@@ -52,8 +52,9 @@ async function flipIn(dir: string, height: number): Promise<void> {
 
 async function expectAllBut(store: Store, lost: readonly number[]): Promise<void> {
   for (let height = 1; height <= BLOCKS; height++) {
-    expect(await store.get(key(height)), `block ${height}`).toEqual(
-      lost.includes(height) ? null : value(height),
+    const found = await store.get(key(height));
+    expect(found && compareBytes(found, value(height)), `block ${height}`).toBe(
+      lost.includes(height) ? null : 0,
     );
   }
 }

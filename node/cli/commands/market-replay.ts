@@ -1,6 +1,6 @@
 /** `wattmesh market replay`: a published run of the Prosumers project, executed again. */
-import { readFileSync } from 'node:fs';
 import type { Argv } from 'yargs';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../files/read-file.ts';
 import type { ReplayHour } from '../../market/replay/interface.ts';
 import { replayHours } from '../../market/replay/replay.ts';
 import { parseHours } from '../../market/replay/run-file.ts';
@@ -14,8 +14,9 @@ HOUR: "hour", "marketPriceMicroEurPerKwh", "orders" (each "member", "side" buy, 
 
 function readText(path: string): string {
   try {
-    return readFileSync(path, 'utf8');
+    return readTextFile(path, MAX_BYTES.records);
   } catch (cause) {
+    rethrowTooLarge(cause, 'RUN_FILE_NOT_FOUND');
     throw new WattmeshError({
       code: 'RUN_FILE_NOT_FOUND',
       message: `${path} cannot be read: ${(cause as Error).message}`,

@@ -1,5 +1,6 @@
 /** `wattmesh regulator admit|suspend|lift|expel|rotate-key|set-policy|cosign`. */
 import type { Argv } from 'yargs';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../files/read-file.ts';
 import type { ParamsInput, Result } from '../../rpc/schema/methods.ts';
 import { OBJECTIVE_NAMES } from '../../rpc/schema/regulator.ts';
 import { WattmeshError } from '../../util/errors.ts';
@@ -123,10 +124,10 @@ async function changeOf(args: { file?: string | undefined } & PolicyChange): Pro
   const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
   let change: PolicyChange = given;
   if (file !== undefined) {
-    const { readFileSync } = await import('node:fs');
     try {
-      change = { ...(JSON.parse(readFileSync(file, 'utf8')) as PolicyChange), ...given };
+      change = { ...(JSON.parse(readTextFile(file, MAX_BYTES.settings)) as PolicyChange), ...given };
     } catch (cause) {
+      rethrowTooLarge(cause, 'USAGE');
       throw new WattmeshError({
         code: 'USAGE',
         message: `${file} cannot be read as JSON: ${(cause as Error).message}`,

@@ -1,6 +1,7 @@
 /** The offline queue of a meter on disk: what a killed process had not brought to its gateway. */
-import { closeSync, mkdirSync, openSync, readFileSync, renameSync, writeFileSync, writeSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { appendFileAtomic, writeFileAtomic } from '../../files/atomic-write.ts';
 
 /** A reading as it is to be sent. */
 export interface Entry {
@@ -59,8 +60,7 @@ function readContent(file: string): Content {
 function writeContent(file: string, { left, last }: Content): void {
   const lines = [...left.values()].map(({ sequence, payload }) => `+ ${sequence} ${payload}\n`);
   if (last !== null) lines.unshift(`= ${last}\n`);
-  writeFileSync(`${file}.tmp`, lines.join(''));
-  renameSync(`${file}.tmp`, file);
+  writeFileAtomic(file, lines.join(''));
 }
 
 /** Opens or creates the file; one process at a time. */
@@ -74,13 +74,16 @@ export function openSpool(file: string): Spool {
   const left = [...content.left.values()].sort((a, b) => a.sequence - b.sequence);
 
   function write(line: string): void {
-    writeSync(fd, line);
+    appendFileAtomic(fd, line);
     lines += 1;
     if (lines < COMPACT_AFTER + 2 * content.left.size) return;
     closeSync(fd);
-    writeContent(file, content);
+    try {
+      writeContent(file, content);
+    } finally {
+      fd = openSync(file, 'a');
+    }
     lines = content.left.size + 1;
-    fd = openSync(file, 'a');
   }
 
   return {

@@ -1,0 +1,46 @@
+/** Size limits and encodings of the files that commands take. */
+import { truncateSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { readConfig } from '../../testnet/configured.ts';
+import { readNodeConfig } from '../config/layers.ts';
+import { parseSeedConfig } from '../config/seed-config.ts';
+import { scratchFile } from '../files/testing/scratch.ts';
+import { isKeystoreFile } from '../host/keys-file.ts';
+import { readGenesis } from '../host/open-chain.ts';
+import { findPassword } from '../host/password.ts';
+import { policyChangeOf } from './policy-simulation.ts';
+import { readText } from './statement-files.ts';
+
+it.each<[string, string, (path: string) => unknown]>([
+  ['--config', 'CONFIG_INVALID', readConfig],
+  ['node.json', 'CONFIG_INVALID', (path) => readNodeConfig({ path, env: {}, settings: [] })],
+  ['keys.json', 'CONFIG_INVALID', isKeystoreFile],
+  ['genesis.json', 'GENESIS_FILE', (path) => readGenesis(path, { development: true })],
+  ['a password file', 'KEYS_PASSWORD_MISSING', (path) => findPassword(path, '')],
+  ['a policy', 'USAGE', policyChangeOf],
+  ['a proof', 'FILE_UNREADABLE', readText],
+])('refuses %s of 1.5 GiB for its size, with %s', async (_, code, read) => {
+  const { path } = scratchFile();
+  writeFileSync(path, '');
+  truncateSync(path, 1.5 * 2 ** 30);
+  await expect(async () => read(path)).rejects.toMatchObject({
+    code,
+    message: expect.stringContaining('too large: its size of 1536 MiB'),
+  });
+});
+
+it.each([
+  ['config-utf16', 'Città'],
+  ['config-windows-1252', 'Città'],
+  ['config-name-minus', '-A1'],
+])('reads %s', (file, firstName) => {
+  const config = parseSeedConfig(
+    readConfig(join(import.meta.dirname, 'testing/fixtures', `${file}.json.txt`))!,
+  );
+  expect(config).toMatchObject({
+    steps: 2,
+    date: '2025-06-14',
+    neighbourhoodPool: [{ name: firstName }, { name: 'Collina' }],
+  });
+});

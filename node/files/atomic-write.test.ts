@@ -1,0 +1,75 @@
+import { spawnSync } from 'node:child_process';
+import { readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { buildSync } from 'esbuild';
+import { describe, expect, it } from 'vitest';
+import { removeTemporaryFiles, writeFileAtomic } from './atomic-write.ts';
+import { scratchFile } from './testing/scratch.ts';
+
+/** Runs a statement in a process whose files cannot exceed 1 KiB, so that writing `large` is cut short. */
+function runLimited(dir: string, statement: string, redirect = '') {
+  const contents = `
+    import { appendFileAtomic, createFiles, writeFileAtomic } from './atomic-write.ts';
+    import { completeShortWrites } from './redirected-output.ts';
+    process.on('uncaughtException', (error) => process.stderr.write(error.code));
+    const large = 'x'.repeat(5000);
+    ${statement}`;
+  const stdin = { contents, resolveDir: import.meta.dirname };
+  const input = buildSync({ stdin, bundle: true, platform: 'node', write: false }).outputFiles[0]!.text;
+  return spawnSync('bash', ['-c', `ulimit -f 1; "$0" ${redirect}`, process.execPath], {
+    cwd: dir,
+    input,
+    encoding: 'utf8',
+  });
+}
+
+describe('a short write', () => {
+  it.each([
+    `writeFileAtomic('file', large)`,
+    `writeFileAtomic('new', large, { exclusive: true })`,
+    `appendFileAtomic('file', large)`,
+    `createFiles([{ path: 'a', text: 'fits' }, { path: 'b', text: large }])`,
+  ])('fails and changes nothing: %s', (statement) => {
+    const { dir, path } = scratchFile();
+    writeFileSync(path, 'old');
+    expect(runLimited(dir, statement).stderr).toBe('EFBIG');
+    expect(readFileSync(path, 'utf8')).toBe('old');
+    expect(readdirSync(dir)).toEqual(['file']);
+  });
+
+  it('fails on redirected output', () => {
+    const statement = 'completeShortWrites(process.stdout); process.stdout.write(large)';
+    expect(runLimited(scratchFile().dir, statement, '> file').stderr).toBe('EFBIG');
+  });
+});
+
+describe('writeFileAtomic', () => {
+  it('replaces the target of a link, and keeps its mode unless one is given', () => {
+    const { path } = scratchFile();
+    writeFileSync(path, 'old', { mode: 0o700 });
+    symlinkSync(path, `${path}-link`);
+    writeFileAtomic(`${path}-link`, 'new');
+    expect([readFileSync(path, 'utf8'), statSync(path).mode & 0o777]).toEqual(['new', 0o700]);
+    writeFileAtomic(path, 'secret', { mode: 0o600 });
+    expect(statSync(path).mode & 0o777).toBe(0o600);
+  });
+
+  it('replaces nothing when exclusive', () => {
+    const { path } = scratchFile();
+    writeFileAtomic(path, 'first', { exclusive: true });
+    expect(() => writeFileAtomic(path, 'second', { exclusive: true })).toThrow('EEXIST');
+    expect(readFileSync(path, 'utf8')).toBe('first');
+  });
+
+  it('writes to a pipe directly', () => {
+    expect(runLimited(scratchFile().dir, `writeFileAtomic('/dev/stdout', 'text')`, '| cat').stdout).toBe(
+      'text',
+    );
+  });
+});
+
+it('removes temporary files and no others', () => {
+  const { dir, path } = scratchFile();
+  for (const suffix of ['', '.tmp', '.0123abcd.tmp', '.mine.tmp']) writeFileSync(path + suffix, '');
+  removeTemporaryFiles(path);
+  expect(readdirSync(dir).sort()).toEqual(['file', 'file.mine.tmp']);
+});
