@@ -1,0 +1,65 @@
+/** Splits delimited text into cells, detecting the separator. */
+import { CsvError, parse } from 'csv-parse/sync';
+import { checkGridSize, cleanText, type Grid, type Row, rowOf, TableError } from './table.ts';
+import { isDated } from './timestamps.ts';
+
+/** In order of preference: commas also occur inside numbers and dates. */
+const SEPARATORS: Readonly<Record<string, string>> = {
+  '\t': 'tab',
+  ';': 'semicolon',
+  '|': 'pipe',
+  ',': 'comma',
+};
+const SAMPLE_LINES = 100;
+const SAMPLE_CELLS = 50;
+
+/** The separator that isolates a date in most lines; in a tie, the one that most lines contain. */
+function detectSeparator(text: string): string {
+  const lines = text.trimStart().split('\n', SAMPLE_LINES);
+  const scores = Object.keys(SEPARATORS).map((separator) => {
+    const split = lines
+      .map((line) => line.trim().split(separator, SAMPLE_CELLS))
+      .filter((cells) => cells.length > 1);
+    const dated = split.filter((cells) => cells.some((cell) => isDated(cleanText(cell).replaceAll('"', ''))));
+    return { separator, score: 2 * dated.length + split.length };
+  });
+  return scores.reduce((best, next) => (next.score > best.score ? next : best)).separator;
+}
+
+function countOf(text: string, mark: string): number {
+  let count = 0;
+  for (let at = text.indexOf(mark); at >= 0; at = text.indexOf(mark, at + 1)) count++;
+  return count;
+}
+
+/** Accepts any mix of line endings. Throws TableError. */
+export function csvGrid(source: string, encoding: string): Grid {
+  checkGridSize(Math.max(countOf(source, '\n'), countOf(source, '\r')), 0);
+  const text = source.replace(/\r{1,2}\n|\r/g, '\n').replace(/^"?sep=."?(?=\n)/i, '');
+  const separator = detectSeparator(text);
+  checkGridSize(0, countOf(text, separator) + countOf(text, '\n'));
+  const rows: Row[] = [];
+  try {
+    parse(text, {
+      delimiter: separator,
+      record_delimiter: '\n',
+      relax_column_count: true,
+      relax_quotes: true,
+      skip_empty_lines: true,
+      trim: true,
+      on_record: (cells, { lines }) => {
+        const row = rowOf(lines, cells);
+        if (row !== null) rows.push({ ...row, fields: cells.length });
+        return null;
+      },
+    });
+  } catch (cause) {
+    if (!(cause instanceof CsvError)) throw cause;
+    throw new TableError(
+      Number(cause.lines),
+      `invalid CSV: ${cleanText(cause.message)}`,
+      'check the quotation marks',
+    );
+  }
+  return { rows, separator, description: `CSV, ${encoding}, ${SEPARATORS[separator]}-separated` };
+}

@@ -1,0 +1,92 @@
+import { truncateSync } from 'node:fs';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { findTable } from './layout.ts';
+import { readNumbers } from './numbers.ts';
+import { readGrid } from './read.ts';
+import { tempFiles } from './testing/temp-files.ts';
+import { workbook, zip } from './testing/workbook.ts';
+
+const fileWith = tempFiles();
+const missing = (cause: unknown) => cause as Error;
+const read = (content: string | Buffer, sheet?: string) => readGrid(fileWith(content), { missing, sheet });
+const ROWS = '2025-01-15 00:00;1,5\n2025-01-15 01:00;-2';
+
+describe('text tables', () => {
+  it.each([
+    `sep=;\rtime;€\r${ROWS}`,
+    `Report, daily, final\n15.01.2025\nZone;NORD\n\ntime;€\n${ROWS}\n;\nTotal;-0,5\nSource: exchange`,
+    `time;€\n${ROWS.replace('\n', '\n# appended\ntime;€\n')}`,
+    Buffer.from(`time;\x80\n${ROWS}`, 'latin1'),
+    zip([['prices.csv', `time;€\n${ROWS}`]]),
+  ])('finds the header and the data (%#)', (content) => {
+    const table = findTable(read(content));
+    expect([table.names, readNumbers(table, 1)]).toEqual([
+      ['time', '€'],
+      [1.5, -2],
+    ]);
+  });
+
+  it.each([
+    [`time;€\nyesterday;3\n${ROWS}`, 2],
+    [`2025-01-1x;3\n${ROWS}`, 1],
+    [`time;€\n\n${ROWS}\n;3`, 5],
+    [`time;€\n${ROWS}\ntime;ct\n${ROWS}`, 4],
+  ])('does not drop the odd row of %j', (text, line) => {
+    expect(() => findTable(read(text))).toThrow(expect.objectContaining({ line }));
+  });
+
+  it.each(['en-US', 'de-DE', 'de-CH', 'fr-FR', 'sv-SE'])('reads numbers as %s writes them', (locale) => {
+    const { format } = new Intl.NumberFormat(locale);
+    const property = fc.property(fc.array(fc.integer({ min: -9999, max: 9999 })), (numbers) => {
+      const values = [0.5, ...numbers.flatMap((n) => [n, n / 1000, n * 1000.25])];
+      expect(readNumbers(read(values.map((value) => `2025-01-15;${format(value)}`).join('\n')), 1)).toEqual(
+        values,
+      );
+    });
+    fc.assert(property, { seed: 1, numRuns: 20 });
+  });
+});
+
+describe('workbooks', () => {
+  it('reads shared strings, date styles, formula results and skipped cells', () => {
+    const bytes = workbook([['Sheet1', []]], {
+      'xl/sharedStrings.xml': '<sst><si><r><t>a &amp;</t></r><r><t> b</t></r></si></sst>',
+      'xl/styles.xml':
+        '<styleSheet><numFmts><numFmt numFmtId="164" formatCode="0.00 &quot;MWh&quot;"/></numFmts><cellXfs><xf numFmtId="164"/><xf numFmtId="22"/></cellXfs></styleSheet>',
+      'xl/worksheets/sheet1.xml':
+        '<worksheet><row r="3"><c t="s"><v>0</v></c><c r="C3" s="1"><v>45658.041666666</v></c><c s="1"><v>0.25</v></c><c><f>1+1</f><v>2</v></c></row></worksheet>',
+    });
+    expect(read(bytes).rows).toEqual([
+      { line: 3, cells: ['a & b', '', '2025-01-01T01:00:00', '06:00:00', 2] },
+    ]);
+  });
+
+  it('takes the first sheet with data, or the named one', () => {
+    const bytes = workbook([
+      ['Notes', [['text']]],
+      ['A', [['2025-01-15', 1]]],
+      ['B', [['2025-01-15', 2]]],
+    ]);
+    expect([read(bytes), read(bytes, 'b')].map((grid) => readNumbers(grid, 1))).toEqual([[1], [2]]);
+    expect(() => read(bytes, 'C')).toThrow('no sheet "C"');
+  });
+});
+
+describe('size limits', () => {
+  it.each([1.5e9, 3e9])('refuses a file of %d bytes', (size) => {
+    const path = fileWith('');
+    truncateSync(path, size);
+    expect(() => readGrid(path, { missing })).toThrow('size is more than 64 MiB');
+  });
+
+  it('refuses a workbook by the unpacked size in its directory', () => {
+    const bytes = workbook([['Sheet1', [['2025-01-15', 1]]]]);
+    bytes.writeUInt32LE(1e9, bytes.lastIndexOf('PK\x01\x02') + 24);
+    expect(() => read(bytes)).toThrow('size is more than 128 MiB unpacked');
+  });
+
+  it('counts rows before parsing them', () => {
+    expect(() => read('1\n'.repeat(2 ** 20 + 1))).toThrow('more than 1048576 rows');
+  });
+});

@@ -1,0 +1,98 @@
+/** Types, limits and the error shared by the table reader. */
+
+/** Trimmed text, or the value of a numeric workbook cell. Workbook dates are ISO 8601 text. */
+export type Cell = string | number;
+
+export interface Row {
+  /** Line of the file or row of the sheet, from 1; 0 if the source has neither. */
+  readonly line: number;
+  /** Without trailing empty cells. */
+  readonly cells: readonly Cell[];
+  /** In a CSV file, the number of fields including empty ones. */
+  readonly fields?: number;
+}
+
+/** The non-empty rows of a CSV file or a sheet. */
+export interface Grid {
+  readonly rows: readonly Row[];
+  /** Container, encoding and separator in words. */
+  readonly description: string;
+  readonly separator?: string;
+}
+
+export const MAX_ROWS = 1_048_576;
+export const MAX_CELLS = 8_000_000;
+
+/** A choice that the importer can offer when a file is ambiguous. */
+export type TableOption = 'timeZone' | 'dateOrder' | 'decimalMark' | 'sheet';
+
+/** A fault in a file's content. Each importer adds the path, its error code and its name for `option`. */
+export class TableError extends Error {
+  /** From 1; 0 for the file as a whole. */
+  readonly line: number;
+  readonly remedy: string;
+  readonly option: TableOption | undefined;
+
+  constructor(line: number, problem: string, remedy: string, option?: TableOption) {
+    super(problem);
+    this.line = line;
+    this.remedy = remedy;
+    this.option = option;
+  }
+}
+
+export const tooLarge = (limit: string): TableError =>
+  new TableError(
+    0,
+    `the file is too large: its size is more than ${limit}`,
+    'export a shorter period or fewer columns',
+  );
+
+export function checkGridSize(rows: number, cells: number): void {
+  if (rows > MAX_ROWS) throw tooLarge(`${MAX_ROWS} rows`);
+  if (cells > MAX_CELLS) throw tooLarge(`${MAX_CELLS} cells`);
+}
+
+export const textAt = (row: Row, column: number): string => String(row.cells[column] ?? '');
+
+/** Longer text is no name, date or number; cutting it bounds the cost of pattern matching. */
+const MAX_CELL_LENGTH = 500;
+
+/** Normalizes white space and removes control characters and Excel's text markers (`="..."`, a leading `'`). */
+export function cleanText(text: string): string {
+  return text
+    .trim()
+    .slice(0, MAX_CELL_LENGTH)
+    .replace(/\p{Cf}/gu, '')
+    .replace(/[\s\p{Cc}]+/gu, ' ')
+    .replace(/^="(.*)"$|^'(.*?)'?$/, '$1$2')
+    .trim();
+}
+
+/** Null if every cell is empty. */
+export function rowOf(line: number, raw: readonly (Cell | undefined)[]): Row | null {
+  const cells = Array.from(raw, (cell = '') => (typeof cell === 'string' ? cleanText(cell) : cell));
+  while (cells.at(-1) === '') cells.pop();
+  return cells.length === 0 ? null : { line, cells };
+}
+
+/** Lower-case words without accents, for matching names: `SpotPrice_€/MWh` gives `spot price eur mwh`. */
+export function wordsOf(name: string): string {
+  return name
+    .normalize('NFD')
+    .replace(/\p{M}/gu, '')
+    .replace(/[kmg]wh/gi, (unit) => ` ${unit.toLowerCase()} `)
+    .replace(/€|a‚¬/g, ' eur ')
+    .replace(/([a-z])([A-Z])/g, '$1 $2')
+    .toLowerCase()
+    .replace(/[^\p{L}\d]+/gu, ' ')
+    .trim();
+}
+
+const MAX_LISTED = 30;
+
+/** Quoted names for a message. */
+export function listOf(names: readonly string[]): string {
+  const listed = names.slice(0, MAX_LISTED).map((name) => `"${name}"`);
+  return [...listed, ...(names.length > MAX_LISTED ? ['...'] : [])].join(', ');
+}
