@@ -6,6 +6,7 @@ import { hasher } from '@chainsafe/persistent-merkle-tree/hasher/as-sha256';
 import { dataFolder } from '../node/config/data-folder.ts';
 import { NodeConfig, NodeKeys } from '../node/config/node-config.ts';
 import { createGenesisBlock, createGenesisState, requireGenesis } from '../node/consensus/genesis.ts';
+import { pickReadOptions } from '../node/feeds/wholesale/options.ts';
 import { createFiles, writeFileAtomic } from '../node/files/atomic-write.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../node/files/read-file.ts';
 import { identityFromSeed } from '../node/p2p/identity.ts';
@@ -99,7 +100,7 @@ export function configOf(manifest: Manifest, node: ManifestNode, seeds: readonly
     feeds: {
       prices: manifest.prices?.file ?? null,
       pricesFromMs: manifest.prices?.fromMs ?? null,
-      price: manifest.prices?.price,
+      ...pickReadOptions(manifest.prices ?? {}),
       seed: String(deriveSeed(BigInt(manifest.seed), 'weather')),
     },
     household: {

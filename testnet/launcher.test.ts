@@ -218,12 +218,24 @@ describe('the launcher', () => {
     const file = join(home, 'prices.csv');
     writeFileSync(file, ['utc,pun_eur_mwh,nord_eur_mwh', ...hours].join('\n'));
     const config = '{"community": {"num_prosumers": 10}, "price_forecaster": {"price_type": "NORD"}}';
-    const { testnet: made, ports } = await open({ preset: undefined, config, prices: file });
+    const priceOptions = { priceUnit: 'EUR/MWh' } as const;
+    const { testnet: made, ports } = await open({ preset: undefined, config, prices: file, priceOptions });
     await ports.releaseAll();
     const fromMs = Date.UTC(2025, 7, 14, 22);
-    expect(made.manifest.prices).toEqual({ file, date: '2025-08-15', fromMs, price: 'nord' });
+    expect(made.manifest.prices).toEqual({
+      file,
+      date: '2025-08-15',
+      fromMs,
+      price: 'nord',
+      ...priceOptions,
+    });
     const text = readFileSync(join(nodeFolder(made.dir, 'n01'), 'node.json'), 'utf8');
-    expect(JSON.parse(text).feeds).toMatchObject({ prices: file, pricesFromMs: fromMs, price: 'nord' });
+    expect(JSON.parse(text).feeds).toMatchObject({
+      prices: file,
+      pricesFromMs: fromMs,
+      price: 'nord',
+      ...priceOptions,
+    });
     await expect(
       open({ dir: join(home, 'later'), config, prices: file, date: '2025-08-16' }),
     ).rejects.toMatchObject({

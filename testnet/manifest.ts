@@ -1,5 +1,6 @@
 /** The plan of a testnet: which nodes there are and everything that their genesis and data folders follow from. */
 import * as z from 'zod';
+import { PRICE_READ_FIELDS } from '../node/config/feeds-config.ts';
 import { ROLES } from '../node/config/node-config.ts';
 import type { Preset } from '../node/protocol/presets/interface.ts';
 import { WattmeshError } from '../node/util/errors.ts';
@@ -58,7 +59,8 @@ export const Manifest = z.strictObject({
       file: z.string(),
       date: z.string(),
       fromMs: z.int(),
-      price: z.enum(['pun', 'nord']).default('pun'),
+      ...PRICE_READ_FIELDS,
+      price: z.string().default('pun'),
     })
     .nullable(),
   /** Light nodes that share a process. */

@@ -5,6 +5,7 @@ import { loadWholesaleFile } from '../node/feeds/wholesale/load.ts';
 import { type PriceReadOptions, pickReadOptions } from '../node/feeds/wholesale/options.ts';
 import { priceSeries } from '../node/feeds/wholesale/series.ts';
 import type { Preset } from '../node/protocol/presets/interface.ts';
+import { DAY_MS, firstInstantAt, offsetMsAt } from '../node/tables/time-zone.ts';
 import { WattmeshError } from '../node/util/errors.ts';
 import type { Manifest } from './manifest.ts';
 
@@ -42,8 +43,8 @@ export async function loadPriceReplay(
   const file = resolve(given.file);
   const prices = await loadWholesaleFile(file, given);
   const series = priceSeries(prices);
-  const startOfDayMs = localDayStartUtcMs(localDateAt(calendarStartMs, TIME_ZONE), TIME_ZONE);
-  const fromMs = localDayStartUtcMs(date, TIME_ZONE) + calendarStartMs - startOfDayMs;
+  const timeOfDayMs = (calendarStartMs + offsetMsAt(calendarStartMs, TIME_ZONE)) % DAY_MS;
+  const fromMs = firstInstantAt(localDayStartUtcMs(date, 'UTC') + timeOfDayMs, TIME_ZONE);
   for (let step = 0; step < given.steps; step++) {
     const utcMs = fromMs + step * stepNominalMs;
     if (series.meanOver(utcMs, stepNominalMs) !== null) continue;
@@ -58,7 +59,7 @@ export async function loadPriceReplay(
     });
   }
   return {
-    source: { ...pickReadOptions(given), file, date, fromMs, price: price as 'pun' | 'nord' },
+    source: { ...pickReadOptions(given), file, date, fromMs, price },
     stepPriceAt: (calendarMs) => series.meanOver(fromMs + calendarMs - calendarStartMs, stepNominalMs),
   };
 }

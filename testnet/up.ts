@@ -4,6 +4,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { parseSeedConfig } from '../node/config/seed-config.ts';
+import type { PriceReadOptions } from '../node/feeds/wholesale/options.ts';
 import { WattmeshError } from '../node/util/errors.ts';
 import { CONFIGURED_PRESET, presetOf, requirePreset } from './configured.ts';
 import { nodeFolder, readManifest, writeDataFolders } from './folders.ts';
@@ -37,6 +38,7 @@ export interface UpOptions {
   seed: string | undefined;
   portBase: number | undefined;
   prices: string | undefined;
+  priceOptions?: PriceReadOptions;
   date: string | undefined;
   steps: number | undefined;
   /** Light nodes in one process; undefined: as the preset says. */
@@ -86,7 +88,10 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
   const date = options.date ?? settings?.date;
   const price = settings?.price ?? 'pun';
   const { prices: file } = options;
-  const prices = file === undefined ? null : await preparePrices(preset, { file, date, steps, price });
+  const prices =
+    file === undefined
+      ? null
+      : await preparePrices(preset, { file, date, steps, price, ...options.priceOptions });
   const dir = resolve(options.dir ?? freshDir(preset.name));
   if (existsSync(dir) && readdirSync(dir).length > 0) throw exists(dir, 'is not empty');
   const light = lightOf({ preset, config }, options);

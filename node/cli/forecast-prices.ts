@@ -45,7 +45,7 @@ async function tableFor({ market, prices, ...options }: EvaluatePricesOptions): 
     );
     return tableOf({ periods, clock: centralEuropeanClock });
   }
-  const hours = loadEpfFile(prices);
+  const hours = loadEpfFile(prices, options);
   const periods = hours.map(({ startMs, priceMicroEurPerKwh }) => ({
     startUtcMs: startMs,
     lengthMs: HOUR_MS,

@@ -64,18 +64,25 @@ describe('readPvFile', () => {
     expect([shed[22], shed[24], shed[25]]).toEqual([0.25, Number.NaN, 0]);
   });
 
+  it('reads a spreadsheet export in local time, newest first', () => {
+    const { history, names } = readPvFile(
+      fileWith('PV\nZeit (MEZ);Dach\n15.01.2023 13:00;0,5\n15.01.2023 12:00;0,25'),
+    );
+    expect([names, history.roofs[0]![11], history.roofs[0]![12]]).toEqual([['Dach'], 0.25, 0.5]);
+  });
+
   it.each([
-    ['', 1, 'header'],
-    ['utc\n', 1, 'header'],
-    ['time,a\n2023-01-01T00:00Z,1\n', 1, 'header'],
-    [`${header}\n`, 1, 'no rows'],
+    ['', 0, 'empty'],
+    ['utc\n', 0, 'header'],
+    ['2023-01-01T00:00Z,1\n', 0, 'header'],
+    [`${header}\n`, 0, 'no rows'],
     [`${header}\n2023-01-01T00:00Z,1\n`, 2, 'columns'],
-    [`${header}\n2023-01-01 00:00,1,1\n`, 2, 'UTC instant'],
-    [`${header}\n2023-02-30T00:00Z,1,1\n`, 2, 'UTC instant'],
-    [`${header}\n2023-01-01T00:00Z,1,NaN\n`, 2, 'not a number'],
+    ['time,a\n2023-01-01 00:00,1\n', 2, 'time zone'],
+    [`${header}\n2023-02-30T00:00Z,1,1\n`, 2, 'calendar date'],
+    [`${header}\n2023-01-01T00:00Z,1,abc\n`, 2, 'not a number'],
     [`${header}\n2023-01-01T00:00Z,1,-0.2\n`, 2, 'never negative'],
     [`${header}\n2023-01-01T00:00Z,1,250\n`, 2, 'another unit'],
-    [`${header}\n2023-01-01T01:00Z,1,1\n2023-01-01T01:00Z,1,1\n`, 3, 'ascending'],
+    [`${header}\n2023-01-01T01:00Z,1,1\n2023-01-01T01:00Z,1,1\n`, 3, 'same time'],
     [`${header}\n2023-01-01T01:00Z,1,1\n2023-01-01T02:10Z,1,1\n`, 3, 'whole number of hours'],
     [`${header}\n1923-01-01T01:00Z,1,1\n2023-01-01T02:00Z,1,1\n`, 3, 'days after the first'],
   ])('refuses %j at line %i', (content, line, problem) => {

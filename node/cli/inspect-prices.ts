@@ -1,6 +1,6 @@
 /** `wattmesh inspect prices`: what the oracle's loader reads from a file. */
 import type { WholesalePrice } from '../feeds/wholesale/interface.ts';
-import { loadWholesaleFile } from '../feeds/wholesale/load.ts';
+import { readPriceFile } from '../feeds/wholesale/load.ts';
 import type { PriceReadOptions } from '../feeds/wholesale/options.ts';
 import { fieldLines, printResult } from './output.ts';
 
@@ -51,6 +51,17 @@ function summaryFields(summary: ReturnType<typeof summarize>): [string, string][
 
 /** Throws PRICE_FILE_MISSING, PRICE_FILE_FORMAT. */
 export async function inspectPrices(path: string, options: PriceReadOptions, json: boolean): Promise<void> {
-  const summary = summarize(await loadWholesaleFile(path, options));
-  printResult(json, summary, () => fieldLines(summaryFields(summary)));
+  const { prices, ...detected } = readPriceFile(path, options);
+  const summary = summarize(prices);
+  printResult(json, { ...detected, ...summary }, () =>
+    fieldLines([
+      ['format', detected.format],
+      ['column', detected.column],
+      ['zone', detected.zone],
+      ['unit', detected.unit],
+      ['time zone', detected.timeZone ?? 'UTC offset of each timestamp'],
+      ...summaryFields(summary),
+      ...detected.notes.map((note) => ['note', note] as const),
+    ]),
+  );
 }

@@ -19,6 +19,7 @@ import { withInterrupt } from './interrupt.ts';
 import { checkCount, checkSteps } from './options.ts';
 import { printJson, printLine, printNote } from './output.ts';
 import { nodeScriptPath } from './paths.ts';
+import { type PriceReadArguments, priceReadOptions } from './price-options.ts';
 
 const START_LIMIT_MS = 90_000;
 const READY_LIMIT_MS = 180_000;
@@ -34,7 +35,7 @@ export function startBase(signal: AbortSignal): Omit<StartOptions, 'bound' | 'on
 }
 
 /** What `run` and `up` are given to make a testnet from. */
-export interface LaunchArguments {
+export interface LaunchArguments extends PriceReadArguments {
   preset: string | undefined;
   /** File of the seed's shape. */
   config: string | undefined;
@@ -57,6 +58,7 @@ function upOptions(args: LaunchArguments, more: Pick<UpOptions, 'steps' | 'fresh
     nodesPerProcess: checkCount(args['nodes-per-process'], '--nodes-per-process'),
     prosumers: checkCount(args.prosumers, '--prosumers', 0),
     prices: args.prices,
+    priceOptions: priceReadOptions(args),
     date: args.date,
     ...more,
   };

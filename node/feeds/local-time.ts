@@ -1,26 +1,6 @@
+/** Calendar dates in a time zone, with the offsets of @date-fns/tz. */
+import { DAY_MS, firstInstantAt, offsetMsAt } from '../tables/time-zone.ts';
 import { WattmeshError } from '../util/errors.ts';
-
-const DAY_MS = 86_400_000;
-const formats = new Map<string, Intl.DateTimeFormat>();
-
-function formatOf(timeZone: string): Intl.DateTimeFormat {
-  let format = formats.get(timeZone);
-  if (format === undefined) {
-    format = new Intl.DateTimeFormat('en-US', {
-      timeZone,
-      hourCycle: 'h23',
-      era: 'short',
-      year: 'numeric',
-      month: 'numeric',
-      day: 'numeric',
-      hour: 'numeric',
-      minute: 'numeric',
-      second: 'numeric',
-    });
-    formats.set(timeZone, format);
-  }
-  return format;
-}
 
 /** Civil fields of an instant in a time zone of the platform's data base. */
 export interface LocalTime {
@@ -37,18 +17,15 @@ export interface LocalTime {
 
 /** The civil time people in `timeZone` read at `utcMs`. */
 export function localTimeAt(utcMs: number, timeZone: string): LocalTime {
-  const field: Record<string, number> = {};
-  for (const part of formatOf(timeZone).formatToParts(utcMs)) field[part.type] = Number(part.value);
-  const { year, month, day, hour, minute, second } = field as Record<string, number>;
-  const asUtcMs = Date.UTC(year!, month! - 1, day!, hour!, minute!, second!);
-  const weekday = new Date(asUtcMs).getUTCDay();
+  const offsetMs = offsetMsAt(utcMs, timeZone);
+  const wall = new Date(utcMs + offsetMs);
   return {
-    year: year!,
-    month: month!,
-    day: day!,
-    hour: hour!,
-    weekday: weekday === 0 ? 7 : weekday,
-    offsetMs: asUtcMs - Math.floor(utcMs / 1000) * 1000,
+    year: wall.getUTCFullYear(),
+    month: wall.getUTCMonth() + 1,
+    day: wall.getUTCDate(),
+    hour: wall.getUTCHours(),
+    weekday: wall.getUTCDay() || 7,
+    offsetMs,
   };
 }
 
@@ -71,13 +48,7 @@ function parseDate(date: string): number {
  * (not in Europe) it is the first instant of the day. Throws DATE_INVALID.
  */
 export function localDayStartUtcMs(date: string, timeZone: string): number {
-  const midnight = parseDate(date);
-  const offsets = [midnight - DAY_MS, midnight + DAY_MS].map(
-    (utcMs) => localTimeAt(utcMs, timeZone).offsetMs,
-  );
-  const candidates = offsets.map((offsetMs) => midnight - offsetMs).sort((a, b) => a - b);
-  const exact = candidates.find((utcMs) => utcMs + localTimeAt(utcMs, timeZone).offsetMs === midnight);
-  return exact ?? candidates[1]!;
+  return firstInstantAt(parseDate(date), timeZone);
 }
 
 /** The calendar date after `date`; throws DATE_INVALID. */
@@ -87,5 +58,5 @@ export function nextDate(date: string): string {
 
 /** The calendar date in `timeZone` at `utcMs`, as YYYY-MM-DD. */
 export function localDateAt(utcMs: number, timeZone: string): string {
-  return new Date(utcMs + localTimeAt(utcMs, timeZone).offsetMs).toISOString().slice(0, 10);
+  return new Date(utcMs + offsetMsAt(utcMs, timeZone)).toISOString().slice(0, 10);
 }

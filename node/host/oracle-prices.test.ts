@@ -92,10 +92,12 @@ describe('openPriceFile', () => {
     };
     write('no prices at all');
     expect(await seen()).toBe(5000);
+    expect(file.problems()).toMatchObject([{ code: 'PRICE_FILE_UNREADABLE' }]);
     rmSync(path);
     expect(await seen()).toBe(5000);
     expect(warn.mock.calls.map(([{ err }]) => err.code)).toEqual(['PRICE_FILE_FORMAT', 'PRICE_FILE_MISSING']);
     write(hoursFrom(START_MS, Array(24).fill(6)));
     expect(await seen()).toBe(6000);
+    expect(file.problems()).toEqual([]);
   });
 });

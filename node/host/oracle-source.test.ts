@@ -72,6 +72,24 @@ describe('openObservations', () => {
     expect([at(-0.01), at(0), at(1), at(2)]).toEqual([null, 90_000, 95_000, null]);
   });
 
+  it('reports the mean of the quarter-hours of a step, and says why a step has no price', async () => {
+    const prices = join(folder(), 'quarters.csv');
+    const rows = ['00:00,6', '00:15,10', '00:30,14', '00:45,18', '01:00,5', '01:15,5', '02:45,5'];
+    writeFileSync(prices, rows.map((row) => `2025-10-01 ${row}`).join('\n'));
+    const { source } = await open({
+      prices,
+      priceUnit: 'ct/kWh',
+      priceTimeZone: 'UTC',
+      pricesFromMs: Date.UTC(2025, 9, 1),
+    });
+    const at = (hours: number) =>
+      source!.wholesaleMicroEurPerKwhAt(genesis.params.calendarStartMs + hours * HOUR_MS);
+    const problems = () => source!.priceProblems!().map(({ code }) => code);
+    expect([at(0), problems()]).toEqual([120_000, ['PRICE_FILE_ENDS_SOON']]);
+    expect([at(1), problems()]).toEqual([null, ['PRICE_FILE_GAP']]);
+    expect([at(3), at(4), problems()]).toEqual([null, null, ['PRICE_FILE_ENDED']]);
+  });
+
   it('asks the configured service for the temperature, and reports the usual one until it answers', async () => {
     const asked: string[] = [];
     const answer = hourlyAnswer(NOW_MS, { temperature_2m: [12.5, 13.5] });

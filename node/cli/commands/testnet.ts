@@ -3,12 +3,13 @@
 import type { Argv } from 'yargs';
 import { LOG_LEVELS } from '../../../testnet/log-lines.ts';
 import { checkSeed, withTestnetOptions } from '../options.ts';
+import { withPriceReplayOptions } from '../price-options.ts';
 import type { LaunchArguments } from '../testnet-actions.ts';
 import { faultCommands } from './testnet-faults.ts';
 import { folderCommand } from './testnet-folder.ts';
 
 function withLaunchOptions<T>(y: Argv<T>): Argv<T & LaunchArguments> {
-  return y
+  const community = y
     .option('preset', {
       type: 'string',
       describe: 'kind of community (default: demo; with --config polito-2025)',
@@ -31,18 +32,12 @@ function withLaunchOptions<T>(y: Argv<T>): Argv<T & LaunchArguments> {
     .option('prosumers', {
       type: 'number',
       describe: 'households on light nodes (default: as many as the preset has)',
-    })
-    .option('prices', { type: 'string', describe: 'CSV file of real wholesale prices, may be gzipped' })
-    .option('date', {
-      type: 'string',
-      implies: 'prices',
-      describe: 'day of that file, YYYY-MM-DD (default: that of --config)',
-    })
-    .option('json', {
-      type: 'boolean',
-      default: false,
-      describe: 'JSON on stdout',
-    }) as unknown as Argv<T & LaunchArguments & { json: boolean }>;
+    });
+  return withPriceReplayOptions(community).option('json', {
+    type: 'boolean',
+    default: false,
+    describe: 'JSON on stdout',
+  }) as unknown as Argv<T & LaunchArguments & { json: boolean }>;
 }
 
 function runCommand(y: Argv): Argv {

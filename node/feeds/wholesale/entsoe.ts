@@ -1,121 +1,155 @@
 /** Day-ahead prices in the XML of the ENTSO-E transparency platform (publication document, type A44). */
-import { XMLParser, XMLValidator } from 'fast-xml-parser';
-import { fileError, HOUR_MS, numberOf, ordered, priceOf, type WholesalePrice } from './interface.ts';
+import { parseNumber } from '../../tables/numbers.ts';
+import { MAX_ROWS, TableError, tooLarge } from '../../tables/table.ts';
+import { narrow } from '../../tables/time-columns.ts';
+import { DAY_MS, HOUR_MS, QUARTER_MS } from '../../tables/time-zone.ts';
+import { parseTimeCell } from '../../tables/timestamps.ts';
+import { ordered, type PriceFileContent, priceOf, type WholesalePrice } from './interface.ts';
+import { type PriceReadOptions, type PriceUnit, wantedZone } from './options.ts';
+import { checkCurrency, EUR_PER_MWH, statedUnit } from './units.ts';
+import { children, textOf, type XmlNode } from './xml.ts';
+import { chooseZone, zoneNamedIn } from './zones.ts';
 
-const RESOLUTIONS: Readonly<Record<string, number>> = {
-  PT15M: 900_000,
-  PT30M: 1_800_000,
-  PT60M: HOUR_MS,
-  PT1H: HOUR_MS,
-};
-const REMEDY = 'give the answer to a request for day-ahead prices (document type A44)';
-/** Lists even where there is one. */
-const LISTS = new Set(['TimeSeries', 'Period', 'Point', 'Reason']);
+const RESOLUTIONS = new Map(
+  Object.entries({ PT15M: QUARTER_MS, PT30M: HOUR_MS / 2, PT60M: HOUR_MS, PT1H: HOUR_MS }),
+);
+const LONGEST_DAY_MS = 25 * HOUR_MS;
+const UNNAMED = 'an unnamed zone';
 
-interface Point {
-  readonly position?: string;
-  readonly 'price.amount'?: string;
-}
-
-interface Period {
-  readonly timeInterval?: { readonly start?: string; readonly end?: string };
-  readonly resolution?: string;
-  readonly Point?: readonly Point[];
-}
-
-interface TimeSeries {
-  readonly 'currency_Unit.name'?: string;
-  readonly 'price_Measure_Unit.name'?: string;
-  readonly Period?: readonly Period[];
-}
-
-interface Publication {
-  readonly type?: string;
-  readonly TimeSeries?: readonly TimeSeries[];
-}
-
-interface XmlDocument {
-  readonly Publication_MarketDocument?: Publication | '';
-  readonly Acknowledgement_MarketDocument?: { readonly Reason?: readonly { readonly text?: string }[] };
-}
+const invalid = (problem: string): TableError =>
+  new TableError(0, problem, 'download the day-ahead prices (document type A44) again');
 
 function utcOf(text: string | undefined): number {
-  return text !== undefined && /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}(?::\d{2})?Z$/.test(text)
-    ? Date.parse(text)
-    : Number.NaN;
+  const { date, timeMs = Number.NaN, offsetMs = Number.NaN } = parseTimeCell(text)?.start ?? {};
+  return (date?.ymd ?? Number.NaN) + timeMs - offsetMs;
 }
 
-/** Prices of one period; a position that is left out repeats the one before it (curve type A03). */
-function pricesOfPeriod(period: Period, path: string): WholesalePrice[] {
-  const file = { path, line: 0 };
-  const lengthMs = RESOLUTIONS[period.resolution ?? ''];
-  if (lengthMs === undefined)
-    throw fileError(file, `the resolution ${period.resolution} is not known`, REMEDY);
-  const [startMs, endMs] = [utcOf(period.timeInterval?.start), utcOf(period.timeInterval?.end)];
-  const count = (endMs - startMs) / lengthMs;
-  if (!Number.isInteger(count) || count < 1)
-    throw fileError(file, 'a period has no valid time interval', REMEDY);
-  const byPosition = new Map<number, number>();
-  for (const point of period.Point ?? []) {
-    const position = numberOf(point.position);
+/** Position and price of each point, in order. */
+function pointsOf(period: XmlNode, count: number, unit: PriceUnit): [number, number][] {
+  const points = new Map<number, number>();
+  for (const point of children(period, 'Point')) {
+    const position = Number(textOf(point, 'position'));
     if (!Number.isInteger(position) || position < 1 || position > count) {
-      throw fileError(file, `the position ${point.position} does not lie in its period of ${count}`, REMEDY);
+      throw invalid(`the position ${textOf(point, 'position')} does not lie in its period of ${count}`);
     }
-    if (byPosition.has(position)) throw fileError(file, `the position ${position} is given twice`, REMEDY);
-    byPosition.set(position, priceOf(numberOf(point['price.amount']), file));
+    if (points.has(position)) throw invalid(`the position ${position} is given twice`);
+    const amount = textOf(point, 'price.amount') ?? '';
+    const value = parseNumber(amount, /,\d+$/.test(amount) ? 'comma' : 'point');
+    points.set(position, priceOf(value * EUR_PER_MWH[unit], 0));
   }
-  if (!byPosition.has(1)) throw fileError(file, 'a period does not begin with position 1', REMEDY);
-  const prices: WholesalePrice[] = [];
-  let price = 0;
-  for (let position = 1; position <= count; position++) {
-    price = byPosition.get(position) ?? price;
-    prices.push({ startUtcMs: startMs + (position - 1) * lengthMs, lengthMs, priceMicroEurPerKwh: price });
-  }
-  return prices;
+  return [...points].sort(([a], [b]) => a - b);
 }
 
-function parse(text: string, path: string): XmlDocument {
-  const valid = XMLValidator.validate(text);
-  if (valid !== true) throw fileError({ path, line: valid.err.line }, `broken XML: ${valid.err.msg}`, REMEDY);
-  const parser = new XMLParser({
-    parseTagValue: false,
-    removeNSPrefix: true,
-    processEntities: false,
-    isArray: (name) => LISTS.has(name),
-  });
-  return parser.parse(text) as XmlDocument;
+/** With `repeats` (curve type A03) a point holds until the next; otherwise (A01) an omitted position is a gap. */
+function* periodPrices(period: XmlNode, unit: PriceUnit, repeats: boolean): Generator<WholesalePrice> {
+  const resolution = textOf(period, 'resolution') ?? '';
+  const lengthMs = RESOLUTIONS.get(resolution);
+  if (lengthMs === undefined) throw invalid(`the resolution "${resolution}" is not 15, 30 or 60 minutes`);
+  const [start, end] = ['start', 'end'].map((name) => textOf(period, 'timeInterval', name));
+  const startMs = utcOf(start);
+  const count = (utcOf(end) - startMs) / lengthMs;
+  const name = `the period from ${start} to ${end}`;
+  if (!Number.isInteger(count) || count < 1) throw invalid(`${name} is not a valid time interval`);
+  const points = pointsOf(period, count, unit);
+  if (repeats && points[0]?.[0] !== 1) throw invalid(`${name} does not begin with position 1`);
+  for (const [i, [position, priceMicroEurPerKwh]] of points.entries()) {
+    const span = (points[i + 1]?.[0] ?? count + 1) - position;
+    if (span * lengthMs > DAY_MS && count * lengthMs > LONGEST_DAY_MS) {
+      throw new TableError(
+        0,
+        `${name} has no point for more than a day after position ${position}`,
+        'correct the dates of the period, or download the file again',
+      );
+    }
+    for (let k = 0; k < (repeats ? span : 1); k++) {
+      yield { startUtcMs: startMs + (position - 1 + k) * lengthMs, lengthMs, priceMicroEurPerKwh };
+    }
+  }
 }
 
-/**
- * Prices of an ENTSO-E publication document. Where series of different resolution cover the same time the finer one counts.
- * Throws PRICE_FILE_FORMAT: broken XML, another document, an answer without data (with its reason), another currency or unit.
- */
-export function entsoePrices(text: string, path: string): WholesalePrice[] {
-  const document = parse(text, path);
-  const file = { path, line: 0 };
-  const refusal = document.Acknowledgement_MarketDocument;
-  if (refusal !== undefined) {
-    throw fileError(file, `the platform answered: ${refusal.Reason?.[0]?.text ?? 'no data'}`, REMEDY);
-  }
-  const publication = document.Publication_MarketDocument;
-  if (!publication) throw fileError(file, 'this is no publication document', REMEDY);
-  if ((publication.type ?? 'A44') !== 'A44')
-    throw fileError(file, `the type ${publication.type} is no price`, REMEDY);
-  const periods = (publication.TimeSeries ?? []).flatMap((series) => {
-    const currency = series['currency_Unit.name'] ?? 'EUR';
-    const unit = series['price_Measure_Unit.name'] ?? 'MWH';
-    if (currency !== 'EUR' || unit !== 'MWH') {
-      throw fileError(file, `prices are in ${currency}/${unit}`, 'give prices in EUR/MWh');
-    }
-    return (series.Period ?? []).map((period) => pricesOfPeriod(period, path));
-  });
-  periods.sort((a, b) => a[0]!.lengthMs - b[0]!.lengthMs);
-  const covered = new Set<number>();
+/** Where resolutions overlap the finer one counts. Repeated series must agree. */
+function mergeSeries(prices: WholesalePrice[]): WholesalePrice[] {
+  const byQuarter = new Map<number, WholesalePrice>();
+  return prices
+    .sort((a, b) => a.lengthMs - b.lengthMs)
+    .flatMap((price) => {
+      const rival = byQuarter.get(price.startUtcMs);
+      if (rival?.lengthMs === price.lengthMs && rival.priceMicroEurPerKwh !== price.priceMicroEurPerKwh) {
+        throw invalid(`two series give different prices at ${new Date(price.startUtcMs).toISOString()}`);
+      }
+      const quarters = Array.from(
+        { length: price.lengthMs / QUARTER_MS },
+        (_, i) => price.startUtcMs + i * QUARTER_MS,
+      );
+      if (quarters.some((ms) => byQuarter.has(ms))) return [];
+      for (const ms of quarters) byQuarter.set(ms, price);
+      return [price];
+    });
+}
+
+const zoneOf = (series: XmlNode): string =>
+  textOf(series, 'in_Domain.mRID') ?? textOf(series, 'out_Domain.mRID') ?? UNNAMED;
+const currencyOf = (series: XmlNode): string => textOf(series, 'currency_Unit.name') ?? 'EUR';
+const isDayAhead = (series: XmlNode): boolean =>
+  (textOf(series, 'contract_MarketAgreement.type') ?? 'A01') === 'A01';
+/** Sequence 1 is the coupled auction; others are local auctions for the same day. */
+const isCoupled = (series: XmlNode): boolean =>
+  Number(textOf(series, 'classificationSequence_AttributeInstanceComponent.position') ?? 1) === 1;
+
+function zoneLabel(series: XmlNode): string {
+  const code = zoneOf(series);
+  const name = zoneNamedIn(code);
+  return name === undefined ? code : `${name} (${code})`;
+}
+
+function unitOf(series: XmlNode, given: PriceUnit | undefined): PriceUnit {
+  checkCurrency(currencyOf(series), 0);
+  const label = `EUR/${textOf(series, 'price_Measure_Unit.name') ?? 'MWH'}`;
+  const unit = statedUnit([label], given, 0);
+  if (unit === undefined) throw invalid(`the unit ${label} is not supported`);
+  return unit;
+}
+
+/** The prices of one zone. Throws TableError, with the platform's reason for an answer without data. */
+export function entsoePrices(document: XmlNode, options: PriceReadOptions): PriceFileContent {
+  const [refusal] = children(document, 'Acknowledgement_MarketDocument');
+  if (refusal !== undefined)
+    throw invalid(`the platform answered: ${textOf(refusal, 'Reason', 'text') ?? 'no data'}`);
+  const publications = children(document, 'Publication_MarketDocument');
+  if (publications.length === 0) throw invalid('this is neither an ENTSO-E publication document nor GME XML');
+  const type = publications.map((node) => textOf(node, 'type') ?? 'A44').find((found) => found !== 'A44');
+  if (type !== undefined) throw invalid(`a document of type ${type} holds no prices`);
+  const all = publications.flatMap((node) => children(node, 'TimeSeries'));
+  if (all.length === 0) throw invalid('the file holds no prices');
+  const zone = chooseZone([...new Set(all.map(zoneLabel))], wantedZone(options));
+  const chosen = narrow(
+    all.filter((series) => zoneLabel(series) === zone),
+    isDayAhead,
+    isCoupled,
+    (series) => currencyOf(series) === 'EUR',
+  );
   const prices: WholesalePrice[] = [];
-  for (const price of periods.flat()) {
-    if (covered.has(price.startUtcMs)) continue;
-    for (let ms = 0; ms < price.lengthMs; ms += 900_000) covered.add(price.startUtcMs + ms);
-    prices.push(price);
+  for (const series of chosen) {
+    const unit = unitOf(series, options.priceUnit);
+    for (const period of children(series, 'Period')) {
+      for (const price of periodPrices(period, unit, textOf(series, 'curveType') !== 'A01')) {
+        if (prices.push(price) > MAX_ROWS) throw tooLarge(`${MAX_ROWS} periods`);
+      }
+    }
   }
-  return ordered(prices, path);
+  const first = chosen[0]!;
+  const notes: string[] = [];
+  if (chosen.length < all.length)
+    notes.push(`skipped ${all.length - chosen.length} series of other zones, auctions or currencies`);
+  if (!isDayAhead(first) || !isCoupled(first))
+    notes.push('the file lacks the coupled day-ahead auction, so another auction is used');
+  return {
+    format: 'ENTSO-E A44 (XML)',
+    column: null,
+    zone: zone === UNNAMED ? null : zone,
+    unit: unitOf(first, options.priceUnit),
+    timeZone: null,
+    notes,
+    prices: ordered(mergeSeries(prices)),
+  };
 }

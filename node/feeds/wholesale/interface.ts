@@ -1,5 +1,7 @@
 /** Wholesale prices as files give them, whatever the file's form. */
-import { WattmeshError } from '../../util/errors.ts';
+import { TableError } from '../../tables/table.ts';
+import { DAY_MS, HOUR_MS, QUARTER_MS } from '../../tables/time-zone.ts';
+import { optionName } from './options.ts';
 
 /** One traded period. Times in UTC milliseconds; the price is an integer, rounded to the nearest, halves up. */
 export interface WholesalePrice {
@@ -10,60 +12,62 @@ export interface WholesalePrice {
   readonly priceMicroEurPerKwh: number;
 }
 
-export const HOUR_MS = 3_600_000;
-export const LENGTHS_MS: readonly number[] = [900_000, 1_800_000, HOUR_MS];
+/** The prices of a file and what was detected in it. */
+export interface PriceFileContent {
+  readonly format: string;
+  readonly column: string | null;
+  readonly zone: string | null;
+  /** The file's unit; `prices` are converted. */
+  readonly unit: string;
+  /** The zone of its local times; null if every timestamp has a UTC offset. */
+  readonly timeZone: string | null;
+  /** Assumptions made and content skipped. */
+  readonly notes: readonly string[];
+  /** At least one, sorted, without overlaps. */
+  readonly prices: WholesalePrice[];
+}
+
+const LENGTHS_MS = [QUARTER_MS, HOUR_MS / 2, HOUR_MS];
+/** A longer file has a mistyped year, and forecasts allocate every day between its ends. */
+const MAX_YEARS = 50;
 /** Beyond the harmonised limits of the European auctions by far: a larger number is a mistake of units. */
 const MAX_EUR_PER_MWH = 20_000;
 
-/** What is wrong with a file, where, and what to do; `line` counts from 1, 0 where it is the file as a whole. */
-export function fileError(
-  file: { readonly path: string; readonly line: number },
-  problem: string,
-  remedy = 'check the file, or fetch it again',
-): WattmeshError {
-  const { path, line } = file;
-  return new WattmeshError({
-    code: 'PRICE_FILE_FORMAT',
-    message: `${path}${line > 0 ? `, line ${line}` : ''}: ${problem}`,
-    remedy,
-    details: { path, line },
-  });
-}
-
-/** EUR/MWh as an integer price; throws PRICE_FILE_FORMAT for what cannot be a wholesale price. */
-export function priceOf(eurPerMwh: number, file: { readonly path: string; readonly line: number }): number {
-  if (!Number.isFinite(eurPerMwh)) throw fileError(file, 'the price is not a number');
+/** EUR/MWh as an integer price; throws TableError for what cannot be a wholesale price. */
+export function priceOf(eurPerMwh: number, line: number): number {
+  if (Number.isNaN(eurPerMwh)) throw new TableError(line, 'the price is not a number', 'correct the price');
   if (Math.abs(eurPerMwh) > MAX_EUR_PER_MWH) {
-    throw fileError(file, `${eurPerMwh} EUR/MWh is no wholesale price`, 'prices must be in EUR/MWh');
+    throw new TableError(
+      line,
+      `${eurPerMwh} EUR/MWh is not a plausible wholesale price`,
+      `correct the price, or set its unit with ${optionName('priceUnit')}`,
+    );
   }
-  return Math.round(eurPerMwh * 1000);
+  // `|| 0` removes negative zero.
+  return Math.round(eurPerMwh * 1000) || 0;
 }
 
-/** A cell as a number: `1.234,56`, `1234,56`, `1234.56` or a number; NaN for anything else. */
-export function numberOf(cell: unknown): number {
-  if (typeof cell === 'number') return cell;
-  if (typeof cell !== 'string') return Number.NaN;
-  const text = cell.trim();
-  if (/^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i.test(text)) return Number(text);
-  if (/^-?\d+,\d+$/.test(text)) return Number(text.replace(',', '.'));
-  if (/^-?\d{1,3}(?:\.\d{3})+(?:,\d+)?$/.test(text)) {
-    return Number(text.replaceAll('.', '').replace(',', '.'));
-  }
-  return Number.NaN;
-}
-
-/** Sorts by time; throws PRICE_FILE_FORMAT where there is nothing or two periods overlap. */
-export function ordered(prices: readonly WholesalePrice[], path: string): WholesalePrice[] {
-  if (prices.length === 0) {
-    throw fileError({ path, line: 0 }, 'the file holds no prices', 'give a file with at least one price');
-  }
-  const sorted = [...prices].sort((a, b) => a.startUtcMs - b.startUtcMs);
-  for (let i = 1; i < sorted.length; i++) {
-    const before = sorted[i - 1]!;
-    if (sorted[i]!.startUtcMs < before.startUtcMs + before.lengthMs) {
-      const at = new Date(sorted[i]!.startUtcMs).toISOString();
-      throw fileError({ path, line: 0 }, `two prices hold at ${at}`, 'leave one of them out');
+/** Sorts by time; throws TableError unless there are periods, all of a traded length and without overlaps. */
+export function ordered(prices: readonly (WholesalePrice & { readonly line?: number })[]): WholesalePrice[] {
+  if (prices.length === 0)
+    throw new TableError(0, 'the file holds no prices', 'give a file with at least one price');
+  const sorted = prices.toSorted((a, b) => a.startUtcMs - b.startUtcMs);
+  return sorted.map(({ line = 0, startUtcMs, lengthMs, priceMicroEurPerKwh }, i) => {
+    const invalid = (problem: string, remedy = 'give prices for periods of 15, 30 or 60 minutes') =>
+      new TableError(line, `the period at ${new Date(startUtcMs).toISOString()} ${problem}`, remedy);
+    if (startUtcMs % QUARTER_MS !== 0) throw invalid('does not start on a quarter hour');
+    if (!LENGTHS_MS.includes(lengthMs))
+      throw invalid(lengthMs > 0 ? `lasts ${lengthMs / 60_000} minutes` : 'has no valid end');
+    const before = sorted[i - 1];
+    if (before !== undefined && startUtcMs < before.startUtcMs + before.lengthMs) {
+      throw invalid(
+        `has two prices${before.line ? `; the other is in line ${before.line}` : ''}`,
+        'remove one of them',
+      );
     }
-  }
-  return sorted;
+    if (startUtcMs - sorted[0]!.startUtcMs > MAX_YEARS * 366 * DAY_MS) {
+      throw invalid(`is more than ${MAX_YEARS} years after the first`, 'correct the year');
+    }
+    return { startUtcMs, lengthMs, priceMicroEurPerKwh };
+  });
 }

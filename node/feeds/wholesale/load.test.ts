@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
+import { workbook } from '../../tables/testing/workbook.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { loadEpfFile, loadWholesaleFile } from './load.ts';
 import { priceSeries } from './series.ts';
-import { workbook } from './test-workbook.ts';
 
 const HOUR_MS = 3_600_000;
 const QUARTER_MS = 900_000;
@@ -122,14 +122,14 @@ describe('GME CSV', () => {
 
   it.each([
     ['a price that is none', ['20250101;1;abc'], 2],
-    ['an empty price', ['20250101;1;1', '20250101;2;'], 3],
+    ['only empty prices', ['20250101;1;', '20250101;2;'], 2],
     ['NaN', ['20250101;1;NaN'], 2],
     ['an absurd price', ['20250101;1;20001'], 2],
     ['a date that is none', ['20250230;1;1'], 2],
     ['words for a date', ['heute;1;1'], 2],
     ['hour 0', ['20250101;0;1'], 2],
     ['half an hour', ['20250101;1,5;1'], 2],
-    ['an hour twice', ['20250101;1;1', '20250101;1;2'], 0],
+    ['an hour twice', ['20250101;1;1', '20250101;1;2'], 3],
     ['nothing', [], 0],
   ])('refuses %s', async (_, rows, at) => {
     const error = await errorOf(() => loadWholesaleFile(fileWith(['Data;Ora;PUN', ...rows].join('\n'))));
@@ -227,15 +227,10 @@ describe('generic CSV', () => {
 
   it.each([
     ['an unknown column', 'utc,pun_eur_mwh\n2025-01-01T00:00Z,1\n', 'sud', 1],
-    ['a local time', 'utc,price\n2025-01-01T00:00,1\n', undefined, 2],
+    ['a local time', 'time,price\n2025-01-01T00:00,1\n', undefined, 2],
     ['a crooked minute', 'utc,price\n2025-01-01T00:07Z,1\n', undefined, 2],
     ['an instant twice', 'utc,price\n2025-01-01T00:00Z,1\n2025-01-01T00:00Z,1\n', undefined, 3],
-    [
-      'quarter hours within an hour out of order',
-      'utc,price\n2025-01-01T01:00Z,1\n2025-01-01T00:00Z,1\n',
-      undefined,
-      3,
-    ],
+    ['a mistyped year', 'utc,price\n2025-01-01T00:00Z,1\n2205-01-01T01:00Z,1\n', undefined, 3],
     ['no price', 'utc,price\n2025-01-01T00:00Z\n', undefined, 2],
     ['a header alone', 'utc,price\n', undefined, 0],
     ['an unclosed quotation mark', 'utc,price\n"2025-01-01T00:00Z,1\n', undefined, 2],

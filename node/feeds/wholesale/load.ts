@@ -1,68 +1,74 @@
-/** Reads a file of wholesale prices whatever its form. */
+/** Reads a file of wholesale prices in any supported format; docs/guides/prices.md lists them. */
+import { readDataFile, readGrid } from '../../tables/read.ts';
+import { TableError, type TableOption } from '../../tables/table.ts';
 import { WattmeshError } from '../../util/errors.ts';
-import { readDataFile } from '../data-file.ts';
-import { csvPrices, csvRows } from './csv.ts';
 import { entsoePrices } from './entsoe.ts';
 import { type EpfHour, epfHours } from './epf.ts';
-import { findGmeColumns, gmePrices } from './gme.ts';
-import { fileError, type WholesalePrice } from './interface.ts';
-import type { PriceReadOptions } from './options.ts';
+import { gmeGrid } from './gme.ts';
+import type { PriceFileContent, WholesalePrice } from './interface.ts';
+import { OMIE, omieGrid } from './omie.ts';
+import { optionName, type PriceReadOptions } from './options.ts';
+import { tablePrices } from './table-prices.ts';
+import { children, parseXml } from './xml.ts';
 
-/** More than any year of quarter hours with all zones; a larger file is refused before it fills the memory. */
-const MAX_BYTES = 64 * 1024 * 1024;
-const SHEET = 'Prezzi-Prices';
+const TABLE_OPTIONS: Readonly<Record<TableOption, keyof PriceReadOptions>> = {
+  timeZone: 'priceTimeZone',
+  dateOrder: 'priceDateOrder',
+  decimalMark: 'priceDecimalMark',
+  sheet: 'priceSheet',
+};
 
-function readBytes(path: string): Buffer {
-  const bytes = readDataFile(path, MAX_BYTES, {
-    missing: (cause) =>
-      new WattmeshError({
-        code: 'PRICE_FILE_MISSING',
-        message: `cannot read the price file ${path}`,
-        remedy: 'check the path given with --prices',
-        details: { path },
-        cause,
-      }),
-    damaged: () =>
-      fileError({ path, line: 0 }, 'this is a damaged gzip file', 'fetch it again, or unpack it'),
-    tooLarge: () => fileError({ path, line: 0 }, 'the file holds more than 64 MiB', 'split it'),
-  });
-  if (bytes.length === 0) throw fileError({ path, line: 0 }, 'the file is empty');
-  return bytes;
-}
+const fileOptions = (path: string, { priceSheet }: PriceReadOptions) => ({
+  sheet: priceSheet,
+  defaultSheet: 'Prezzi-Prices',
+  missing: (cause: unknown) =>
+    new WattmeshError({
+      code: 'PRICE_FILE_MISSING',
+      message: `cannot read the price file ${path} (${(cause as NodeJS.ErrnoException).code})`,
+      remedy: 'check the path given with --prices, in feeds.prices or as the argument',
+      details: { path },
+      cause,
+    }),
+});
 
-const isWorkbook = (bytes: Buffer): boolean => bytes[0] === 0x50 && bytes[1] === 0x4b;
-
-/** All rows of the sheet of prices of a workbook, else of its first sheet. */
-async function workbookRows(bytes: Buffer, path: string): Promise<unknown[][]> {
-  const { default: readSheets } = await import('read-excel-file/node');
+function withFileErrors<T>(path: string, read: () => T): T {
   try {
-    const sheets = await readSheets(bytes);
-    const sheet = sheets.find(({ sheet: name }) => name === SHEET) ?? sheets[0];
-    return (sheet?.data ?? []) as unknown[][];
-  } catch (cause) {
-    const reason = (cause as Error).message.split('\n')[0];
-    throw fileError({ path, line: 0 }, `this is a damaged workbook: ${reason}`, 'fetch it again');
+    return read();
+  } catch (error) {
+    if (!(error instanceof TableError)) throw error;
+    const { line, message: problem, remedy, option } = error;
+    throw new WattmeshError({
+      code: 'PRICE_FILE_FORMAT',
+      message: `${path}${line > 0 ? `, line ${line}` : ''}: ${problem}`,
+      remedy: option === undefined ? remedy : `${remedy} with ${optionName(TABLE_OPTIONS[option])}`,
+      details: { path, line },
+    });
   }
 }
 
-/**
- * Prices of a GME workbook (.xlsx) or CSV, of ENTSO-E XML, or of a CSV with UTC instants; plain or gzip'd. `price` names the
- * column (GME: the zone; default PUN). Throws PRICE_FILE_MISSING and PRICE_FILE_FORMAT with the line where there is one.
- */
+/** The prices of a file and how they were read. Throws PRICE_FILE_MISSING, PRICE_FILE_FORMAT. */
+export function readPriceFile(path: string, options: PriceReadOptions = {}): PriceFileContent {
+  return withFileErrors(path, () => {
+    const content = readDataFile(path, fileOptions(path, options));
+    if ('xml' in content) {
+      const document = parseXml(content.xml);
+      const [dataSet] = children(document, 'NewDataSet');
+      return dataSet === undefined ? entsoePrices(document, options) : tablePrices(gmeGrid(dataSet), options);
+    }
+    const omie = omieGrid(content);
+    return omie === null ? tablePrices(content, options) : tablePrices(omie, options, OMIE);
+  });
+}
+
+/** The prices of `readPriceFile`. */
 export async function loadWholesaleFile(
   path: string,
   options: PriceReadOptions = {},
 ): Promise<WholesalePrice[]> {
-  const bytes = readBytes(path);
-  if (isWorkbook(bytes)) return gmePrices(await workbookRows(bytes, path), path, options.price);
-  const text = bytes.toString('utf8');
-  if (/^\uFEFF?\s*</.test(text)) return entsoePrices(text, path);
-  const rows = csvRows(text, path);
-  if (findGmeColumns(rows, options.price) !== null) return gmePrices(rows, path, options.price);
-  return csvPrices(rows, path, options.price);
+  return readPriceFile(path, options).prices;
 }
 
-/** Hours of a file in the epftoolbox layout, plain or gzip'd; throws as `loadWholesaleFile`. */
-export function loadEpfFile(path: string): EpfHour[] {
-  return epfHours(csvRows(readBytes(path).toString('utf8'), path), path);
+/** Hours of a file in the epftoolbox layout; throws like `readPriceFile`. */
+export function loadEpfFile(path: string, options: PriceReadOptions = {}): EpfHour[] {
+  return withFileErrors(path, () => epfHours(readGrid(path, fileOptions(path, options)), options));
 }

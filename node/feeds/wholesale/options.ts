@@ -32,3 +32,11 @@ export function pickReadOptions(source: PriceReadOptions): PriceReadOptions {
     Object.entries(source).filter(([key, value]) => key in PRICE_FLAGS && value !== undefined),
   );
 }
+
+/** Both names of an option, for error messages. */
+export const optionName = (key: keyof PriceReadOptions): string =>
+  `--${PRICE_FLAGS[key]} (feeds.${key} in node.json)`;
+
+/** The zone asked for; undefined for the file's default. */
+export const wantedZone = ({ price }: PriceReadOptions): string | undefined =>
+  price?.toLowerCase() === 'pun' ? undefined : price;

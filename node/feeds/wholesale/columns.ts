@@ -1,0 +1,133 @@
+/** Selects the rows and the column that hold one zone's day-ahead prices. */
+import { findColumn, type Table, valuesOf } from '../../tables/layout.ts';
+import { isNumeric } from '../../tables/numbers.ts';
+import { listOf, type Row, TableError, textAt, wordsOf } from '../../tables/table.ts';
+import { narrow } from '../../tables/time-columns.ts';
+import { optionName, type PriceReadOptions, wantedZone } from './options.ts';
+import { currencyIn, withoutUnit } from './units.ts';
+import { chooseZone, isZone, zoneNamedIn } from './zones.ts';
+
+const ZONE_COLUMN =
+  /^(?:(?:bidding|price|delivery|market) ?)?(?:zon[ae]|area|bzn|country|region|gebotszone|map)(?: ?(?:name|code))?$/;
+const PRICE = /price|prezz|preis|prix|precio|preco|prijs|pris\b|hinta|\bcena\b|\bspot\b/;
+const NOT_A_PRICE =
+  /\b(?:[kmg]wh?|volum\w*|quantit\w*|load|demand|temp\w*|id|index|unnamed|year|month|sequence)\b/;
+const OTHER_PRODUCT = /\b(?:intraday|forecast|imbalance|co2|gas)\b/;
+
+interface Column {
+  readonly index: number;
+  readonly name: string;
+  readonly words: string;
+}
+
+/** Keeps the rows of one zone and of the coupled day-ahead auction, where columns tell them apart. */
+export function selectRows(
+  table: Table,
+  options: PriceReadOptions,
+): { table: Table; zone: string | undefined } {
+  const zoneColumn = findColumn(table, ZONE_COLUMN);
+  const zones = valuesOf(table, zoneColumn);
+  const wanted = wantedZone(options);
+  const namesColumn = wanted !== undefined && table.names.some((name) => isZone(name, wanted));
+  const zone = zones.length === 0 ? undefined : chooseZone(zones, namesColumn ? undefined : wanted);
+  const [sequence, market] = [findColumn(table, /^sequence$/), findColumn(table, /^(?:mercato|market)$/)];
+  const rows = narrow<Row>(
+    zones.length > 1 ? table.rows.filter((row) => textAt(row, zoneColumn) === zone) : table.rows,
+    (row) => !/[2-9]/.test(textAt(row, sequence)),
+    (row) => !/^(?:MI|IDA|intraday)/i.test(textAt(row, market)),
+  );
+  return { table: { ...table, rows }, zone };
+}
+
+const labelsOf = (columns: readonly Column[]): string =>
+  listOf(columns.map(({ name, index }) => name || String(index + 1)));
+const isPrice = ({ name, words }: Column): boolean =>
+  PRICE.test(words) || /^pun\b/.test(words) || currencyIn(name) !== undefined;
+
+/** The columns that the options allow. */
+function requestedColumns(
+  table: Table,
+  all: readonly Column[],
+  options: PriceReadOptions,
+  rowZone: string | undefined,
+) {
+  const missing = (what: string, option: keyof PriceReadOptions) =>
+    new TableError(
+      table.headerLine,
+      `the file has no ${what}; its columns are ${labelsOf(all)}`,
+      `choose one with ${optionName(option)}`,
+    );
+  const matching = (columns: readonly Column[], wanted: string) =>
+    narrow(
+      columns.filter(({ name }) => isZone(name, wanted) && !name.startsWith('BZN|')),
+      ({ words }) => words === wordsOf(wanted),
+      ({ name }) => withoutUnit(name) === wordsOf(wanted),
+    );
+  let columns = all;
+  const { priceColumn } = options;
+  if (priceColumn !== undefined) {
+    const numbered = all.filter(({ index }) => String(index + 1) === priceColumn);
+    columns = numbered.length > 0 ? numbered : matching(all, priceColumn);
+    if (columns.length === 0) throw missing(`column "${priceColumn}"`, 'priceColumn');
+  }
+  const zone = wantedZone(options);
+  if (zone === undefined) return columns;
+  const ofZone = matching(columns, zone);
+  if (ofZone.length > 0) return ofZone;
+  const labels = [rowZone ?? '', ...table.titles, ...table.names.filter((name) => name.startsWith('BZN|'))];
+  const possible = columns.filter(
+    ({ name }) => isZone(name, zone) || !(zoneNamedIn(name) || isZone(name, 'PUN')),
+  );
+  if (possible.length > 0 && labels.some((label) => isZone(label, zone))) return possible;
+  throw missing(`zone or column "${zone}"`, 'price');
+}
+
+/** The index of the price column. Throws TableError, naming the deciding option, unless exactly one fits. */
+export function choosePriceColumn(
+  table: Table,
+  timeColumns: readonly number[],
+  options: PriceReadOptions,
+  rowZone: string | undefined,
+): number {
+  const { rows, headerLine } = table;
+  const all = table.names
+    .map((name, index) => ({ index, name, words: wordsOf(name) }))
+    .filter(({ index }) => !timeColumns.includes(index));
+  if (all.length === 0) {
+    throw new TableError(
+      headerLine,
+      'the file has no column of prices',
+      'separate times and prices with commas, semicolons or tabs',
+    );
+  }
+  const hasNumbers = ({ index }: Column) => rows.some(({ cells }) => isNumeric(cells[index]));
+  const isRowNumber = ({ index }: Column) =>
+    index === 0 && rows.every(({ cells }, i) => Number(cells[0]) - i === Number(rows[0]!.cells[0]));
+  const isPlausible = (column: Column) => isPrice(column) || !NOT_A_PRICE.test(column.words);
+  const isBareZone = (column: Column) =>
+    !isPrice(column) && isPlausible(column) && zoneNamedIn(column.name) !== undefined && hasNumbers(column);
+  const candidates = narrow(
+    requestedColumns(table, all, options, rowZone),
+    ({ words }) => !ZONE_COLUMN.test(words),
+    ({ words }) => /^pun\b/.test(words),
+    isPlausible,
+    (column) => isPrice(column) || (hasNumbers(column) && all.some(isBareZone)),
+    ({ words }) => !OTHER_PRODUCT.test(words.replace(/eur t co2/, '')),
+    hasNumbers,
+    ({ name }) => (currencyIn(name) ?? 'EUR') === 'EUR',
+    (column) => !isRowNumber(column),
+    ({ name }) => /^(?:pun|price|prezzo|preis|prix|precio)$/.test(withoutUnit(name)),
+    (column) => PRICE.test(column.words) || /[km]wh/.test(column.words) || all.some(isBareZone),
+  );
+  const first = candidates[0]!;
+  const remedy = `choose one with ${optionName('price')} or ${optionName('priceColumn')}`;
+  if (!isPlausible(first) && options.priceColumn === undefined && wantedZone(options) === undefined) {
+    throw new TableError(headerLine, `no column is marked as a price: ${labelsOf(all)}`, remedy);
+  }
+  // The same price in another unit, or zones whose prices agree, leave nothing to choose.
+  const isSame = ({ name, words, index }: Column) =>
+    (words !== first.words && withoutUnit(name) === withoutUnit(first.name)) ||
+    rows.every(({ cells }) => cells[index] === cells[first.index]);
+  if (candidates.every(isSame)) return first.index;
+  throw new TableError(headerLine, `several columns could hold the price: ${labelsOf(candidates)}`, remedy);
+}

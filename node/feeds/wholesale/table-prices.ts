@@ -1,0 +1,134 @@
+/** Prices from a table with one row per period. */
+import { findColumn, findTable, type Table, valuesOf } from '../../tables/layout.ts';
+import { currencyBeside, readNumbers } from '../../tables/numbers.ts';
+import { type Grid, type Row, TableError, textAt, wordsOf } from '../../tables/table.ts';
+import { readTimeAxis, type TimeOptions } from '../../tables/time-axis.ts';
+import { findTimeColumns, type TimeColumns } from '../../tables/time-columns.ts';
+import { choosePriceColumn, selectRows } from './columns.ts';
+import { ordered, type PriceFileContent, priceOf } from './interface.ts';
+import { optionName, type PriceReadOptions, type PriceUnit, wantedZone } from './options.ts';
+import { checkAssumedUnit, checkCurrency, currencyIn, EUR_PER_MWH, statedUnit } from './units.ts';
+import { zoneNamedIn } from './zones.ts';
+
+/** What a publisher's files imply without stating it. */
+export interface Format extends TimeOptions {
+  readonly name: string;
+  readonly unit?: PriceUnit;
+}
+
+const GME: Format = { name: 'GME', timeZone: 'Europe/Rome', dateOrder: 'dmy' };
+const MAX_LINES_NOTED = 10;
+
+function recognize(table: Table, columns: TimeColumns, options: PriceReadOptions): Format {
+  const has = (pattern: RegExp) => findColumn(table, pattern) >= 0;
+  const isNumbered = columns.hour >= 0 || columns.period >= 0;
+  if (has(/^(?:pun|nord(?! pool)|cnor|csud|sud|cala|sici|sard)\b/) && (isNumbered || has(/^data\b/)))
+    return GME;
+  if (isNumbered && has(/^data\b/) && has(/^(?:ora|periodo)\b/)) return GME;
+  // GME's English download, and any column of a table in its layout that is chosen by name.
+  const isGmeColumn =
+    table.names.includes('€/MWh') || table.names.map(wordsOf).includes(wordsOf(wantedZone(options) ?? 'pun'));
+  if (isNumbered && has(/^date\b/) && isGmeColumn) return GME;
+  if (has(/^mtu\b/)) return { name: 'ENTSO-E export', dateOrder: 'dmy' };
+  if (
+    has(/auflosungen$|(?:original|calculated) resolutions$/) ||
+    (has(/^(?:datum von|anfang)$/) && has(/eur mwh/))
+  ) {
+    return { name: 'SMARD', timeZone: 'Europe/Berlin' };
+  }
+  return { name: 'table' };
+}
+
+/** Returns the unit that the file or the option states for a row. */
+function unitReader(
+  table: Table,
+  column: number,
+  given: PriceUnit | undefined,
+): (row: Row) => PriceUnit | undefined {
+  const name = table.names[column]!;
+  const unitColumn = findColumn(
+    table,
+    /^(?:price )?(?:units?|unita|unite|unidad|einheit|eenheid|uom)(?: of measure\w*| di misura)?$/,
+  );
+  const currencyColumn = findColumn(table, /^(?:currency|valuta|wahrung|devise|moneda)(?: code| unit)?$/);
+  const title = table.titles
+    .filter((text) => currencyIn(text) !== undefined || /(?:\/|per )[km]wh/i.test(text))
+    .join(' ');
+  const known = new Map<string, PriceUnit | undefined>();
+  return (row) => {
+    const currency = textAt(row, currencyColumn);
+    const label = `${currencyBeside(textAt(row, column))} ${currency} ${textAt(row, unitColumn)}`.trim();
+    if (!known.has(label)) {
+      if (/^[A-Z]{3}$/.test(currency)) checkCurrency(currency, row.line);
+      checkCurrency(currencyIn(label), row.line);
+      const own = `${name} ${label}`.trim();
+      // A title in cents also applies to a column that only says "per kWh".
+      const labels = currencyIn(own) === undefined ? [`${own} ${title}`.trim()] : [own, title];
+      known.set(label, statedUnit(labels, given, label === '' ? table.headerLine : row.line));
+    }
+    return known.get(label);
+  };
+}
+
+function notesOn(table: Table, isUnitAssumed: boolean): string[] {
+  const notes: string[] = [];
+  if (isUnitAssumed)
+    notes.push(`the file states no unit, so EUR/MWh is assumed; set another with ${optionName('priceUnit')}`);
+  const { skippedLines } = table;
+  if (skippedLines.length > 0) {
+    const more = skippedLines.length > MAX_LINES_NOTED ? ', ...' : '';
+    notes.push(
+      `lines skipped as comments or totals: ${skippedLines.slice(0, MAX_LINES_NOTED).join(', ')}${more}`,
+    );
+  }
+  const local = valuesOf(table, findColumn(table, /^sequence$/)).find((sequence) => /[2-9]/.test(sequence));
+  if (local !== undefined) notes.push(`the file lacks the coupled auction, so "${local}" is used`);
+  return notes;
+}
+
+/** A row without a price is a gap. Throws TableError. */
+export function tablePrices(grid: Grid, options: PriceReadOptions, knownFormat?: Format): PriceFileContent {
+  const { table, zone } = selectRows(findTable(grid), options);
+  const columns = findTimeColumns(table);
+  const format = knownFormat ?? recognize(table, columns, options);
+  const column = choosePriceColumn(table, columns.all, options, zone);
+  const name = table.names[column] || String(column + 1);
+  const unitAt = unitReader(table, column, options.priceUnit);
+  const entries = readNumbers(table, column, options.priceDecimalMark).flatMap((value, index) =>
+    value === null ? [] : [{ index, value, unit: unitAt(table.rows[index]!) ?? format.unit }],
+  );
+  if (entries.length === 0) {
+    throw new TableError(
+      table.rows[0]!.line,
+      `the column "${name}" holds no prices`,
+      `export a period with prices, or choose another column with ${optionName('priceColumn')}`,
+    );
+  }
+  const unitless = entries.filter(({ unit }) => unit === undefined).map(({ value }) => value);
+  checkAssumedUnit(unitless, table.headerLine);
+  const axis = readTimeAxis(
+    table,
+    columns,
+    { timeZone: options.priceTimeZone, dateOrder: options.priceDateOrder },
+    format,
+  );
+  const prices = entries.map(({ index, value, unit = 'EUR/MWh' }) => {
+    const { line } = table.rows[index]!;
+    const { startMs, lengthMs } = axis.periodAt(index);
+    return {
+      line,
+      startUtcMs: startMs,
+      lengthMs,
+      priceMicroEurPerKwh: priceOf(value * EUR_PER_MWH[unit], line),
+    };
+  });
+  return {
+    format: `${format.name} (${grid.description})`,
+    column: name,
+    zone: zone ?? zoneNamedIn(name) ?? table.names.find((heading) => heading.startsWith('BZN|')) ?? null,
+    unit: [...new Set(entries.map(({ unit = 'EUR/MWh' }) => unit))].join(', '),
+    timeZone: axis.timeZone,
+    notes: notesOn(table, unitless.length > 0),
+    prices: ordered(prices),
+  };
+}
