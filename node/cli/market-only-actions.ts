@@ -1,5 +1,4 @@
 /** What `simulate run --market-only` does; loaded when it is called. */
-import { presetOf, readConfig } from '../../testnet/configured.ts';
 import type { SizingName } from '../agent/sizing.ts';
 import { csvText } from '../files/csv-output.ts';
 import { installHasher } from '../host/hasher.ts';
@@ -36,23 +35,16 @@ import {
 } from './market-only-community.ts';
 import { createFigureBook } from './market-only-figures.ts';
 import { jsonText, makeOutFolder, writeOutFiles } from './market-only-files.ts';
-import { checkSteps } from './options.ts';
 import { fieldLines, kwhText, moneyText, priceText, printJson, printLine, printNote } from './output.ts';
 import type { FigureData } from './report-data.ts';
+import { loadSimulateInput, type PriceReplay, type SimulateArguments } from './simulate-input.ts';
 
-export interface MarketOnlyArguments {
-  /** Undefined: turin-100, with a configuration polito-2025. */
-  preset: string | undefined;
-  config?: string | undefined;
-  steps: number | undefined;
-  seed: string;
+export interface MarketOnlyArguments extends SimulateArguments {
   /** Undefined: as the preset's studies have it. */
   forecast: 'own' | 'perfect' | undefined;
   sizing: SizingName | undefined;
   battery: DispatcherName | undefined;
   replay: boolean;
-  out: string;
-  json: boolean;
 }
 
 /** What the folder's summary.json says; money is decimal nanoEUR. */
@@ -62,6 +54,8 @@ export interface MarketOnlySummary {
   seed: string;
   steps: number;
   members: number;
+  /** Present with `--prices`. */
+  priceSource?: PriceReplay['source'];
   forecast: 'own' | 'perfect';
   sizing: SizingName;
   battery: DispatcherName;
@@ -87,9 +81,6 @@ export interface MarketOnlySummary {
   /** Members whose bill is at most what the aggregator alone would have cost. */
   membersNotWorse: number;
 }
-
-const DEFAULT_PRESET = 'turin-100';
-const CONFIGURED_PRESET = 'polito-2025';
 
 interface Studied {
   summary: MarketOnlySummary;
@@ -289,20 +280,18 @@ function summaryLines(summary: MarketOnlySummary): string[] {
   ]);
 }
 
-/** `simulate run --market-only`. Throws OUT_FOLDER, PRESET_UNKNOWN, CONFIG_*, USAGE. */
+/** `simulate run --market-only`. Throws OUT_FOLDER, PRESET_UNKNOWN, CONFIG_*, PRICE_*, USAGE. */
 export async function runMarketOnly(args: MarketOnlyArguments): Promise<void> {
-  checkSteps(args.steps);
-  const config = readConfig(args.config);
-  const preset = args.preset ?? (config === null ? DEFAULT_PRESET : CONFIGURED_PRESET);
-  presetOf({ preset, config });
+  const { preset, config, prices } = await loadSimulateInput(args);
   const folder = makeOutFolder(args.out);
   const startedMs = performance.now();
   await installHasher();
   const nature = createNatureThread();
-  const community = studyCommunity({ preset, config, seed: args.seed, steps: args.steps }, nature.draw);
+  const community = studyCommunity({ ...args, preset, config, priceAt: prices?.stepPriceAt }, nature.draw);
   const studied = await withInterrupt((signal) =>
     study(community, { ...args, reached: nature.reached }, signal),
   ).finally(nature.close);
+  if (prices !== null) studied.summary.priceSource = prices.source;
   const print = args.json ? printNote : printLine;
   const paths = writeOutFiles(folder, filesOf(studied));
   for (const line of [...summaryLines(studied.summary), ...paths]) print(line);

@@ -8,10 +8,11 @@ import { NODE_BATTERY, type StudyBattery } from '../host/simulation/market-only/
 import { drawNature, type Nature, type NatureOptions } from '../host/simulation/market-only/nature.ts';
 import { AUCTION_RULES } from '../market/clearing/auction.ts';
 import { OBJECTIVE_RULES } from '../market/policies/objectives.ts';
+import { calendarMs } from '../market/windows.ts';
 import { householdPeakW } from '../metering/home/thermal.ts';
 import type { Preset } from '../protocol/presets/interface.ts';
 import type { Genesis, Member } from '../protocol/types.ts';
-import { WattmeshError } from '../util/errors.ts';
+import { assert, WattmeshError } from '../util/errors.ts';
 import { deriveSeed } from '../util/rng.ts';
 import { drawCommunity } from './drawn-community.ts';
 
@@ -47,6 +48,8 @@ export interface StudyChoice {
   readonly seed: string;
   /** Undefined: as the preset or the configuration says. */
   readonly steps: number | undefined;
+  /** Wholesale price by step start, microEUR/kWh; must cover every step. Default: synthetic prices. */
+  readonly priceAt?: ((calendarMs: number) => number | null) | undefined;
 }
 
 /**
@@ -54,7 +57,7 @@ export interface StudyChoice {
  * Throws PRESET_UNKNOWN, CONFIG_KEY_UNKNOWN, CONFIG_INVALID.
  */
 export function studyCommunity(
-  { preset: name, config, seed, steps }: StudyChoice,
+  { preset: name, config, seed, steps, priceAt }: StudyChoice,
   draw: (options: NatureOptions) => Nature = drawNature,
 ): StudiedCommunity {
   const { preset, manifest, genesis: drawn } = drawCommunity(name, seed, config);
@@ -68,6 +71,13 @@ export function studyCommunity(
     feedsSeed: deriveSeed(BigInt(seed), 'weather'),
     householdSeeds,
   });
+  if (priceAt !== undefined) {
+    for (let step = 0; step < nature.steps; step++) {
+      const price = priceAt(calendarMs(drawn, step));
+      assert(price !== null, `no wholesale price for step ${step}`);
+      nature.wholesaleMicroEurPerKwh[step] = price;
+    }
+  }
   const genesis: Genesis = {
     ...drawn,
     // Nobody of a study looks at another's order, so sealing it would change nothing but the number of blocks.

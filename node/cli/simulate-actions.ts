@@ -1,6 +1,5 @@
 /** What the simulate verbs do; loaded when one is called. */
 import { type ChainData, collectFrom } from '../../testnet/collect.ts';
-import { CONFIGURED_PRESET, presetOf, readConfig } from '../../testnet/configured.ts';
 import { blockchainCsv, type FlowsOf, type MinerPower, prosumerCsv } from '../../testnet/csv.ts';
 import { askCalendar } from '../../testnet/export.ts';
 import { kpisCsv, runKpis } from '../../testnet/kpis.ts';
@@ -11,6 +10,7 @@ import { type Summary, summarise, summaryLines } from '../../testnet/summary.ts'
 import type { Check, NodeVerdict } from '../../testnet/verify.ts';
 import { FLOOR_TARGET, workOf } from '../consensus/target.ts';
 import { installHasher } from '../host/hasher.ts';
+import { createSyntheticObservations } from '../host/oracle.ts';
 import {
   createHouseholdRun,
   type HouseholdNode,
@@ -23,26 +23,20 @@ import { WattmeshError } from '../util/errors.ts';
 import { deriveSeed } from '../util/rng.ts';
 import { withInterrupt } from './interrupt.ts';
 import { makeOutFolder, writeOutFiles } from './market-only-files.ts';
-import { checkSteps } from './options.ts';
 import { printJson, printLine, printNote } from './output.ts';
+import { loadSimulateInput, type PriceReplay, type SimulateArguments } from './simulate-input.ts';
 import { communityOf } from './simulated-community.ts';
 
-export interface SimulateRunArguments {
-  /** Undefined: turin-100, with a configuration polito-2025. */
-  preset: string | undefined;
-  /** File of the seed's shape. */
-  config?: string | undefined;
-  steps: number | undefined;
-  seed: string;
+export interface SimulateRunArguments extends SimulateArguments {
   /** File of an own negotiation strategy, and the one member that uses it (default: all). */
   strategy?: string | undefined;
   strategyMember?: string | undefined;
-  out: string;
-  json: boolean;
 }
 
 /** The summary of a testnet's run, and what only a simulation can say. */
 export interface SimulationSummary extends Summary {
+  /** Present with `--prices`. */
+  priceSource?: PriceReplay['source'];
   simulation: {
     /** Virtual time that passed. */
     durationMs: number;
@@ -61,7 +55,6 @@ export interface SimulationSummary extends Summary {
 
 /** Several times what a simulated disk takes for a block. */
 const DISK_REST_MS = 50;
-const DEFAULT_PRESET = 'turin-100';
 /** Part of a spacing that passes before a block may follow, and hash rate over what the floor then asks for. */
 const SPACING_LEFT = 0.9;
 const ABOVE_FLOOR = 2;
@@ -95,6 +88,15 @@ function withStrategy(nodes: HouseholdNode[], strategy: MemberStrategy | null): 
   const uses = (node: HouseholdNode) => member === null || node.config.member === member;
   if (!nodes.some(uses)) throw noMember(member!);
   return nodes.map((node) => (uses(node) ? { ...node, strategy: use } : node));
+}
+
+/** Oracles report the file's prices and the seeded climate. */
+function withPrices(nodes: HouseholdNode[], prices: PriceReplay | null): HouseholdNode[] {
+  if (prices === null) return nodes;
+  return nodes.map((node) => {
+    const synthetic = createSyntheticObservations(BigInt(node.config.feeds.seed));
+    return { ...node, observations: { ...synthetic, wholesaleMicroEurPerKwhAt: prices.stepPriceAt } };
+  });
 }
 
 /** What a member with an own strategy decided, and why. */
@@ -258,12 +260,13 @@ export async function simulateCommunity(
     steps: number | undefined;
     seed: string;
     strategy?: MemberStrategy | null;
+    prices?: PriceReplay | null;
   },
   signal: AbortSignal,
 ): Promise<SimulatedBooks> {
   await installHasher();
   const { preset, document, nodes: plain } = communityOf(given.preset, given.seed, given.config ?? null);
-  const nodes = withStrategy(plain, given.strategy ?? null);
+  const nodes = withStrategy(withPrices(plain, given.prices ?? null), given.strategy ?? null);
   const steps = given.steps ?? preset.steps;
   const hashesPerSecond = floorHashesPerSecond(preset);
   const seed = deriveSeed(BigInt(given.seed), 'simulation');
@@ -295,6 +298,7 @@ export async function simulateCommunity(
       blocksMined: miners.mined,
       blocksStale: miners.stale,
     }),
+    ...(given.prices && { priceSource: given.prices.source }),
     simulation: {
       durationMs: run.simulation.nowMs(),
       traceHash: run.simulation.traceHash(),
@@ -326,16 +330,13 @@ export async function simulateCommunity(
   };
 }
 
-/** `simulate run`. Throws CHECK_FAILED after the files are written, OUT_FOLDER, PRESET_UNKNOWN, CONFIG_*, USAGE. */
+/** `simulate run`. Throws CHECK_FAILED after the files are written, OUT_FOLDER, PRESET_UNKNOWN, CONFIG_*, PRICE_*, USAGE. */
 export async function run(args: SimulateRunArguments): Promise<void> {
-  checkSteps(args.steps);
-  const config = readConfig(args.config);
-  const preset = args.preset ?? (config === null ? DEFAULT_PRESET : CONFIGURED_PRESET);
-  presetOf({ preset, config });
+  const { preset, config, prices } = await loadSimulateInput(args);
   const folder = makeOutFolder(args.out);
   const startedMs = performance.now();
   const strategy = strategyOf(args);
-  const given = { ...args, preset, config, strategy };
+  const given = { ...args, preset, config, strategy, prices };
   const { summary, files } = await withInterrupt((signal) => simulateCommunity(given, signal)).finally(() =>
     strategy?.use.close(),
   );
@@ -353,7 +354,7 @@ export async function run(args: SimulateRunArguments): Promise<void> {
   throw new WattmeshError({
     code: 'CHECK_FAILED',
     message: failed.map((check) => `${check.name}: ${check.detail}`).join('; '),
-    remedy: `the same seed shows it again: wattmesh simulate run --preset ${summary.preset}${args.config === undefined ? '' : ` --config ${args.config}`} --steps ${summary.steps} --seed ${summary.seed} --out DIR`,
+    remedy: `to reproduce the failure, run the same command again (seed ${summary.seed})`,
   });
 }
 

@@ -2,6 +2,7 @@
 
 import type { Argv } from 'yargs';
 import { checkSeed } from '../options.ts';
+import { withPriceReplayOptions } from '../price-options.ts';
 import { compareCommand } from './simulate-compare.ts';
 import { manipulationCommand } from './simulate-manipulation.ts';
 import { objectivesCommand } from './simulate-objectives.ts';
@@ -47,7 +48,7 @@ function runCommand(y: Argv): Argv {
     'a community trades in virtual time; its books are the same for the same seed',
     (options) =>
       withMarketOnly(
-        options
+        withPriceReplayOptions(options)
           .option('preset', {
             type: 'string',
             describe: 'kind of community (default: turin-100; with --config polito-2025)',
@@ -85,6 +86,7 @@ function runCommand(y: Argv): Argv {
         .option('json', { type: 'boolean', default: false, describe: 'the summary as JSON on stdout' })
         .example('$0 simulate run --out ./books', 'a day of 100 prosumers, ten of them mining')
         .example('$0 simulate run --market-only --steps 8760 --out ./year', 'the market of a year')
+        .example('$0 simulate run --prices pun.csv.gz --date 2024-08-15 --out ./books', 'with real prices')
         .example('$0 simulate run --config ./config.json --out ./books', 'as the file describes it')
         .example('$0 simulate run --preset demo --steps 3 --seed 7 --out ./books', 'smaller and shorter')
         .example(

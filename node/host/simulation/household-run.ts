@@ -12,6 +12,7 @@ import type { Rng } from '../../util/rng.ts';
 import { loadVerifier } from '../crypto.ts';
 import { installHasher } from '../hasher.ts';
 import type { MemberKeys, MemberServices } from '../member-services.ts';
+import type { ObservationSource } from '../oracle.ts';
 import { createSimulation, type Simulation } from '../simulation.ts';
 import { createAccess, createCall } from './household-access.ts';
 import { recognisingVerifier } from './household-keys.ts';
@@ -27,6 +28,8 @@ export interface HouseholdNode {
   peerId: string;
   /** Negotiates for this member; absent: what its configuration names. */
   strategy?: NegotiationStrategy | undefined;
+  /** Source of this node's oracle reports. Default: the seeded climate and prices. */
+  observations?: ObservationSource;
 }
 
 export interface HouseholdRunOptions {

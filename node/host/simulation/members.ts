@@ -102,18 +102,16 @@ export function createSimMembers(given: SimMembersOptions): SimMembers {
   const { nodes, machineOf, verifier, simulation, genesis } = given;
   const deliveries = nodes.map((): DeliveredStep[] => []);
   const meter = createNegotiationMeter(() => simulation().nowMs());
-  const members = nodes.map(({ config, keys, strategy }, node): SimMember => {
+  const members = nodes.map(({ peerId: _, ...household }, node): SimMember => {
     const machine = () => simulation().machines[machineOf[node]!]!;
     const services = createMemberServices({
-      config,
+      ...household,
       genesis,
-      keys,
       verifier,
       file: createMemoryFile(deliveries[node]!),
       sealed: createMemorySealed(genesis, node),
       core: () => machine().core!,
       submit: (transactions) => submitAll(simulation(), machineOf[node]!, transactions),
-      strategy,
       ports: meter.watch({
         self: () => ({ peerId: String(node), addresses: [] }),
         publish(topic, bytes) {
@@ -137,7 +135,7 @@ export function createSimMembers(given: SimMembersOptions): SimMembers {
         nowMs: () => wallMs(machine()),
       }),
     });
-    return { services, topics: topicsOf(genesis, config), machine: machineOf[node]!, tickId: 0 };
+    return { services, topics: topicsOf(genesis, household.config), machine: machineOf[node]!, tickId: 0 };
   });
 
   const served = servedBy(machineOf);
