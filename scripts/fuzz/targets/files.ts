@@ -9,9 +9,8 @@ import { loadWholesaleFile } from '../../../node/feeds/wholesale/load.ts';
 import { priceSeries } from '../../../node/feeds/wholesale/series.ts';
 import { readJsonFile } from '../../../node/host/files.ts';
 import { createHouseholdFile } from '../../../node/host/household-file.ts';
-import { createBlockContext } from '../../../node/market/context.ts';
 import { totalBalanceNanoEur } from '../../../node/market/ledger.ts';
-import { runDuePhases } from '../../../node/market/pipeline.ts';
+import { executeBlock } from '../../../node/market/pipeline.ts';
 import { createHousehold } from '../../../node/metering/household.ts';
 import { encode } from '../../../node/protocol/codec.ts';
 import { genesisFromJson, genesisToJson } from '../../../node/protocol/genesis-file.ts';
@@ -124,10 +123,7 @@ function runGenesis(genesis: Genesis): void {
     const clockMs = genesis.timeMs + firstStepDelayMs + step * stepMs;
     const genesisRoot = state.genesisRoot;
     const at = { clockMs, height: step + 1, author: 0 };
-    const context = createBlockContext({ genesis, genesisRoot, state: state.fork(), ...at });
-    runDuePhases(context);
-    context.ledger.flush();
-    state = context.state;
+    state = executeBlock({ genesis, genesisRoot, state: state.fork(), ...at }, () => null).state;
     promise(totalBalanceNanoEur(state) === 0n, 'the balances do not sum to zero');
   }
   state.root();
