@@ -37,6 +37,11 @@ const configAt = (root: string) =>
   NodeConfig.parse(JSON.parse(readFileSync(dataFolder(root).config, 'utf8')));
 
 describe('the data folder of a machine', () => {
+  it('listens on IPv6 when its peers dial an IPv6 address', async () => {
+    await writeMachineFolder(optionsOf('n01', { hosts: '2001:db8::{n}' }));
+    expect(configAt(join(dir, 'n01')).p2p.host).toBe('::');
+  });
+
   it('holds the genesis and keys that a testnet of the same options has', async () => {
     const manifest = createManifest({
       preset: 'demo',

@@ -105,7 +105,7 @@ function machineConfig(
   const names = [node.name, ...(isIP(host) === 0 ? [host.toLowerCase()] : []), ...options.allowedHosts];
   return NodeConfig.parse({
     ...plain,
-    p2p: { ...plain.p2p, host: '0.0.0.0', port: options.p2pPort },
+    p2p: { ...plain.p2p, host: isIP(host) === 6 ? '::' : '0.0.0.0', port: options.p2pPort },
     rpc: {
       host: options.rpcHost,
       port: options.rpcPort,
