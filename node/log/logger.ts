@@ -1,5 +1,6 @@
 /** JSON lines per node, by pino. */
-import { type Logger, pino } from 'pino';
+import { type Logger, type LoggerOptions, pino } from 'pino';
+import { mapStack } from './source-maps.ts';
 
 export type { Logger };
 
@@ -10,10 +11,30 @@ const SECRETS = ['keys', 'privateKey', 'token', 'seed', 'password', 'secret'].fl
   `*.*.${name}`,
 ]);
 
+/** Gives the error of a fatal line, and its causes, source locations. */
+const hooks: NonNullable<LoggerOptions['hooks']> = {
+  logMethod(args, method, level) {
+    const error = (args[0] as { err?: unknown } | undefined)?.err;
+    if (level === this.levels.values.fatal && error instanceof Error) {
+      const chain = new Set([error]);
+      for (const link of chain) {
+        link.stack &&= mapStack(link.stack);
+        if (link.cause instanceof Error) chain.add(link.cause);
+      }
+    }
+    method.apply(this, args);
+  },
+};
+
 /** Writes to a file, synchronously: the last lines before a crash are the ones that matter. */
 export function createLogger(options: { path: string; level: string; node: string }): Logger {
   return pino(
-    { level: options.level, base: { node: options.node }, redact: { paths: SECRETS, censor: '[secret]' } },
+    {
+      level: options.level,
+      base: { node: options.node },
+      redact: { paths: SECRETS, censor: '[secret]' },
+      hooks,
+    },
     pino.destination({ dest: options.path, sync: true, mkdir: true }),
   );
 }
