@@ -1,13 +1,24 @@
 /**
  * Bundles the programs into dist/: the command line, the daemon, the threads of the miner, of a user's strategy, of price
- * weights and of a study's homes, and the dashboard.
+ * weights and of a study's homes, the library and the dashboard.
  *
- * Usage: node scripts/build.mjs [--force]
+ * Usage: node scripts/build.mjs [--force] [--package]
  *
+ * --package also writes the library's type declarations.
  * Does nothing when dist/ was built from the same sources. `ensureBuilt` does the same for other scripts and tests.
  */
+import { execFileSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { licencesText, packageOf } from './licences.mjs';
@@ -19,6 +30,7 @@ const STAMP = join(DIST, 'build.json');
 /** Program in dist/ -> its entry point. What a program loads only when it is needed lies in parts beside it. */
 const PROGRAMS = {
   wattmesh: 'node/cli/main.ts',
+  library: 'node/library/index.ts',
   'node-main': 'node/host/daemon.ts',
   'miner-worker': 'node/miner/worker.ts',
   'strategy-worker': 'node/host/strategy-worker.ts',
@@ -27,9 +39,11 @@ const PROGRAMS = {
 };
 /** In dist/: the licences of the packages that are in the bundles. */
 export const LICENCES = 'THIRD-PARTY-LICENSES.txt';
-const PART = /^part-.*\.mjs$/;
+const PART = /^part-.*\.mjs(\.map)?$/;
 /** Programs that run while dist/ is built anew may still load parts of before. */
 const KEEP_PARTS_MS = 24 * 3_600_000;
+/** Node reads the map of every module that it loads, so this is off unless requested. */
+const DEBUG_MAPS = 'if (process.env.WATTMESH_DEBUG) process.setSourceMapsEnabled(true);';
 /**
  * What starts the daemon: runtimes that can keep compiled code between starts (Node 22 and later) do so, which saves a
  * quarter of a start's CPU.
@@ -37,10 +51,12 @@ const KEEP_PARTS_MS = 24 * 3_600_000;
 const NODE_BOOT = `import module from 'node:module';
 import { fileURLToPath } from 'node:url';
 module.enableCompileCache?.(fileURLToPath(new URL('./compile-cache', import.meta.url)));
+${DEBUG_MAPS}
 await import('./node-main.mjs');
 `;
 /** The command line as a program of its own, for processes that start others without a checkout around them. */
-const CLI_BOOT = `import { main } from './wattmesh.mjs';
+const CLI_BOOT = `${DEBUG_MAPS}
+const { main } = await import('./wattmesh.mjs');
 await main(process.argv.slice(2));
 `;
 /** Compiled code: found in node_modules at run time, and partly optional. */
@@ -89,7 +105,7 @@ function contentHash(files) {
 function readStamp() {
   try {
     const stamp = JSON.parse(readFileSync(STAMP, 'utf8'));
-    const programs = Object.keys(PROGRAMS).map((name) => `${name}.mjs`);
+    const programs = stamp.programs.filter((name) => !PART.test(name));
     for (const file of [...programs, 'dashboard/index.html', LICENCES]) statSync(join(DIST, file));
     return stamp;
   } catch {
@@ -138,6 +154,8 @@ async function bundle([name, entry]) {
     ...bundleOptions,
     entryPoints: { [name]: entry },
     splitting: true,
+    sourcemap: 'linked',
+    sourcesContent: false,
     outdir: DIST,
     outExtension: { '.js': '.mjs' },
     chunkNames: 'part-[hash]',
@@ -190,10 +208,34 @@ function dropOldFiles(outputs) {
   drop(DIST, (name, path) => PART.test(name) && statSync(path).mtimeMs < Date.now() - KEEP_PARTS_MS);
 }
 
-/** The files of dist/ that the programs are made of. */
+/** The files of dist/ that the programs of the latest build are made of, with their source maps. */
 export function programFiles() {
-  const programs = new Set([...Object.keys(PROGRAMS).map((name) => `${name}.mjs`), 'node.mjs', 'cli.mjs']);
-  return readdirSync(DIST).filter((name) => programs.has(name) || PART.test(name));
+  return [...readStamp().programs, 'node.mjs', 'cli.mjs'];
+}
+
+/** Writes dist/types/. Only the package needs it, so `ensureBuilt` does not. */
+export function buildDeclarations() {
+  const script = join(ROOT, 'scripts/build/declarations.ts');
+  execFileSync(process.execPath, ['--import', 'tsx', script], { cwd: ROOT, stdio: 'inherit' });
+}
+
+/**
+ * The error for a checkout without its build tools; null when they are installed. For `npm install -g GIT_URL`, npm
+ * installs none and links the package to a temporary clone that it then deletes, so building anyway would not help.
+ */
+function missingToolsError() {
+  if (existsSync(join(ROOT, 'node_modules/esbuild'))) return null;
+  const { npm_config_global, npm_config_location, npm_config_prefix, _PACOTE_NO_PREPARE_ } = process.env;
+  const isGlobal = npm_config_global === 'true' || npm_config_location === 'global';
+  const url = _PACOTE_NO_PREPARE_?.split('\n').at(-1);
+  if (!isGlobal || url === undefined) return 'the build tools are not installed\nRun: npm ci';
+  const { name, version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+  const quote = (text) => (process.platform === 'win32' ? `"${text}"` : `'${text.replaceAll("'", "'\\''")}'`);
+  const prefix = npm_config_prefix === undefined ? '' : ` --prefix ${quote(npm_config_prefix)}`;
+  return [
+    'npm cannot build a git dependency during a global install; pack it first',
+    `Run: npm pack ${quote(url)} && npm install -g${prefix} ./${name}-${version}.tgz`,
+  ].join('\n');
 }
 
 /** Builds when the sources differ from what dist/ was built from; says whether it did. */
@@ -203,6 +245,7 @@ export async function ensureBuilt(options = {}) {
   const stamp = options.force ? null : readStamp();
   if (stamp?.fingerprint === marks) return { built: false };
   const content = contentHash(files);
+  let programs = stamp?.programs;
   if (stamp?.content !== content) {
     options.onBuild?.();
     mkdirSync(DIST, { recursive: true });
@@ -212,17 +255,26 @@ export async function ensureBuilt(options = {}) {
     outputs.sort((a, b) => isPart(b) - isPart(a));
     for (const { path, content: bytes } of outputs) writeAtomic(path, bytes);
     dropOldFiles(outputs);
+    const names = outputs.filter(({ path }) => dirname(path) === DIST).map(({ path }) => basename(path));
+    programs = [...new Set(names)].filter((name) => name !== LICENCES);
     writeAtomic(join(DIST, 'node.mjs'), NODE_BOOT);
     writeAtomic(join(DIST, 'cli.mjs'), CLI_BOOT);
   }
-  writeAtomic(STAMP, `${JSON.stringify({ fingerprint: marks, content })}\n`);
+  writeAtomic(STAMP, `${JSON.stringify({ fingerprint: marks, content, programs })}\n`);
   return { built: stamp?.content !== content };
 }
 
 async function main() {
+  const missing = missingToolsError();
+  if (missing !== null) {
+    process.stderr.write(`error: ${missing}\n`);
+    process.exitCode = 1;
+    return;
+  }
   const startedMs = performance.now();
   try {
     const { built } = await ensureBuilt({ force: process.argv.includes('--force') });
+    if (process.argv.includes('--package')) buildDeclarations();
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
     process.stdout.write(built ? `built dist/ in ${seconds} s\n` : 'dist/ is up to date\n');
   } catch (error) {

@@ -7,7 +7,7 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ensureBuilt, ROOT } from './build.mjs';
+import { buildDeclarations, ensureBuilt, programFiles, ROOT } from './build.mjs';
 
 const MANIFEST = join(ROOT, 'package.json');
 const KEPT = join(ROOT, 'node_modules/.package.json.kept');
@@ -18,6 +18,8 @@ export function publishedManifest(manifest, versionOf) {
     manifest;
   return {
     ...{ name, version, description, license, type, bin, man, engines, files },
+    types: manifest.types,
+    exports: manifest.exports,
     dependencies: { 'classic-level': versionOf('classic-level') },
     optionalDependencies,
   };
@@ -31,9 +33,15 @@ async function main() {
   const [verb] = process.argv.slice(2);
   if (verb === 'publish') {
     await ensureBuilt();
+    buildDeclarations();
     const text = readFileSync(MANIFEST, 'utf8');
     writeFileSync(KEPT, text);
     const published = publishedManifest(JSON.parse(text), installedVersion);
+    // dist/ also holds parts of earlier builds and the bundles of development scripts.
+    published.files = [
+      ...published.files.filter((pattern) => !pattern.startsWith('dist/*.')),
+      ...programFiles().map((name) => `dist/${name}`),
+    ];
     writeFileSync(MANIFEST, `${JSON.stringify(published, null, 2)}\n`);
   } else if (verb === 'restore') {
     if (existsSync(KEPT)) renameSync(KEPT, MANIFEST);

@@ -25,6 +25,6 @@ it('holds what its manifest names', () => {
   };
   for (const path of [bin.wattmesh, man]) expect(files).toContain(path);
   for (const path of files.filter((name) => !name.startsWith('dist/'))) {
-    expect(existsSync(join(ROOT, path)), path).toBe(true);
+    expect(existsSync(join(ROOT, path.replace(/^!/, ''))), path).toBe(true);
   }
 });

@@ -1,17 +1,19 @@
 /**
- * The published package as a user gets it: packs it, installs it into an empty folder, and starts `npx wattmesh dev`
- * there until the node has a block and a reading of its home's meter. Then it ends it like Ctrl-C, and looks for what
- * is left.
+ * Installs the package as users do, each time into an empty folder: from the tarball, from git, and globally from git.
+ * Each installation starts `wattmesh dev` until the node has a block and a meter reading, and stops it like Ctrl-C. The
+ * tarball, which has the fewest dependencies, also runs a testnet.
  *
- * Usage: node scripts/packed.mjs   (ends with 7 when something of it fails)
+ * Usage: node scripts/packed.mjs [--route tarball|git|global] [--full]   (exit code 7 when a check fails)
+ *
+ * --full runs the testnet from every installation.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { readArguments } from './arguments.mjs';
 
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
@@ -29,7 +31,7 @@ function run(cwd, command, ...words) {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  if (status !== 0) throw new Error(`${command} ${words.join(' ')} ended with ${status}`);
+  if (status !== 0) throw new Error(`${command} ${words.join(' ')} ended with ${status}\n${stdout}`);
   return stdout;
 }
 
@@ -54,9 +56,9 @@ async function until(what, look, child) {
   throw new Error(`never: ${what}`);
 }
 
-async function tryDev(folder) {
+async function tryDev(folder, [command, ...words]) {
   // A group of its own, which gets the signal as a whole, as from a terminal.
-  const child = spawn('npx', ['--no-install', 'wattmesh', 'dev', '--json'], {
+  const child = spawn(command, [...words, 'dev', '--json'], {
     cwd: folder,
     detached: true,
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -85,22 +87,78 @@ async function tryDev(folder) {
   if (await ask(node.url, 'chain_getInfo').catch(() => null)) throw new Error('the node still runs');
 }
 
-async function main() {
-  readArguments(import.meta.url, { options: {} });
-  const folder = mkdtempSync(join(tmpdir(), 'wattmesh-packed-'));
-  try {
+/** The URL of a repository with the working tree as its only commit, so that uncommitted changes are checked too. */
+function snapshot(folder) {
+  const repository = join(folder, 'source.git');
+  run(folder, 'git', 'init', '--quiet', '--bare', repository);
+  const git = ['git', '--git-dir', repository, '--work-tree', ROOT];
+  const identity = ['-c', 'user.name=wattmesh', '-c', 'user.email=wattmesh@example.invalid'];
+  run(ROOT, ...git, 'add', '--all');
+  run(ROOT, ...git, ...identity, 'commit', '--quiet', '--no-gpg-sign', '--message', 'Snapshot');
+  return `git+${pathToFileURL(repository)}`;
+}
+
+function installLocally(folder, source) {
+  run(folder, 'npm', 'install', '--prefix', folder, source);
+  const program = "import { createClient, verifyProof } from 'wattmesh';";
+  writeFileSync(join(folder, 'use.mts'), program);
+  run(folder, join(ROOT, 'node_modules/.bin/tsc'), '--strict', '--noEmit', '--module', 'nodenext', 'use.mts');
+  run(folder, process.execPath, '--input-type=module', '--eval', program);
+  return ['npx', '--no-install', 'wattmesh'];
+}
+
+/** Each installs into `folder` and returns the words that start the command. */
+const ROUTES = {
+  tarball(folder) {
     const [{ filename, size, entryCount }] = JSON.parse(
       run(ROOT, 'npm', 'pack', '--json', '--pack-destination', folder),
     );
     say(`${filename}: ${entryCount} files, ${(size / 1e6).toFixed(1)} MB`);
-    run(folder, 'npm', 'install', '--no-audit', '--no-fund', '--loglevel', 'error', join(folder, filename));
-    await tryDev(folder);
-    say('ok: the package runs in an empty folder');
+    return installLocally(folder, join(folder, filename));
+  },
+  git: (folder) => installLocally(folder, snapshot(folder)),
+  global(folder) {
+    const prefix = join(folder, 'prefix');
+    const words = ['install', '-g', '--prefix', prefix, snapshot(folder)];
+    const { status, stderr } = spawnSync('npm', words, { cwd: folder, encoding: 'utf8' });
+    if (status !== 0) {
+      const remedy = /Run: (npm pack .*)/.exec(stderr)?.[1];
+      if (!remedy?.includes(prefix))
+        throw new Error(`the global install failed without a remedy:\n${stderr}`);
+      say(`following the error message: ${remedy}`);
+      run(folder, 'sh', '-c', remedy);
+    }
+    return [join(prefix, 'bin/wattmesh')];
+  },
+};
+
+async function main() {
+  const { values } = readArguments(import.meta.url, {
+    options: { route: { type: 'string', multiple: true }, full: { type: 'boolean' } },
+  });
+  const scratch = mkdtempSync(join(tmpdir(), 'wattmesh-packed-'));
+  Object.assign(process.env, {
+    XDG_STATE_HOME: join(scratch, 'state'),
+    npm_config_audit: 'false',
+    npm_config_fund: 'false',
+    npm_config_loglevel: 'error',
+    npm_config_prefer_offline: 'true',
+  });
+  try {
+    for (const route of values.route ?? Object.keys(ROUTES)) {
+      if (!Object.hasOwn(ROUTES, route)) throw new Error(`unknown route ${route}: see --help`);
+      const folder = join(scratch, route);
+      mkdirSync(folder);
+      const command = ROUTES[route](folder);
+      await tryDev(folder, command);
+      if (route === 'tarball' || values.full) run(folder, ...command, 'testnet', 'run', '--steps', '2');
+      say(`ok: the ${route} installation runs`);
+    }
   } catch (error) {
     say(`FAILED: ${error.message}`);
     process.exitCode = 7;
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(scratch, { recursive: true, force: true });
   }
 }
 

@@ -30,6 +30,7 @@ async function run() {
       return;
     }
   }
+  if (process.env.WATTMESH_DEBUG) process.setSourceMapsEnabled(true);
   const { main } = await import('../dist/wattmesh.mjs');
   await main(process.argv.slice(2));
 }

@@ -1,0 +1,53 @@
+/** Writes out the types of node/library/rpc-types.ts from the RPC schemas, with their descriptions. */
+import * as z from 'zod';
+import { METHODS } from '../../node/rpc/schema/methods.ts';
+import { TOPIC_DATA } from '../../node/rpc/schema/rpc.ts';
+
+type Schema = z.core.JSONSchema.JSONSchema;
+
+const comment = (text: string | undefined) =>
+  text === undefined ? '' : `/** ${text.replaceAll('*/', '* /')} */\n`;
+const block = (members: string[]) => `{\n${members.join('\n').replaceAll(/^/gm, '  ')}\n}`;
+
+function objectType({ properties = {}, required = [], additionalProperties }: Schema): string {
+  const members = Object.entries(properties as Record<string, Schema>).map(([name, field]) => {
+    const type = required.includes(name) ? `: ${typeOf(field)}` : `?: ${typeOf(field)} | undefined`;
+    return `${comment(field.description)}${JSON.stringify(name)}${type};`;
+  });
+  if (typeof additionalProperties === 'object')
+    members.push(`[key: string]: ${typeOf(additionalProperties)};`);
+  return members.length === 0 ? 'Record<string, never>' : block(members);
+}
+
+function typeOf(schema: Schema): string {
+  // The only recursive schema is z.json().
+  if (schema.$ref !== undefined) return 'Json';
+  const variants = schema.anyOf ?? schema.oneOf;
+  if (variants !== undefined) return variants.map(typeOf).join(' | ');
+  const values = schema.const === undefined ? schema.enum : [schema.const];
+  if (values !== undefined) return values.map((value) => JSON.stringify(value)).join(' | ');
+  if (Array.isArray(schema.type)) return schema.type.map((type) => typeOf({ ...schema, type })).join(' | ');
+  if (schema.prefixItems !== undefined) return `[${(schema.prefixItems as Schema[]).map(typeOf).join(', ')}]`;
+  if (schema.type === 'array') return `Array<${typeOf(schema.items as Schema)}>`;
+  if (schema.type === 'object') return objectType(schema);
+  return schema.type === 'integer' ? 'number' : (schema.type ?? 'unknown');
+}
+
+export function rpcDeclarations(): string {
+  const methods = Object.entries(METHODS).map(([name, { summary, params, result }]) => {
+    const members = [
+      `params: ${typeOf(z.toJSONSchema(params(), { io: 'input' }))};`,
+      `result: ${typeOf(z.toJSONSchema(result()))};`,
+    ];
+    return `${comment(summary)}${JSON.stringify(name)}: ${block(members)};`;
+  });
+  const events = Object.entries(TOPIC_DATA).map(
+    ([topic, data]) => `${topic}: ${typeOf(z.toJSONSchema(data()))};`,
+  );
+  return [
+    'type Json = string | number | boolean | null | Json[] | { [key: string]: Json };',
+    `/** Parameters and result of each JSON-RPC method. */\nexport interface RpcMethods ${block(methods)}`,
+    `/** Event data of each subscription topic. */\nexport interface RpcEvents ${block(events)}`,
+    '',
+  ].join('\n');
+}
