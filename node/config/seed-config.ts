@@ -131,7 +131,10 @@ function parseJson(json: string): unknown {
     const { message } = cause as Error;
     const position = /position (\d+)/.exec(message)?.[1];
     const before = position === undefined ? null : json.slice(0, Number(position));
-    return fail(before === null ? 'file' : `line ${before.split('\n').length}`, `not JSON (${message})`);
+    return fail(
+      before === null ? 'file' : `line ${before.split('\n').length}`,
+      `not JSON (${message.replace(/\s+/g, ' ')})`,
+    );
   }
 }
 

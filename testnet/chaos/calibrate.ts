@@ -1,5 +1,5 @@
 /** How fast this machine is at the moment: seconds measured on a starved one say nothing. */
-import { closeSync, fsyncSync, openSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, fsyncSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
@@ -36,7 +36,7 @@ function diskSyncP99Ms(dir: string): number {
   try {
     for (let i = 0; i < SYNCS; i++) {
       const startMs = performance.now();
-      writeSync(file, block);
+      writeFileSync(file, block);
       fsyncSync(file);
       times.push(performance.now() - startMs);
     }

@@ -21,7 +21,7 @@ export async function flipMiddleBit(path: string): Promise<void> {
   await writeFile(path, bytes);
 }
 
-/** Salvages as version 183d351 did, which turns the log into a table with a Snappy-compressed index. */
+/** Salvages as earlier versions did, which turns the log into a table with a Snappy-compressed index. */
 export async function repairInPlace(data: string): Promise<void> {
   await rm(join(data, 'CURRENT'));
   await repairDb(data);

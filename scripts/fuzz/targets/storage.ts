@@ -14,7 +14,9 @@ import {
   snapshotKey,
   tipKey,
 } from '../../../node/storage/layout.ts';
+import { currentLogNumber } from '../../../node/storage/level-manifest.ts';
 import { decodeRecord, encodeRecord, RECORD_OVERHEAD_BYTES } from '../../../node/storage/record.ts';
+import { decompressSnappy } from '../../../node/storage/snappy.ts';
 import { concatBytes, equalBytes } from '../../../node/util/bytes.ts';
 import { propertyOf } from '../arbitraries.ts';
 import { bytesOfTexts, type OpenTarget, promise, type Target } from '../interface.ts';
@@ -142,7 +144,45 @@ function openKey(): OpenTarget {
   };
 }
 
+function openSnappy(): OpenTarget {
+  return {
+    seeds: [Uint8Array.of(5, 0x04, 0x61, 0x62, 0x0a, 1, 0)],
+    run(input) {
+      if (decompressSnappy(input) === null) return 'refused';
+      promise(decompressSnappy(input.subarray(0, -1)) === null, 'a truncated block is decoded');
+      return 'decoded';
+    },
+  };
+}
+
+function openManifest(): OpenTarget {
+  return {
+    seeds: [Uint8Array.of(0, 0, 0, 0, 1, 0, 2, 2, 0, 0, 0, 0, 1, 0, 4, 9)],
+    run(input) {
+      const logNumber = currentLogNumber(input);
+      promise(Number.isSafeInteger(logNumber) && logNumber >= 0, 'the log number is no file number');
+      return logNumber === 0 ? 'none' : 'found';
+    },
+  };
+}
+
 export const storageTargets: readonly Target[] = [
+  {
+    name: 'storage-snappy',
+    about: 'decompressSnappy: never throws, and refuses a truncated block',
+    maxBytes: 4096,
+    briefRuns: 2000,
+    mustReach: ['decoded', 'refused'],
+    open: openSnappy,
+  },
+  {
+    name: 'storage-manifest',
+    about: 'currentLogNumber: never throws, and returns a file number',
+    maxBytes: 70_000,
+    briefRuns: 1000,
+    mustReach: ['found', 'none'],
+    open: openManifest,
+  },
   {
     name: 'storage-record',
     about: 'decodeRecord: opens exactly what encodeRecord framed for that key; any changed byte is noticed',
