@@ -56,7 +56,7 @@ export function simulatedMeters(choice: HomesChoice, startMs: number): Simulated
   checkChoice(choice);
   const { preset, seed } = choice;
   const config = readConfig(choice.config);
-  const { community } = presetOf({ preset, config });
+  const { community, params } = presetOf({ preset, config });
   const seedOf = (label: string) => deriveSeed(BigInt(seed), label);
   const { nodes } = createManifest({ preset, config, seed, timeMs: startMs, portBase: NO_PORTS });
   const wanted = choice.meters ?? nodes.length;
@@ -66,7 +66,7 @@ export function simulatedMeters(choice: HomesChoice, startMs: number): Simulated
     expectedLoadW,
     clearSkyPvW,
     localTime: centralEuropeanTime,
-    clearnessBpsAt: createClearness(feeds).clearnessBpsAt,
+    clearnessBpsAt: createClearness(feeds, params.calendarStartMs).clearnessBpsAt,
     temperatureAt: createClimate(feeds).temperatureAt,
   };
   return homes.map((home, i): SimulatedMeter => {

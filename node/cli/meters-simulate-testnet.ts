@@ -71,7 +71,7 @@ function openHome(root: string, genesis: Genesis): NodeHome | null {
       expectedLoadW,
       clearSkyPvW,
       localTime: centralEuropeanTime,
-      clearnessBpsAt: createClearness(community).clearnessBpsAt,
+      clearnessBpsAt: createClearness(community, genesis.params.calendarStartMs).clearnessBpsAt,
       temperatureAt: createClimate(community).temperatureAt,
     },
     genesis.params.calendarStartMs,

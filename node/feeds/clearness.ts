@@ -1,64 +1,92 @@
+/** Synthetic cloud cover: each day's clearness is drawn from its month's distribution, then spread over the hours. */
+import { getOrInsert } from '../util/maps.ts';
+import TURIN from './clearness-turin.json' with { type: 'json' };
 import { createAr1 } from './noise.ts';
 
 const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
+const CACHED_DAYS = 64;
 
 /** How much of the clear sky's power arrives, the same for a whole community, integer Bps (10 000 = clear sky). */
 export interface Clearness {
   clearnessBpsAt(utcMs: number): number;
 }
 
-/** Shares of hours to which the quantiles below belong. */
-const SHARES = [0, 0.05, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 0.95, 1];
+/** Written by scripts/fit-clearness.ts. */
+export interface ClearnessModel {
+  /** Autocorrelation of the latent series of days and of hours. */
+  readonly dayPhi: number;
+  readonly hourPhi: number;
+  /** Standard deviation of the hours within a day, in logits. */
+  readonly hourSigma: number;
+  /** January first. */
+  readonly months: readonly {
+    /** Daily yield over clear-sky yield: equally spaced quantiles from minimum to maximum. */
+    readonly dailyBps: readonly number[];
+    /** Share of each UTC hour in the clear-sky yield. */
+    readonly hourBps: readonly number[];
+  }[];
+}
 
-/**
- * Quantiles of PVGIS output over clear-sky output (node/forecast/solar.ts), in hundredths, hours above 0.05 kW/kWp, Turin
- * 2021-2023, for winter (Dec-Feb), spring, summer, autumn; the last is the 99 % quantile.
- */
-const QUANTILES_CENTI: readonly (readonly number[])[] = [
-  [0, 2, 6, 14, 27, 55, 80, 90, 93, 96, 100, 102, 108],
-  [3, 11, 17, 35, 54, 73, 85, 90, 92, 94, 98, 100, 105],
-  [5, 17, 38, 63, 79, 85, 89, 91, 92, 94, 96, 98, 103],
-  [1, 5, 9, 20, 37, 58, 74, 85, 91, 95, 99, 102, 109],
-];
-
-/**
- * Latent weather: a day part (phi 0.65) and an hour part (phi 0.55) with these shares of variance, which reproduce the
- * autocorrelation of the data's normal scores: 0.74 after 1 h, 0.65 after 2 h, 0.52 after 4 h, 0.36 after 24 h.
- */
-const DAY_PHI = 0.65;
-const HOUR_PHI = 0.55;
-const DAY_VARIANCE = 0.45;
+/** No hour exceeds the month's clearest day by more than this. */
+const HEADROOM_BPS = 100;
 
 /** Normal distribution function, logistic approximation (Bowling et al. 2009), error below 0.0002. */
 function normalCdf(z: number): number {
   return 1 / (1 + Math.exp(-1.5976 * z - 0.07056 * z ** 3));
 }
 
-function quantileCenti(utcMs: number, share: number): number {
-  const season = QUANTILES_CENTI[Math.floor(((new Date(utcMs).getUTCMonth() + 1) % 12) / 3)]!;
-  const above = Math.max(
-    1,
-    SHARES.findIndex((bound) => bound >= share),
-  );
-  const part = (share - SHARES[above - 1]!) / (SHARES[above]! - SHARES[above - 1]!);
-  return season[above - 1]! + part * (season[above]! - season[above - 1]!);
+/** Hourly clearness that follows `logits` and whose weighted mean is the month's quantile at `share`. */
+function spread(month: ClearnessModel['months'][number], share: number, logits: readonly number[]): number[] {
+  const { dailyBps, hourBps } = month;
+  const position = share * (dailyBps.length - 1);
+  const below = Math.min(Math.floor(position), dailyBps.length - 2);
+  const meanBps = dailyBps[below]! + (position - below) * (dailyBps[below + 1]! - dailyBps[below]!);
+  const ceilingBps = dailyBps.at(-1)! + HEADROOM_BPS;
+  const hoursAt = (offset: number) => logits.map((logit) => ceilingBps / (1 + Math.exp(-logit - offset)));
+  let offset = 0;
+  // Bisection: the mean rises with the offset.
+  for (let width = 8; width > 0.001; width /= 2) {
+    const excess = hoursAt(offset).reduce((sum, bps, hour) => sum + (bps - meanBps) * hourBps[hour]!, 0);
+    offset += excess > 0 ? -width : width;
+  }
+  return hoursAt(offset);
 }
 
-/** The sky over one community: seeded, readable at any instant, linear between the hours. */
-export function createClearness(communitySeed: bigint): Clearness {
-  const day = createAr1(communitySeed, 'clearness-day', DAY_PHI);
-  const hour = createAr1(communitySeed, 'clearness-hour', HOUR_PHI);
+/**
+ * The sky over one community: seeded, readable at any instant, linear between the hours. The first day of a calendar
+ * that begins at `calendarStartMs` lies between its month's quartiles for every seed, so that a one-day run is typical.
+ * All other days cover the whole distribution.
+ */
+export function createClearness(
+  communitySeed: bigint,
+  calendarStartMs: number | null = null,
+  model: ClearnessModel = TURIN,
+): Clearness {
+  const dayNoise = createAr1(communitySeed, 'clearness-day', model.dayPhi);
+  const hourNoise = createAr1(communitySeed, 'clearness-hour', model.hourPhi);
+  // The UTC day whose noon lies within the first 24 hours.
+  const typicalDay = calendarStartMs === null ? null : Math.round(calendarStartMs / DAY_MS);
+  const days = new Map<number, number[]>();
+  const drawDay = (day: number): number[] => {
+    const share = normalCdf(dayNoise(day));
+    return spread(
+      model.months[new Date(day * DAY_MS).getUTCMonth()]!,
+      day === typicalDay ? 0.25 + share / 2 : share,
+      Array.from({ length: 24 }, (_, hour) => model.hourSigma * hourNoise(24 * day + hour)),
+    );
+  };
   const atHour = (index: number): number => {
-    const latent =
-      Math.sqrt(DAY_VARIANCE) * day(Math.floor(index / 24)) + Math.sqrt(1 - DAY_VARIANCE) * hour(index);
-    return quantileCenti(index * HOUR_MS, Math.min(1, Math.max(0, normalCdf(latent))));
+    const day = Math.floor(index / 24);
+    if (days.size > CACHED_DAYS) days.clear();
+    return getOrInsert(days, day, () => drawDay(day))[index - 24 * day]!;
   };
   return {
     clearnessBpsAt(utcMs) {
       const position = utcMs / HOUR_MS;
       const before = Math.floor(position);
       const share = position - before;
-      return Math.round(100 * (atHour(before) * (1 - share) + atHour(before + 1) * share));
+      return Math.round(atHour(before) * (1 - share) + atHour(before + 1) * share);
     },
   };
 }

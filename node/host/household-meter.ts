@@ -35,7 +35,10 @@ export function homeOf(member: Member): Home {
 }
 
 /** `guide` is asked at every interval that the house lives through. */
-export function buildHousehold(config: NodeConfig, member: Member, guide: () => BatteryGuide | null) {
+export function buildHousehold(
+  { config, genesis, member }: { config: NodeConfig; genesis: Genesis; member: Member },
+  guide: () => BatteryGuide | null,
+) {
   const community = BigInt(config.feeds.seed);
   const { attributes, latitudeMicroDeg, longitudeMicroDeg, pvWp, batteryWh, ...home } = homeOf(member);
   const location = { latitudeMicroDeg, longitudeMicroDeg };
@@ -47,7 +50,7 @@ export function buildHousehold(config: NodeConfig, member: Member, guide: () => 
       clearSkyPvW,
       localTime: centralEuropeanTime,
       battery: (interval) => greedyBattery(interval, guide()),
-      clearnessBpsAt: createClearness(community).clearnessBpsAt,
+      clearnessBpsAt: createClearness(community, genesis.params.calendarStartMs).clearnessBpsAt,
       temperatureAt: createClimate(community).temperatureAt,
     },
   );
@@ -72,7 +75,7 @@ export function createMeter(given: {
 }): Meter {
   const { config, genesis, account, member, agent, file, firstStep } = given;
   let guide: BatteryGuide | null = null;
-  const household = buildHousehold(config, member, () => guide);
+  const household = buildHousehold({ config, genesis, member }, () => guide);
   const saved = file.load();
   if (saved !== null) household.restore(saved.snapshot);
   let readUntil = saved === null ? firstStep : saved.step + 1;

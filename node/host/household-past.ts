@@ -17,8 +17,8 @@ export function pastOf(
   given: { config: NodeConfig; genesis: Genesis; member: Member },
   untilStep: number,
 ): PastStep[] {
-  const { config, genesis, member } = given;
-  const household = buildHousehold(config, member, () => null);
+  const { genesis } = given;
+  const household = buildHousehold(given, () => null);
   const steps = pastStepsOf(genesis);
   return Array.from({ length: steps }, (_, i) => {
     const step = untilStep - steps + i;

@@ -89,7 +89,7 @@ function createWorld(genesis: Genesis, feedsSeed: bigint, fromMs: number): House
     expectedLoadW,
     localTime: once(centralEuropeanTime),
     clearSkyPvW: (system) => (isNight(system.utcMs) ? 0 : clearSkyPvW(system, sun(system.utcMs))),
-    clearnessBpsAt: once(createClearness(feedsSeed).clearnessBpsAt),
+    clearnessBpsAt: once(createClearness(feedsSeed, genesis.params.calendarStartMs).clearnessBpsAt),
     temperatureAt: once(createClimate(feedsSeed).temperatureAt),
     battery: ({ netLoadWh }) => ({
       storedWh: 0,
