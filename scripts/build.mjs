@@ -187,9 +187,33 @@ async function bundleDashboard() {
   };
 }
 
+/** The browser script that `wattmesh report` embeds in its HTML file. */
+async function bundleReportViewer() {
+  const { build } = await import('esbuild');
+  const { outputFiles, metafile } = await build({
+    ...bundleOptions,
+    entryPoints: ['node/charts/browser/report-viewer.ts'],
+    platform: 'browser',
+    format: 'iife',
+    target: 'es2022',
+    banner: {},
+    sourcemap: false,
+    write: false,
+    metafile: true,
+  });
+  return {
+    files: [{ path: join(DIST, 'report-viewer.mjs'), content: outputFiles[0].contents }],
+    inputs: Object.keys(metafile.inputs),
+  };
+}
+
 /** Everything that the sources become, but for what starts it. */
 async function bundleAll() {
-  const bundles = await Promise.all([...Object.entries(PROGRAMS).map(bundle), bundleDashboard()]);
+  const bundles = await Promise.all([
+    ...Object.entries(PROGRAMS).map(bundle),
+    bundleDashboard(),
+    bundleReportViewer(),
+  ]);
   const packages = bundles.flatMap(({ inputs }) => inputs.map(packageOf)).filter((folder) => folder !== null);
   const licences = licencesText(packages.map((folder) => join(ROOT, folder)));
   return [...bundles.flatMap(({ files }) => files), { path: join(DIST, LICENCES), content: licences }];

@@ -1,5 +1,5 @@
 /** The licences of the packages whose code the bundles hold: minified, it carries no notices of its own. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -29,6 +29,7 @@ export function packageOf(path) {
 /** The text for a package that comes without one. Throws where its licence is none of those known here. */
 function usualText({ name, license, author }) {
   if (/\bApache-2\.0\b/.test(license)) return readFileSync(OWN_LICENCE, 'utf8').trim();
+  if (license === 'Unlicense') return 'Dedicated to the public domain: https://unlicense.org';
   if (license === 'MIT')
     return `Copyright (c) ${author?.name ?? author ?? `the authors of ${name}`}\n\n${MIT}`;
   throw new Error(
@@ -41,7 +42,13 @@ export function licencesText(folders) {
   const packagesOf = new Map();
   for (const folder of [...new Set(folders)].sort()) {
     const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-    const files = readdirSync(folder).filter((file) => LICENCE_FILE.test(file));
+    const files = readdirSync(folder)
+      .filter((file) => LICENCE_FILE.test(file))
+      .flatMap((file) =>
+        statSync(join(folder, file)).isDirectory()
+          ? readdirSync(join(folder, file)).map((name) => join(file, name))
+          : file,
+      );
     const texts = files.map((file) => readFileSync(join(folder, file), 'utf8').replaceAll('\r', '').trim());
     const text = texts.length === 0 ? usualText(manifest) : texts.join('\n\n');
     const packages = packagesOf.get(text) ?? new Set();

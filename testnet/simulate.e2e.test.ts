@@ -83,7 +83,7 @@ describe('wattmesh simulate run', () => {
       expect(await wattmesh('report', out)).toMatchObject({ code: 0 });
       const page = readFileSync(join(out, 'report.html'), 'utf8');
       expect(page.match(/<figure>/g)).toHaveLength(15);
-      expect(page).toContain('A study mines nothing');
+      expect(page).toContain('Market studies do not mine');
     },
     LIMIT_MS,
   );

@@ -1,19 +1,20 @@
 /** Figures of a comparison: intervals of the main measures, and how savings are spread over the members. */
+
+import type { IntervalRow } from '../charts/spec.ts';
 import { type CompareDocument, readable, type SchemeTable } from './compare-table.ts';
-import type { Figure } from './report-figures.ts';
-import { type IntervalRow, intervalChart } from './report-svg-rows.ts';
+import { type Figure, figure } from './report-figures.ts';
 
 const PLOTTED: readonly { key: string; title: string }[] = [
-  { key: 'communitySavingsNanoEur', title: 'What the community saves against the grid alone, fund included' },
-  { key: 'localShare', title: 'Share of the purchases that came from members' },
-  { key: 'welfareEfficiencyShare', title: 'Welfare over the greatest possible' },
-  { key: 'valueTappingShare', title: 'Savings over the greatest possible' },
-  { key: 'participationShare', title: 'Members whose bill is at most that of the grid alone' },
-  { key: 'savingsEqualityShare', title: 'Equality of the savings' },
+  { key: 'communitySavingsNanoEur', title: 'Community savings versus grid-only, including the fund' },
+  { key: 'localShare', title: 'Local share of purchases' },
+  { key: 'welfareEfficiencyShare', title: 'Welfare relative to the optimum' },
+  { key: 'valueTappingShare', title: 'Savings relative to the optimum' },
+  { key: 'participationShare', title: 'Members paying no more than their grid-only bill' },
+  { key: 'savingsEqualityShare', title: 'Equality of savings' },
   { key: 'tradesGoodForBothShare', title: 'Trades at least as good as the tariff for both sides' },
-  { key: 'selfConsumptionShare', title: 'PV that the community used itself' },
-  { key: 'selfSufficiencyShare', title: 'Load that the community met itself' },
-  { key: 'peakWh', title: 'Largest exchange with the grid in a step' },
+  { key: 'selfConsumptionShare', title: 'Self-consumption' },
+  { key: 'selfSufficiencyShare', title: 'Self-sufficiency' },
+  { key: 'peakWh', title: 'Peak grid exchange per step' },
 ];
 
 function rowsOf(document: CompareDocument, key: string): { unit: string; rows: IntervalRow[] } {
@@ -37,7 +38,7 @@ function quantile({ measures }: SchemeTable, key: string): number | null {
 }
 
 function spreadFigure(document: CompareDocument): Figure {
-  const title = "How the members' savings are spread";
+  const title = 'Distribution of member savings';
   const rows = document.schemes.map((scheme): IntervalRow => {
     const [low, quarter, middle, threeQuarters, high] = [
       'savingP05NanoEur',
@@ -50,13 +51,9 @@ function spreadFigure(document: CompareDocument): Figure {
       quarter == null || threeQuarters == null ? {} : { inner: { low: quarter, high: threeQuarters } };
     return { name: scheme.name, low: low ?? null, middle: middle ?? null, high: high ?? null, ...inner };
   });
-  return {
-    name: 'compare-savings-spread',
-    title,
-    caption:
-      'Grid-only bill less bill, EUR per member over the run: 5th to 95th percentile, the middle half thicker, the median as a point; means over the seeds.',
-    svg: intervalChart(title, 'EUR', rows),
-  };
+  const caption =
+    'Grid-only bill minus actual bill per member, averaged over seeds. Line: 5th to 95th percentile; bar: interquartile range; dot: median.';
+  return figure('compare-savings-spread', title, caption, { kind: 'intervals', unit: 'EUR', rows });
 }
 
 function kebab(key: string): string {
@@ -65,13 +62,8 @@ function kebab(key: string): string {
 
 export function compareFigures(document: CompareDocument): Figure[] {
   const plotted = PLOTTED.map(({ key, title }): Figure => {
-    const { unit, rows } = rowsOf(document, key);
-    return {
-      name: `compare-${kebab(key)}`,
-      title,
-      caption: `Mean over ${document.seeds.length} communities with its 95 % confidence interval.`,
-      svg: intervalChart(title, unit, rows),
-    };
+    const caption = `Mean over ${document.seeds.length} communities with its 95 % confidence interval.`;
+    return figure(`compare-${kebab(key)}`, title, caption, { kind: 'intervals', ...rowsOf(document, key) });
   });
   return [...plotted, spreadFigure(document)];
 }

@@ -1,5 +1,6 @@
 /** The table of a comparison: every measure of every scheme with its confidence interval, and paired differences. */
 import type { SizingName } from '../agent/sizing.ts';
+import { numberText } from '../charts/text.ts';
 import { type CsvCell, csvText } from '../files/csv-output.ts';
 import { whyEmpty } from '../market/kpi/empty-kpis.ts';
 import { KPI_CATALOGUE, KPI_KEYS } from '../market/kpi/kpi-table.ts';
@@ -15,7 +16,6 @@ import {
   type WorseOff,
 } from './compare-run.ts';
 import type { DispatcherName } from './market-only-community.ts';
-import { numberText } from './report-svg.ts';
 
 type SchemeResult = SchemeRuns['results'][number];
 

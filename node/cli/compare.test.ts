@@ -179,17 +179,19 @@ describe('simulate compare', () => {
 });
 
 describe('report', () => {
-  it('makes one page of a comparison that fetches and runs nothing', async () => {
+  it('makes one page of a comparison that fetches nothing and runs only the chart viewer', async () => {
     const { comparison, document } = await compared();
     writeFileSync(join(folder, 'compare.json'), jsonText(document));
     writeFileSync(join(folder, 'figures.json'), jsonText(comparison.figures));
-    await report({ folder, out: undefined });
+    await report({ folder, out: undefined }, () => 'viewer()');
     const page = readFileSync(join(folder, 'report.html'), 'utf8');
-    expect(page).not.toMatch(/<script|https?:|src=|@import|url\(/);
+    expect(page.replace('<script>viewer()</script>', '')).not.toMatch(
+      /<script|https?:|src=|@import|url\((?!#)/,
+    );
     expect(page.match(/<figure>/g)).toHaveLength(15 + compareFigures(document).length);
     expect(page).toContain('mid-market-rate + maximise-p2p: the community saved');
-    expect(page).toContain('A study mines nothing');
-    expect(page).not.toContain('There are no figures of load');
+    expect(page).toContain('Market studies do not mine');
+    expect(page).not.toContain('figures are unavailable');
     rmSync(join(folder, 'compare.json'));
   });
 
@@ -239,16 +241,19 @@ describe('report', () => {
       loadMeanWh: 300,
       pvMeanWh: null,
     });
-    await report({ folder: run, out: join(run, 'page.html') });
+    await report({ folder: run, out: join(run, 'page.html') }, () => 'viewer()');
     const page = readFileSync(join(run, 'page.html'), 'utf8');
     expect(page).toContain('2 members traded 0.500 kWh with each other at 0.1000 EUR/kWh');
     expect(page).toContain('bought 0.250 kWh from the grid');
-    expect(page).toContain('66.7 % of what they bought came from members');
+    expect(page).toContain('66.7 % of purchased energy came from members');
     expect(page).toContain('x &lt;b&gt;');
     expect(page).toContain('<tr><td>importWh (kWh)</td><td>0.75</td></tr>');
     expect(page).toContain('<tr><td>pvWh (kWh)</td><td>only the household knows it');
     expect(page).not.toMatch(/NaN|undefined/);
     expect(readdirSync(run)).toContain('page.html');
+    const stats = join(run, 'prosumer_stats.csv');
+    writeFileSync(stats, readFileSync(stats, 'utf8').replace('51000000', '"51,000,000"'));
+    expect(() => readReportInput(run)).toThrow('row 2, column money_balance_nano_eur: expected a number');
   });
 
   it('says what is missing or damaged', async () => {

@@ -1,13 +1,21 @@
-/** What `report` does; loaded when it is called. */
+/** Implements `wattmesh report`. */
+import { readFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { makeOutFolder, writeOutFiles } from './market-only-files.ts';
 import { printLine } from './output.ts';
+import { nodeScriptPath } from './paths.ts';
 import { reportPage } from './report-page.ts';
 import { readReportInput } from './report-read.ts';
 
-/** Throws REPORT_NOT_FOUND, REPORT_INPUT, OUT_FOLDER. */
-export async function report(args: { folder: string; out: string | undefined }): Promise<void> {
-  const page = reportPage(readReportInput(args.folder));
+const bundledViewer = (): string =>
+  readFileSync(join(dirname(nodeScriptPath()), 'report-viewer.mjs'), 'utf8');
+
+/** Throws REPORT_NOT_FOUND, REPORT_INPUT, OUT_FOLDER, BUILD_MISSING. */
+export async function report(
+  args: { folder: string; out: string | undefined },
+  readViewer = bundledViewer,
+): Promise<void> {
+  const page = reportPage(readReportInput(args.folder), readViewer());
   const path = resolve(args.out ?? join(args.folder, 'report.html'));
   const [written] = writeOutFiles(makeOutFolder(dirname(path)), { [basename(path)]: page });
   printLine(written!);

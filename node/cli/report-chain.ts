@@ -1,4 +1,6 @@
 /** The figures' data out of prosumer_stats.csv and blockchain_stats.csv: what a chain shows of a community. */
+import { parse } from 'csv-parse/sync';
+import { unescapeFormula } from '../files/csv-output.ts';
 import {
   damaged,
   type FigureBlock,
@@ -14,33 +16,35 @@ interface CsvFile {
 
 type Row = Record<string, string>;
 
-/** Cells of a CSV text (RFC 4180), by column name. */
+/** Rows keyed by column name. Throws REPORT_INPUT for malformed CSV or if one of `columns` is missing. */
 export function parseCsv({ path, text }: CsvFile, columns: readonly string[]): Row[] {
-  const lines: string[][] = [[]];
-  let cell = '';
-  let isQuoted = false;
-  for (let i = 0; i < text.length; i++) {
-    const sign = text[i]!;
-    if (isQuoted) {
-      if (sign !== '"') cell += sign;
-      else if (text[i + 1] === '"') {
-        cell += '"';
-        i++;
-      } else isQuoted = false;
-    } else if (sign === '"') isQuoted = true;
-    else if (sign === ',' || sign === '\n') {
-      lines.at(-1)!.push(cell);
-      cell = '';
-      if (sign === '\n') lines.push([]);
-    } else if (sign !== '\r') cell += sign;
+  let records: string[][];
+  try {
+    records = parse(text, {
+      record_delimiter: ['\r\n', '\n', '\r'],
+      trim: true,
+      skip_empty_lines: true,
+      skip_records_with_empty_values: true,
+    });
+  } catch (cause) {
+    throw damaged(path, `expected comma-separated values: ${(cause as Error).message}`, cause);
   }
-  if (cell !== '' || lines.at(-1)!.length > 0) lines.at(-1)!.push(cell);
-  const [titles = [], ...rows] = lines.filter((line) => line.length > 0);
-  const missing = columns.find((name) => !titles.includes(name));
-  if (missing !== undefined) throw damaged(path, `there is no column ${missing}`);
-  const odd = rows.findIndex((row) => row.length !== titles.length);
-  if (odd >= 0) throw damaged(path, `line ${odd + 2} has ${rows[odd]!.length} of ${titles.length} cells`);
-  return rows.map((row) => Object.fromEntries(titles.map((name, i) => [name, row[i]!])));
+  const [header = [], ...rows] = records;
+  const missing = columns.find((name) => !header.includes(name));
+  if (missing !== undefined) throw damaged(path, `missing column ${missing}`);
+  return rows.map((row) => Object.fromEntries(header.map((name, i) => [name, unescapeFormula(row[i]!)])));
+}
+
+/** Rejects cells that a spreadsheet has reformatted, which would otherwise give wrong figures. */
+function checked(path: string, rows: Row[]): Row[] {
+  for (const [i, row] of rows.entries()) {
+    for (const [column, cell] of Object.entries(row)) {
+      const format = FORMATS.find(({ columns }) => columns.test(column));
+      if (format === undefined || format.accepts(cell)) continue;
+      throw damaged(path, `row ${i + 2}, column ${column}: expected ${format.name}, found "${cell}"`);
+    }
+  }
+  return rows;
 }
 
 interface CsvTrade {
@@ -62,13 +66,25 @@ const PROSUMER = [
   'penalty_nano_eur',
 ];
 const BLOCKS = ['step', 'all_competitors', 'all_powers', 'winner_miner', 'num_pending_transactions'];
+const FORMATS = [
+  {
+    name: 'a number',
+    columns: /^step$|^num_|_(wh|wp|nano_eur|micro_eur_per_kwh|zeros_hex)$/,
+    accepts: (cell: string) => Number.isFinite(Number(cell)),
+  },
+  {
+    name: 'an ISO 8601 time with a zone',
+    columns: /^step_start_utc$/,
+    accepts: (cell: string) => /^\d{4}-.*(Z|[+-]\d\d:\d\d)$/.test(cell) && !Number.isNaN(Date.parse(cell)),
+  },
+];
 const BETWEEN_MEMBERS = ['P2P', 'AUCTION'];
 
 function json<T>(path: string, text: string): T {
   try {
     return JSON.parse(text) as T;
   } catch (cause) {
-    throw damaged(path, `a cell holds no list: ${text.slice(0, 60)}`, cause);
+    throw damaged(path, `expected a JSON list, found ${text.slice(0, 60)}`, cause);
   }
 }
 
@@ -195,7 +211,7 @@ function blockOf(path: string, row: Row): FigureBlock {
 /** Throws REPORT_INPUT where a file does not have the columns that such a file has. */
 export function chainFigures(given: { title: string; prosumers: CsvFile; blocks: CsvFile }): FigureData {
   const { title, prosumers, blocks } = given;
-  const readings = readingsOf(prosumers, parseCsv(prosumers, PROSUMER));
+  const readings = readingsOf(prosumers, checked(prosumers.path, parseCsv(prosumers, PROSUMER)));
   const bySteps = new Map<number, Reading[]>();
   for (const reading of readings) {
     const step = numberOf(reading.row.step);
@@ -214,7 +230,7 @@ export function chainFigures(given: { title: string; prosumers: CsvFile; blocks:
     members,
     neighbourhoods,
     betweenWh: between(readings, members, neighbourhoods),
-    blocks: parseCsv(blocks, BLOCKS).map((row) => blockOf(blocks.path, row)),
+    blocks: checked(blocks.path, parseCsv(blocks, BLOCKS)).map((row) => blockOf(blocks.path, row)),
     areBlocksRaced: false,
   };
 }

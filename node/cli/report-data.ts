@@ -74,25 +74,24 @@ export interface FigureSlot {
 /** The steps in order, or, of a run longer than 96 steps, all steps of one hour of the day together. */
 export function slotsOf(data: FigureData, hourOf: (utcMs: number) => number): FigureSlot[] {
   if (data.steps.length <= FOLD_ABOVE_STEPS) {
-    return data.steps.map((step) => ({ label: labelOf(step.startMs, hourOf, data.stepMs), steps: [step] }));
+    return data.steps.map((step) => ({ label: labelOf(step.startMs, hourOf), steps: [step] }));
   }
-  const slots = Array.from({ length: 24 }, (_, hour): FigureSlot => ({ label: String(hour), steps: [] }));
+  const slots = Array.from({ length: 24 }, (_, hour): FigureSlot => ({ label: `${hour}:00`, steps: [] }));
   for (const step of data.steps) slots[hourOf(step.startMs)]!.steps.push(step);
   return slots.filter(({ steps }) => steps.length > 0);
 }
 
-function labelOf(startMs: number, hourOf: (utcMs: number) => number, stepMs: number): string {
+function labelOf(startMs: number, hourOf: (utcMs: number) => number): string {
   const hour = hourOf(startMs);
-  if (stepMs >= 3_600_000) return String(hour);
   const minute = new Date(startMs).getUTCMinutes();
-  return minute === 0 ? String(hour) : '';
+  return `${hour}:${String(minute).padStart(2, '0')}`;
 }
 
 /** What one axis of such slots is called. */
 export function slotAxis(data: FigureData): string {
   return data.steps.length <= FOLD_ABOVE_STEPS
-    ? 'hour of the day (local time)'
-    : `hour of the day (local time), ${data.steps.length} steps together`;
+    ? 'local time'
+    : `local time (${data.steps.length} steps grouped by hour)`;
 }
 
 export function sumOf(slot: FigureSlot, of: (step: FigureStep) => number | null): number {
@@ -105,12 +104,12 @@ export function meanOf(slot: FigureSlot, of: (step: FigureStep) => number | null
   return values.length === 0 ? null : values.reduce((sum, value) => sum + value, 0) / values.length;
 }
 
-/** The file is there and does not say what such a file says. */
+/** Error for a file that exists but has invalid content. */
 export function damaged(path: string, why: string, cause?: unknown): WattmeshError {
   return new WattmeshError({
     code: 'REPORT_INPUT',
-    message: `${path} cannot be used: ${why}`,
-    remedy: 'make the run again, or restore the file that it wrote',
+    message: `invalid report input ${path}: ${why}`,
+    remedy: 'repeat the run, or restore the original file',
     details: { path },
     cause,
   });

@@ -1,19 +1,16 @@
-/**
- * The figures of the Prosumers project's notebook (code/result_analysis.ipynb), with sums that add up: every trade
- * counts once, money is money and energy is energy.
- */
+/** Figures of a run, numbered as in the Prosumers project's notebook. Every trade is counted once. */
+import type { ChartSpec, Series, XyChart } from '../charts/spec.ts';
+import { renderSvg } from '../charts/svg.ts';
 import { localTimeAt } from '../feeds/local-time.ts';
-import type { FigureData, FigureStep } from './report-data.ts';
+import type { FigureData, FigureMember, FigureStep } from './report-data.ts';
 import { meanOf, slotAxis, slotsOf, sumOf } from './report-data.ts';
-import { areaChart, barChart, colourAt, lineChart, scatterChart } from './report-svg.ts';
-import { heatMap, tableChart } from './report-svg-rows.ts';
 
 export interface Figure {
-  /** Also the file's name, without its ending. */
+  /** File name without extension. */
   name: string;
   title: string;
-  /** What it shows and how it was summed. */
   caption: string;
+  chart: ChartSpec;
   svg: string;
 }
 
@@ -21,274 +18,245 @@ const TIME_ZONE = 'Europe/Rome';
 const KWH = 1000;
 const EUR = 1e9;
 const MICRO = 1e6;
+/** Extends the colour-blind-safe palette of Okabe and Ito (2008). */
+const PALETTE = Object.entries({
+  blue: '#0072b2',
+  orange: '#e69f00',
+  green: '#009e73',
+  vermilion: '#d55e00',
+  pink: '#cc79a7',
+  'light blue': '#56b4e9',
+  olive: '#b8a800',
+  grey: '#555555',
+  brown: '#8b5a2b',
+  violet: '#7b61a8',
+});
 
+const colourAt = (i: number): string => PALETTE[i % PALETTE.length]![1];
 const hourOf = (utcMs: number): number => localTimeAt(utcMs, TIME_ZONE).hour;
 
-function figure(name: string, caption: string, title: string, svg: string): Figure {
-  return { name, title, caption, svg };
+export function figure(name: string, title: string, caption: string, chart: ChartSpec): Figure {
+  return { name, title, caption, chart, svg: renderSvg(name, title, chart) };
+}
+
+/** One series per entry of `values`, with one value per category. Empty series are omitted. */
+function categoryChart(
+  shape: NonNullable<Series['shape']>,
+  x: XyChart['x'],
+  unit: string,
+  values: Record<string, (number | null)[]>,
+): XyChart {
+  const series = Object.entries(values)
+    .filter(([, ys]) => ys.some((y) => y !== null))
+    .map(([name, ys], i) => ({ name, shape, colour: colourAt(i), points: ys.map((y, x) => ({ x, y })) }));
+  return { kind: 'xy', x, y: { name: unit }, series, zero: true };
+}
+
+/** The time axis of a run, with sums and means per time slot. */
+function timeline(data: FigureData) {
+  const slots = slotsOf(data, hourOf);
+  type Field = (step: FigureStep) => number | null;
+  return {
+    x: { name: slotAxis(data), categories: slots.map(({ label }) => label) },
+    sums: (field: Field, divisor: number) => slots.map((slot) => sumOf(slot, field) / divisor),
+    means: (field: Field, divisor: number) =>
+      slots.map((slot) => meanOf(slot, field)).map((mean) => (mean === null ? null : mean / divisor)),
+  };
 }
 
 function energyFigures(data: FigureData): Figure[] {
-  const slots = slotsOf(data, hourOf);
-  const names = slots.map(({ label }) => label);
-  const x = slotAxis(data);
-  const kwh = (of: (step: FigureStep) => number) => slots.map((slot) => sumOf(slot, of) / KWH);
-  const [traded, priced] = ['Energy traded per hour', 'Local price beside the tariff'];
-  const meanPrice = (of: (step: FigureStep) => number | null) =>
-    slots.map((slot) => {
-      const mean = meanOf(slot, of);
-      return mean === null ? null : mean / MICRO;
-    });
-  const local = slots.map((slot) => {
-    const wh = sumOf(slot, (step) => step.localWh);
-    return wh === 0 ? null : sumOf(slot, (step) => step.localValueNanoEur) / wh / MICRO;
+  const { x, sums, means } = timeline(data);
+  const localKwh = sums((step) => step.localWh, KWH);
+  const localEur = sums((step) => step.localValueNanoEur, EUR);
+  const energy = categoryChart('bar', x, 'kWh', {
+    'between members': localKwh,
+    'bought from the grid': sums((step) => step.gridBoughtWh, KWH),
+    'sold to the grid': sums((step) => step.gridSoldWh, KWH),
+  });
+  const prices = categoryChart('line', x, 'EUR/kWh', {
+    local: localKwh.map((kwh, i) => (kwh === 0 ? null : localEur[i]! / kwh)),
+    reference: means((step) => step.wholesaleMicroEurPerKwh, MICRO),
+    'grid import': means((step) => step.gridBuyMicroEurPerKwh, MICRO),
+    'grid export': means((step) => step.gridSellMicroEurPerKwh, MICRO),
   });
   return [
     figure(
       '01-energy-per-hour',
-      'Every trade once, where it was bought; the grid is the aggregator.',
-      traded,
-      barChart({ title: traded, x, y: 'kWh' }, names, [
-        { name: 'between members', values: kwh((step) => step.localWh) },
-        { name: 'bought from the grid', values: kwh((step) => step.gridBoughtWh) },
-        { name: 'sold to the grid', values: kwh((step) => step.gridSoldWh) },
-      ]),
+      'Energy traded',
+      'Each trade is counted once. Grid trades are trades with the aggregator.',
+      energy,
     ),
     figure(
       '02-prices',
-      'Local price: what sellers got per kWh, weighted by energy; no line where nothing was traded.',
-      priced,
-      lineChart(
-        { title: priced, x, y: 'EUR/kWh' },
-        names,
-        [
-          { name: 'local', values: local },
-          { name: 'reference', values: meanPrice((step) => step.wholesaleMicroEurPerKwh) },
-          { name: 'grid asks', values: meanPrice((step) => step.gridBuyMicroEurPerKwh) },
-          { name: 'grid pays', values: meanPrice((step) => step.gridSellMicroEurPerKwh) },
-        ].filter(({ values }) => values.some((value) => value !== null)),
-        false,
-      ),
+      'Local price and grid tariffs',
+      'The local price is the energy-weighted price received by sellers. Gaps are periods without trades.',
+      { ...prices, zero: false },
     ),
   ];
 }
 
 function balanceFigure({ members, neighbourhoods }: FigureData): Figure {
-  const title = 'Balance of every member at the end';
-  const ordered = [...members].sort(
-    (a, b) =>
-      neighbourhoods.indexOf(a.neighbourhood) - neighbourhoods.indexOf(b.neighbourhood) ||
-      (a.id < b.id ? -1 : 1),
-  );
-  const colours = ordered.map(({ neighbourhood }) => colourAt(neighbourhoods.indexOf(neighbourhood)));
-  const legend = neighbourhoods.map((name, i) => `${name} ${COLOUR_NAMES[i % COLOUR_NAMES.length]}`);
+  const zoneOf = (member: FigureMember) => neighbourhoods.indexOf(member.neighbourhood);
+  const ordered = [...members].sort((a, b) => zoneOf(a) - zoneOf(b) || (a.id < b.id ? -1 : 1));
+  const points = ordered.map((member, x) => ({
+    x,
+    y: member.balanceNanoEur / EUR,
+    colour: colourAt(zoneOf(member)),
+  }));
+  const legend = neighbourhoods.map((name, i) => `${name} (${PALETTE[i % PALETTE.length]![0]})`).join(', ');
   return figure(
     '03-balances',
-    `Earned less paid, EUR; by neighbourhood: ${legend.join(', ')}.`,
-    title,
-    barChart(
-      { title, x: 'member', y: 'EUR' },
-      ordered.map(({ id }) => id.replace(/^p-0*(?=\d)/, '')),
-      [{ name: 'balance', values: ordered.map(({ balanceNanoEur }) => balanceNanoEur / EUR) }],
-      colours,
-    ),
+    'Final balance per member',
+    `Income minus payments. Neighbourhoods: ${legend}.`,
+    {
+      kind: 'xy',
+      x: { name: 'member', categories: ordered.map(({ id }) => id) },
+      y: { name: 'EUR' },
+      series: [{ name: 'balance', shape: 'bar', colour: colourAt(0), points }],
+      zero: true,
+    },
   );
 }
 
-/** Of the palette, in its order. */
-const COLOUR_NAMES = [
-  'blue',
-  'orange',
-  'green',
-  'vermilion',
-  'pink',
-  'light blue',
-  'olive',
-  'grey',
-  'brown',
-  'violet',
-] as const;
-
-/** What a household keeps to itself: none of it is on a chain, so only runs that simulate the homes know it. */
+/** Behind-the-meter data is not on the chain, so only runs that simulate households have these figures. */
 function householdFigures(data: FigureData): Figure[] {
   if (data.steps.every(({ loadMeanWh }) => loadMeanWh === null)) return [];
-  const slots = slotsOf(data, hourOf);
-  const names = slots.map(({ label }) => label);
-  const x = slotAxis(data);
-  const kwh = (of: (step: FigureStep) => number | null) =>
-    slots.map((slot) => {
-      const mean = meanOf(slot, of);
-      return mean === null ? null : mean / KWH;
-    });
-  const one = (name: string, title: string, values: (number | null)[]) =>
-    figure(
-      name,
-      'Mean over the members whose home the run knows.',
-      title,
-      lineChart({ title, x, y: 'kWh' }, names, [{ name: 'mean', values }]),
-    );
-  const stored = 'Charge of the batteries';
+  const { x, means } = timeline(data);
+  const line = (mean: (number | null)[]) => categoryChart('line', x, 'kWh', { mean });
+  const stored = means((step) => step.storedWh?.mean ?? null, KWH);
+  const deviation = means((step) => step.storedWh?.deviation ?? null, KWH);
+  const points = stored.flatMap((mean, i) =>
+    mean === null ? [] : { x: i, low: mean - deviation[i]!, high: mean + deviation[i]! },
+  );
+  const pv = means((step) => step.pvMeanWh, KWH);
+  const load = means((step) => step.loadMeanWh, KWH);
+  const caption = 'Mean per step over members with household data.';
   return [
     figure(
       '04-battery-charge',
-      'Mean over the members whose home the run knows, at the end of the step, those without a battery included; the band is one standard deviation between members.',
-      stored,
-      lineChart({ title: stored, x, y: 'kWh' }, names, [
-        {
-          name: 'mean',
-          values: kwh((step) => step.storedWh?.mean ?? null),
-          deviation: kwh((step) => step.storedWh?.deviation ?? null),
-        },
-      ]),
+      'Battery charge',
+      `${caption} Measured at the end of the step; includes members without a battery. The band is ±1 standard deviation across members.`,
+      { ...line(stored), bands: [{ name: '±1 standard deviation', colour: colourAt(0), points }] },
     ),
-    one(
-      '05-pv',
-      'PV generation',
-      kwh((step) => step.pvMeanWh),
-    ),
-    one(
-      '06-load',
-      'Load',
-      kwh((step) => step.loadMeanWh),
-    ),
+    figure('05-pv', 'PV generation', caption, line(pv)),
+    figure('06-load', 'Load', caption, line(load)),
   ];
 }
 
 function regulatorFigure(data: FigureData): Figure[] {
   if (data.steps.every(({ bonusNanoEur }) => bonusNanoEur === null)) return [];
-  const slots = slotsOf(data, hourOf);
-  const title = 'What the regulator moved';
-  const eur = (of: (step: FigureStep) => number | null) => slots.map((slot) => sumOf(slot, of) / EUR);
+  const { x, sums } = timeline(data);
+  const chart = categoryChart('bar', x, 'EUR', {
+    bonuses: sums((step) => step.bonusNanoEur, EUR),
+    penalties: sums((step) => step.penaltyNanoEur, EUR),
+  });
   return [
-    figure(
-      '07-regulator',
-      'Money paid by the fund to members, and by members to the fund; not the factors.',
-      title,
-      barChart(
-        { title, x: slotAxis(data), y: 'EUR' },
-        slots.map(({ label }) => label),
-        [
-          { name: 'bonuses', values: eur((step) => step.bonusNanoEur) },
-          { name: 'penalties', values: eur((step) => step.penaltyNanoEur) },
-        ],
-      ),
-    ),
+    figure('07-regulator', 'Bonuses and penalties', 'Amounts paid by and to the community fund.', chart),
   ];
 }
 
-function neighbourhoodFigures(data: FigureData): Figure[] {
-  const { neighbourhoods, members, betweenWh } = data;
-  const sum = (neighbourhood: string, of: (member: (typeof members)[number]) => number) =>
-    members.reduce((total, member) => total + (member.neighbourhood === neighbourhood ? of(member) : 0), 0);
-  const kilo = (of: (member: (typeof members)[number]) => number) =>
-    neighbourhoods.map((name) => sum(name, of) / KWH);
-  const titles = [
-    'Energy between neighbourhoods, kWh',
-    'Installed capacity by neighbourhood',
-    'Energy exchanged by neighbourhood',
-  ] as const;
+function neighbourhoodFigures({ neighbourhoods: names, members, betweenWh }: FigureData): Figure[] {
+  const x = { name: 'neighbourhood', categories: names };
+  const kilo = (field: (member: FigureMember) => number) =>
+    names.map(
+      (name) => members.reduce((sum, each) => sum + (each.neighbourhood === name ? field(each) : 0), 0) / KWH,
+    );
+  const values = betweenWh.map((row) => row.map((wh) => wh / KWH));
   return [
     figure(
       '08-between-neighbourhoods',
-      'From the sellers of the row to the buyers of the column; the diagonal is trade inside a neighbourhood.',
-      titles[0],
-      heatMap(
-        { title: titles[0], x: 'buyers', y: 'sellers' },
-        neighbourhoods,
-        betweenWh.map((row) => row.map((wh) => wh / KWH)),
-      ),
+      'Energy traded between neighbourhoods (kWh)',
+      'Rows are sellers and columns are buyers. The diagonal is trade within a neighbourhood.',
+      { kind: 'heat-map', x: 'buyers', y: 'sellers', names, values },
     ),
     figure(
       '09-capacity',
+      'Installed capacity by neighbourhood',
       'As registered by the members.',
-      titles[1],
-      barChart({ title: titles[1], x: '', y: 'kW, kWh' }, neighbourhoods, [
-        { name: 'PV, kW', values: kilo((member) => member.pvWp) },
-        { name: 'batteries, kWh', values: kilo((member) => member.batteryWh) },
-      ]),
+      categoryChart('bar', x, 'kW, kWh', {
+        'PV (kW)': kilo((member) => member.pvWp),
+        'batteries (kWh)': kilo((member) => member.batteryWh),
+      }),
     ),
     figure(
       '10-exchange-by-neighbourhood',
-      'Energy, not numbers of trades; trades between members stand where they were bought.',
-      titles[2],
-      barChart({ title: titles[2], x: '', y: 'kWh' }, neighbourhoods, [
-        { name: 'bought from members', values: kilo((member) => member.localBoughtWh) },
-        { name: 'bought from the grid', values: kilo((member) => member.gridBoughtWh) },
-        { name: 'sold to the grid', values: kilo((member) => member.gridSoldWh) },
-      ]),
+      'Energy exchanged by neighbourhood',
+      "Trades between members are attributed to the buyer's neighbourhood.",
+      categoryChart('bar', x, 'kWh', {
+        'bought from members': kilo((member) => member.localBoughtWh),
+        'bought from the grid': kilo((member) => member.gridBoughtWh),
+        'sold to the grid': kilo((member) => member.gridSoldWh),
+      }),
     ),
   ];
 }
 
-function miningFigures({ blocks, areBlocksRaced, title: run }: FigureData): Figure[] {
+function blocksFigure({ blocks, areBlocksRaced, title }: FigureData): Figure {
+  const note = areBlocksRaced
+    ? ' Market studies do not mine; the mining figures come from a separate proof-of-work race.'
+    : '';
+  const columns = ['step', 'miner', 'hash power', 'transactions', 'leading zeros'];
+  const rows = blocks.map(({ step, winner, powers, pending, leadingZerosHex }) =>
+    [step, winner, powers[winner] ?? '-', pending, leadingZerosHex].map(String),
+  );
+  const heading = areBlocksRaced ? 'Mining race for the first day' : 'Settlement blocks';
+  return figure('11-blocks', heading, `${title}: one block per step.${note}`, {
+    kind: 'table',
+    columns,
+    rows,
+  });
+}
+
+function miningFigures(data: FigureData): Figure[] {
+  const { blocks } = data;
   if (blocks.length === 0) return [];
-  const names = blocks.map(({ step }) => String(step));
+  const x = { name: 'step', categories: blocks.map(({ step }) => String(step)) };
   const miners = [...new Set(blocks.flatMap(({ powers }) => Object.keys(powers)))].sort();
   const totals = blocks.map(({ powers }) => Object.values(powers).reduce((sum, power) => sum + power, 0));
   const wins = miners.map((miner) => blocks.filter(({ winner }) => winner === miner).length);
-  const powerShare = (miner: string) =>
-    blocks.reduce((sum, { powers }, i) => sum + (powers[miner] ?? 0) / (totals[i] || 1), 0) / blocks.length;
-  const titles = [
-    areBlocksRaced ? 'Blocks of a race for the first day' : 'Blocks that settled the steps',
-    'Shares of the hash power',
-    'Blocks by miner',
-    'Share of power and of blocks',
-    'Transactions waiting for a block',
-  ] as const;
-  const origin = areBlocksRaced
-    ? 'one block per step. A study mines nothing: its miners raced for these with real hashes, each at its own pace, for this figure and the next ones.'
-    : 'one block per step.';
-  const rows = blocks.map(({ step, winner, powers, pending, leadingZerosHex }) => [
-    String(step),
-    winner,
-    String(powers[winner] ?? '-'),
-    String(pending),
-    String(leadingZerosHex),
-  ]);
-  const columns = ['step', 'found by', 'hash power', 'transactions', 'leading zeros'];
+  const shares = (miner: string) => blocks.map(({ powers }, i) => (powers[miner] ?? 0) / (totals[i] || 1));
+  const dots = miners.map((name, i): Series => {
+    const power = shares(name).reduce((sum, share) => sum + share, 0) / blocks.length;
+    return { name, shape: 'dots', colour: colourAt(i), points: [{ x: power, y: wins[i]! / blocks.length }] };
+  });
+  const diagonal = [0, ...dots.map(({ points }) => points[0]!.x)]
+    .sort((a, b) => a - b)
+    .map((x) => ({ x, y: x }));
   return [
-    figure('11-blocks', `${run}: ${origin}`, titles[0], tableChart(titles[0], columns, rows)),
+    blocksFigure(data),
     figure(
       '12-hash-power',
-      'Declared hash power of every miner over that of all.',
-      titles[1],
-      areaChart(
-        { title: titles[1], x: 'step', y: 'share' },
-        names,
-        miners.map((name) => ({
-          name,
-          values: blocks.map(({ powers }, i) => (powers[name] ?? 0) / (totals[i] || 1)),
-        })),
-      ),
+      'Hash power shares',
+      "Each miner's share of the total declared hash power.",
+      categoryChart('area', x, 'share', Object.fromEntries(miners.map((name) => [name, shares(name)]))),
     ),
     figure(
       '13-blocks-by-miner',
-      'Of the blocks in the table; zero is shown too.',
-      titles[2],
-      barChart({ title: titles[2], x: 'miner', y: 'blocks' }, miners, [{ name: 'blocks', values: wins }]),
+      'Blocks by miner',
+      'Counts the blocks listed above, including miners with none.',
+      categoryChart('bar', { name: 'miner', categories: miners }, 'blocks', { blocks: wins }),
     ),
     figure(
       '14-mining-fairness',
-      'On the line a miner finds the share of blocks that its power promises; so few blocks scatter around it.',
-      titles[3],
-      scatterChart(
-        { title: titles[3], x: 'share of the hash power', y: 'share of the blocks' },
-        miners.map((name, i) => ({ name, x: powerShare(name), y: wins[i]! / blocks.length })),
-        true,
-      ),
+      'Block share versus hash power share',
+      'The line is the expected share. Small samples scatter around it.',
+      {
+        kind: 'xy',
+        x: { name: 'hash power share' },
+        y: { name: 'block share' },
+        series: [...dots, { name: 'expected', colour: '#999999', dashed: true, points: diagonal }],
+      },
     ),
     figure(
       '15-pending',
-      'Transactions that the blocks of a step took up.',
-      titles[4],
-      lineChart({ title: titles[4], x: 'step', y: 'transactions' }, names, [
-        { name: 'transactions', values: blocks.map(({ pending }) => pending) },
-      ]),
+      'Transactions per step',
+      'Transactions included in the blocks of each step.',
+      categoryChart('line', x, 'transactions', { transactions: blocks.map(({ pending }) => pending) }),
     ),
   ];
 }
 
-/** Every figure that the data can fill, in the notebook's order. */
+/** All figures for which the run has data. */
 export function notebookFigures(data: FigureData): Figure[] {
   return [
     ...energyFigures(data),

@@ -1,6 +1,7 @@
 /** Reads what a finished testnet run, simulate run or simulate compare has written. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../files/read-file.ts';
 import { WattmeshError } from '../util/errors.ts';
 import type { CompareDocument } from './compare-table.ts';
 import type { MarketOnlySummary } from './market-only-actions.ts';
@@ -32,12 +33,13 @@ export type ReportInput =
 function readText(folder: string, name: string): string {
   const path = join(folder, name);
   try {
-    return readFileSync(path, 'utf8');
+    return readTextFile(path, MAX_BYTES.records);
   } catch (cause) {
+    rethrowTooLarge(cause, 'REPORT_INPUT');
     throw new WattmeshError({
       code: 'REPORT_NOT_FOUND',
-      message: `${path} cannot be read: ${(cause as Error).message}`,
-      remedy: 'name the folder that a testnet run, a simulate run or a simulate compare has written',
+      message: `cannot read ${path}: ${(cause as Error).message}`,
+      remedy: 'pass the output folder of testnet run, simulate run or simulate compare',
       details: { path },
       cause,
     });
@@ -70,7 +72,7 @@ export function readReportInput(path: string): ReportInput {
   const summary = readJson<RunSummary | MarketOnlySummary>(folder, 'summary.json');
   if ('kind' in summary) return { kind: 'market-only', summary, figures: readJson(folder, 'figures.json') };
   if (!Array.isArray(summary.checks))
-    throw damaged(join(folder, 'summary.json'), 'it is no summary of a run');
+    throw damaged(join(folder, 'summary.json'), 'expected a run summary with a checks list');
   const figures = chainFigures({
     title: `${summary.preset}, seed ${summary.seed}`,
     prosumers: { path: join(folder, 'prosumer_stats.csv'), text: readText(folder, 'prosumer_stats.csv') },

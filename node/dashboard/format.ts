@@ -77,9 +77,10 @@ export function temperature(centiC: number | null): string {
   return centiC === null ? '–' : `${grouped(centiC / 100, 1)} °C`;
 }
 
-/** Centre of Europe, where the community's calendar lives. */
+/** Time zone of the community's calendar. */
+export const TIME_ZONE = 'Europe/Rome';
 const CALENDAR = new Intl.DateTimeFormat('en-GB', {
-  timeZone: 'Europe/Rome',
+  timeZone: TIME_ZONE,
   weekday: 'short',
   day: 'numeric',
   month: 'short',

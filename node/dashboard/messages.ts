@@ -505,6 +505,7 @@ export const messages = {
     againstNow: 'Change from now',
     history: 'Price history and forecast',
     historyCaption: 'The band shows the mean historical error at each forecast horizon.',
+    errorBand: 'Mean error range',
     paid: 'Paid',
     predicted: 'Predicted',
     wasPredicted: 'Predicted one step ahead',

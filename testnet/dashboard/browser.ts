@@ -3,7 +3,7 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import axe from 'axe-core';
-import { type Browser, chromium, type Page } from 'playwright-core';
+import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
 
 const CANDIDATES = [
   process.env.WATTMESH_BROWSER,
@@ -78,4 +78,20 @@ export async function seriousFindings(page: Page): Promise<Finding[]> {
       .filter(({ impact }) => impact === 'serious' || impact === 'critical')
       .map(({ id, impact, nodes }) => ({ id, impact, nodes: nodes.slice(0, 4).map(({ html }) => html.slice(0, 200)) })),
   )`);
+}
+
+/** Labels of a chart's time axis. */
+export function timeLabels(plot: Locator): Promise<string[]> {
+  return plot.locator('svg text', { hasText: /\d:\d\d/ }).allTextContents();
+}
+
+/** Zooms into the middle of a chart with Ctrl + wheel and waits until its first time label is out of view. */
+export async function zoomIn(plot: Locator): Promise<void> {
+  const { keyboard, mouse } = plot.page();
+  await plot.hover();
+  const [first] = await timeLabels(plot);
+  await keyboard.down('Control');
+  for (let turn = 0; turn < 12; turn++) await mouse.wheel(0, -500);
+  await keyboard.up('Control');
+  await plot.locator('svg').getByText(first!, { exact: true }).waitFor({ state: 'detached' });
 }

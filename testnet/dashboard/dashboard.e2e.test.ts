@@ -10,7 +10,16 @@ import { nodeFolder } from '../folders.ts';
 import { callOf } from '../rpc.ts';
 import { readRunningFile, readToken } from '../running-file.ts';
 import { startDaemon, until, wattmesh } from '../test-daemon.ts';
-import { findBrowser, launchBrowser, openPage, screenshot, seriousFindings, watch } from './browser.ts';
+import {
+  findBrowser,
+  launchBrowser,
+  openPage,
+  screenshot,
+  seriousFindings,
+  timeLabels,
+  watch,
+  zoomIn,
+} from './browser.ts';
 
 const executable = findBrowser();
 if (executable === null) {
@@ -24,13 +33,13 @@ const WAIT_MS = 120_000;
 const SHOWS: Record<PageName, readonly string[]> = {
   live: ['.sankey .flow', '.phase .delivery', 'dt:text("Next price")', 'dt:text("Residual")', 'footer li a'],
   prices: [
-    '.band',
+    '.plot path[fill-opacity="0.18"]',
     'h2:text("Cheapest hours ahead")',
     'td:text("reference price")',
     'h2:text("Forecast accuracy")',
   ],
   market: [
-    '.lines .line',
+    '.plot path[stroke^="var(--tone"]',
     'meter',
     'strong:text("active")',
     'h2:text("Contracts")',
@@ -38,7 +47,13 @@ const SHOWS: Record<PageName, readonly string[]> = {
   ],
   ledger: ['.tree circle', 'h2:text("Reorganisations")', 'h2:text("Main chain blocks")'],
   map: ['.map .area.used', '.map .sun', 'h2:text("Energy between")'],
-  network: ['.peers circle', '.dots circle', 'td:text("Broker")', 'td:text("Oracles and feeds")', 'td meter'],
+  network: [
+    '.peers circle',
+    '.plot path[fill="var(--tone-3)"]',
+    'td:text("Broker")',
+    'td:text("Oracles and feeds")',
+    'td meter',
+  ],
   member: [
     '[data-reading]',
     'figcaption:text("Values settled on the chain")',
@@ -226,6 +241,28 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
       page.removeAllListeners();
     },
   );
+
+  it('shows tooltips under the CSP and keeps the zoomed range while readings arrive', async () => {
+    const seen = watch(page, origin);
+    await openPage(page, origin, 'member');
+    const plot = page.getByRole('img', { name: 'Power at the meter' }).locator('.plot');
+    const nextReading = async () => {
+      const reading = () => page.locator('[data-reading]').getAttribute('data-reading');
+      await expect.poll(reading, { timeout: WAIT_MS }).not.toBe(await reading());
+    };
+    await plot.hover();
+    await plot.locator('.chart-tooltip b', { hasText: /\d k?W/ }).waitFor();
+    await zoomIn(plot);
+    await nextReading();
+    const zoomed = await timeLabels(plot);
+    expect(zoomed.length).toBeGreaterThan(1);
+    for (let i = 0; i < 3; i++) await nextReading();
+    expect(await timeLabels(plot)).toEqual(zoomed);
+    await plot.dblclick();
+    await expect.poll(() => timeLabels(plot), { timeout: WAIT_MS }).not.toEqual(zoomed);
+    expect(seen).toEqual({ errors: [], foreign: [] });
+    page.removeAllListeners();
+  });
 
   it('checks proofs in the browser, and refuses one with a changed digit', async () => {
     const call = callOf({ url: origin });

@@ -1,12 +1,13 @@
 /** Which page is shown, inside the frame that all of them share. */
 import { type ComponentType, lazy, Suspense, useDeferredValue, useEffect, useMemo } from 'react';
-import type { PageName } from '../../rpc/page-names.ts';
+import { usePathname, useSearch } from 'wouter/use-browser-location';
+import { PAGE_NAMES, type PageName } from '../../rpc/page-names.ts';
 import { messages } from '../messages.ts';
 import { LivePage } from '../pages/live/live-page.tsx';
 import { connectLive } from '../rpc/live.ts';
 import { Boundary } from './boundary.tsx';
 import { Frame } from './frame.tsx';
-import { DrawnPlace, usePlaceNow } from './router.tsx';
+import { RenderedSearch } from './urls.ts';
 
 /** Only the first page is loaded at once. */
 const PAGE_OF: Record<PageName, ComponentType> = {
@@ -23,9 +24,10 @@ const PAGE_OF: Record<PageName, ComponentType> = {
 
 /** The address and the navigation answer at once; a large page is drawn meanwhile, without holding up what comes next. */
 export function App() {
-  const now = usePlaceNow();
-  const drawn = useDeferredValue(now);
-  const { page } = drawn;
+  const path = usePathname();
+  const requested = PAGE_NAMES.find((name) => path === `/${name}`) ?? 'live';
+  const page = useDeferredValue(requested);
+  const search = useDeferredValue(useSearch());
   useEffect(connectLive, []);
   useEffect(() => {
     document.title = `${messages.pages[page]} · ${messages.app.name}`;
@@ -41,8 +43,8 @@ export function App() {
     );
   }, [page]);
   return (
-    <DrawnPlace value={drawn}>
-      <Frame page={now.page}>{content}</Frame>
-    </DrawnPlace>
+    <RenderedSearch value={search}>
+      <Frame page={requested}>{content}</Frame>
+    </RenderedSearch>
   );
 }

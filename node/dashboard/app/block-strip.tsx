@@ -1,12 +1,13 @@
 /** The newest blocks, one coloured mark each; those that left the main chain hang lower. */
 import { useEffect } from 'react';
+import { Link } from 'wouter';
 import { clock, count, energy, shortHash } from '../format.ts';
 import { messages } from '../messages.ts';
 import { readBlocks, useLive } from '../rpc/live.ts';
 import { useRpc } from '../rpc/queries.ts';
 import { STRIP } from '../rpc/strip.ts';
 import { hueOf } from './names.ts';
-import { Link, ledgerHref } from './router.tsx';
+import { ledgerHref } from './urls.ts';
 
 export function BlockStrip() {
   const { blocks } = useLive();

@@ -1,9 +1,12 @@
-/** A page that fails says so and leaves the others alone. */
+/** Contains a rendering error. A `fallback` message replaces the default one and its retry button. */
 import { Component, type ReactNode } from 'react';
 import { messages } from '../messages.ts';
 
 /** React catches errors of a tree in a class only. */
-export class Boundary extends Component<{ children: ReactNode }, { failed: string | null }> {
+export class Boundary extends Component<
+  { children: ReactNode; fallback?: string },
+  { failed: string | null }
+> {
   override state: { failed: string | null } = { failed: null };
 
   static getDerivedStateFromError(error: unknown): { failed: string } {
@@ -15,11 +18,13 @@ export class Boundary extends Component<{ children: ReactNode }, { failed: strin
     if (failed === null) return this.props.children;
     return (
       <div className="notice bad" role="alert">
-        <p>{messages.app.crashed}</p>
+        <p>{this.props.fallback ?? messages.app.crashed}</p>
         <p className="quiet">{failed}</p>
-        <button type="button" onClick={() => this.setState({ failed: null })}>
-          {messages.app.tryAgain}
-        </button>
+        {this.props.fallback === undefined && (
+          <button type="button" onClick={() => this.setState({ failed: null })}>
+            {messages.app.tryAgain}
+          </button>
+        )}
       </div>
     );
   }

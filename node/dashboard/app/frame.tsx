@@ -1,6 +1,7 @@
 /** What stands around every page: names, state of the node, navigation, the newest blocks. */
 
 import { type ReactNode, useEffect, useState } from 'react';
+import { Link } from 'wouter';
 import { PAGE_NAMES, type PageName } from '../../rpc/page-names.ts';
 import icon from '../favicon.svg';
 import { clock, count } from '../format.ts';
@@ -8,9 +9,9 @@ import { messages } from '../messages.ts';
 import { useLive } from '../rpc/live.ts';
 import { useRpc } from '../rpc/queries.ts';
 import { BlockStrip } from './block-strip.tsx';
-import { Link, ledgerHref } from './router.tsx';
 import { Search } from './search.tsx';
 import { ThemeChoice } from './theme.tsx';
+import { ledgerHref } from './urls.ts';
 import { NodeWarnings } from './warnings.tsx';
 
 const TICK_MS = 1000;

@@ -1,12 +1,13 @@
 /** Small pieces that pages are made of. */
 import type { UseQueryResult } from '@tanstack/react-query';
 import { createContext, type ReactNode, startTransition, useContext, useState } from 'react';
+import { Link } from 'wouter';
 import { cents, euros, kilowattHours } from '../format.ts';
 import { messages } from '../messages.ts';
 import type { RpcFailure } from '../rpc/client.ts';
 import { useDraft } from './draft.ts';
 import { nameOf } from './names.ts';
-import { Link, ledgerHref } from './router.tsx';
+import { ledgerHref } from './urls.ts';
 
 /** A titled part of a page. */
 export function Panel({

@@ -1,7 +1,7 @@
 /** Finds a block, a transaction, a trade or a member; `/` puts the cursor here. */
 import { type FormEvent, useRef } from 'react';
+import { navigate } from 'wouter/use-browser-location';
 import { messages } from '../messages.ts';
-import { navigate } from './router.tsx';
 import { useShortcuts } from './shortcuts.ts';
 
 export function Search() {

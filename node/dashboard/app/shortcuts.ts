@@ -1,7 +1,7 @@
 /** Keys that work on every page: `/` for the search field, `g` and a digit for a page. */
 import { type RefObject, useEffect } from 'react';
+import { navigate } from 'wouter/use-browser-location';
 import { PAGE_NAMES } from '../../rpc/page-names.ts';
-import { navigate } from './router.tsx';
 
 function isPlain({ target, ctrlKey, metaKey, altKey }: KeyboardEvent): boolean {
   const typing = target instanceof HTMLElement && /^(INPUT|TEXTAREA|SELECT)$/.test(target.tagName);

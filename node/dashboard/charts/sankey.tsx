@@ -1,5 +1,5 @@
-/** Flows between two columns of nodes; the widths on both sides sum to the same by construction. */
-import { Link } from '../app/router.tsx';
+/** Two-column flow diagram of links. Plain SVG, because ECharts exceeds the first page's budget (ADR 0024). */
+import { Link } from 'wouter';
 import { type Size, useSize } from './size.ts';
 
 export interface Flow {

@@ -108,7 +108,7 @@ async function post(body: string): Promise<Answer[]> {
     method: 'POST',
     headers: {
       'content-type': 'application/json',
-      ...(sent === null ? {} : { authorization: `Bearer ${sent}` }),
+      ...(sent === null ? {} : { 'x-wattmesh-token': sent }),
     },
     body,
     signal: AbortSignal.timeout(TIMEOUT_MS),
@@ -134,15 +134,15 @@ function failureOf({ message, data }: NonNullable<Answer['error']>): RpcFailure 
 function unreachable(): RpcFailure {
   return new RpcFailure(
     'NODE_UNREACHABLE',
-    'The node does not answer.',
-    'It may be restarting; the page tries again.',
+    'The node is not responding.',
+    'It may be restarting. Retrying automatically.',
   );
 }
 
 function badResponse(): RpcFailure {
   return new RpcFailure(
     'RPC_BAD_RESPONSE',
-    'The answer is no JSON-RPC.',
-    'Open the page from the node itself.',
+    'Invalid JSON-RPC response.',
+    'Open the dashboard at the RPC address of the node.',
   );
 }

@@ -1,8 +1,9 @@
 /** One block: its header, what it decided, and the transactions it holds. */
 
+import { Link } from 'wouter';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { AccountLink, Await, HashLink, Panel, Table } from '../../app/parts.tsx';
-import { Link, ledgerHref } from '../../app/router.tsx';
+import { ledgerHref } from '../../app/urls.ts';
 import { clock, count, energy, inWords, price, temperature } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';

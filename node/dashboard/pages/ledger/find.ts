@@ -1,5 +1,5 @@
 /** What a text in the search field means. */
-import { ledgerHref } from '../../app/router.tsx';
+import { ledgerHref } from '../../app/urls.ts';
 import { call } from '../../rpc/client.ts';
 
 const HASH = /^(?:0x)?([0-9a-f]{64})$/i;

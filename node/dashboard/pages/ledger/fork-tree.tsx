@@ -1,8 +1,9 @@
 /** The newest blocks from left to right; branches that lost hang below the main chain. */
 
+import { Link } from 'wouter';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { AccountLink, Await, HashLink } from '../../app/parts.tsx';
-import { Link, ledgerHref } from '../../app/router.tsx';
+import { ledgerHref } from '../../app/urls.ts';
 import { Chart } from '../../charts/chart.tsx';
 import { type Size, useSize } from '../../charts/size.ts';
 import { clock, count } from '../../format.ts';

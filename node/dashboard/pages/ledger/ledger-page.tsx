@@ -1,8 +1,9 @@
 /** The chain itself: blocks, transactions, receipts, proofs checked in the browser, reorganisations and the fork tree. */
 
 import { useEffect } from 'react';
+import { navigate } from 'wouter/use-browser-location';
 import { AccountLink, Await, HashLink, Panel, Table } from '../../app/parts.tsx';
-import { navigate, usePlace } from '../../app/router.tsx';
+import { usePageQuery } from '../../app/urls.ts';
 import { clock, count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
@@ -16,13 +17,13 @@ const text = messages.ledger;
 const PAGE = 25;
 
 export default function LedgerPage() {
-  const { query } = usePlace();
+  const query = usePageQuery();
   const wanted = query.get('find');
   useEffect(() => {
     if (wanted === null) return;
     const leave = new AbortController();
     void find(wanted).then((href) => {
-      if (!leave.signal.aborted) navigate(href, 'replace');
+      if (!leave.signal.aborted) navigate(href, { replace: true });
     });
     return () => leave.abort();
   }, [wanted]);

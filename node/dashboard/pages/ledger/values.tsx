@@ -1,8 +1,9 @@
 /** Fields of the protocol for people: words, the unit that their name ends with, and links. */
 import type { ReactNode } from 'react';
+import { Link } from 'wouter';
 import type { JsonValue } from '../../../rpc/codec.ts';
 import { AccountLink } from '../../app/parts.tsx';
-import { Link, ledgerHref } from '../../app/router.tsx';
+import { ledgerHref } from '../../app/urls.ts';
 import { fieldName, fieldValue, inWords } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { Fields } from './fields.tsx';

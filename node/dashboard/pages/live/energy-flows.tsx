@@ -1,9 +1,10 @@
 /** The energy of one step from who delivered to who used it; the residual of the ledger stands beside. */
 import { useMemo } from 'react';
+import { Link } from 'wouter';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { nameOf } from '../../app/names.ts';
 import { AccountLink, Await, HashLink } from '../../app/parts.tsx';
-import { Link, ledgerHref } from '../../app/router.tsx';
+import { ledgerHref } from '../../app/urls.ts';
 import { Chart } from '../../charts/chart.tsx';
 import { Sankey } from '../../charts/sankey.tsx';
 import { calendar, energy, share } from '../../format.ts';

@@ -2,7 +2,7 @@
 
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { AccountLink, Await, Figure, Figures, HashLink, Panel, StepChoice, Table } from '../../app/parts.tsx';
-import { setQuery, stepOf, usePlace } from '../../app/router.tsx';
+import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
 import { calendar, count, energy, price, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
@@ -14,7 +14,7 @@ const text = messages.live;
 type Kpis = Result<'community_getKpis'>;
 
 export function LivePage() {
-  const { query } = usePlace();
+  const query = usePageQuery();
   const info = useRpc('chain_getInfo', {});
   const kpis = useRpc('community_getKpis', {});
   return (

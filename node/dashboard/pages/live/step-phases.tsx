@@ -1,7 +1,7 @@
 /** The clock of the market: every step in progress with its windows, and where the market clock stands in them. */
 import { useQueries } from '@tanstack/react-query';
+import { Link } from 'wouter';
 import type { Result } from '../../../rpc/schema/methods.ts';
-import { Link } from '../../app/router.tsx';
 import { calendar, count, duration } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { readOf } from '../../rpc/queries.ts';

@@ -3,7 +3,7 @@
 import { useMemo } from 'react';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { AccountLink, Await, Panel, StepChoice, Table } from '../../app/parts.tsx';
-import { setQuery, stepOf, usePlace } from '../../app/router.tsx';
+import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
 import { power } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { type Member, useMembers } from '../../rpc/members.ts';
@@ -20,7 +20,7 @@ export default function MapPage() {
   const info = useRpc('chain_getInfo', {});
   const contract = useRpc('market_listTrades', { kind: 'P2P', limit: 1 });
   const fill = useRpc('market_listTrades', { kind: 'AUCTION', limit: 1 });
-  const { query } = usePlace();
+  const query = usePageQuery();
   return (
     <>
       <h1>{text.title}</h1>
@@ -53,7 +53,7 @@ function StepMap({ members, step }: { members: readonly Member[]; step: number }
 
 function Neighbourhoods(given: { members: readonly Member[]; step: Result<'market_getStep'> }) {
   const { members, step } = given;
-  const { query } = usePlace();
+  const query = usePageQuery();
   const trades = useTrades(step);
   const zones = useMemo(() => zonesOf(members), [members]);
   const flows = useMemo(() => flowsOf(members, trades.data ?? []), [members, trades.data]);

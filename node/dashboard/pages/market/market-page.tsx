@@ -1,6 +1,8 @@
 /** The market of one step: order book, merit order with the clearing point, contracts, trades, every rule side by side. */
+
+import { Link } from 'wouter';
 import { AccountLink, Await, HashLink, Panel, StepChoice, Table } from '../../app/parts.tsx';
-import { Link, setQuery, stepOf, usePlace } from '../../app/router.tsx';
+import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { Contracts, Talks } from './contracts.tsx';
@@ -12,7 +14,7 @@ const text = messages.market;
 const KINDS = ['P2P', 'AUCTION', 'GRID_BUY', 'GRID_SELL'] as const;
 
 export default function MarketPage() {
-  const { query } = usePlace();
+  const query = usePageQuery();
   const book = useRpc('market_getOrderBook', {});
   return (
     <>
@@ -90,7 +92,7 @@ function Rules({ step }: { step: number }) {
 }
 
 function Trades({ step }: { step: number }) {
-  const { query } = usePlace();
+  const query = usePageQuery();
   const kind = KINDS.find((name) => name === query.get('kind'));
   const trades = useRpc('market_listTrades', {
     step,

@@ -1,9 +1,10 @@
 /** Supply and demand by price, and the point where the auction cleared. */
 
+import type { Series } from '../../../charts/spec.ts';
 import { AccountLink, Await, HashLink } from '../../app/parts.tsx';
 import { ENERGY_AXIS, PRICE_AXIS } from '../../charts/axis.ts';
 import { Chart } from '../../charts/chart.tsx';
-import { Lines, type Series } from '../../charts/lines.tsx';
+import { Lines } from '../../charts/lines.tsx';
 import { energy, price } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
@@ -21,12 +22,12 @@ export function MeritOrder({ step }: { step: number }) {
         const inForce = cleared ? rules.data?.rules.find((rule) => rule.inForce) : undefined;
         const clearing = inForce?.meanPriceMicroEurPerKwh ?? null;
         const series: Series[] = [
-          { name: text.demand, tone: 'tone-3', points: stairs(orders, 'buy') },
-          { name: text.supply, tone: 'tone-2', points: stairs(orders, 'sell') },
+          { name: text.demand, colour: 'var(--tone-3)', points: stairs(orders, 'buy') },
+          { name: text.supply, colour: 'var(--tone-2)', points: stairs(orders, 'sell') },
         ];
         if (inForce !== undefined && clearing !== null) {
           const points = [{ x: inForce.tradedWh, y: clearing }];
-          series.push({ name: text.clearing, tone: 'tone-1', shape: 'dots', points });
+          series.push({ name: text.clearing, colour: 'var(--tone-1)', shape: 'dots', points });
         }
         return (
           <>
@@ -51,7 +52,7 @@ export function MeritOrder({ step }: { step: number }) {
                 },
               ]}
             >
-              <Lines label={text.meritOrder} series={series} x={ENERGY_AXIS} y={PRICE_AXIS} />
+              <Lines key={step} label={text.meritOrder} series={series} x={ENERGY_AXIS} y={PRICE_AXIS} />
             </Chart>
             {!exact && <p className="notice">{text.inexact}</p>}
           </>

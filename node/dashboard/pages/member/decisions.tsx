@@ -1,10 +1,11 @@
 /** What this node's agent planned and negotiated, with its reasons. */
 
+import type { Series } from '../../../charts/spec.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { Await } from '../../app/parts.tsx';
-import { COUNT_AXIS, ENERGY_AXIS } from '../../charts/axis.ts';
+import { countAxis, ENERGY_AXIS } from '../../charts/axis.ts';
 import { Chart } from '../../charts/chart.tsx';
-import { Lines, type Series } from '../../charts/lines.tsx';
+import { Lines } from '../../charts/lines.tsx';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { Negotiations, useDecisions } from './negotiations.tsx';
@@ -25,9 +26,9 @@ export function Decisions() {
 
 function Curves({ steps }: { steps: readonly StepDecision[] }) {
   if (steps.length === 0) return <p className="quiet">{messages.app.noData}</p>;
-  const curve = (name: string, tone: string, value: (step: StepDecision) => number): Series => ({
+  const curve = (name: string, colour: string, value: (step: StepDecision) => number): Series => ({
     name,
-    tone,
+    colour,
     points: steps.map((step) => ({ x: step.step, y: value(step) })),
   });
   return (
@@ -48,11 +49,11 @@ function Curves({ steps }: { steps: readonly StepDecision[] }) {
       <Lines
         label={text.planned}
         series={[
-          curve(text.load, 'tone-2', ({ loadWh }) => loadWh),
-          curve(text.sun, 'tone-6', ({ pvWh }) => pvWh),
-          curve(text.stored, 'tone-1', ({ storedAfterWh }) => storedAfterWh),
+          curve(text.load, 'var(--tone-2)', ({ loadWh }) => loadWh),
+          curve(text.sun, 'var(--tone-6)', ({ pvWh }) => pvWh),
+          curve(text.stored, 'var(--tone-1)', ({ storedAfterWh }) => storedAfterWh),
         ]}
-        x={COUNT_AXIS}
+        x={countAxis(messages.app.step)}
         y={ENERGY_AXIS}
         zero
       />

@@ -77,12 +77,12 @@ const PowerCurve = memo(({ readings }: { readings: readonly Reading[] }) => {
         series={[
           {
             name: text.powerNow,
-            tone: 'tone-3',
+            colour: 'var(--tone-3)',
             points: readings.map(({ atMs, powerW }) => ({ x: atMs, y: powerW })),
           },
           {
             name: text.sun,
-            tone: 'tone-6',
+            colour: 'var(--tone-6)',
             points: readings.map(({ atMs, pvW }) => ({ x: atMs, y: pvW })),
           },
         ]}

@@ -1,8 +1,8 @@
 /** One member: equipment, counters, load and sun and battery as its agent planned them, reasons, statement. */
 import { MemberChoice } from '../../app/member-choice.tsx';
 import { Await, Figure, Figures, Panel } from '../../app/parts.tsx';
-import { ledgerHref, setQuery, usePlace } from '../../app/router.tsx';
 import { TokenField, useHasToken } from '../../app/token-field.tsx';
+import { ledgerHref, setQuery, usePageQuery } from '../../app/urls.ts';
 import { count, energy, factor, money, power } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useMembers } from '../../rpc/members.ts';
@@ -17,7 +17,7 @@ import { Statement } from './statement.tsx';
 const text = messages.member;
 
 export default function MemberPage() {
-  const { query } = usePlace();
+  const query = usePageQuery();
   const node = useRpc('node_info', {}, { fresh: 'block' });
   const members = useMembers();
   const own = node.data?.member ?? null;

@@ -1,10 +1,13 @@
 /** What the chain settled for a member, step by step: everybody can see it, and prove it. */
+
+import { Link } from 'wouter';
+import type { Series } from '../../../charts/spec.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { Await } from '../../app/parts.tsx';
-import { Link, settlementHref } from '../../app/router.tsx';
-import { COUNT_AXIS, ENERGY_AXIS } from '../../charts/axis.ts';
+import { settlementHref } from '../../app/urls.ts';
+import { countAxis, ENERGY_AXIS } from '../../charts/axis.ts';
 import { Chart } from '../../charts/chart.tsx';
-import { Lines, type Series } from '../../charts/lines.tsx';
+import { Lines } from '../../charts/lines.tsx';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
@@ -29,9 +32,9 @@ export function Settled({ id }: { id: string }) {
 }
 
 function Curves({ id, readings }: { id: string; readings: readonly Reading[] }) {
-  const curve = (name: string, tone: string, value: (reading: Reading) => number): Series => ({
+  const curve = (name: string, colour: string, value: (reading: Reading) => number): Series => ({
     name,
-    tone,
+    colour,
     points: readings.map((reading) => ({ x: reading.step, y: value(reading) })),
   });
   return (
@@ -55,10 +58,10 @@ function Curves({ id, readings }: { id: string; readings: readonly Reading[] }) 
       <Lines
         label={text.settled}
         series={[
-          curve(text.imported, 'tone-3', ({ importWh }) => importWh),
-          curve(text.exported, 'tone-6', ({ exportWh }) => exportWh),
+          curve(text.imported, 'var(--tone-3)', ({ importWh }) => importWh),
+          curve(text.exported, 'var(--tone-6)', ({ exportWh }) => exportWh),
         ]}
-        x={COUNT_AXIS}
+        x={countAxis(messages.app.step)}
         y={ENERGY_AXIS}
         zero
       />

@@ -1,6 +1,8 @@
 /** The statement: every line leads to its block and its receipt, and the sum to the balance. */
+
+import { Link } from 'wouter';
 import { AccountLink, Await, Figure, Figures, HashLink, Table } from '../../app/parts.tsx';
-import { Link, ledgerHref } from '../../app/router.tsx';
+import { ledgerHref } from '../../app/urls.ts';
 import { calendar, count, money } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';

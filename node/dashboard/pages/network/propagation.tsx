@@ -1,6 +1,6 @@
 /** How long blocks of others took to this node. */
 import { AccountLink, Await, HashLink } from '../../app/parts.tsx';
-import { COUNT_AXIS, DURATION_AXIS } from '../../charts/axis.ts';
+import { countAxis, DURATION_AXIS } from '../../charts/axis.ts';
 import { Chart } from '../../charts/chart.tsx';
 import { Lines } from '../../charts/lines.tsx';
 import { count, duration } from '../../format.ts';
@@ -31,12 +31,12 @@ export function Propagation() {
               series={[
                 {
                   name: text.delay,
-                  tone: 'tone-3',
+                  colour: 'var(--tone-3)',
                   shape: 'dots',
                   points: blocks.map(({ height, delayMs }) => ({ x: height, y: delayMs })).reverse(),
                 },
               ]}
-              x={COUNT_AXIS}
+              x={countAxis(text.height)}
               y={DURATION_AXIS}
               zero
             />

@@ -1,10 +1,11 @@
 /** Measured errors per horizon, beside two naive predictions on the same steps. */
 
+import type { Series } from '../../../charts/spec.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { Await } from '../../app/parts.tsx';
-import { COUNT_AXIS, PRICE_AXIS } from '../../charts/axis.ts';
+import { countAxis, PRICE_AXIS } from '../../charts/axis.ts';
 import { Chart } from '../../charts/chart.tsx';
-import { Lines, type Series } from '../../charts/lines.tsx';
+import { Lines } from '../../charts/lines.tsx';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
@@ -22,9 +23,9 @@ export function Accuracy({ member }: { member: Whose }) {
         const compared = horizons.filter(({ predictions }) => predictions > 0);
         if (compared.length === 0 || fromStep === null)
           return <p className="quiet">{text.nothingCompared}</p>;
-        const curve = (name: string, tone: string, of: (row: Horizon) => number | null): Series => ({
+        const curve = (name: string, colour: string, of: (row: Horizon) => number | null): Series => ({
           name,
-          tone,
+          colour,
           points: compared.map((row) => ({ x: row.horizon, y: of(row) })),
         });
         return (
@@ -42,11 +43,11 @@ export function Accuracy({ member }: { member: Whose }) {
             <Lines
               label={text.accuracy}
               series={[
-                curve(text.model, 'tone-3', ({ model }) => model.maeMicroEurPerKwh),
-                curve(text.naiveLast, 'tone-5', ({ last }) => last.maeMicroEurPerKwh),
-                curve(text.naiveDay, 'tone-2', ({ sameTime }) => sameTime.maeMicroEurPerKwh),
+                curve(text.model, 'var(--tone-3)', ({ model }) => model.maeMicroEurPerKwh),
+                curve(text.naiveLast, 'var(--tone-5)', ({ last }) => last.maeMicroEurPerKwh),
+                curve(text.naiveDay, 'var(--tone-2)', ({ sameTime }) => sameTime.maeMicroEurPerKwh),
               ]}
-              x={COUNT_AXIS}
+              x={countAxis(text.horizon)}
               y={PRICE_AXIS}
               zero
             />

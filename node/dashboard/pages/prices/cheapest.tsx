@@ -1,6 +1,7 @@
 /** When to run the washing machine: the cheapest steps that are predicted, beside what now costs. */
+
+import { Link } from 'wouter';
 import { Await, Table } from '../../app/parts.tsx';
-import { Link } from '../../app/router.tsx';
 import { calendar, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';

@@ -1,6 +1,6 @@
 /** One predicted price, factor by factor, from the newest reference price. */
 import { Await, HashLink, Table } from '../../app/parts.tsx';
-import { usePlace } from '../../app/router.tsx';
+import { usePageQuery } from '../../app/urls.ts';
 import { calendar, factor, inWords, price, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
@@ -9,7 +9,7 @@ import type { Whose } from './prices-page.tsx';
 const text = messages.prices;
 
 export function Explanation({ member }: { member: Whose }) {
-  const { query } = usePlace();
+  const query = usePageQuery();
   const step = query.get('explain');
   const explained = useRpc(
     'price_explain',

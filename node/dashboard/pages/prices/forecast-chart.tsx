@@ -1,9 +1,10 @@
 /** What steps cost, what was predicted for them, and what is predicted next with its measured error. */
 import { useQueries } from '@tanstack/react-query';
+import type { Band, Series } from '../../../charts/spec.ts';
 import { Await } from '../../app/parts.tsx';
 import { PRICE_AXIS, TIME_AXIS } from '../../charts/axis.ts';
 import { Chart } from '../../charts/chart.tsx';
-import { type Band, Lines, type Series } from '../../charts/lines.tsx';
+import { Lines } from '../../charts/lines.tsx';
 import { calendar, count, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { readOf, useRpc } from '../../rpc/queries.ts';
@@ -67,20 +68,20 @@ function Picture(given: { past: readonly Row[]; next: readonly Row[]; issuedStep
   const curve = (of: readonly Row[], value: (row: Row) => number | null): Series['points'] =>
     of.map((row) => ({ x: row.calendarMs, y: value(row) }));
   const series: Series[] = [
-    { name: text.paid, tone: 'tone-1', points: curve(past, ({ paid }) => paid) },
+    { name: text.paid, colour: 'var(--tone-1)', points: curve(past, ({ paid }) => paid) },
     {
       name: text.wasPredicted,
-      tone: 'tone-5',
+      colour: 'var(--tone-5)',
       dashed: true,
       points: curve(past, ({ predicted }) => predicted),
     },
     {
       name: text.predicted,
-      tone: 'tone-3',
+      colour: 'var(--tone-3)',
       points: curve([...past.slice(-1), ...next], ({ predicted }) => predicted),
     },
   ];
-  const bands: Band[] = [{ tone: 'tone-3', points: next.map(bandOf) }];
+  const bands: Band[] = [{ name: text.errorBand, colour: 'var(--tone-3)', points: next.map(bandOf) }];
   const issued = past.find(({ step }) => step === issuedStep);
   return (
     <Chart

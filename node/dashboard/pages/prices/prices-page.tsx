@@ -1,7 +1,7 @@
 /** What electricity costs, what the chain predicts, how right it was, and why it says so. */
 import { MemberChoice } from '../../app/member-choice.tsx';
 import { Await, Figure, Figures, Panel } from '../../app/parts.tsx';
-import { setQuery, usePlace } from '../../app/router.tsx';
+import { setQuery, usePageQuery } from '../../app/urls.ts';
 import { calendar, price, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
@@ -17,7 +17,7 @@ const text = messages.prices;
 export type Whose = string | undefined;
 
 export default function PricesPage() {
-  const { query } = usePlace();
+  const query = usePageQuery();
   const member: Whose = query.get('member') ?? undefined;
   return (
     <>

@@ -1,6 +1,6 @@
 /** The rules in force, the fund, counters and sanctions; acts of the regulator, and what a policy would have done. */
 import { AccountLink, Await, Figure, Figures, HashLink, Panel, Table } from '../../app/parts.tsx';
-import { ledgerHref, POLICY_HREF } from '../../app/router.tsx';
+import { ledgerHref, POLICY_HREF } from '../../app/urls.ts';
 import { count, factor, inWords, money, price, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useMembers } from '../../rpc/members.ts';

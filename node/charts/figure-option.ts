@@ -1,0 +1,111 @@
+/** ECharts options for report figures: fixed size, title, legend, and the chart types only reports use. */
+import { BarChart, HeatmapChart } from 'echarts/charts';
+import {
+  GraphicComponent,
+  LegendPlainComponent,
+  TitleComponent,
+  VisualMapContinuousComponent,
+} from 'echarts/components';
+import { type EChartsCoreOption, use } from 'echarts/core';
+import type { ChartSpec, HeatMap, IntervalChart, Table } from './spec.ts';
+import { chartTable, numberText, tooltipHtml } from './text.ts';
+import { axisOption, baseOption, type Theme, xAxisOption, xyOption } from './xy-option.ts';
+
+use([
+  BarChart,
+  HeatmapChart,
+  GraphicComponent,
+  LegendPlainComponent,
+  TitleComponent,
+  VisualMapContinuousComponent,
+]);
+
+const WIDTH = 860;
+const ROW_HEIGHT = 22;
+const THEME: Theme = { text: '#333333', line: '#dddddd', surface: '#ffffff', fontSize: 12 };
+
+function intervalOption(chart: IntervalChart): EChartsCoreOption {
+  const { rows, unit } = chart;
+  const table = chartTable(chart);
+  const formatter = ([nearest]: { value: [number, number] }[]) => {
+    const [name, ...cells] = table.rows[nearest!.value[1]]!;
+    return tooltipHtml(
+      name!,
+      cells.map((cell, i) => [table.columns[i + 1]!, cell]),
+    );
+  };
+  const segment = (row: number, width: number, ends?: { low: number | null; high: number | null }) => ({
+    type: 'line',
+    symbol: 'none',
+    lineStyle: { color: '#0072b2', width },
+    data: ends ? [ends.low, ends.high].map((end) => [end, row]) : [],
+  });
+  return {
+    ...baseOption(THEME, { trigger: 'axis', formatter }),
+    xAxis: axisOption({ name: unit }, THEME),
+    yAxis: { ...axisOption({ name: '', categories: rows.map(({ name }) => name) }, THEME), inverse: true },
+    series: [
+      { type: 'scatter', color: '#d55e00', z: 4, data: rows.map(({ middle }, i) => [middle, i]) },
+      ...rows.flatMap((row, i) => [segment(i, 2, row), segment(i, 7, row.inner)]),
+    ],
+  };
+}
+
+function heatMapOption({ x, y, names, values }: HeatMap): EChartsCoreOption {
+  type Cell = { value: [column: number, row: number, amount: number] };
+  const formatter = ({ value: [column, row, amount] }: Cell) =>
+    tooltipHtml(numberText(amount), [
+      [y, names[row]!],
+      [x, names[column]!],
+    ]);
+  return {
+    ...baseOption(THEME, { formatter }),
+    xAxis: xAxisOption({ name: x, categories: names }, THEME),
+    yAxis: { ...axisOption({ name: y, categories: names }, THEME), inverse: true },
+    visualMap: {
+      show: false,
+      min: 0,
+      max: Math.max(0, ...values.flat()) || 1,
+      color: ['#56b4e9', '#ffffff'],
+    },
+    series: {
+      type: 'heatmap',
+      data: values.flatMap((cells, row) => cells.map((amount, column) => [column, row, amount])),
+      label: { show: true, color: THEME.text, formatter: ({ value }: Cell) => numberText(value[2]) },
+    },
+  };
+}
+
+function tableOption({ columns, rows }: Table): EChartsCoreOption {
+  const graphic = columns.map((name, column) => ({
+    type: 'text',
+    x: 20 + (column * (WIDTH - 40)) / columns.length,
+    y: 40,
+    style: { text: [name, ...rows.map((row) => row[column])].join('\n'), lineHeight: ROW_HEIGHT },
+  }));
+  return { graphic };
+}
+
+function plotOption(chart: ChartSpec): EChartsCoreOption {
+  if (chart.kind === 'xy') return xyOption(chart, THEME);
+  if (chart.kind === 'intervals') return intervalOption(chart);
+  return chart.kind === 'table' ? tableOption(chart) : heatMapOption(chart);
+}
+
+/** The option and pixel size of a figure. */
+export function figureLayout(title: string, chart: ChartSpec) {
+  const names = chart.kind === 'xy' && chart.series.length > 1 ? chart.series.map(({ name }) => name) : [];
+  // ECharts wraps the legend but reserves no space for it.
+  const legendWidth = names.reduce((sum, name) => sum + 32 + 7 * name.length, 0);
+  const top = 44 + ROW_HEIGHT * Math.ceil(legendWidth / (WIDTH - 60));
+  const option: EChartsCoreOption = {
+    ...plotOption(chart),
+    backgroundColor: THEME.surface,
+    textStyle: { fontFamily: 'sans-serif' },
+    title: { text: title, top: 4, textStyle: { color: THEME.text, fontSize: 15 } },
+    legend: { data: names, top: 30, itemWidth: 14, itemHeight: 10 },
+    grid: { left: 12, right: 20, top, bottom: 30, outerBoundsMode: 'same' },
+  };
+  const height = top + ('rows' in chart ? 80 + ROW_HEIGHT * chart.rows.length : 330);
+  return { option, size: { width: WIDTH, height } };
+}

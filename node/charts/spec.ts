@@ -1,0 +1,74 @@
+/** Library-independent chart descriptions. Reports embed them as JSON, so they do not set `Axis.format`. */
+
+export interface Axis {
+  /** Axis title or unit. */
+  readonly name: string;
+  /** Makes this a category axis: coordinates are indices into this list. */
+  readonly categories?: readonly string[];
+  /** Makes this a time axis: coordinates are Unix milliseconds, labelled in this IANA zone. */
+  readonly timeZone?: string;
+  /** Data units per displayed unit, such as 1000 for Wh shown as kWh. */
+  readonly divisor?: number;
+  readonly integer?: boolean;
+  /** Formats a value with its unit for tooltips. */
+  readonly format?: (value: number) => string;
+}
+
+export interface Series {
+  readonly name: string;
+  readonly colour: string;
+  /** A null `y` leaves a gap. */
+  readonly points: readonly { x: number; y: number | null; colour?: string }[];
+  /** Default: line. Areas are stacked. */
+  readonly shape?: 'line' | 'dots' | 'bar' | 'area';
+  readonly dashed?: boolean;
+}
+
+export interface Band {
+  readonly name: string;
+  readonly colour: string;
+  readonly points: readonly { x: number; low: number; high: number }[];
+}
+
+export interface XyChart {
+  readonly kind: 'xy';
+  readonly x: Axis;
+  readonly y: Axis;
+  readonly series: readonly Series[];
+  readonly bands?: readonly Band[];
+  /** Labelled vertical lines. */
+  readonly marks?: readonly { x: number; label: string }[];
+  /** Include zero in the y axis. */
+  readonly zero?: boolean;
+}
+
+export interface IntervalRow {
+  readonly name: string;
+  readonly low: number | null;
+  readonly middle: number | null;
+  readonly high: number | null;
+  /** Interquartile range, drawn thicker. */
+  readonly inner?: { low: number; high: number };
+}
+
+export interface IntervalChart {
+  readonly kind: 'intervals';
+  readonly unit: string;
+  readonly rows: readonly IntervalRow[];
+}
+
+/** A square matrix; `names` labels both its rows (y) and its columns (x). */
+export interface HeatMap {
+  readonly kind: 'heat-map';
+  readonly x: string;
+  readonly y: string;
+  readonly names: readonly string[];
+  readonly values: readonly (readonly number[])[];
+}
+
+export interface Table {
+  readonly columns: readonly string[];
+  readonly rows: readonly (readonly string[])[];
+}
+
+export type ChartSpec = XyChart | IntervalChart | HeatMap | ({ readonly kind: 'table' } & Table);

@@ -1,0 +1,39 @@
+/** URLs and query parameters of the dashboard's pages. */
+import { createContext, useContext } from 'react';
+import { navigate } from 'wouter/use-browser-location';
+
+/** Query string of the rendered page, which lags the address bar while the next page loads. */
+export const RenderedSearch = createContext('');
+
+export function usePageQuery(): URLSearchParams {
+  return new URLSearchParams(useContext(RenderedSearch));
+}
+
+/** Updates query parameters of the current page; null removes one. */
+export function setQuery(changes: Record<string, string | null>, how: 'push' | 'replace' = 'push'): void {
+  const url = new URL(location.pathname + location.search, location.origin);
+  for (const [key, value] of Object.entries(changes)) {
+    if (value === null) url.searchParams.delete(key);
+    else url.searchParams.set(key, value);
+  }
+  navigate(url, { replace: how === 'replace' });
+}
+
+/** The `step` parameter clamped to 0..latest, or null if absent. */
+export function stepOf(query: URLSearchParams, latest: number): number | null {
+  const asked = query.get('step');
+  return asked === null ? null : Math.min(latest, Math.max(0, Math.trunc(Number(asked)) || 0));
+}
+
+/** Ledger URL of a block (height or hash), transaction, trade or account. */
+export function ledgerHref(what: 'block' | 'tx' | 'trade' | 'account', id: string | number): string {
+  return `/ledger?${what}=${encodeURIComponent(id)}`;
+}
+
+/** URL of the proof of the active policy. */
+export const POLICY_HREF = '/ledger?policy=now';
+
+/** URL of the proof of a member's settlement. */
+export function settlementHref(step: number, member: string): string {
+  return `/ledger?settled=${step}&member=${encodeURIComponent(member)}`;
+}
