@@ -1,0 +1,98 @@
+/** Price and PV files in every format: each is read or refused with a named error. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { readPvFile } from '../../../node/cli/forecast-pv-file.ts';
+import { readPriceFile } from '../../../node/feeds/wholesale/load.ts';
+import { workbook } from '../../../node/tables/testing/workbook.ts';
+import { WattmeshError } from '../../../node/util/errors.ts';
+import { bytesOfTexts, type OpenTarget, promise, type Target } from '../interface.ts';
+
+const TEXTS = [
+  'Title\nutc,roof\n2024-08-15T00:10Z,0.5\n2024-08-15T01:10Z,\nTotal,0.5',
+  'Datum von;Datum bis;Österreich [€/MWh]\n27.10.2024 02:00;27.10.2024 03:00;1.010,5\n27.10.2024 02:00;27.10.2024 02:00;-',
+  'MTU (CET/CEST),Area,Sequence,Price,Currency\n"30/03/2025 01:45 (CET) - 30/03/2025 03:00 (CEST)",BZN|FR,1,50,EUR',
+  'Date\tTime (EET)\tPrice\n\t\tct/kWh\nOct 15, 2024\t1:00 PM\t1.5',
+  'Data;Ora;Periodo;PUN\n20251026;1;1;1,5\n20251026;25;100;2',
+  'OMIE;;15/10/2025\n;H1Q1;H1Q2\nPrecio (EUR/MWh);10;20',
+  'MARGINALPDBC;\n2025;01;15;1;10.5;10.5;\n*',
+  '<NewDataSet><Prezzi><Data>20250218</Data><Ora>1</Ora><PUN>54,8</PUN></Prezzi></NewDataSet>',
+  `<Publication_MarketDocument><TimeSeries><Period><resolution>PT15M</resolution>
+<timeInterval><start>2025-01-13T23:00Z</start><end>2025-01-14T01:00Z</end></timeInterval>
+<Point><position>1</position><price.amount>25</price.amount></Point></Period></TimeSeries></Publication_MarketDocument>`,
+];
+const WORDS = [
+  '\n',
+  ';',
+  ',',
+  '"',
+  ' - ',
+  '24:00',
+  '+02:00',
+  '9999',
+  '1e999',
+  'DKK',
+  'end',
+  '<Point/>',
+  '<__proto__/>',
+  ' r="ZZZ9"',
+];
+
+function checkPrices(path: string): void {
+  let endMs = Number.NEGATIVE_INFINITY;
+  for (const { startUtcMs, lengthMs, priceMicroEurPerKwh } of readPriceFile(path).prices) {
+    promise(Number.isSafeInteger(priceMicroEurPerKwh), 'a price is not an integer');
+    promise(startUtcMs >= endMs && lengthMs > 0, 'periods overlap or are out of order');
+    endMs = startUtcMs + lengthMs;
+  }
+}
+
+function checkPv(path: string): void {
+  const { history, names } = readPvFile(path);
+  promise(
+    Number.isSafeInteger(history.startMs) && history.roofs.length === names.length,
+    'the history is malformed',
+  );
+}
+
+function open(check: (path: string) => void, code: string): OpenTarget {
+  const folder = mkdtempSync(join(tmpdir(), 'wattmesh-fuzz-'));
+  const path = join(folder, 'table');
+  const sheet = [
+    ['utc', 'value'],
+    ['2025-01-15 00:00', 1.5],
+  ];
+  return {
+    seeds: [...bytesOfTexts(TEXTS), new Uint8Array(workbook([['Sheet1', sheet]]))],
+    words: bytesOfTexts(WORDS),
+    run(input) {
+      writeFileSync(path, input);
+      try {
+        check(path);
+        return 'read';
+      } catch (error) {
+        if (!(error instanceof WattmeshError) || error.code !== code) throw error;
+        promise(error.remedy !== '', `${code} has no remedy`);
+        return 'refused';
+      }
+    },
+    close: () => rmSync(folder, { recursive: true, force: true }),
+  };
+}
+
+const SHARED = { maxBytes: 8192, briefRuns: 500, mustReach: ['read', 'refused'] };
+
+export const tableTargets: readonly Target[] = [
+  {
+    ...SHARED,
+    name: 'table-prices',
+    about: 'price exports, workbooks and XML: read or PRICE_FILE_FORMAT',
+    open: () => open(checkPrices, 'PRICE_FILE_FORMAT'),
+  },
+  {
+    ...SHARED,
+    name: 'table-pv',
+    about: 'tables of PV output: read or PV_FILE_FORMAT',
+    open: () => open(checkPv, 'PV_FILE_FORMAT'),
+  },
+];
