@@ -21,3 +21,8 @@ it.each(['2025-01-15', '2025-03-30', '2025-10-26'])(
     });
   },
 );
+
+it('refuses a price that the chain would refuse', async () => {
+  const given = { file: fileWith('2025-08-15T07:00Z,10001'), date: '2025-08-15', steps: 1 };
+  await expect(loadPriceReplay(PARAMS, given)).rejects.toThrow("beyond the chain's limit of 10000");
+});

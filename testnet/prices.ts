@@ -4,6 +4,7 @@ import { localDateAt, localDayStartUtcMs } from '../node/feeds/local-time.ts';
 import { loadWholesaleFile } from '../node/feeds/wholesale/load.ts';
 import { type PriceReadOptions, pickReadOptions } from '../node/feeds/wholesale/options.ts';
 import { priceSeries } from '../node/feeds/wholesale/series.ts';
+import { MAX_WHOLESALE_MICRO_EUR_PER_KWH } from '../node/market/observations.ts';
 import type { Preset } from '../node/protocol/presets/interface.ts';
 import { DAY_MS, firstInstantAt, offsetMsAt } from '../node/tables/time-zone.ts';
 import { WattmeshError } from '../node/util/errors.ts';
@@ -47,7 +48,16 @@ export async function loadPriceReplay(
   const fromMs = firstInstantAt(localDayStartUtcMs(date, 'UTC') + timeOfDayMs, TIME_ZONE);
   for (let step = 0; step < given.steps; step++) {
     const utcMs = fromMs + step * stepNominalMs;
-    if (series.meanOver(utcMs, stepNominalMs) !== null) continue;
+    const mean = series.meanOver(utcMs, stepNominalMs);
+    if (mean !== null && Math.abs(mean) > MAX_WHOLESALE_MICRO_EUR_PER_KWH) {
+      throw new WattmeshError({
+        code: 'PRICE_FILE_FORMAT',
+        message: `${file} gives step ${step} a price of ${mean / 1000} EUR/MWh, beyond the chain's limit of ${MAX_WHOLESALE_MICRO_EUR_PER_KWH / 1000}`,
+        remedy: 'correct the price, or set its unit with --price-unit',
+        details: { path: file, line: 0, step },
+      });
+    }
+    if (mean !== null) continue;
     const [first, last] = [prices[0]!, prices.at(-1)!].map(({ startUtcMs }) =>
       localDateAt(startUtcMs, TIME_ZONE),
     );

@@ -1,8 +1,8 @@
 /** Reads hourly PV output: timestamps and one column of kW per kW peak for every roof. */
 
 import { DAY_HOURS, HOUR_MS, type PvHistory } from '../forecast/pv/history.ts';
-import { findTable, type Table } from '../tables/layout.ts';
-import { readNumbers } from '../tables/numbers.ts';
+import { findTable, type Table, valuesOf } from '../tables/layout.ts';
+import { isMissing, isNumeric, readNumbers } from '../tables/numbers.ts';
 import { readGrid } from '../tables/read.ts';
 import { TableError } from '../tables/table.ts';
 import { readTimeAxis } from '../tables/time-axis.ts';
@@ -51,13 +51,19 @@ function outputOf(value: number | null, line: number): number {
   return Math.max(0, value);
 }
 
+/** Whether a column has text and no number in any of several rows. */
+const holdsRemarks = (table: Table, column: number): boolean =>
+  table.rows.length > 1 &&
+  !table.rows.some(({ cells }) => isNumeric(cells[column])) &&
+  !valuesOf(table, column).every(isMissing);
+
 function pvFileOf(table: Table): PvFile {
   const columns = findTimeColumns(table);
   const roofColumns = [...table.names.keys()].filter(
-    (column) => table.names[column] !== '' && !columns.all.includes(column),
+    (column) => table.names[column] !== '' && !columns.all.includes(column) && !holdsRemarks(table, column),
   );
   if (roofColumns.length === 0) throw new TableError(table.headerLine, 'no header names a roof', REMEDY);
-  const short = table.rows.find(({ fields }) => fields !== undefined && fields < table.names.length);
+  const short = table.rows.find(({ fields }) => fields !== undefined && fields <= roofColumns.at(-1)!);
   if (short !== undefined)
     throw new TableError(short.line, `expected ${table.names.length} columns, found ${short.fields}`, REMEDY);
   const stamps = readStamps(table, columns);

@@ -66,7 +66,7 @@ describe('readPvFile', () => {
 
   it('reads a spreadsheet export in local time, newest first', () => {
     const { history, names } = readPvFile(
-      fileWith('PV\nZeit (MEZ);Dach\n15.01.2023 13:00;0,5\n15.01.2023 12:00;0,25'),
+      fileWith('PV\nZeit (MEZ);Dach;Notiz\n15.01.2023 13:00;0,5;ok\n15.01.2023 12:00;0,25'),
     );
     expect([names, history.roofs[0]![11], history.roofs[0]![12]]).toEqual([['Dach'], 0.25, 0.5]);
   });

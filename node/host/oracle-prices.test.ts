@@ -66,6 +66,13 @@ describe('openPriceFile', () => {
     expect(warnings()).toHaveLength(2);
   });
 
+  it('reports a price that the chain would refuse', async () => {
+    write(hoursFrom(START_MS, [10_001]));
+    const file = await open();
+    file.at(START_MS, HOUR_MS);
+    expect(file.problems()).toMatchObject([{ message: expect.stringContaining("chain's limit") }]);
+  });
+
   it('leaves a file alone for two seconds after somebody wrote to it', async () => {
     write(hoursFrom(START_MS, [1]));
     const file = await open();

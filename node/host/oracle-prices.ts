@@ -4,6 +4,7 @@ import { loadWholesaleFile } from '../feeds/wholesale/load.ts';
 import type { PriceReadOptions } from '../feeds/wholesale/options.ts';
 import { type PriceSeries, priceSeries } from '../feeds/wholesale/series.ts';
 import type { Logger } from '../log/logger.ts';
+import { MAX_WHOLESALE_MICRO_EUR_PER_KWH } from '../market/observations.ts';
 import type { PriceProblem } from './oracle.ts';
 
 /** A file that was written to so recently may not be whole yet. */
@@ -46,6 +47,13 @@ type Interval = readonly [startMs: number, lengthMs: number];
 function coverageProblems(series: PriceSeries, requests: readonly Interval[]): PriceProblem[] {
   const [start, end] = [series.startMs, series.endMs].map((ms) => new Date(ms).toISOString());
   const append = 'append newer prices to the file named by feeds.prices';
+  const extreme = requests.find(
+    (request) => Math.abs(series.meanOver(...request) ?? 0) > MAX_WHOLESALE_MICRO_EUR_PER_KWH,
+  );
+  if (extreme !== undefined) {
+    const message = `the price at ${new Date(extreme[0]).toISOString()} is beyond the chain's limit and is not reported`;
+    return [{ code: 'PRICE_FILE_GAP', message, remedy: 'correct the price, or set feeds.priceUnit' }];
+  }
   const missing = requests.find((request) => series.meanOver(...request) === null);
   if (missing === undefined) {
     if (requests.every(([startMs]) => series.endMs - startMs > SOON_MS)) return [];

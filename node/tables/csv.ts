@@ -18,7 +18,12 @@ function detectSeparator(text: string): string {
   const lines = text.trimStart().split('\n', SAMPLE_LINES);
   const scores = Object.keys(SEPARATORS).map((separator) => {
     const split = lines
-      .map((line) => line.trim().split(separator, SAMPLE_CELLS))
+      .map((line) =>
+        line
+          .trim()
+          .replace(/"[^"]*"/g, (quoted) => quoted.replaceAll(separator, ' '))
+          .split(separator, SAMPLE_CELLS),
+      )
       .filter((cells) => cells.length > 1);
     const dated = split.filter((cells) => cells.some((cell) => isDated(cleanText(cell).replaceAll('"', ''))));
     return { separator, score: 2 * dated.length + split.length };
@@ -49,7 +54,7 @@ export function csvGrid(source: string, encoding: string): Grid {
       trim: true,
       on_record: (cells, { lines }) => {
         const row = rowOf(lines, cells);
-        if (row !== null) rows.push({ ...row, fields: cells.length });
+        if (row !== null) rows.push({ line: lines, cells: row.cells, fields: cells.length });
         return null;
       },
     });

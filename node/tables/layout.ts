@@ -23,7 +23,8 @@ const DATE_LIKE = /^\d+[-/.]\w|^\d{4}/;
 const SUMMARY =
   /^(?:grand |sub)?(?:total\w*|totaal|sum|summe|somma|gesamt\w*|average|avg|mean|medi[ao]|moyenne|mittel\w*|durchschnitt|min|max|m(?:in|ax|ass)im\w+|base\w*|(?:off )?peak\w*)\b/;
 const TEXT_COLUMN = /note|comment|remark|status|source|zone|currency|unit/i;
-const UNIT = /^(?:|[[(].*[\])]|units?|einheit|utc|ces?t|(?:yyyy|dd|mm)\W.*)$/i;
+const TIME_UNIT = /^(?:|[[(].*[\])]|units?|einheit|utc|ces?t|(?:yyyy|dd|mm)\W.*)$/i;
+const VALUE_UNIT = /^(?:\S{1,4} ?\/ ?)?[km]?w[hp]?$|^(?:€|eur|[[(].*[\])])$/i;
 
 const filled = (row: Row) => row.cells.filter((cell) => cell !== '');
 const isComment = (row: Row): boolean => /^(?:#(?![#A-Z/]+!?$)|\/\/|[-=]{3})/.test(textAt(row, 0));
@@ -67,8 +68,9 @@ function headerRows(above: readonly Row[], dateColumn: number): Row[] {
         last.cells.every((cell, i) => i === dateColumn || isNumeric(cell))));
   if (hasData) throw notADate(last, dateColumn);
   if (before === undefined) return [last];
-  const isUnitRow =
-    UNIT.test(label) && before.line + 1 === last.line && before.cells.length >= last.cells.length;
+  const isRemark = /\d:\d\d/.test(textAt(before, dateColumn));
+  const hasUnits = (label === '' && !isRemark) || last.cells.some((cell) => VALUE_UNIT.test(String(cell)));
+  const isUnitRow = TIME_UNIT.test(label) && hasUnits && before.cells.length >= last.cells.length;
   return isUnitRow ? [before, last] : [last];
 }
 
@@ -134,7 +136,7 @@ export function findTable(grid: Grid): Table {
     titles: above.filter((row) => !header.includes(row)).map((row) => cleanText(filled(row).join(' '))),
     names: Array.from({ length: Math.max(width, dateColumn + 1) }, (_, i) =>
       header
-        .map((row) => textAt(row, i))
+        .map((row) => textAt(row, i).replace(/^-$/, ''))
         .join(' ')
         .trim(),
     ),

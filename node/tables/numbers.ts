@@ -22,6 +22,7 @@ export function currencyBeside(text: string): string {
 /** NaN unless the cell is a number with this decimal mark. */
 export function parseNumber(cell: Cell | undefined, mark: DecimalMark): number {
   if (typeof cell !== 'string') return cell ?? Number.NaN;
+  if (mark === 'point' && /^-?\d+(?:\.\d+)?$/.test(cell)) return Number(cell);
   const text = cell
     .replace(/[−–]/, '-')
     .replace(CURRENCY, '$1')

@@ -17,6 +17,7 @@ describe('text tables', () => {
     `sep=;\rtime;€\r${ROWS}`,
     `Report, daily, final\n15.01.2025\nZone;NORD\n\ntime;€\n${ROWS}\n;\nTotal;-0,5\nSource: exchange`,
     `time;€\n${ROWS.replace('\n', '\n# appended\ntime;€\n')}`,
+    `time;€\n;-\n${ROWS}`,
     Buffer.from(`time;\x80\n${ROWS}`, 'latin1'),
     zip([['prices.csv', `time;€\n${ROWS}`]]),
   ])('finds the header and the data (%#)', (content) => {

@@ -60,6 +60,7 @@ const MAX_CELL_LENGTH = 500;
 
 /** Normalizes white space and removes control characters and Excel's text markers (`="..."`, a leading `'`). */
 export function cleanText(text: string): string {
+  if (/^[\w.,:+-]{0,40}$/.test(text)) return text;
   return text
     .trim()
     .slice(0, MAX_CELL_LENGTH)
@@ -71,7 +72,7 @@ export function cleanText(text: string): string {
 
 /** Null if every cell is empty. */
 export function rowOf(line: number, raw: readonly (Cell | undefined)[]): Row | null {
-  const cells = Array.from(raw, (cell = '') => (typeof cell === 'string' ? cleanText(cell) : cell));
+  const cells = [...raw].map((cell = '') => (typeof cell === 'string' ? cleanText(cell) : cell));
   while (cells.at(-1) === '') cells.pop();
   return cells.length === 0 ? null : { line, cells };
 }
@@ -81,7 +82,7 @@ export function wordsOf(name: string): string {
   return name
     .normalize('NFD')
     .replace(/\p{M}/gu, '')
-    .replace(/[kmg]wh/gi, (unit) => ` ${unit.toLowerCase()} `)
+    .replace(/[kmg]wh|\b[kmg] wh\b/gi, (unit) => ` ${unit.replace(' ', '').toLowerCase()} `)
     .replace(/€|a‚¬/g, ' eur ')
     .replace(/([a-z])([A-Z])/g, '$1 $2')
     .toLowerCase()

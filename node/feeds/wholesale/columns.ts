@@ -12,6 +12,8 @@ const ZONE_COLUMN =
 const PRICE = /price|prezz|preis|prix|precio|preco|prijs|pris\b|hinta|\bcena\b|\bspot\b/;
 const NOT_A_PRICE =
   /\b(?:[kmg]wh?|volum\w*|quantit\w*|load|demand|temp\w*|id|index|unnamed|year|month|sequence)\b/;
+const RATE = /tarif|cost|(?:\/|per.?)[km]wh/i;
+const DAY_AHEAD = /\b(?:day ?ahead|spot|wholesale)/;
 const OTHER_PRODUCT = /\b(?:intraday|forecast|imbalance|co2|gas)\b/;
 
 interface Column {
@@ -103,7 +105,8 @@ export function choosePriceColumn(
   const hasNumbers = ({ index }: Column) => rows.some(({ cells }) => isNumeric(cells[index]));
   const isRowNumber = ({ index }: Column) =>
     index === 0 && rows.every(({ cells }, i) => Number(cells[0]) - i === Number(rows[0]!.cells[0]));
-  const isPlausible = (column: Column) => isPrice(column) || !NOT_A_PRICE.test(column.words);
+  const isPlausible = (column: Column) =>
+    isPrice(column) || RATE.test(column.name) || !NOT_A_PRICE.test(column.words);
   const isBareZone = (column: Column) =>
     !isPrice(column) && isPlausible(column) && zoneNamedIn(column.name) !== undefined && hasNumbers(column);
   const candidates = narrow(
@@ -116,8 +119,9 @@ export function choosePriceColumn(
     hasNumbers,
     ({ name }) => (currencyIn(name) ?? 'EUR') === 'EUR',
     (column) => !isRowNumber(column),
-    ({ name }) => /^(?:pun|price|prezzo|preis|prix|precio)$/.test(withoutUnit(name)),
+    ({ name }) => /^(?:pun|price|prezzo|preis|prix|precio|value)$/.test(withoutUnit(name)),
     (column) => PRICE.test(column.words) || /[km]wh/.test(column.words) || all.some(isBareZone),
+    ({ name, words }) => DAY_AHEAD.test(words) || zoneNamedIn(name) !== undefined || all.some(isBareZone),
   );
   const first = candidates[0]!;
   const remedy = `choose one with ${optionName('price')} or ${optionName('priceColumn')}`;

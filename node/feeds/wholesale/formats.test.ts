@@ -49,6 +49,11 @@ describe('units and currencies', () => {
     expect(() => read(`time;${name}\n${AT};50`, { priceUnit: 'EUR/MWh' })).toThrow(currency);
   });
 
+  it('takes neither a currency nor a time zone from an export remark', () => {
+    const [first] = read('Exported 14:05 CET,by Ron\nutc,price\n2025-01-15 00:00,50');
+    expect(first).toMatchObject({ startUtcMs: Date.parse(AT), priceMicroEurPerKwh: 50_000 });
+  });
+
   it('checks the currency of every row', () => {
     expect(() => read(`time,price,currency\n${AT},50,EUR\n2025-01-15T01:00Z,50,SEK`)).toThrow(/line 3.*SEK/);
   });
@@ -97,6 +102,13 @@ describe('ambiguous files', () => {
     expect(read(fixture(name), { price })).toHaveLength(count);
     expect(() => read(fixture(name), { price: 'FR' })).toThrow(naming('--zone'));
   });
+
+  it.each(['retail_price,spot_price', 'wind,day_ahead', 'volume,value'])(
+    'finds the wholesale price in %s',
+    (names) => {
+      expect(values(`time,${names}\n${AT},250,50`)).toEqual([50]);
+    },
+  );
 
   it('never substitutes another column for an empty one', () => {
     expect(() => read('Data;Ora;PUN;NORD\n20250115;1;;50')).toThrow('"PUN" holds no prices');

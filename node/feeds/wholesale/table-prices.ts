@@ -17,6 +17,7 @@ export interface Format extends TimeOptions {
 }
 
 const GME: Format = { name: 'GME', timeZone: 'Europe/Rome', dateOrder: 'dmy' };
+const UNIT_TITLE = /(?:\/ ?|per )[km]wh|pri[cxs]|pre[izc]|currenc|valuta|währung|\b(?:in|unit|einheit)\b/i;
 const MAX_LINES_NOTED = 10;
 
 function recognize(table: Table, columns: TimeColumns, options: PriceReadOptions): Format {
@@ -52,7 +53,10 @@ function unitReader(
   );
   const currencyColumn = findColumn(table, /^(?:currency|valuta|wahrung|devise|moneda)(?: code| unit)?$/);
   const title = table.titles
-    .filter((text) => currencyIn(text) !== undefined || /(?:\/|per )[km]wh/i.test(text))
+    .filter(
+      (text) =>
+        UNIT_TITLE.test(text) && (currencyIn(text) !== undefined || /(?:\/ ?|per )[km]wh/i.test(text)),
+    )
     .join(' ');
   const known = new Map<string, PriceUnit | undefined>();
   return (row) => {

@@ -12,7 +12,7 @@ const CENTS =
   /\b(?:cts?|cents?|centesimi|centimes|centimos|snt|euro?(?:cents?|ct)|c ?euro?|c(?= (?:per )?kwh))\b/;
 const EURO = /\beur(?:os?)?\b/;
 const FOREIGN =
-  /\b(?:dkk|sek|nok|isk|gbp|chf|pln|czk|huf|ron|bgn|hrk|rsd|uah|usd|cad|aud|nzd|jpy|kr|kron[eo]r|pence|rappen|kc|lei)\b|zł|øre|\b(?:ore|p|rp|ft|tl|zl|gr(?= kwh))(?= (?:per )?[km]wh)/;
+  /\b(?:dkk|sek|nok|isk|gbp|chf|pln|czk|huf|ron|bgn|hrk|rsd|uah|usd|cad|aud|nzd|jpy|try|rub|inr|cny|brl|zar|mkd|bam|mdl|kr|kron[eo]r|pence|rappen|kc|lei)\b|zł|øre|\b(?:ore|p|rp|ft|tl|zl|gr(?= kwh))(?= (?:per )?[km]wh)/;
 const ISO_CURRENCIES = new Set(Intl.supportedValuesOf('currency'));
 const CHOOSE = `choose among ${PRICE_UNITS.join(', ')} with ${optionName('priceUnit')}`;
 
