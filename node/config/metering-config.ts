@@ -4,40 +4,122 @@ import { port, uint32, withoutUser } from './fields.ts';
 
 const meterName = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$/);
 
-/** A meter that the node reads by MQTT. */
-export const MeterConfig = z.strictObject({
-  id: meterName.meta({ description: 'Id of the meter: its topic is energy/meters/ID, its user name is ID.' }),
-  payload: z
-    .enum(['wattmesh', 'tasmota', 'shelly-gen1', 'shelly-gen2', 'dsmr'])
-    .default('wattmesh')
-    .meta({ description: 'Form of its messages.' }),
-  device: z
+const topicText = (max: number) =>
+  z
     .string()
     .min(1)
-    .max(100)
-    .regex(/^[^#+\0]+$/)
-    .nullable()
-    .default(null)
-    .meta({ description: 'Name of the device in its topics, for DSMR the topic; null: the id, dsmr/json.' }),
-  key: z
-    .string()
-    .regex(/^[0-9a-f]{64}$/)
-    .nullable()
-    .default(null)
-    .meta({
-      description: "Public ed25519 key of a meter that signs its readings; null: the node's own meter key.",
+    .max(max)
+    .regex(/^[^#+\0]+$/, 'must not contain the wildcards + or #');
+
+function isTimeZone(timeZone: string): boolean {
+  try {
+    new Intl.DateTimeFormat('en', { timeZone });
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+const MappingField = z
+  .strictObject({
+    quantity: z
+      .enum(['import', 'export', 'gross', 'power', 'export-power'])
+      .default('import')
+      .meta({ description: 'What the value measures; gross is a register of import plus export.' }),
+    topic: topicText(200).meta({ description: 'MQTT topic; {device} stands for the device name.' }),
+    path: z
+      .union([
+        z
+          .string()
+          .max(200)
+          .regex(/^(?!\$\.)[^[\]]*$/, 'write keys and indexes joined by dots, such as meters.0.total'),
+        z.array(z.string().max(100)).max(16),
+      ])
+      .default('')
+      .meta({ description: 'JSON keys, joined by dots or as a list; * is any key. Empty: a plain number.' }),
+    unit: z.enum(['Wh', 'kWh', 'MWh', 'W', 'kW']).meta({ description: 'Unit of the value.' }),
+  })
+  .refine(({ quantity, unit }) => quantity.endsWith('power') !== unit.endsWith('h'), {
+    path: ['unit'],
+    message: 'a register is in Wh, kWh or MWh, and a power in W or kW',
+  });
+
+const Mapping = z
+  .array(MappingField)
+  .max(32)
+  .refine((fields) => fields.some(({ unit }) => unit.endsWith('h')), {
+    message: 'a mapping needs at least one energy register',
+  })
+  .refine(
+    (fields) =>
+      new Set(fields.map(({ topic, path }) => `${topic} ${[path].flat().join('.')}`)).size === fields.length,
+    { message: 'each topic and path may be mapped only once' },
+  );
+
+/** A meter that the node reads by MQTT. */
+export const MeterConfig = z
+  .strictObject({
+    id: meterName.meta({
+      description: 'Id of the meter: its topic is energy/meters/ID, its user name is ID.',
     }),
-  maxPowerW: uint32
-    .nullable()
-    .default(null)
-    .meta({ description: 'What the connection carries, W: more is refused; null: not checked.' }),
-  importOffsetWh: z
-    .int()
-    .min(0)
-    .default(0)
-    .meta({ description: 'Added to the import register, Wh: what the meter before this one had counted.' }),
-  exportOffsetWh: z.int().min(0).default(0).meta({ description: 'The same for the export register, Wh.' }),
-});
+    payload: z
+      .enum([
+        'wattmesh',
+        'tasmota',
+        'shelly-gen1',
+        'shelly-gen2',
+        'dsmr',
+        'zigbee2mqtt',
+        'esphome',
+        'ams',
+        'custom',
+      ])
+      .default('wattmesh')
+      .meta({ description: 'Form of its messages.' }),
+    device: topicText(100)
+      .nullable()
+      .default(null)
+      .meta({
+        description: 'Name of the device in its topics, for DSMR and AMS the topic; null: the id, dsmr/json.',
+      }),
+    mapping: Mapping.nullable()
+      .default(null)
+      .meta({
+        description: 'Topic, JSON path and unit of each value; replaces the built-in mapping of payload.',
+      }),
+    timeZone: z
+      .string()
+      .refine(isTimeZone, { message: 'expected an IANA time zone, such as Europe/Rome' })
+      .nullable()
+      .default(null)
+      .meta({
+        description: 'Zone of device timestamps without an offset; null: the time of arrival counts.',
+      }),
+    key: z
+      .string()
+      .regex(/^[0-9a-f]{64}$/)
+      .nullable()
+      .default(null)
+      .meta({
+        description: "Public ed25519 key of a meter that signs its readings; null: the node's own meter key.",
+      }),
+    maxPowerW: uint32
+      .nullable()
+      .default(null)
+      .meta({
+        description: 'Faster rises of a register are faults, W; null: twice the connection, at least 45 kW.',
+      }),
+    importOffsetWh: z
+      .int()
+      .min(0)
+      .default(0)
+      .meta({ description: 'Added to the import register, Wh: what the meter before this one had counted.' }),
+    exportOffsetWh: z.int().min(0).default(0).meta({ description: 'The same for the export register, Wh.' }),
+  })
+  .refine(({ payload, mapping }) => payload !== 'custom' || mapping !== null, {
+    path: ['mapping'],
+    message: 'the custom payload needs a mapping',
+  });
 export type MeterConfig = z.infer<typeof MeterConfig>;
 
 /** How the node reads its member's meter by MQTT. */
@@ -63,6 +145,26 @@ export const MeteringConfig = z.strictObject({
     .nullable()
     .default(null)
     .meta({ description: 'File of the password at another broker, from the data folder; null: none.' }),
+  caFile: z
+    .string()
+    .min(1)
+    .nullable()
+    .default(null)
+    .meta({
+      description: "CA certificates for a TLS broker, relative to the data folder; null: Node.js's defaults.",
+    }),
+  certFile: z
+    .string()
+    .min(1)
+    .nullable()
+    .default(null)
+    .meta({ description: 'Client certificate for a TLS broker, relative to the data folder; null: none.' }),
+  keyFile: z
+    .string()
+    .min(1)
+    .nullable()
+    .default(null)
+    .meta({ description: 'Unencrypted PEM private key of metering.certFile; null: none.' }),
   meters: z
     .array(MeterConfig)
     .max(64)

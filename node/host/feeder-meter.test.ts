@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Core } from '../core/node.ts';
+import { createTestGenesis, createTestState } from '../market/testing.ts';
 import { calendarMs, readingWindow } from '../market/windows.ts';
 import { NETWORK_OPERATOR } from '../protocol/accounts.ts';
 import { payloadOf } from '../protocol/codec.ts';
@@ -13,15 +14,17 @@ import { createTestReadings } from './test-readings.ts';
 const genesis = { timeMs: 0, params: findPreset('demo')!.params } as Genesis;
 
 function feederOf(roles: NodeConfig['roles'], isMetered = true) {
-  const { store, add } = createTestReadings();
+  const { metering, add } = createTestReadings({ meterId: FEEDER_METER, isFeeder: true });
+  const state = createTestState(createTestGenesis());
+  const chain = { tip: () => null, execution: () => ({ state }) };
   const reported: TransactionBody[] = [];
   const clockMs = () => readingWindow(genesis, 0).fromMs;
   const meter = createFeederMeter(
     {
       config: { roles } as NodeConfig,
       genesis,
-      core: () => ({ clockMs }) as Core,
-      metering: isMetered ? ({ store } as Metering) : undefined,
+      core: () => ({ clockMs, chain }) as unknown as Core,
+      metering: isMetered ? (metering as Metering) : undefined,
     },
     (body) => reported.push(body),
   );

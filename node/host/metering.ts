@@ -1,8 +1,9 @@
 /** The node's meters by MQTT: store, gateway and broker put together from the configuration. */
-import { readFileSync } from 'node:fs';
+
 import { resolve } from 'node:path';
 import type { MeteringConfig } from '../config/metering-config.ts';
 import type { NodeConfig, NodeKeys } from '../config/node-config.ts';
+import { MAX_BYTES, readTextFile } from '../files/read-file.ts';
 import type { Broker } from '../metering/mqtt/broker.ts';
 import { brokerPassword, brokerSecret } from '../metering/mqtt/credentials.ts';
 import { connectGateway, type External } from '../metering/mqtt/external.ts';
@@ -23,6 +24,7 @@ import type { MeterSource } from '../metering/mqtt/meter-source.ts';
 import type { MeteringLog } from '../metering/mqtt/open-readings.ts';
 import type { StoredReading } from '../metering/mqtt/reading.ts';
 import { openReadingStore, type ReadingStore } from '../metering/mqtt/reading-store.ts';
+import { type BrokerTls, readBrokerTls } from '../metering/mqtt/tls.ts';
 import { accountName } from '../protocol/accounts.ts';
 import { type Verifier, verifySignature } from '../protocol/signing.ts';
 import type { Genesis } from '../protocol/types.ts';
@@ -38,6 +40,10 @@ export interface Metering {
   /** Where meters connect to; of another broker, where this node does. */
   readonly url: string;
   isConnected(): boolean;
+  /** By meter: why its latest step got no reading. */
+  readonly stepProblems: Map<string, WattmeshError>;
+  /** Called once the chain knows the member. A joiner's default meter then also answers to the member's name. */
+  admit(account: number, connectionW: number): void;
   /** The password of a meter at the embedded broker. */
   passwordOf(meterId: string): string;
   onReading(listener: (reading: StoredReading) => void): () => void;
@@ -69,6 +75,8 @@ export interface MeteringOptions {
 
 const MAX_AHEAD_MS = 120_000;
 const DELAYED_MS = 60_000;
+/** Scales the spike filter of the feeder's meter: a large distribution transformer. */
+const FEEDER_CONNECTION_W = 2_500_000;
 const DAY_MS = 86_400_000;
 const PRUNE_EVERY_MS = 600_000;
 
@@ -106,18 +114,20 @@ export function meterSources(
   const named = meters.map(({ id, payload, key, ...rest }) => ({
     ...rest,
     meterId: id,
-    map: payload,
+    map: rest.mapping === null ? payload : ('custom' as const),
+    hasOwnKey: key !== null,
+    isFeeder: id === FEEDER_METER && config.roles.includes('network-operator'),
     meterKey: key === null ? ownKey : fromHex(key),
   }));
   const sources = named.length > 0 ? named : [{ ...PLAIN, meterId: own, meterKey: ownKey }];
   const isFed = sources.some(({ meterId }) => meterId === FEEDER_METER);
   if (isFed || !config.roles.includes('network-operator')) return sources;
-  return [...sources, { ...PLAIN, meterId: FEEDER_METER, meterKey: null }];
+  return [...sources, { ...PLAIN, meterId: FEEDER_METER, meterKey: null, isFeeder: true }];
 }
 
 function passwordFrom(path: string): string {
   try {
-    return readFileSync(path, 'utf8').trim();
+    return readTextFile(path, MAX_BYTES.secret).trim();
   } catch (cause) {
     throw new WattmeshError({
       code: 'METER_PASSWORD_FILE',
@@ -129,6 +139,7 @@ function passwordFrom(path: string): string {
 }
 
 interface Transport {
+  tls: BrokerTls;
   gateway: Gateway;
   onHome: (meterId: string, payload: Uint8Array) => void;
 }
@@ -136,7 +147,7 @@ interface Transport {
 function connectOutside(
   options: MeteringOptions,
   metering: MeteringConfig,
-  { gateway, onHome }: Transport,
+  { gateway, onHome, tls }: Transport,
 ): Promise<External> {
   const { config, dataDir, log } = options;
   const { username, passwordFile } = metering;
@@ -146,6 +157,7 @@ function connectOutside(
     protocolVersion: metering.protocolVersion,
     ...(username === null ? {} : { username }),
     ...(passwordFile === null ? {} : { password: passwordFrom(resolve(dataDir, passwordFile)) }),
+    tls,
     gateway,
     availabilityTopic: availabilityTopic(gateway.meters[0]!.meterId),
     onHome,
@@ -193,11 +205,11 @@ function createShow(
 }
 
 /** Figures of the member's own home; what is malformed or of another is dropped. */
-function createHomes(meterId: string) {
+function createHomes(names: ReadonlySet<string>) {
   const listeners = new Set<(figures: HomeFigures) => void>();
   return {
     take(from: string, payload: Uint8Array): void {
-      const figures = from === meterId ? readHomeFigures(payload) : undefined;
+      const figures = names.has(from) ? readHomeFigures(payload) : undefined;
       if (figures !== undefined) for (const listener of listeners) listener(figures);
     },
     listen(listener: (figures: HomeFigures) => void): () => void {
@@ -217,6 +229,7 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
   if (metering === null) return null;
   const meters = meterSources(config, metering, options.meterKey);
   const ids = meters.map(({ meterId }) => meterId);
+  const tls = readBrokerTls(metering, options.dataDir);
   const store = await openReadingStore({
     dir: options.readingsDir,
     meters: ids,
@@ -228,15 +241,18 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
     store,
     meters,
     nowMs,
+    wallMs: Date.now,
     verify: (publicKey, message, signature) =>
       verifySignature(options.verifier, { publicKey, message, signature }),
     maxAheadMs: MAX_AHEAD_MS * speed,
     delayedMs: DELAYED_MS * speed,
   });
-  const homes = createHomes(ids[0]!);
+  gateway.setConnection(FEEDER_METER, FEEDER_CONNECTION_W);
+  const ownNames = new Set([ids[0]!]);
+  const homes = createHomes(ownNames);
   let transport: Broker | External;
   try {
-    const given = { gateway, onHome: homes.take };
+    const given = { gateway, tls, onHome: homes.take };
     transport =
       metering.broker === 'embedded'
         ? await startInside(options, metering, given)
@@ -263,8 +279,19 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
     passwordOf: (meterId) => brokerPassword(secret, meterId),
     onReading: gateway.onReading,
     onHome: homes.listen,
-    guideBattery: (bounds) =>
-      transport.publish(batteryTopic(ids[0]!), JSON.stringify(bounds), { retain: true }),
+    stepProblems: new Map(),
+    admit(account, connectionW) {
+      gateway.setConnection(ids[0]!, connectionW);
+      const name = accountName(account);
+      if (metering.meters.length > 0 || ownNames.has(name)) return;
+      ownNames.add(name);
+      gateway.addAlias(meters[0]!, name);
+      if ('addAlias' in transport) transport.addAlias(name);
+    },
+    guideBattery(bounds) {
+      for (const name of ownNames)
+        transport.publish(batteryTopic(name), JSON.stringify(bounds), { retain: true });
+    },
     show: createShow(options, metering, { member: ids[0]!, publish: transport.publish }),
     async stop() {
       clearInterval(timer);

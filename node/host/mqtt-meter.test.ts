@@ -105,6 +105,12 @@ describe('lessons of a home that shows its meter alone', () => {
     expect(bright).toEqual([{ step: 0, loadWh: 0, pvWh: 3900, storedWh: null }]);
   });
 
+  it('are interpolated when no reading falls near the boundaries', () => {
+    const readings = [-0.4, 0.6, 1.6].map((hours, n) => readingAt(hours, { importWh: 1000 * n * n }));
+    // 0.6 h at 1 kW and 0.4 h at 3 kW.
+    expect(learnt(0, readings)).toEqual([{ step: 0, loadWh: 1800, pvWh: 0, storedWh: null }]);
+  });
+
   it('take no reading twice, and none that comes late', () => {
     const [first, middle, last] = [0, 0.5, 1].map((hours) => readingAt(hours, { pvW: 1000 }));
     const early = { ...first!, atMs: middle!.atMs + 1 };
@@ -130,6 +136,7 @@ describe('the meter of a member', () => {
         onHome = listener;
         return () => ended.push('home');
       },
+      admit: () => {},
       guideBattery: () => {},
     } as unknown as Metering;
     const meter = createMqttMeter({

@@ -5,15 +5,18 @@ import { USUAL_CLEARNESS } from '../forecast/pv/clearness.ts';
 import { clearSkyPvW, type PvSystem } from '../forecast/solar.ts';
 import { stepAt } from '../market/windows.ts';
 import type { BatteryBounds, HomeFigures } from '../metering/mqtt/home-link.ts';
-import type { Reading } from '../metering/mqtt/reading.ts';
+import { eachRegister, type Reading } from '../metering/mqtt/reading.ts';
 import type { Genesis, TransactionBody } from '../protocol/types.ts';
 import type { Meter } from './household-meter.ts';
+import { settledMeter } from './meter-anchor.ts';
 import type { Metering } from './metering.ts';
 import { createStepReader } from './step-reader.ts';
 
 /** Figures may come so long after a step's end and still count for it, in hundredths of the step. */
 const MOST_LATE_PERCENT = 10;
 const HOUR_MS = 3_600_000;
+/** Covers meters that report hourly; a longer gap is an outage and says nothing about single steps. */
+const MAX_INTERPOLATED_MS = HOUR_MS + 300_000;
 
 /** Calls back with the figures from the begin and from the end of every step that has both. */
 function createSteps<Figures extends { readonly atMs: number }>(
@@ -48,6 +51,28 @@ export function createLessons(
   });
 }
 
+/** Interpolated readings at the step boundaries between two readings, unless `after` is close enough to stand in. */
+function* missedBoundaries(
+  genesis: Pick<Genesis, 'params'>,
+  before: Reading,
+  after: Reading,
+): Generator<Reading> {
+  const { calendarStartMs, stepNominalMs } = genesis.params;
+  const gapMs = after.atMs - before.atMs;
+  if (gapMs > MAX_INTERPOLATED_MS) return;
+  const firstMs =
+    calendarStartMs + (Math.floor((before.atMs - calendarStartMs) / stepNominalMs) + 1) * stepNominalMs;
+  const untilMs = after.atMs - (stepNominalMs * MOST_LATE_PERCENT) / 100;
+  for (let atMs = firstMs; atMs < untilMs; atMs += stepNominalMs) {
+    const share = (atMs - before.atMs) / gapMs;
+    yield {
+      ...after,
+      atMs,
+      ...eachRegister((name) => before[name] + Math.round((after[name] - before[name]) * share)),
+    };
+  }
+}
+
 /**
  * Turns readings of a home that shows nothing but its meter into what each step used and made. Where the meter does not
  * measure the roof, its panels are taken to give what they usually do.
@@ -69,7 +94,12 @@ export function createMeterLessons(
     const { atMs, sequence } = reading;
     if (last !== null && (atMs <= last.atMs || sequence <= last.sequence)) return;
     const pvW = reading.pvW ?? USUAL_CLEARNESS * clearSkyPvW({ ...roof, utcMs: atMs });
-    if (last !== null) madeWattMs += pvW * (atMs - last.atMs);
+    if (last !== null) {
+      for (const between of missedBoundaries(genesis, last, reading)) {
+        take({ ...between, madeWattMs: madeWattMs + pvW * (between.atMs - last.atMs) });
+      }
+      madeWattMs += pvW * (atMs - last.atMs);
+    }
     last = reading;
     take({ ...reading, madeWattMs });
   };
@@ -103,11 +133,17 @@ export function createMqttMeter(given: {
   onError: (error: unknown) => void;
 }): Meter {
   const { genesis, account, agent, metering, core, firstStep } = given;
+  const { connectionW } = given.home;
+  metering.admit(account, connectionW);
   const reader = createStepReader({
     genesis,
     account,
     meterId: metering.meterId,
-    store: metering.store,
+    metering,
+    settled() {
+      const { chain } = core();
+      return settledMeter(chain.execution(chain.tip()).state.account(account), connectionW);
+    },
     core: { clockMs: () => core().clockMs() },
     firstStep,
     report: (body) => given.report(body),

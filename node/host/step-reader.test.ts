@@ -22,7 +22,9 @@ const end = (step: number) => calendarMs(genesis, step + 1);
 
 /** A store of readings whose import register is their calendar time, in minutes. */
 function world(firstStep = 0) {
-  const { store, add } = createTestReadings();
+  // With an offset, the registers go to the chain as they are stored.
+  const { metering, add } = createTestReadings({ exportOffsetWh: 1 });
+  const { store } = metering;
   const reported: { body: TransactionBody; close: StepClose }[] = [];
   const closes: number[] = [];
   const errors: unknown[] = [];
@@ -34,20 +36,22 @@ function world(firstStep = 0) {
     meterId: 'm1',
     core: { clockMs: () => clockMs },
     firstStep,
-    store: {
-      ...store,
-      async closeStep(meterId, interval) {
-        if (fails) throw new Error('disk');
-        closes.push(interval.step);
-        return await store.closeStep(meterId, interval);
+    settled: () => ({ importWh: 0, exportWh: 0, nextStep: firstStep, substitutedWh: 0, connectionW: 3000 }),
+    metering: {
+      ...metering,
+      store: {
+        ...store,
+        async closeStep(meterId, interval) {
+          if (fails) throw new Error('disk');
+          closes.push(interval.step);
+          return await store.closeStep(meterId, interval);
+        },
       },
     },
     report: (body, close) => reported.push({ body, close }),
     onError: (error) => errors.push(error),
   });
-  const settle = async () => {
-    for (let turn = 0; turn < 10; turn++) await Promise.resolve();
-  };
+  const settle = reader.idle;
   return {
     reader,
     closes,
@@ -110,7 +114,7 @@ describe('the reader of steps', () => {
     await fresh.tip(middleMs);
     expect(fresh.steps()).toEqual([0]);
     const stale = world();
-    await stale.reading(end(0) - HOUR_MS / 10 - 1);
+    await stale.reading(end(0) - HOUR_MS);
     await stale.tip(middleMs);
     expect([stale.steps(), stale.closes]).toEqual([[], []]);
     const silent = world();

@@ -1,16 +1,29 @@
 /** Reports the registers of a member's own meter to the chain, once for every step that has been delivered. */
 import type { Core } from '../core/node.ts';
-import { calendarMs, readingWindow, stepAt } from '../market/windows.ts';
-import type { StoredReading } from '../metering/mqtt/reading.ts';
-import type { ReadingStore } from '../metering/mqtt/reading-store.ts';
-import type { StepClose } from '../metering/mqtt/records.ts';
+import { calendarMs, connectionLimitWh, readingWindow, stepAt } from '../market/windows.ts';
+import { eachRegister, type StoredReading } from '../metering/mqtt/reading.ts';
+import type { Anchor, StepClose } from '../metering/mqtt/records.ts';
+import type { Boundary } from '../metering/mqtt/step-boundary.ts';
 import { createBody } from '../protocol/codec.ts';
 import type { Genesis, TransactionBody } from '../protocol/types.ts';
 import { WattmeshError } from '../util/errors.ts';
+import {
+  currentAnchor,
+  isWithin,
+  newAnchor,
+  type SettledMeter,
+  type StepContext,
+  signedAnchor,
+  startOfStep,
+  toleranceMs,
+} from './meter-anchor.ts';
+import type { Metering } from './metering.ts';
 
 export interface StepReader {
   /** The tip moved: a step may be over. */
   onTip(): void;
+  /** Resolves when no step is being closed. */
+  idle(): Promise<void>;
   /** Ends it; what is under way ends by itself. */
   stop(): void;
 }
@@ -19,30 +32,96 @@ export interface StepReaderOptions {
   readonly genesis: Genesis;
   readonly account: number;
   readonly meterId: string;
-  readonly store: Pick<ReadingStore, 'latest' | 'readingAt' | 'closeStep' | 'onStored'>;
+  readonly metering: Pick<Metering, 'store' | 'gateway' | 'stepProblems'>;
+  /** As of the tip. */
+  readonly settled: () => SettledMeter;
   readonly core: Pick<Core, 'clockMs'>;
   /** A member that joined later is metered from this step on. */
   readonly firstStep: number;
   /** Takes the body of the reading, to be signed by the meter's certified key. */
   readonly report: (body: TransactionBody, close: StepClose) => void;
-  /** Told what went wrong with a step; METER_STEP_UNREPORTED: the meter publishes, and still the step has no reading. */
+  /** Receives store failures, and the reason when a step gets no reading although the meter publishes. */
   readonly onError: (error: unknown) => void;
 }
 
-/** Of a step that the chain substitutes although its meter has been heard since it began. */
-function unreported(meterId: string, step: number, latest: StoredReading): WattmeshError {
-  const { atMs, receivedMs } = latest;
-  const [measured, received] = [atMs, receivedMs].map((ms) => new Date(ms).toISOString());
+function unreported(meterId: string, step: number, latest: StoredReading | null): WattmeshError {
+  const iso = (ms: number) => new Date(ms).toISOString();
+  const cause =
+    latest === null
+      ? 'none has been stored yet'
+      : `the newest was measured at ${iso(latest.atMs)} and arrived at ${iso(latest.receivedMs)}`;
   return new WattmeshError({
     code: 'METER_STEP_UNREPORTED',
-    message: `no reading of ${meterId} is from the end of step ${step}: the newest was measured at ${measured} and came at ${received}`,
-    remedy: 'set the clock of the meter, and let it publish at least ten times in a step',
-    details: { meterId, step, atMs, receivedMs },
+    message: `meter ${meterId} has no reading for the end of step ${step}: ${cause}`,
+    remedy: "check the meter's connection and clock, and let it publish at least twice per step",
+    details: { meterId, step, ...(latest && { atMs: latest.atMs, receivedMs: latest.receivedMs }) },
   });
 }
 
-/** The last reading may lie so far before the end of its step, in hundredths of the step. */
-const MAX_STALE_PERCENT = 10;
+function overConnection({ meter: { meterId }, settled, step }: StepContext): WattmeshError {
+  return new WattmeshError({
+    code: 'METER_OVER_CONNECTION',
+    message: `by step ${step}, meter ${meterId} counted more energy than the registered connection of ${settled.connectionW} W carries; it is reported once enough steps have passed`,
+    remedy: "check the unit in the meter's mapping, and that it measures this connection only",
+    details: { meterId, step, connectionW: settled.connectionW },
+  });
+}
+
+/** A stale reading is used if it lies within the step; one from its very start only to end a run of substitutes. */
+function isUsable({ genesis, store, meter, step }: StepContext, end: Boundary): boolean {
+  if (end.basis !== 'stale') return true;
+  const isUpToDate = store.lastClose(meter.meterId)?.step === step - 1;
+  return end.before.atMs > calendarMs(genesis, step) + (isUpToDate ? toleranceMs(genesis) : 0);
+}
+
+/** The registers for the chain, which never fall; METER_OVER_CONNECTION if the chain would refuse them. */
+function reportOf(context: StepContext, end: Boundary, anchor: Anchor) {
+  const { genesis, store, meter, settled, step } = context;
+  const lastClose = store.lastClose(meter.meterId);
+  const isPending = lastClose?.anchor === anchor && lastClose.step >= settled.nextStep;
+  const last = isPending ? { ...lastClose, nextStep: lastClose.step + 1 } : settled;
+  const registers = eachRegister((name) => Math.max(last[name], end[name] + anchor[name]));
+  const limitWh = connectionLimitWh(genesis, settled.connectionW) * (step + 1 - last.nextStep);
+  if (!isWithin(last, registers, limitWh)) return overConnection(context);
+  return { ...registers, anchor, attested: end.before.attested && isWithin(end.before, registers, 0) };
+}
+
+/** Closes a step, or says why not. `wait`: try again later; null: nothing to report. */
+async function tryClose(
+  options: StepReaderOptions,
+  step: number,
+): Promise<StepClose | WattmeshError | 'wait' | null> {
+  const { genesis, meterId } = options;
+  const { store, gateway } = options.metering;
+  const clockMs = options.core.clockMs();
+  const settled = options.settled();
+  const meter = gateway.meters.find((source) => source.meterId === meterId)!;
+  const context = { genesis, store, meter, settled, step, limits: gateway.limitsOf(meter) };
+  if (step < settled.nextStep) return null;
+  if (step <= (store.lastClose(meterId)?.step ?? -1)) {
+    const known = await store.closeOf(meterId, step);
+    // A close without an anchor may hold a lifetime total.
+    return known?.anchor === undefined ? null : known;
+  }
+  const { fromMs } = readingWindow(genesis, step);
+  const { readingWindowMs } = genesis.params;
+  const end = await startOfStep(context, step + 1);
+  if (end === null || !isUsable(context, end)) return unreported(meterId, step, store.latest(meterId));
+  const canWait = clockMs < fromMs + readingWindowMs / 2;
+  if (end.basis === 'unconfirmed' && canWait) return 'wait';
+  const current = await currentAnchor(context, end.before.attested);
+  // Until the previous step is settled, a reading from the member's former meter may still move the registers.
+  const mayMove = settled.nextStep < step && clockMs < readingWindow(genesis, step - 1).untilMs;
+  if (current === null && mayMove && canWait) return 'wait';
+  const anchor = end.before.attested
+    ? await signedAnchor(context, current, end)
+    : (current ?? (await newAnchor(context)));
+  if (anchor instanceof WattmeshError) return anchor;
+  const report = reportOf(context, end, anchor);
+  if (report instanceof WattmeshError) return report;
+  const interval = { step, fromMs: calendarMs(genesis, step), untilMs: calendarMs(genesis, step + 1) };
+  return store.closeStep(meterId, { ...interval, report });
+}
 
 /** The READING transaction of a closed step; `attested`: the meter itself signed the registers. */
 export function readingBody(account: number, close: StepClose): TransactionBody {
@@ -59,30 +138,29 @@ export function readingBody(account: number, close: StepClose): TransactionBody 
 /**
  * A step is closed as soon as a reading from its end or later is on disk, at the latest in the middle of its reading
  * window. That is mostly before the window opens, for the market clock follows some blocks behind: the reading then waits
- * with every miner, and one block in the window is enough. Without a reading from the last tenth of the step nothing is
+ * with every miner, and one block in the window is enough. Without a usable reading nothing is
  * reported: the chain substitutes, and corrects it by a later reading. After an outage only the newest step is reported:
  * its registers hold the others' energy.
  */
 export function createStepReader(options: StepReaderOptions): StepReader {
-  const { genesis, account, meterId, store, core, firstStep } = options;
-  const { stepNominalMs, orderWindowMs, readingWindowMs } = genesis.params;
+  const { genesis, account, meterId, core, firstStep } = options;
+  const { store, stepProblems } = options.metering;
+  const { orderWindowMs, readingWindowMs } = genesis.params;
   let reported = firstStep - 1;
-  let isBusy = false;
+  let closing: Promise<void> | null = null;
   let isStopped = false;
 
   async function close(step: number): Promise<void> {
-    const untilMs = calendarMs(genesis, step + 1);
-    const last = await store.readingAt(meterId, untilMs);
-    const isFresh = last !== null && untilMs - last.atMs <= (stepNominalMs * MAX_STALE_PERCENT) / 100;
-    const closed = isFresh
-      ? await store.closeStep(meterId, { step, fromMs: calendarMs(genesis, step), untilMs })
-      : null;
+    const result = await tryClose(options, step);
+    if (result === 'wait' || isStopped) return;
     reported = Math.max(reported, step);
-    const latest = store.latest(meterId);
-    if (!isFresh && latest !== null && latest.receivedMs >= calendarMs(genesis, step)) {
-      options.onError(unreported(meterId, step, latest));
+    if (result instanceof WattmeshError) {
+      stepProblems.set(meterId, result);
+      if ((store.latest(meterId)?.receivedMs ?? -1) >= calendarMs(genesis, step)) options.onError(result);
+    } else if (result !== null) {
+      stepProblems.delete(meterId);
+      options.report(readingBody(account, result), result);
     }
-    if (closed !== null && !isStopped) options.report(readingBody(account, closed), closed);
   }
 
   /** The step to close now; null: none yet. */
@@ -101,14 +179,16 @@ export function createStepReader(options: StepReaderOptions): StepReader {
   }
 
   function look(): void {
-    if (isBusy || isStopped) return;
+    if (closing !== null || isStopped) return;
     const step = due();
     if (step === null) return;
-    isBusy = true;
-    close(step)
-      .catch(options.onError)
+    closing = close(step)
+      .catch((error: unknown) => {
+        // Stopping closes the store under a read that is in progress.
+        if (!isStopped) options.onError(error);
+      })
       .finally(() => {
-        isBusy = false;
+        closing = null;
       });
   }
 
@@ -117,6 +197,7 @@ export function createStepReader(options: StepReaderOptions): StepReader {
   });
   return {
     onTip: look,
+    idle: () => closing ?? Promise.resolve(),
     stop() {
       isStopped = true;
       end();

@@ -1,30 +1,51 @@
 /** For tests only: the readings of one meter in memory, as a step reader asks for them. */
+import type { MeterSource } from '../metering/mqtt/meter-source.ts';
 import type { StoredReading } from '../metering/mqtt/reading.ts';
+import type { ReadingStore } from '../metering/mqtt/reading-store.ts';
+import type { StepClose } from '../metering/mqtt/records.ts';
+import { gatewayOf, sourceOf } from '../metering/mqtt/testing.ts';
 import type { StepReaderOptions } from './step-reader.ts';
 
 export interface TestReadings {
-  readonly store: StepReaderOptions['store'];
+  readonly metering: StepReaderOptions['metering'];
   /** Stores a reading and tells whoever listens. */
   add(reading: Omit<StoredReading, 'sequence' | 'storedIndex'>): void;
 }
 
-export function createTestReadings(): TestReadings {
+export function createTestReadings(meter: Partial<MeterSource> = {}): TestReadings {
   const readings: StoredReading[] = [];
-  const listeners = new Set<Parameters<StepReaderOptions['store']['onStored']>[0]>();
-  return {
-    store: {
-      latest: () => readings.at(-1) ?? null,
-      readingAt: async (_, atMs) => readings.findLast((reading) => reading.atMs <= atMs) ?? null,
-      async closeStep(meterId, { step, untilMs }) {
-        const { importWh, exportWh, sequence } = readings.findLast(({ atMs }) => atMs <= untilMs)!;
-        const rest = { afterSequence: -1, throughIndex: 0, readings: 1, attested: false };
-        return { meterId, step, importWh, exportWh, sequence, telemetryRoot: new Uint8Array(32), ...rest };
-      },
-      onStored(listener) {
-        listeners.add(listener);
-        return () => void listeners.delete(listener);
-      },
+  const listeners = new Set<Parameters<ReadingStore['onStored']>[0]>();
+  const closes: StepClose[] = [];
+  const store = {
+    lastClose: (_) => closes.at(-1) ?? null,
+    closeOf: async (_, step) => closes.find((close) => close.step === step) ?? null,
+    async *readings(_, { after }) {
+      yield* readings.slice(after + 1);
     },
+    latest: (_) => readings.at(-1) ?? null,
+    readingAt: async (_, atMs) => readings.findLast((reading) => reading.atMs <= atMs) ?? null,
+    async closeStep(meterId, { step, untilMs, report }) {
+      const { importWh, exportWh, sequence } = readings.findLast(({ atMs }) => atMs <= untilMs)!;
+      const rest = { afterSequence: -1, throughIndex: 0, readings: 1, attested: false };
+      closes.push({
+        meterId,
+        step,
+        importWh,
+        exportWh,
+        sequence,
+        telemetryRoot: new Uint8Array(32),
+        ...rest,
+        ...report,
+      });
+      return closes.at(-1)!;
+    },
+    onStored(listener) {
+      listeners.add(listener);
+      return () => void listeners.delete(listener);
+    },
+  } as ReadingStore;
+  return {
+    metering: { store, gateway: gatewayOf(store, { meters: [sourceOf(meter)] }), stepProblems: new Map() },
     add(reading) {
       const stored = { ...reading, sequence: readings.length, storedIndex: 0 };
       readings.push(stored);

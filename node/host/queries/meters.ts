@@ -1,5 +1,5 @@
 /** Handlers of `meters_*`, and the event of the topic `meter`. */
-import { topicsOf } from '../../metering/mqtt/mappings.ts';
+import { mappingOf } from '../../metering/mqtt/mappings.ts';
 import type { StoredReading } from '../../metering/mqtt/reading.ts';
 import { notFound } from '../../rpc/errors.ts';
 import type { RpcHandlers } from '../../rpc/schema/methods.ts';
@@ -25,13 +25,14 @@ export function percentile99(values: readonly number[]): number | null {
 }
 
 function listed(metering: Metering) {
-  return metering.gateway.meters.map(({ meterId, map, device }) => {
+  return metering.gateway.meters.map((meter) => {
+    const { meterId, map } = meter;
     const latest = metering.store.latest(meterId);
     const close = metering.store.lastClose(meterId);
     return {
       meterId,
       payload: map,
-      filters: [...topicsOf(map, meterId, device).filters],
+      filters: mappingOf(meter).filters,
       latest: latest === null ? null : meterEvent(latest),
       lastStep:
         close === null

@@ -1,8 +1,41 @@
-/** One reading from what a meter says, in one message or in several. */
+/** Builds a reading from a message and from what is stored of its meter. */
+import { crc32 } from 'node:zlib';
+import type { Limits } from './counter.ts';
+import { isPower, type Sample, type Telemetry } from './mappings.ts';
 import type { MeterSource } from './meter-source.ts';
-import type { Figures } from './payload.ts';
-import { isSameReading, type Reading, type StoredReading } from './reading.ts';
+import {
+  isSameReading,
+  MAX_POWER_W,
+  type Outcome,
+  type Reading,
+  type Registers,
+  type StoredReading,
+} from './reading.ts';
 import type { ReadingStore } from './reading-store.ts';
+import type { Tracking } from './records.ts';
+import {
+  type CounterEvent,
+  openRegisters,
+  type RegisterState,
+  shownRegisters,
+  updateRegisters,
+} from './registers.ts';
+
+export interface Delivery {
+  readonly receivedMs: number;
+  readonly isRedelivery: boolean;
+  /** Signed registers are stored as they are. */
+  readonly isSigned: boolean;
+  readonly limits: Limits;
+}
+
+export interface Assembled {
+  /** The reading, or why there is none. */
+  readonly result: Reading | Outcome;
+  /** The new counter state, to be stored even without a reading. */
+  readonly tracking?: Tracking;
+  readonly event?: CounterEvent | null;
+}
 
 /**
  * A device without sequences is taken in the order of arrival, as its clock may jump. What repeats its own time and
@@ -16,34 +49,105 @@ function inArrivalOrder(reading: Reading, head: StoredReading | null, receivedMs
   return { ...reading, sequence: Math.max(atMs, head.sequence + 1) };
 }
 
-/**
- * Makes readings of figures: a register that a message leaves out is the one accepted last.
- * `ignored`: no register at all; `out-of-range`: a register beyond 2^53 - 1 with its offset.
- */
-export function createAssembler(
-  store: Pick<ReadingStore, 'head'>,
-): (meter: MeterSource, figures: Figures, receivedMs: number) => Reading | 'ignored' | 'out-of-range' {
-  /** Some devices say the power in messages of its own. */
-  const powers = new Map<string, number>();
-  return (meter, figures, receivedMs) => {
-    const { meterId, importOffsetWh, exportOffsetWh } = meter;
-    if (figures.powerW !== null) powers.set(meterId, figures.powerW);
-    if (figures.importWh === null && figures.exportWh === null) return 'ignored';
-    const head = store.head(meterId);
-    const importWh =
-      figures.importWh === null ? (head?.importWh ?? importOffsetWh) : figures.importWh + importOffsetWh;
-    const exportWh =
-      figures.exportWh === null ? (head?.exportWh ?? exportOffsetWh) : figures.exportWh + exportOffsetWh;
-    if (!Number.isSafeInteger(importWh) || !Number.isSafeInteger(exportWh)) return 'out-of-range';
-    const reading: Reading = {
-      meterId,
-      sequence: figures.sequence ?? 0,
-      atMs: figures.atMs ?? receivedMs,
-      importWh,
-      exportWh,
-      powerW: powers.get(meterId) ?? 0,
-      pvW: figures.pvW,
+function settingsOf({ map, device, mapping, importOffsetWh, exportOffsetWh }: MeterSource) {
+  const registers = mapping?.filter((field) => !isPower(field)) ?? null;
+  return {
+    format: crc32(JSON.stringify([map, device, registers])),
+    offsets: `${importOffsetWh} ${exportOffsetWh}`,
+  };
+}
+
+/** The state to continue from. Another device starts new counters; new offsets say where its counters continue. */
+function resume(meter: MeterSource, head: StoredReading, tracking: Tracking | null): RegisterState {
+  const { format, offsets } = settingsOf(meter);
+  if (tracking?.offsets === offsets && tracking.sequence >= head.sequence) {
+    return tracking.format === format ? tracking.state : openRegisters(head);
+  }
+  if (head.attested && meter.map !== 'wattmesh') return openRegisters(head);
+  const time = { receivedMs: head.receivedMs, clockMs: null };
+  return openRegisters(head, {
+    importWh: { ...time, valueWh: head.importWh - meter.importOffsetWh },
+    exportWh: { ...time, valueWh: head.exportWh - meter.exportOffsetWh },
+  });
+}
+
+/** A native message's registers, moved by the offsets or by whatever the counters have added since. */
+function translate(
+  meter: MeterSource,
+  { figures }: Telemetry,
+  head: Registers | null,
+  state: RegisterState | null,
+): Registers {
+  const register = (name: 'import' | 'export'): number => {
+    const valueWh = figures[`${name}Wh`];
+    const offsetWh = meter[`${name}OffsetWh`];
+    if (valueWh === null) return head?.[`${name}Wh`] ?? offsetWh;
+    const last = state?.counters[name]?.series.point;
+    return valueWh + (state && last ? state[`${name}Wh`] - last.valueWh : offsetWh);
+  };
+  return { importWh: register('import'), exportWh: register('export') };
+}
+
+/** Remembers each power, because some devices send them in separate messages; returns the net sum, W. */
+function createPowers() {
+  const meters = new Map<string, Map<string, Sample>>();
+  return (meterId: string, samples: readonly Sample[]): number => {
+    const powers = meters.get(meterId) ?? new Map<string, Sample>();
+    meters.set(meterId, powers);
+    for (const sample of samples.filter(isPower)) powers.set(sample.channel, sample);
+    const known = [...powers.values()];
+    const isThreePhase = known.some(({ input }) => input === 2);
+    const sumW = known
+      .filter(({ input }) => input === 0 || isThreePhase)
+      .reduce((sum, { quantity, value }) => sum + (quantity === 'power' ? value : -value), 0);
+    return Math.max(-MAX_POWER_W, Math.min(MAX_POWER_W, sumW));
+  };
+}
+
+const isInRange = ({ importWh, exportWh }: Registers) =>
+  [importWh, exportWh].every((wh) => Number.isSafeInteger(wh) && wh >= 0);
+
+export function createAssembler(store: Pick<ReadingStore, 'head' | 'tracking'>) {
+  const netPowerW = createPowers();
+  return (meter: MeterSource, telemetry: Telemetry, delivery: Delivery): Assembled => {
+    const { meterId } = meter;
+    const { sequence, atMs, pvW } = telemetry.figures;
+    const { receivedMs, isSigned } = delivery;
+    const powerW = netPowerW(meterId, telemetry.samples);
+    const samples = telemetry.samples.filter((sample) => !isPower(sample));
+    if (samples.length === 0) return { result: 'ignored' };
+    const shown = shownRegisters(samples);
+    const opening = {
+      importWh: shown.importWh + meter.importOffsetWh,
+      exportWh: shown.exportWh + meter.exportOffsetWh,
     };
-    return figures.sequence === null ? inArrivalOrder(reading, head, receivedMs) : reading;
+    if (!isInRange(opening)) return { result: 'out-of-range' };
+    const head = store.head(meterId);
+    const build = (registers: Registers): Reading | Outcome => {
+      if (!isInRange(registers)) return 'out-of-range';
+      const reading = {
+        meterId,
+        sequence: sequence ?? 0,
+        atMs: atMs ?? receivedMs,
+        ...registers,
+        powerW,
+        pvW,
+      };
+      return sequence === null ? inArrivalOrder(reading, head, receivedMs) : reading;
+    };
+    if (isSigned) return { result: build(translate(meter, telemetry, head, null)) };
+    const before = head === null ? openRegisters(opening) : resume(meter, head, store.tracking(meterId));
+    if (sequence !== null && head !== null && sequence <= head.sequence) {
+      return { result: build(translate(meter, telemetry, head, before)) };
+    }
+    const isRedelivery = delivery.isRedelivery && sequence === null;
+    const observation = { samples, receivedMs, clockMs: telemetry.clockMs, isRedelivery };
+    const { state, skipped, event } = updateRegisters(before, observation, delivery.limits);
+    // Import derived from a gross register dips while only the export register is up to date.
+    const leastImportWh = state.hasGross && event !== 'corrected' ? (head?.importWh ?? 0) : 0;
+    const result =
+      skipped ?? build({ importWh: Math.max(state.importWh, leastImportWh), exportWh: state.exportWh });
+    const newest = typeof result === 'string' ? head : result;
+    return { result, event, tracking: { ...settingsOf(meter), sequence: newest?.sequence ?? -1, state } };
   };
 }

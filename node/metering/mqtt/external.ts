@@ -5,6 +5,7 @@ import type { Gateway } from './gateway.ts';
 import { homeTopic } from './home-link.ts';
 import type { MeteringLog } from './open-readings.ts';
 import { storedTopic } from './reading.ts';
+import type { BrokerTls } from './tls.ts';
 
 export interface ExternalOptions {
   url: string;
@@ -12,6 +13,7 @@ export interface ExternalOptions {
   clientId: string;
   username?: string;
   password?: string;
+  tls?: BrokerTls;
   protocolVersion: 4 | 5;
   gateway: Gateway;
   /** Retained `online` and `offline` here tell others whether the gateway is there. */
@@ -25,6 +27,8 @@ export interface ExternalOptions {
 export interface External {
   readonly url: string;
   isUp(): boolean;
+  /** Subscribes to the topics of an alias that the gateway has gained. */
+  addAlias(alias: string): void;
   publish(topic: string, payload: string, options?: { retain?: boolean }): void;
   close(): Promise<void>;
 }
@@ -100,11 +104,21 @@ export async function connectGateway(options: ExternalOptions): Promise<External
     const payload = typeof packet.payload === 'string' ? Buffer.from(packet.payload) : packet.payload;
     const home = homes.get(packet.topic);
     if (home !== undefined) return options.onHome?.(home, payload);
-    const { outcome, sequence } = await gateway.receive({ topic: packet.topic, payload });
+    const { topic, retain, dup } = packet;
+    const { outcome, sequence } = await gateway.receive({ topic, payload, retain, dup });
     const meter = gateway.meterOf(packet.topic);
     // What was refused is confirmed as well: sending it again would change nothing.
     if (meter === null || sequence === null || meter.map !== 'wattmesh') return;
     if (outcome !== 'ignored') confirm(meter.meterId, sequence);
+  }
+
+  function subscribe(): void {
+    up?.subscribe([...gateway.filters, ...homes.keys()], { qos: 1 }, (error, granted) => {
+      const refused = granted?.filter(({ qos }) => (qos as number) >= 128) ?? [];
+      if (error || refused.length > 0) {
+        log.warn({ url, refused, err: error?.message }, 'the broker refuses a subscription');
+      }
+    });
   }
 
   const v5 = {
@@ -116,6 +130,7 @@ export async function connectGateway(options: ExternalOptions): Promise<External
     log,
     ...(options.retryMs === undefined ? {} : { retryMs: options.retryMs }),
     client: {
+      ...options.tls,
       clientId: options.clientId,
       clean: false,
       protocolVersion,
@@ -128,12 +143,7 @@ export async function connectGateway(options: ExternalOptions): Promise<External
     onUp(client) {
       up = client;
       log.info({ url }, 'connected to the broker');
-      client.subscribe([...gateway.filters, ...homes.keys()], { qos: 1 }, (error, granted) => {
-        const refused = granted?.filter(({ qos }) => (qos as number) >= 128) ?? [];
-        if (error || refused.length > 0) {
-          log.warn({ url, refused, err: error?.message }, 'the broker refuses a subscription');
-        }
-      });
+      subscribe();
       publish(availabilityTopic, 'online', { retain: true });
     },
     onDown() {
@@ -145,6 +155,10 @@ export async function connectGateway(options: ExternalOptions): Promise<External
   return {
     url,
     isUp: connection.isUp,
+    addAlias(alias) {
+      homes.set(homeTopic(alias), alias);
+      subscribe();
+    },
     publish,
     async close() {
       publish(availabilityTopic, 'offline', { retain: true });

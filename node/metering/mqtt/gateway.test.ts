@@ -161,7 +161,7 @@ describe('the gateway', () => {
       expect(await send(telegram(T0 + 86_400_000, '1.7'), 'dsmr/json')).toBe('restamped');
       expect(await send(telegram(T0 + 1000, '1.8'), 'dsmr/json')).toBe('stored');
       expect(store.latest('m1')).toMatchObject({ importWh: 1800, sequence: T0 + 3 });
-      expect(await send(telegram(T0 + 2000, '1.7'), 'dsmr/json')).toBe('backwards');
+      expect(await send(telegram(T0 + 2000, '1.6'), 'dsmr/json')).toBe('backwards');
 
       const plug = (kwh: number) => JSON.stringify({ ENERGY: { Total: kwh, Power: 7 } });
       expect(await send(plug(3.705), 'tele/plug/SENSOR')).toBe('stored');
@@ -189,9 +189,10 @@ describe('the gateway', () => {
       const first = await run([
         ['power', '250.4'],
         ['total', '5000.9'],
-        ['total_returned', '300'],
+        ['total_returned', '9000'],
+        ['total_returned', '9300'],
       ]);
-      expect(first.outcomes).toEqual(['ignored', 'stored', 'stored']);
+      expect(first.outcomes).toEqual(['ignored', 'stored', 'duplicate', 'stored']);
       expect(first.latest).toMatchObject({ importWh: 5000, exportWh: 300, powerW: 250 });
       const second = await run([['total', '5001']]);
       expect(second.latest).toMatchObject({ importWh: 5001, exportWh: 300, powerW: 0 });

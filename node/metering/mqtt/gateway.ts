@@ -1,7 +1,8 @@
 /** From a message to a stored reading: which meter, which figures, whose signature, which clock. */
 import { toHex } from '../../util/bytes.ts';
 import { createAssembler } from './assemble.ts';
-import { readMessage } from './mappings.ts';
+import { DEFAULT_MAX_POWER_W, type Limits } from './counter.ts';
+import { readMessage, type Telemetry } from './mappings.ts';
 import { createRouter, type MeterSource } from './meter-source.ts';
 import type { Figures } from './payload.ts';
 import {
@@ -10,14 +11,28 @@ import {
   type Reading,
   type Refusal,
   readingMessage,
+  readingTopic,
   type Stored,
   type StoredReading,
 } from './reading.ts';
 import type { ReadingStore } from './reading-store.ts';
+import type { CounterEvent } from './registers.ts';
 
 export interface Message {
   readonly topic: string;
   readonly payload: Uint8Array;
+  /** A copy that the broker kept, sent because of a new subscription. */
+  readonly retain?: boolean;
+  /** MQTT's DUP flag: possibly delivered before. */
+  readonly dup?: boolean;
+}
+
+export interface RefusalEvent {
+  /** Null: the topic belongs to no meter. */
+  readonly meterId: string | null;
+  readonly topic: string;
+  readonly reason: Refusal;
+  readonly atMs: number;
 }
 
 export interface GatewayOptions {
@@ -25,6 +40,8 @@ export interface GatewayOptions {
   readonly meters: readonly MeterSource[];
   /** The calendar that readings are measured in, UTC ms. */
   readonly nowMs: () => number;
+  /** The wall clock, which real devices follow; default: `nowMs`. */
+  readonly wallMs?: () => number;
   readonly verify: (publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array) => boolean;
   /** How far ahead a meter's clock may be; further, the time of arrival counts. */
   readonly maxAheadMs?: number;
@@ -46,10 +63,19 @@ export interface Gateway {
   receive(message: Message): Promise<Receipt>;
   /** Calls back for each reading once it is on disk; returns what ends that. */
   onReading(listener: (reading: StoredReading, outcome: Stored) => void): () => void;
+  /** Calls back for each refused message; returns a function that unsubscribes. */
+  onRefused(listener: (refusal: RefusalEvent) => void): () => void;
+  /** Without `maxPowerW`, the power limit is twice the connection, and at least `DEFAULT_MAX_POWER_W`. */
+  limitsOf(meter: MeterSource): Limits;
+  setConnection(meterId: string, connectionW: number): void;
+  /** Accepts a native meter under a second id too; its readings are stored under the first. */
+  addAlias(meter: MeterSource, alias: string): void;
 }
 
 const MAX_AHEAD_MS = 120_000;
 const DELAYED_MS = 60_000;
+/** A burst lasts one second of the minute after which a reading is delayed. */
+const BURSTS_PER_DELAY = 60;
 const KEPT_PAYLOAD_BYTES = 1024;
 const KEPT_TOPIC_CHARS = 256;
 
@@ -60,6 +86,7 @@ function attestation(options: GatewayOptions, meter: MeterSource, reading: Readi
   // Offsets are the gateway's: a meter signs what it shows.
   const shown = {
     ...reading,
+    meterId: figures.meterId ?? reading.meterId,
     importWh: reading.importWh - importOffsetWh,
     exportWh: reading.exportWh - exportOffsetWh,
   };
@@ -70,6 +97,7 @@ export interface Receipt {
   outcome: Outcome;
   /** Null: the message named none. */
   sequence: number | null;
+  event?: CounterEvent;
 }
 
 /**
@@ -89,73 +117,114 @@ function createLagWatch(maxAheadMs: number, delayedMs: number) {
   };
 }
 
-function createTaker(options: GatewayOptions) {
-  const { store, nowMs, maxAheadMs = MAX_AHEAD_MS, delayedMs = DELAYED_MS } = options;
-  const assemble = createAssembler(store);
+/** Decides whether a reading counts at its own time or, as `restamped`, at its arrival. */
+function createTiming(options: GatewayOptions) {
+  const { store, nowMs, wallMs = nowMs, maxAheadMs = MAX_AHEAD_MS, delayedMs = DELAYED_MS } = options;
   const isBehind = createLagWatch(maxAheadMs, delayedMs);
-  return async (meter: MeterSource, figures: Figures): Promise<Receipt> => {
+  return ({ meterId, map }: MeterSource, atMs: number, receivedMs: number): Stored => {
+    const lagMs = receivedMs - atMs;
+    if (isBehind(meterId, receivedMs, lagMs) || -lagMs > maxAheadMs) return 'restamped';
+    const isDevice = map !== 'wattmesh';
+    // A real clock says nothing about a shifted or accelerated calendar.
+    const isOffCalendar = Math.abs(wallMs() - receivedMs) > MAX_AHEAD_MS;
+    const followsWall = isDevice || Math.abs(wallMs() - atMs) <= DELAYED_MS;
+    if (isOffCalendar && followsWall && Math.abs(lagMs) > DELAYED_MS) return 'restamped';
+    if (lagMs <= delayedMs) return 'stored';
+    return isDevice && atMs < (store.head(meterId)?.atMs ?? 0) ? 'restamped' : 'delayed';
+  };
+}
+
+function counted(store: ReadingStore, outcome: Outcome, sequence: number | null = null): Receipt {
+  store.count(outcome);
+  return { outcome, sequence };
+}
+
+function createTaker(options: GatewayOptions, limitsOf: Gateway['limitsOf']) {
+  const { store, nowMs } = options;
+  const assemble = createAssembler(store);
+  const timing = createTiming(options);
+  return async (meter: MeterSource, telemetry: Telemetry, isRedelivery: boolean): Promise<Receipt> => {
+    const { figures } = telemetry;
     const receivedMs = nowMs();
-    if (figures.meterId !== null && figures.meterId !== meter.meterId) {
-      return { outcome: 'wrong-meter', sequence: null };
+    const isSigned = meter.meterKey !== null && figures.signature !== null;
+    const delivery = { receivedMs, isRedelivery, isSigned, limits: limitsOf(meter) };
+    const { result, tracking, event } = assemble(meter, telemetry, delivery);
+    const track = () => tracking && store.track(meter.meterId, tracking);
+    if (typeof result === 'string') {
+      const receipt = counted(store, result, figures.sequence);
+      await track();
+      return receipt;
     }
-    const reading = assemble(meter, figures, receivedMs);
-    if (typeof reading === 'string') return { outcome: reading, sequence: null };
-    const { sequence } = reading;
-    const attested = attestation(options, meter, reading, figures);
-    if (attested === null) return { outcome: 'bad-signature', sequence };
-    const lagMs = receivedMs - reading.atMs;
-    const isWrong = isBehind(meter.meterId, receivedMs, lagMs) || -lagMs > maxAheadMs;
-    const as = isWrong ? 'restamped' : lagMs > delayedMs ? 'delayed' : 'stored';
-    const stamped = isWrong ? { ...reading, atMs: receivedMs } : reading;
-    const arrival = { receivedMs, attested, as, maxPowerW: meter.maxPowerW } as const;
-    return { outcome: await store.add(stamped, arrival), sequence };
+    const { sequence } = result;
+    const attested = attestation(options, meter, result, figures);
+    if (attested === null) return counted(store, 'bad-signature', sequence);
+    const as = timing(meter, result.atMs, receivedMs);
+    const stamped = as === 'restamped' ? { ...result, atMs: receivedMs } : result;
+    const arrival = {
+      receivedMs,
+      attested,
+      as,
+      maxPowerW: meter.maxPowerW,
+      isTracked: tracking !== undefined,
+    };
+    const [outcome] = await Promise.all([store.add(stamped, arrival), track()]);
+    return { outcome, sequence, ...(event ? { event } : {}) };
   };
 }
 
 export function createGateway(options: GatewayOptions): Gateway {
-  const { store, meters, nowMs } = options;
+  const { store, meters, nowMs, wallMs = nowMs, delayedMs = DELAYED_MS } = options;
   const { route, filters } = createRouter(meters);
-  const take = createTaker(options);
+  const aliases = new Map<string, { meter: MeterSource; renamed: MeterSource }>();
+  const connections = new Map<string, number>();
+  const listeners = new Set<(refusal: RefusalEvent) => void>();
+  const meterOf = (topic: string) => aliases.get(topic)?.renamed ?? route(topic);
+  const limitsOf = ({ meterId, maxPowerW }: MeterSource): Limits => ({
+    maxPowerW: maxPowerW ?? Math.max(DEFAULT_MAX_POWER_W, 2 * (connections.get(meterId) ?? 0)),
+    burstMs: delayedMs / BURSTS_PER_DELAY,
+  });
+  const take = createTaker(options, limitsOf);
 
-  async function putAside({ topic, payload }: Message, reason: Refusal): Promise<void> {
-    const kept = toHex(payload.subarray(0, KEPT_PAYLOAD_BYTES));
-    await store.putAside({ atMs: nowMs(), topic: topic.slice(0, KEPT_TOPIC_CHARS), reason, payload: kept });
+  async function putAside(message: Message, meterId: string | null, reason: Refusal): Promise<void> {
+    const refusal = { atMs: nowMs(), topic: message.topic.slice(0, KEPT_TOPIC_CHARS), reason };
+    await store.putAside({ ...refusal, payload: toHex(message.payload.subarray(0, KEPT_PAYLOAD_BYTES)) });
+    for (const listener of listeners) listener({ ...refusal, meterId });
   }
 
-  async function judge(message: Message): Promise<Receipt> {
-    const found = route(message.topic);
-    if (found === null) {
-      store.count('unknown-meter');
-      return { outcome: 'unknown-meter', sequence: null };
-    }
-    const parsed = readMessage(found.meter.map, found.rest, message.payload);
-    if ('refused' in parsed) {
-      store.count(parsed.refused);
-      return { outcome: parsed.refused, sequence: null };
-    }
-    const receipt = await take(found.meter, parsed.figures);
-    if (GATEWAY_OUTCOMES.has(receipt.outcome)) store.count(receipt.outcome);
-    return receipt;
+  function judge(message: Message, meter: MeterSource | null): Receipt | Promise<Receipt> {
+    if (meter === null) return counted(store, 'unknown-meter');
+    const telemetry = readMessage(meter, message, wallMs());
+    if (typeof telemetry === 'string') return counted(store, telemetry);
+    const { meterId, atMs } = telemetry.figures;
+    if (meterId !== null && meterId !== meterOf(message.topic)?.meterId) return counted(store, 'wrong-meter');
+    const isRecent = atMs !== null && Math.abs(wallMs() - atMs) < DELAYED_MS;
+    if (message.retain && !isRecent) return counted(store, 'retained');
+    return take(meter, telemetry, message.dup === true);
   }
 
   return {
     store,
     meters,
     filters,
-    meterOf: (topic) => route(topic)?.meter ?? null,
+    meterOf,
+    limitsOf,
+    setConnection: (meterId, connectionW) => void connections.set(meterId, connectionW),
+    addAlias(meter, alias) {
+      const topic = readingTopic(alias);
+      if (meterOf(topic) !== null) return;
+      aliases.set(topic, { meter, renamed: { ...meter, meterId: alias } });
+      filters.push(topic);
+    },
     async receive(message) {
-      const receipt = await judge(message);
-      if (isRefused(receipt.outcome)) await putAside(message, receipt.outcome);
+      const meter = aliases.get(message.topic)?.meter ?? route(message.topic);
+      const receipt = await judge(message, meter);
+      if (isRefused(receipt.outcome)) await putAside(message, meter?.meterId ?? null, receipt.outcome);
       return receipt;
     },
     onReading: (listener) => store.onStored(listener),
+    onRefused(listener) {
+      listeners.add(listener);
+      return () => void listeners.delete(listener);
+    },
   };
 }
-
-/** Outcomes that the gateway finds before it asks the store, and therefore counts itself. */
-const GATEWAY_OUTCOMES: ReadonlySet<Outcome> = new Set([
-  'ignored',
-  'wrong-meter',
-  'bad-signature',
-  'out-of-range',
-]);

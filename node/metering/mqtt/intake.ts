@@ -1,4 +1,5 @@
-/** Takes readings into the store: each sequence once, registers that never fall. */
+/** Takes readings into the store: each sequence once. */
+import { IMPLAUSIBLE_SLACK_WH } from './counter.ts';
 import { isSameReading, type Outcome, type Reading, type Stored, type StoredReading } from './reading.ts';
 import { decodeReading, encodeReading, readingKey } from './records.ts';
 import { type Flight, findReading, type MeterState, type StoreParts } from './store-parts.ts';
@@ -11,11 +12,11 @@ export interface Arrival {
   readonly as: Stored;
   /** What the connection carries, W; null: not checked. */
   readonly maxPowerW: number | null;
+  /** The registers come from the meter's counters, which have checked them already. */
+  readonly isTracked?: boolean;
 }
 
 const MS_PER_HOUR = 3_600_000;
-/** Beyond what the connection carries: the resolution of registers and clocks. */
-export const IMPLAUSIBLE_SLACK_WH = 1000;
 
 const flightName = (meterId: string, sequence: number) => `${meterId} ${sequence}`;
 
@@ -109,6 +110,7 @@ export async function addReading(parts: StoreParts, reading: Reading, arrival: A
     state.judging = judged.catch(() => null);
     return (await judged).done;
   }
+  if (arrival.isTracked) return put(parts, state, reading, arrival);
   if (head !== null && isBackwards(head, reading)) return counted(parts, 'backwards');
   if (head !== null && isImplausible(head, reading, arrival)) return counted(parts, 'implausible');
   return put(parts, state, reading, arrival);

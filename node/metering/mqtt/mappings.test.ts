@@ -1,14 +1,38 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { PAYLOAD_MAPS, type PayloadMap, readMessage, topicsOf } from './mappings.ts';
+import { PAYLOAD_MAPS, type PayloadMap } from './devices.ts';
+import { mappingOf, readMessage } from './mappings.ts';
 
-const read = (map: PayloadMap, rest: string, json: unknown) =>
-  readMessage(map, rest, new TextEncoder().encode(typeof json === 'string' ? json : JSON.stringify(json)));
+const topicsOf = (map: PayloadMap, meterId: string, device: string | null) =>
+  mappingOf({ map, meterId, device });
+const PREFIXES: Partial<Record<PayloadMap, string>> = {
+  'shelly-gen1': 'shellies/m1/emeter/0/',
+  'shelly-gen2': 'm1/',
+};
+
+/** The samples of a message, added up by quantity. */
+function read(map: PayloadMap, rest: string, json: unknown) {
+  const topic = (PREFIXES[map] ?? topicsOf(map, 'm1', null).filters[0]) + rest;
+  const payload = Buffer.from(typeof json === 'string' ? json : JSON.stringify(json));
+  const telemetry = readMessage({ map, meterId: 'm1', device: null }, { topic, payload }, 0);
+  if (typeof telemetry === 'string') return { refused: telemetry };
+  const sum = (signs: Record<string, number>) =>
+    telemetry.samples
+      .filter(({ quantity }) => quantity in signs)
+      .reduce<number | null>((total, { quantity, value }) => (total ?? 0) + signs[quantity]! * value, null);
+  return {
+    figures: {
+      importWh: sum({ import: 1, gross: 1 }),
+      exportWh: sum({ export: 1 }),
+      powerW: sum({ power: 1, 'export-power': -1 }),
+      atMs: telemetry.figures.atMs,
+    },
+  };
+}
 const figures = (map: PayloadMap, rest: string, json: unknown) => {
   const parsed = read(map, rest, json);
-  if ('refused' in parsed) throw new Error(parsed.refused);
-  const { importWh, exportWh, powerW, atMs } = parsed.figures;
-  return { importWh, exportWh, powerW, atMs };
+  if (parsed.figures === undefined) throw new Error(parsed.refused);
+  return parsed.figures;
 };
 const NOTHING = { importWh: null, exportWh: null, powerW: null, atMs: null };
 
@@ -56,7 +80,7 @@ describe('Tasmota', () => {
   });
 
   it.each([
-    [{ ENERGY: { Total: [1, 2] } }, 'malformed'],
+    [{ ENERGY: { Total: [1, [2]] } }, 'malformed'],
     [{ ENERGY: { Total: 'much' } }, 'malformed'],
     [{ ENERGY: { Total: 'nan' } }, 'not-finite'],
     ['{"ENERGY":{"Total":1e999}}', 'not-finite'],
@@ -172,7 +196,7 @@ describe('any message', () => {
     fc.assert(
       fc.property(fc.constantFrom(...PAYLOAD_MAPS), fc.constantFrom(...rests), message, (map, rest, json) => {
         const parsed = read(map, rest, JSON.stringify(json) ?? 'null');
-        if ('refused' in parsed) return;
+        if (parsed.figures === undefined) return;
         for (const register of [parsed.figures.importWh, parsed.figures.exportWh]) {
           if (register !== null) expect(Number.isSafeInteger(register) && register >= 0).toBe(true);
         }

@@ -1,227 +1,126 @@
-/**
- * Payloads of devices that people have at home, as tables: where each figure stands and in which unit.
- *
- * Tasmota: `tele/{device}/SENSOR` (tasmota.github.io/docs/Power-Monitoring-Calibration, energy in kWh).
- * Shelly: shelly-api-docs.shelly.cloud, Gen1 `shellies/{device}/emeter/{i}/...` (plain numbers, energy in Wh), Gen2 and
- * later `{device}/events/rpc` (NotifyStatus) and `{device}/status/{component}` (energy in Wh).
- * DSMR: the JSON telegram of DSMR-reader (dsmr-reader.readthedocs.io, energy in kWh as decimal text, two tariffs).
- */
+/** Applies a mapping to an MQTT message. */
 import { scaledFloor, scaledRound } from './decimal.ts';
-import { type Figures, NO_FIGURES, type Parsed, parseJson, readPayload } from './payload.ts';
+import { NO_TIME, readDeviceTime } from './device-time.ts';
+import { DEVICES, type Field, type JsonPath, type Mapping, type PayloadMap } from './devices.ts';
+import { type Figures, NO_FIGURES, parseJson, readPayload } from './payload.ts';
 import { MAX_POWER_W, type Refusal, readingTopic } from './reading.ts';
 
-export const PAYLOAD_MAPS = ['wattmesh', 'tasmota', 'shelly-gen1', 'shelly-gen2', 'dsmr'] as const;
-export type PayloadMap = (typeof PAYLOAD_MAPS)[number];
-
-/** A value of a message: names of nested fields, and the power of ten that makes it Wh or W. */
-interface Place {
-  readonly path: readonly string[];
-  readonly shift: number;
+/** How a meter's messages are found and read. */
+export interface MeterFormat {
+  readonly meterId: string;
+  readonly map: PayloadMap;
+  /** Name of the device in its topics; null: the meter's id. */
+  readonly device: string | null;
+  /** The fields of a `custom` payload. */
+  readonly mapping?: readonly Field[] | null;
+  /** IANA zone of timestamps without an offset; otherwise the time of arrival counts. */
+  readonly timeZone?: string | null;
 }
 
-/** Registers and powers are the sums of their places; a figure whose places are all absent is unknown. */
-interface Table {
-  readonly importWh: readonly Place[];
-  readonly exportWh: readonly Place[];
-  readonly powerW: readonly Place[];
-  /** Subtracted from the power. */
-  readonly feedInW: readonly Place[];
-  readonly atMs: readonly Place[];
+/** The value of one counter (Wh) or power (W) in a message. */
+export interface Sample {
+  readonly channel: string;
+  readonly quantity: Field['quantity'];
+  readonly input: number;
+  readonly value: number;
 }
 
-const place = (path: string, shift: number): Place => ({ path: path.split('/'), shift });
-
-const TASMOTA: Table = {
-  importWh: [place('ENERGY/Total', 3)],
-  exportWh: [place('ENERGY/ExportActive', 3)],
-  powerW: [place('ENERGY/Power', 0)],
-  feedInW: [],
-  // Its `Time` is local and names no zone: the time of arrival counts.
-  atMs: [],
-};
-
-const DSMR: Table = {
-  importWh: [place('electricity_delivered_1', 3), place('electricity_delivered_2', 3)],
-  exportWh: [place('electricity_returned_1', 3), place('electricity_returned_2', 3)],
-  powerW: [place('electricity_currently_delivered', 3)],
-  feedInW: [place('electricity_currently_returned', 3)],
-  atMs: [],
-};
-
-/** Status objects of Shelly's components; `em1` counts channel 0, `emdata` the sum of the phases. */
-const SHELLY_COMPONENTS: Readonly<Record<string, Omit<Table, 'atMs'>>> = {
-  'em:0': { importWh: [], exportWh: [], powerW: [place('total_act_power', 0)], feedInW: [] },
-  'emdata:0': {
-    importWh: [place('total_act', 0)],
-    exportWh: [place('total_act_ret', 0)],
-    powerW: [],
-    feedInW: [],
-  },
-  'em1:0': { importWh: [], exportWh: [], powerW: [place('act_power', 0)], feedInW: [] },
-  'em1data:0': {
-    importWh: [place('total_act_energy', 0)],
-    exportWh: [place('total_act_ret_energy', 0)],
-    powerW: [],
-    feedInW: [],
-  },
-  'pm1:0': {
-    importWh: [place('aenergy/total', 0)],
-    exportWh: [place('ret_aenergy/total', 0)],
-    powerW: [place('apower', 0)],
-    feedInW: [],
-  },
-  'switch:0': {
-    importWh: [place('aenergy/total', 0)],
-    exportWh: [place('ret_aenergy/total', 0)],
-    powerW: [place('apower', 0)],
-    feedInW: [],
-  },
-};
-
-type Value = { value: number | null } | { refused: Refusal };
-
-function valueAt(json: unknown, path: readonly string[]): unknown {
-  let at = json;
-  for (const name of path) {
-    if (typeof at !== 'object' || at === null || !Object.hasOwn(at, name)) return undefined;
-    at = (at as Record<string, unknown>)[name];
-  }
-  return at;
+export interface Telemetry {
+  readonly samples: readonly Sample[];
+  /** Mapped payloads only fill in `atMs`. */
+  readonly figures: Figures;
+  /** See `DeviceTime`. */
+  readonly clockMs: number | null;
 }
 
-/** Sum of the places that are there; null: none is. */
-function sumOf(json: unknown, places: readonly Place[], read: typeof scaledFloor): Value {
-  let sum: number | null = null;
-  for (const { path, shift } of places) {
-    const given = valueAt(json, path);
+const DECIMAL_SHIFT = { Wh: 0, kWh: 3, MWh: 6, W: 0, kW: 3 };
+
+export const isPower = ({ quantity }: Pick<Field, 'quantity'>): boolean =>
+  quantity === 'power' || quantity === 'export-power';
+
+/** The meter's mapping with its device name filled in. The native payload has a schema instead of fields. */
+export function mappingOf({ map, meterId, device, mapping }: MeterFormat): Mapping & { filters: string[] } {
+  if (map === 'wattmesh') return { fields: [], filters: [readingTopic(meterId)] };
+  const base: Mapping = map === 'custom' ? { fields: mapping ?? [] } : DEVICES[map];
+  const named = (topic: string) => topic.replaceAll('{device}', () => device ?? base.device ?? meterId);
+  const filters = base.filters ?? base.fields.map(({ topic }) => topic);
+  const fields = base.fields.map((field) => ({ ...field, topic: named(field.topic) }));
+  return { ...base, fields, filters: [...new Set(filters.map(named))] };
+}
+
+function keysOf(path: JsonPath): readonly string[] {
+  if (typeof path !== 'string') return path;
+  return path === '' ? [] : path.split('.');
+}
+
+/** Undefined for an absent or null value. Of several matches of `*`, the first counts. */
+function valueAt(json: unknown, [key, ...rest]: readonly string[]): unknown {
+  if (key === undefined) return json ?? undefined;
+  if (typeof json !== 'object' || json === null) return undefined;
+  return Object.entries(json)
+    .filter(([name]) => key === '*' || name === key)
+    .map(([, child]) => valueAt(child, rest))
+    .find((value) => value !== undefined);
+}
+
+function readNumber(given: unknown, field: Field): number | Refusal {
+  if (typeof given !== 'number' && typeof given !== 'string') return 'malformed';
+  if (/^[+-]?(?:nan|inf)/i.test(String(given))) return 'not-finite';
+  const value = (isPower(field) ? scaledRound : scaledFloor)(given, DECIMAL_SHIFT[field.unit]);
+  if (value === null) return Number(given) ? 'out-of-range' : 'malformed';
+  if (isPower(field)) return Math.abs(value) > MAX_POWER_W ? 'out-of-range' : value;
+  return value < 0 ? 'negative' : value;
+}
+
+function readField(json: unknown, field: Field): Sample[] | Refusal {
+  const { quantity, topic, path, otherPaths = [], input = 0, channel = `${topic} ${path}` } = field;
+  if (path.length > 0 && (typeof json !== 'object' || json === null)) return 'malformed';
+  if (Array.isArray(json) && !/^(?:\d+|\*)$/.test(keysOf(path)[0] ?? '*')) return 'malformed';
+  const found = [path, ...otherPaths].map((at) => valueAt(json, keysOf(at))).find((at) => at !== undefined);
+  const samples: Sample[] = [];
+  for (const [phase, given] of (Array.isArray(found) ? found : [found]).entries()) {
     if (given === undefined || given === null) continue;
-    if (typeof given !== 'number' && typeof given !== 'string') return { refused: 'malformed' };
-    if (typeof given === 'number' && !Number.isFinite(given)) return { refused: 'not-finite' };
-    if (typeof given === 'string' && /^[+-]?(?:nan|inf)/i.test(given)) return { refused: 'not-finite' };
-    const value = read(given, shift);
-    if (value === null) return { refused: /\d/.test(String(given)) ? 'out-of-range' : 'malformed' };
-    sum = (sum ?? 0) + value;
+    const value = readNumber(given, field);
+    if (typeof value === 'string') return value;
+    samples.push({ channel: `${channel} ${phase}`, quantity, input, value });
   }
-  return { value: sum };
+  return samples;
 }
 
-function readTable(json: unknown, table: Table | Omit<Table, 'atMs'>): Parsed {
-  const importWh = sumOf(json, table.importWh, scaledFloor);
-  const exportWh = sumOf(json, table.exportWh, scaledFloor);
-  const drawW = sumOf(json, table.powerW, scaledRound);
-  const feedInW = sumOf(json, table.feedInW, scaledRound);
-  for (const figure of [importWh, exportWh, drawW, feedInW]) if ('refused' in figure) return figure;
-  const value = (figure: Value) => (figure as { value: number | null }).value;
-  const powerW =
-    value(drawW) === null && value(feedInW) === null ? null : (value(drawW) ?? 0) - (value(feedInW) ?? 0);
-  const figures: Figures = {
-    ...NO_FIGURES,
-    importWh: value(importWh),
-    exportWh: value(exportWh),
-    powerW,
-  };
-  const refused = checkBounds(figures);
-  return refused === null ? { figures } : { refused };
+function readNative(json: unknown): Telemetry | Refusal {
+  const parsed = readPayload(json);
+  if ('refused' in parsed) return parsed.refused;
+  const { figures } = parsed;
+  const values = [
+    ['import', figures.importWh],
+    ['export', figures.exportWh],
+    ['power', figures.powerW],
+  ] as const;
+  const samples = values.flatMap(([quantity, value]) =>
+    value === null ? [] : [{ channel: quantity, quantity, input: 0, value }],
+  );
+  return { samples, figures, clockMs: figures.atMs };
 }
 
-function checkBounds({ importWh, exportWh, powerW }: Figures): Refusal | null {
-  for (const registerWh of [importWh, exportWh]) {
-    if (registerWh === null) continue;
-    if (registerWh < 0) return 'negative';
-    if (!Number.isSafeInteger(registerWh)) return 'out-of-range';
+/** A message without any sample is not an error. `wallMs` is the time of arrival. */
+export function readMessage(
+  format: MeterFormat,
+  message: { readonly topic: string; readonly payload: Uint8Array },
+  wallMs: number,
+): Telemetry | Refusal {
+  const parsed = parseJson(message.payload);
+  if ('refused' in parsed) return parsed.refused;
+  if (format.map === 'wattmesh') return readNative(parsed.json);
+  const { fields, timePath } = mappingOf(format);
+  const samples: Sample[] = [];
+  for (const field of fields.filter(({ topic }) => topic === message.topic)) {
+    const read = readField(parsed.json, field);
+    if (typeof read === 'string') return read;
+    samples.push(...read);
   }
-  return powerW !== null && Math.abs(powerW) > MAX_POWER_W ? 'out-of-range' : null;
-}
-
-/** `power`, `total` and `total_returned` come as messages of their own, each a plain number. */
-function readShellyGen1(name: string, json: unknown): Parsed {
-  const field = { power: 'powerW', total: 'importWh', total_returned: 'exportWh' }[name];
-  if (field === undefined) return { figures: NO_FIGURES };
-  if (typeof json !== 'number') return { refused: 'malformed' };
-  const none = { importWh: [], exportWh: [], powerW: [], feedInW: [] };
-  return readTable({ value: json }, { ...none, [field]: [place('value', 0)] });
-}
-
-function readShellyComponents(components: unknown): Parsed {
-  let merged = NO_FIGURES;
-  for (const [name, table] of Object.entries(SHELLY_COMPONENTS)) {
-    const status = valueAt(components, [name]);
-    if (status === undefined) continue;
-    const parsed = readTable(status, table);
-    if ('refused' in parsed) return parsed;
-    const known = Object.entries(parsed.figures).filter(([, value]) => value !== null);
-    merged = { ...merged, ...Object.fromEntries(known) };
-  }
-  return { figures: merged };
-}
-
-function readShellyGen2(rest: string, json: unknown): Parsed {
-  if (typeof json !== 'object' || json === null) return { refused: 'malformed' };
-  if (rest !== 'events/rpc') return readShellyComponents({ [rest.replace(/^status\//, '')]: json });
-  const method = valueAt(json, ['method']);
-  if (method !== 'NotifyStatus' && method !== 'NotifyFullStatus') return { figures: NO_FIGURES };
-  const parsed = readShellyComponents(valueAt(json, ['params']));
-  if ('refused' in parsed) return parsed;
-  // Unix seconds with a fraction; 0 while the device has no time.
-  const ts = valueAt(json, ['params', 'ts']);
-  const atMs = typeof ts === 'number' && ts > 0 ? scaledFloor(ts, 3) : null;
-  return { figures: { ...parsed.figures, atMs } };
-}
-
-function readDsmr(json: unknown): Parsed {
-  const parsed = readTable(json, DSMR);
-  if ('refused' in parsed) return parsed;
-  const time = valueAt(json, ['timestamp']);
-  const hasZone = typeof time === 'string' && /^\d{4}-\d\d-\d\dT.*(?:Z|[+-]\d\d:\d\d)$/.test(time);
-  const atMs = hasZone ? Date.parse(time) : Number.NaN;
-  return { figures: { ...parsed.figures, atMs: atMs >= 0 ? atMs : null } };
-}
-
-/** Where a device publishes its figures. */
-export interface DeviceTopics {
-  /** What the topics have in common. */
-  readonly prefix: string;
-  /** What a gateway subscribes to; `+` stands at the end only. */
-  readonly filters: readonly string[];
-}
-
-/** `device`: name of the device in its topics, or the whole topic for DSMR; null: the meter's id, or `dsmr/json`. */
-export function topicsOf(map: PayloadMap, meterId: string, device: string | null): DeviceTopics {
-  const name = device ?? meterId;
-  switch (map) {
-    case 'wattmesh':
-      return { prefix: readingTopic(meterId), filters: [readingTopic(meterId)] };
-    case 'tasmota':
-      return { prefix: `tele/${name}/SENSOR`, filters: [`tele/${name}/SENSOR`] };
-    case 'shelly-gen1': {
-      const prefix = `shellies/${name}/emeter/0/`;
-      return { prefix, filters: ['power', 'total', 'total_returned'].map((field) => prefix + field) };
-    }
-    case 'shelly-gen2':
-      return { prefix: `${name}/`, filters: [`${name}/events/rpc`, `${name}/status/+`] };
-    case 'dsmr': {
-      const topic = device ?? 'dsmr/json';
-      return { prefix: topic, filters: [topic] };
-    }
-  }
-}
-
-/** Figures of a message; `rest` is its topic beyond the prefix. A message without any figure is no mistake. */
-export function readMessage(map: PayloadMap, rest: string, payload: Uint8Array): Parsed {
-  const parsed = parseJson(payload);
-  if ('refused' in parsed) return parsed;
-  const { json } = parsed;
-  switch (map) {
-    case 'wattmesh':
-      return readPayload(json);
-    case 'shelly-gen1':
-      return readShellyGen1(rest, json);
-    case 'shelly-gen2':
-      return readShellyGen2(rest, json);
-    case 'tasmota':
-    case 'dsmr': {
-      if (typeof json !== 'object' || json === null || Array.isArray(json)) return { refused: 'malformed' };
-      return map === 'dsmr' ? readDsmr(json) : readTable(json, TASMOTA);
-    }
-  }
+  const { atMs, clockMs } =
+    timePath === undefined
+      ? NO_TIME
+      : readDeviceTime(valueAt(parsed.json, keysOf(timePath)), format.timeZone ?? null, wallMs);
+  return { samples, figures: { ...NO_FIGURES, atMs }, clockMs };
 }

@@ -3,8 +3,24 @@ import type { Op } from './group-commit.ts';
 import { type Arrival, addReading } from './intake.ts';
 import { type MeteringLog, openReadings, readingsError } from './open-readings.ts';
 import type { Outcome, Reading, Stored, StoredReading } from './reading.ts';
-import { decodeJson, encodeJson, type Refused, readingKey, refusedKey, type StepClose } from './records.ts';
-import { closeStep, readingAt, readingsBetween, type StepInterval, telemetryOf } from './step-closes.ts';
+import {
+  decodeJson,
+  encodeJson,
+  type Refused,
+  readingKey,
+  refusedKey,
+  type StepClose,
+  type Tracking,
+  trackingKey,
+} from './records.ts';
+import {
+  closeOf,
+  closeStep,
+  readingAt,
+  readingsBetween,
+  type StepInterval,
+  telemetryOf,
+} from './step-closes.ts';
 import { type Counters, type Listeners, loadParts, pruneKey, type StoreParts } from './store-parts.ts';
 
 export interface ReadingStore {
@@ -13,6 +29,10 @@ export interface ReadingStore {
    * first is on disk. Rejects with METER_STORE_FAILED when the disk refuses: then nothing may be acknowledged.
    */
   add(reading: Reading, arrival: Arrival): Promise<Outcome>;
+  /** The state of a meter's counters; null: none yet. */
+  tracking(meterId: string): Tracking | null;
+  /** Replaces that state. It is written atomically with a new reading that is added in the same tick. */
+  track(meterId: string, tracking: Tracking): Promise<void>;
   /** Puts a message aside, on disk; the newest 1000 are kept. */
   putAside(refused: Refused): Promise<void>;
   /** Counts what needs no record; on disk with the next write. */
@@ -30,6 +50,8 @@ export interface ReadingStore {
    * disk before it resolves. `fromMs`: where the first step begins. Null: no reading yet, or a later step was closed.
    */
   closeStep(meterId: string, step: StepInterval): Promise<StepClose | null>;
+  /** Null: the step was not closed. */
+  closeOf(meterId: string, step: number): Promise<StepClose | null>;
   /** What was closed last; null: nothing yet. */
   lastClose(meterId: string): StepClose | null;
   /** The readings that a close stands on: exactly those under its root. */
@@ -156,6 +178,12 @@ function createReadingStore(holder: Holder, listeners: Listeners): ReadingStore 
   const stateOf = (meterId: string) => holder.parts.stateOf(meterId);
   return {
     add: (reading, arrival) => addReading(holder.parts, reading, arrival),
+    tracking: (meterId) => stateOf(meterId).tracking,
+    track(meterId, tracking) {
+      const key = trackingKey(meterId);
+      stateOf(meterId).tracking = tracking;
+      return holder.parts.group.commit([{ type: 'put', key, value: encodeJson(key, tracking) }]);
+    },
     putAside(refused) {
       const { tally, group } = holder.parts;
       const key = refusedKey(tally.nextRefused++ % MAX_REFUSED);
@@ -175,6 +203,7 @@ function createReadingStore(holder: Holder, listeners: Listeners): ReadingStore 
       state.closing = closed.catch(() => null);
       return closed;
     },
+    closeOf: (meterId, step) => closeOf(holder.parts, meterId, step),
     lastClose: (meterId) => stateOf(meterId).lastClose,
     telemetryOf: (close) => telemetryOf(holder.parts, close),
     prune: (meterId, beforeMs) => prune(holder.parts, meterId, beforeMs),

@@ -1,16 +1,23 @@
 /** One reading of a meter, what may become of it, and the bytes that it is signed and hashed as. */
 import { concatBytes } from '../../util/bytes.ts';
 
-/** Cumulative registers as the meter shows them, with what it measured at that moment. */
+export const REGISTERS = ['importWh', 'exportWh'] as const;
+export type Registers<Value = number> = Readonly<Record<(typeof REGISTERS)[number], Value>>;
+
+export function eachRegister<Value>(make: (name: keyof Registers) => Value): Registers<Value> {
+  return { importWh: make('importWh'), exportWh: make('exportWh') };
+}
+
+/** Cumulative registers, continued across resets of the device. They fall only to take back a small spike. */
 export interface Reading {
   readonly meterId: string;
   /** Grows with every reading of a meter; names it together with the meter. 0..2^53 - 1. */
   readonly sequence: number;
   /** Instant of the measurement, UTC ms. */
   readonly atMs: number;
-  /** Energy drawn from the grid since the meter was built (OBIS 1-0:1.8.0), Wh, never falls. */
+  /** Energy drawn from the grid (OBIS 1-0:1.8.0), Wh. */
   readonly importWh: number;
-  /** Energy fed into the grid since the meter was built (OBIS 1-0:2.8.0), Wh, never falls. */
+  /** Energy fed into the grid (OBIS 1-0:2.8.0), Wh. */
   readonly exportWh: number;
   /** Above 0: drawn from the grid, below: fed into it, W. */
   readonly powerW: number;
@@ -72,9 +79,9 @@ export const REFUSED = [
 
 export type Stored = (typeof STORED)[number];
 export type Refusal = (typeof REFUSED)[number];
-/** `ignored`: a message of the device that carries no register, such as its power. */
-export type Outcome = Stored | Refusal | 'duplicate' | 'ignored';
-export const OUTCOMES: readonly Outcome[] = [...STORED, 'duplicate', 'ignored', ...REFUSED];
+/** `ignored`: a message of the device that carries no register, such as its power. `retained`: a broker's old copy. */
+export type Outcome = Stored | Refusal | 'duplicate' | 'ignored' | 'retained';
+export const OUTCOMES: readonly Outcome[] = [...STORED, 'duplicate', 'ignored', 'retained', ...REFUSED];
 
 /** Bytes of a payload that a gateway reads. */
 export const MAX_PAYLOAD_BYTES = 4096;

@@ -1,7 +1,23 @@
 /** How readings lie in LevelDB: ordered keys, values of fixed layout that prove themselves by a checksum. */
 import { crc32 } from 'node:zlib';
 import { fromHex, toHex } from '../../util/bytes.ts';
-import type { StoredReading } from './reading.ts';
+import type { Registers, StoredReading } from './reading.ts';
+import type { RegisterState } from './registers.ts';
+
+/** Added to stored registers to give the chain's; may be negative. */
+export interface Anchor extends Registers {
+  /** The chain's first unmetered step when the anchor was set. */
+  readonly fromStep: number;
+}
+
+/** The counters of a meter, with the settings and the newest reading that they belong to. */
+export interface Tracking {
+  /** Checksum of payload kind, device name and mapping. */
+  readonly format: number;
+  readonly offsets: string;
+  readonly sequence: number;
+  readonly state: RegisterState;
+}
 
 /** Registers of a step as they were reported, and the telemetry they stand on. */
 export interface StepClose {
@@ -18,6 +34,8 @@ export interface StepClose {
   readonly telemetryRoot: Uint8Array;
   /** Whether the reading that gave the registers was signed by the meter. */
   readonly attested: boolean;
+  /** Absent in closes of earlier versions, which reported stored registers unchanged. */
+  readonly anchor?: Anchor;
 }
 
 /** A message that was put aside. */
@@ -31,6 +49,7 @@ export interface Refused {
 
 const READING = 0x72;
 const STEP = 0x73;
+const TRACKING = 0x74;
 const REFUSED = 0x78;
 const COUNTERS = 0x63;
 const VERSION = 1;
@@ -69,6 +88,10 @@ export function stepKey(meterId: string, step: number): Uint8Array {
   const { key, tail } = prefixed(STEP, meterId, 4);
   tail.setUint32(0, step);
   return key;
+}
+
+export function trackingKey(meterId: string): Uint8Array {
+  return prefixed(TRACKING, meterId, 0).key;
 }
 
 /** Above every key of the meter's readings. */

@@ -17,6 +17,8 @@ export interface StepInterval {
   readonly step: number;
   readonly fromMs: number;
   readonly untilMs: number;
+  /** What goes to the chain; default: the last reading's own registers. */
+  readonly report?: Pick<StepClose, 'importWh' | 'exportWh' | 'attested' | 'anchor'>;
 }
 
 /** The reading of the highest sequence measured at or before an instant; null: none. */
@@ -56,15 +58,20 @@ export async function telemetryOf(parts: StoreParts, close: StepClose): Promise<
   return found;
 }
 
+export async function closeOf(parts: StoreParts, meterId: string, step: number): Promise<StepClose | null> {
+  const key = stepKey(meterId, step);
+  return decodeStep(key, await parts.db.get(key));
+}
+
 /** A step closed a second time, after a crash for example, is reported as the first time. */
 export async function closeStep(
   parts: StoreParts,
   meterId: string,
-  { step, fromMs, untilMs }: StepInterval,
+  { step, fromMs, untilMs, report }: StepInterval,
 ): Promise<StepClose | null> {
   const state: MeterState = parts.stateOf(meterId);
   const key = stepKey(meterId, step);
-  const known = decodeStep(key, await parts.db.get(key));
+  const known = await closeOf(parts, meterId, step);
   if (known !== null) return known;
   const { lastClose } = state;
   if (lastClose !== null && step < lastClose.step) return null;
@@ -84,6 +91,7 @@ export async function closeStep(
     readings: 0,
     telemetryRoot: new Uint8Array(32),
     attested: last.attested,
+    ...report,
   };
   const telemetry = await telemetryOf(parts, close);
   const whole = { ...close, readings: telemetry.length, telemetryRoot: telemetryRoot(telemetry) };

@@ -13,6 +13,8 @@ import {
   readingsEnd,
   type StepClose,
   stepKey,
+  type Tracking,
+  trackingKey,
 } from './records.ts';
 
 export type Counters = Record<Outcome, number>;
@@ -22,6 +24,7 @@ export interface MeterState {
   latest: StoredReading | null;
   head: StoredReading | null;
   lastClose: StepClose | null;
+  tracking: Tracking | null;
   /** Sequences up to this one were forgotten. */
   prunedThrough: number;
   /** Closes of a meter's steps go one after the other. */
@@ -92,6 +95,7 @@ async function loadMeter(db: ReadingsDb, log: MeteringLog, meterId: string): Pro
     latest,
     head: latest,
     lastClose,
+    tracking: decodeJson(trackingKey(meterId), await db.get(trackingKey(meterId))) as Tracking | null,
     prunedThrough,
     closing: Promise.resolve(),
     judging: Promise.resolve(),

@@ -1,0 +1,171 @@
+/**
+ * Derives energy from one hardware counter that may reset, fall back or spike. Pure.
+ *
+ * A value that does not continue the series is a suspect and counts nothing. If a later value continues the suspect
+ * instead of the series, the counter has restarted there, and only the rise from the suspect counts.
+ */
+
+export interface Point {
+  readonly valueWh: number;
+  readonly receivedMs: number;
+  /** The device's own clock; null: none. */
+  readonly clockMs: number | null;
+}
+
+export interface Limits {
+  readonly maxPowerW: number;
+  /** Messages closer together than this are one burst, such as a queue that drains. */
+  readonly burstMs: number;
+  /** A 0 is known to be a measurement, for example because the meter's other counters are running. */
+  readonly trustsZero?: boolean;
+}
+
+interface Series {
+  /** When the value last changed: a device may repeat a stale value for hours and then catch up. */
+  readonly point: Point;
+  /** Energy counted since the first value. */
+  readonly totalWh: number;
+  /** The series before a recent fall, which the counter may return to within `risesLeft` changes. */
+  readonly former: { point: Point; totalWh: number; fallWh: number; risesLeft: number } | null;
+}
+
+/** Plain JSON, stored with each reading. */
+export interface Counter {
+  readonly series: Series;
+  /** The series before its last rise, in case that rise was a small spike. */
+  readonly previous: Series | null;
+  readonly suspects: readonly Point[];
+  /** Allowance that the last rise left for the rest of its burst. */
+  readonly spareWh: number;
+}
+
+/** `corrected`: the last rise was a spike and is taken back. `restarted`: a suspect was confirmed. */
+export type Verdict = 'counted' | 'corrected' | 'restarted' | 'backwards' | 'implausible';
+
+const HOUR_MS = 3_600_000;
+/** A larger difference between two timestamps is a clock being set, not time passing. */
+export const MAX_CLOCK_STEP_MS = 24 * HOUR_MS;
+/** A little above three phases of 63 A. */
+export const DEFAULT_MAX_POWER_W = 45_000;
+/** Allowed beyond the power limit: some meters count in whole kWh. */
+export const IMPLAUSIBLE_SLACK_WH = 1000;
+/** Falls up to this size are the device's floating-point rounding. */
+const JITTER_WH = 2;
+const MAX_SUSPECTS = 4;
+const RETURN_WITHIN_RISES = 10;
+/** A 0 often means "not read yet", so a rise from 0 gets a fraction of the power limit, for a bounded time. */
+const FROM_ZERO = { powerShare: 1 / 4, maxMs: 4 * HOUR_MS };
+
+function elapsedMs(from: Point, to: Point): number {
+  const byDevice = from.clockMs === null || to.clockMs === null ? 0 : to.clockMs - from.clockMs;
+  return Math.max(0, to.receivedMs - from.receivedMs, byDevice > MAX_CLOCK_STEP_MS ? 0 : byDevice);
+}
+
+function fromZeroWh(ms: number, { maxPowerW }: Limits): number {
+  const powerW = Math.min(maxPowerW, Math.max(maxPowerW, DEFAULT_MAX_POWER_W) * FROM_ZERO.powerShare);
+  return Math.floor((powerW * Math.min(ms, FROM_ZERO.maxMs)) / HOUR_MS);
+}
+
+function allowanceWh(from: Point, to: Point, limits: Limits): number {
+  const ms = elapsedMs(from, to);
+  return from.valueWh === 0 && !limits.trustsZero
+    ? fromZeroWh(ms, limits)
+    : Math.floor((limits.maxPowerW * ms) / HOUR_MS);
+}
+
+function continues(from: Point, to: Point, limits: Limits): boolean {
+  const riseWh = to.valueWh - from.valueWh;
+  return riseWh >= 0 && riseWh <= allowanceWh(from, to, limits) + IMPLAUSIBLE_SLACK_WH;
+}
+
+function advance(series: Series, point: Point): Series {
+  const { former } = series;
+  const riseWh = point.valueWh - series.point.valueWh;
+  const totalWh = series.totalWh + riseWh;
+  if (former === null) return { point, totalWh, former };
+  if (point.valueWh < former.point.valueWh) {
+    const risesLeft = former.risesLeft - 1;
+    return { point, totalWh, former: risesLeft > 0 ? { ...former, risesLeft } : null };
+  }
+  // Regaining the whole fall at once is a return to the former series, not consumption.
+  return riseWh >= former.fallWh
+    ? advance({ ...former, former: null }, point)
+    : { point, totalWh, former: null };
+}
+
+/** The series that begins at a confirmed suspect. */
+function restartAt({ series, previous }: Counter, start: Point, limits: Limits): Series {
+  const { point, totalWh, former } = series;
+  if (former !== null && continues(former.point, start, limits)) {
+    return advance({ ...former, former: null }, start);
+  }
+  const fallWh = point.valueWh - start.valueWh;
+  // After a reset, the first value is what the device has counted since 0.
+  const isFromZero =
+    previous !== null &&
+    start.valueWh * 10 < point.valueWh &&
+    start.valueWh <= fromZeroWh(elapsedMs(point, start), limits);
+  return {
+    point: start,
+    totalWh: totalWh + (isFromZero ? start.valueWh : 0),
+    former: fallWh > 0 ? { point, totalWh, fallWh, risesLeft: RETURN_WITHIN_RISES } : null,
+  };
+}
+
+/** Repetition alone confirms neither a 0, which broken sensors send for ever, nor a value that is too high. */
+function confirmedSuspect({ series, suspects }: Counter, point: Point, limits: Limits): Point | undefined {
+  return suspects
+    .filter((suspect) => point.valueWh > 0 && continues(suspect, point, limits))
+    .filter(
+      ({ valueWh }) =>
+        valueWh < point.valueWh || valueWh < series.point.valueWh || series.point.valueWh === 0,
+    )
+    .sort((a, b) => b.valueWh - a.valueWh)[0];
+}
+
+export const isRunning = ({ series, suspects }: Counter): boolean =>
+  series.totalWh > 0 && suspects.length === 0;
+
+export function openCounter(point: Point): Counter {
+  return { series: { point, totalWh: 0, former: null }, previous: null, suspects: [], spareWh: 0 };
+}
+
+export function observe(
+  counter: Counter,
+  point: Point,
+  limits: Limits,
+): { counter: Counter; verdict: Verdict } {
+  const { series, previous, suspects } = counter;
+  const riseWh = point.valueWh - series.point.valueWh;
+  const from = (base: Series, spareWh = 0) => ({
+    series: advance(base, point),
+    previous: base,
+    suspects: [],
+    spareWh,
+  });
+  if (riseWh <= 0 && riseWh >= -JITTER_WH) {
+    const kept = series.point.valueWh === 0 ? { ...series, point } : series;
+    return { counter: { ...counter, series: kept, suspects: [] }, verdict: 'counted' };
+  }
+  const start = confirmedSuspect(counter, point, limits);
+  // The allowance grows with time, but a jump that was once too high never becomes consumption.
+  const isAfterJump = suspects.some(
+    ({ valueWh }) => valueWh > series.point.valueWh && valueWh <= point.valueWh,
+  );
+  const isBurst = point.receivedMs - series.point.receivedMs < limits.burstMs;
+  const allowedWh = Math.max(allowanceWh(series.point, point, limits), isBurst ? counter.spareWh : 0);
+  if (riseWh > 0 && riseWh <= allowedWh + IMPLAUSIBLE_SLACK_WH && !isAfterJump) {
+    return { counter: from(series, Math.max(0, allowedWh - riseWh)), verdict: 'counted' };
+  }
+  if (riseWh < 0 && previous !== null && point.valueWh >= previous.point.valueWh) {
+    // Keeps the earlier time: if this value is the faulty one, the rise must be allowed again.
+    const corrected = advance(previous, { ...previous.point, valueWh: point.valueWh });
+    return { counter: { ...counter, series: corrected, suspects: [] }, verdict: 'corrected' };
+  }
+  if (start !== undefined) return { counter: from(restartAt(counter, start, limits)), verdict: 'restarted' };
+  const others = suspects.filter(({ valueWh }) => valueWh !== point.valueWh);
+  return {
+    counter: { ...counter, suspects: [...others, point].slice(-MAX_SUSPECTS) },
+    verdict: riseWh < 0 ? 'backwards' : 'implausible',
+  };
+}

@@ -1,0 +1,144 @@
+/** Built-in mappings: the topic, JSON path and unit of each value that a kind of device publishes. */
+
+export const PAYLOAD_MAPS = [
+  'wattmesh',
+  'tasmota',
+  'shelly-gen1',
+  'shelly-gen2',
+  'dsmr',
+  'zigbee2mqtt',
+  'esphome',
+  'ams',
+  'custom',
+] as const;
+export type PayloadMap = (typeof PAYLOAD_MAPS)[number];
+
+/** Keys joined by dots, or a list of keys. `*` matches any key; the empty path is the payload itself. */
+export type JsonPath = string | readonly string[];
+
+/** One value of a device. Fields of one quantity are added up, and so are the elements of a list. */
+export interface Field {
+  /** `gross` is a register that counts both directions: import is `gross` less `export`. */
+  readonly quantity: 'import' | 'export' | 'gross' | 'power' | 'export-power';
+  /** `{device}` stands for the device name. */
+  readonly topic: string;
+  readonly path: JsonPath;
+  readonly unit: 'Wh' | 'kWh' | 'MWh' | 'W' | 'kW';
+  /** Tried in order when `path` is absent. */
+  readonly otherPaths?: readonly JsonPath[];
+  /** Names the counter when several topics carry the same one; default: topic and path. */
+  readonly channel?: string;
+  /** Inputs 1 and 2 count once input 2 is seen. On a two-input device, input 1 is another circuit, not a phase. */
+  readonly input?: number;
+}
+
+export interface Mapping {
+  readonly fields: readonly Field[];
+  /** Time of measurement: Unix seconds or ISO 8601. */
+  readonly timePath?: JsonPath;
+  /** Subscriptions, when wider than the fields' topics; `+` may only be the last level. */
+  readonly filters?: readonly string[];
+  /** Default device name; otherwise the meter id. */
+  readonly device?: string;
+}
+
+type Row = readonly [Field['quantity'], Field['unit'], path: string, ...otherPaths: string[]];
+
+function onTopic(topic: string, rows: readonly Row[]): Field[] {
+  return rows.map(([quantity, unit, path, ...otherPaths]) => ({ quantity, topic, unit, path, otherPaths }));
+}
+
+const INPUTS = [0, 1, 2];
+
+function shellyEmeter(input: number): Field[] {
+  const topic = `shellies/{device}/emeter/${input}`;
+  return [
+    { quantity: 'power', topic: `${topic}/power`, path: '', unit: 'W', input },
+    { quantity: 'import', topic: `${topic}/total`, path: '', unit: 'Wh', input },
+    { quantity: 'export', topic: `${topic}/total_returned`, path: '', unit: 'Wh', input },
+  ];
+}
+
+/** A component appears both on its status topic and in RPC notifications. */
+function shellyComponent(type: string, input: number, rows: readonly Row[]): Field[] {
+  const name = `${type}:${input}`;
+  return rows.flatMap(([quantity, unit, path]) => {
+    const common = { quantity, unit, input, channel: `${name}.${path}` };
+    return [
+      { ...common, topic: `{device}/status/${name}`, path },
+      { ...common, topic: '{device}/events/rpc', path: `params.${name}.${path}` },
+    ];
+  });
+}
+
+const SHELLY_RELAY: readonly Row[] = [
+  ['gross', 'Wh', 'aenergy.total'],
+  ['export', 'Wh', 'ret_aenergy.total'],
+  ['power', 'W', 'apower'],
+];
+
+export const DEVICES: Readonly<Record<Exclude<PayloadMap, 'wattmesh' | 'custom'>, Mapping>> = {
+  tasmota: {
+    timePath: 'Time',
+    // The script of an SML reading head chooses the name of its object.
+    fields: onTopic('tele/{device}/SENSOR', [
+      ['import', 'kWh', 'ENERGY.Total', '*.Total_in', '*.total_in', '*.E_in'],
+      ['export', 'kWh', 'ENERGY.ExportActive', '*.Total_out', '*.total_out', '*.E_out'],
+      ['power', 'W', 'ENERGY.Power', '*.Power_curr', '*.Power_cur'],
+    ]),
+  },
+  'shelly-gen1': { fields: INPUTS.flatMap(shellyEmeter) },
+  'shelly-gen2': {
+    timePath: 'params.ts',
+    filters: ['{device}/events/rpc', '{device}/status/+'],
+    fields: [
+      ...shellyComponent('em', 0, [['power', 'W', 'total_act_power']]),
+      ...shellyComponent('emdata', 0, [
+        ['import', 'Wh', 'total_act'],
+        ['export', 'Wh', 'total_act_ret'],
+      ]),
+      ...INPUTS.flatMap((input) => [
+        ...shellyComponent('em1', input, [['power', 'W', 'act_power']]),
+        ...shellyComponent('em1data', input, [
+          ['import', 'Wh', 'total_act_energy'],
+          ['export', 'Wh', 'total_act_ret_energy'],
+        ]),
+      ]),
+      ...shellyComponent('pm1', 0, SHELLY_RELAY),
+      ...shellyComponent('switch', 0, SHELLY_RELAY),
+    ],
+  },
+  dsmr: {
+    device: 'dsmr/json',
+    timePath: 'timestamp',
+    fields: onTopic('{device}', [
+      ['import', 'kWh', 'electricity_delivered_1'],
+      ['import', 'kWh', 'electricity_delivered_2'],
+      ['export', 'kWh', 'electricity_returned_1'],
+      ['export', 'kWh', 'electricity_returned_2'],
+      ['power', 'kW', 'electricity_currently_delivered'],
+      ['export-power', 'kW', 'electricity_currently_returned'],
+    ]),
+  },
+  zigbee2mqtt: {
+    fields: onTopic('zigbee2mqtt/{device}', [
+      ['import', 'kWh', 'energy'],
+      ['export', 'kWh', 'produced_energy', 'energy_produced'],
+      ['power', 'W', 'power'],
+    ]),
+  },
+  esphome: {
+    fields: [
+      { quantity: 'import', topic: '{device}/sensor/total_energy/state', path: '', unit: 'kWh' },
+      { quantity: 'power', topic: '{device}/sensor/power/state', path: '', unit: 'W' },
+    ],
+  },
+  ams: {
+    fields: onTopic('{device}', [
+      ['import', 'kWh', 'data.tPI', 'tPI'],
+      ['export', 'kWh', 'data.tPO', 'tPO'],
+      ['power', 'W', 'data.P', 'P'],
+      ['export-power', 'W', 'data.PO', 'PO'],
+    ]),
+  },
+};

@@ -1,0 +1,136 @@
+/** Combines a meter's counters (phases, tariffs, directions) into one continuous import and export register. Pure. */
+import {
+  type Counter,
+  isRunning,
+  type Limits,
+  MAX_CLOCK_STEP_MS,
+  observe,
+  openCounter,
+  type Point,
+} from './counter.ts';
+import type { Sample } from './mappings.ts';
+import type { Registers } from './reading.ts';
+
+/** Plain JSON, stored atomically with each reading. */
+export interface RegisterState extends Registers {
+  readonly counters: Readonly<Record<string, Counter>>;
+  /** What the device last showed, for readings that were stored without counters; each is used once. */
+  readonly inherited: Partial<Record<keyof Registers, Point>>;
+  readonly isThreePhase: boolean;
+  readonly hasGross: boolean;
+}
+
+export interface Observation extends Omit<Point, 'valueWh'> {
+  /** Energy samples only. */
+  readonly samples: readonly Sample[];
+  /** The broker marked the message as possibly delivered before. */
+  readonly isRedelivery: boolean;
+}
+
+/** What an accepted message revealed about the counters. */
+export type CounterEvent = 'corrected' | 'restarted';
+
+export interface RegisterUpdate {
+  readonly state: RegisterState;
+  /** Why the message gives no reading; null: it gives one. */
+  readonly skipped: 'backwards' | 'implausible' | 'duplicate' | 'ignored' | null;
+  readonly event: CounterEvent | null;
+}
+
+const registerOf = ({ quantity }: Sample): keyof Registers =>
+  quantity === 'export' ? 'exportWh' : 'importWh';
+
+function shownWh(samples: readonly Sample[], register: keyof Registers): number {
+  return samples.reduce((sum, sample) => sum + (registerOf(sample) === register ? sample.value : 0), 0);
+}
+
+/** The registers as one message shows them. */
+export function shownRegisters(samples: readonly Sample[]): Registers {
+  const exportWh = shownWh(samples, 'exportWh');
+  const includedWh = samples.some(({ quantity }) => quantity === 'gross') ? exportWh : 0;
+  return { importWh: Math.max(0, shownWh(samples, 'importWh') - includedWh), exportWh };
+}
+
+export function openRegisters(
+  { importWh, exportWh }: Registers,
+  inherited: RegisterState['inherited'] = {},
+): RegisterState {
+  return { importWh, exportWh, counters: {}, inherited, isThreePhase: false, hasGross: false };
+}
+
+/** Old messages that are delivered again must not look like a counter that fell back and rose a second time. */
+function isReplay(state: RegisterState, { samples, clockMs, isRedelivery }: Observation): boolean {
+  return samples.some(({ channel, value }) => {
+    const last = state.counters[channel]?.series.point;
+    if (last === undefined || value >= last.valueWh) return false;
+    const ageMs = clockMs === null || last.clockMs === null ? 0 : last.clockMs - clockMs;
+    return isRedelivery || (ageMs > 0 && ageMs < MAX_CLOCK_STEP_MS);
+  });
+}
+
+/** A new counter starts at its first value, so its lifetime total never counts. */
+function withCounters(state: RegisterState, { samples, receivedMs, clockMs }: Observation): RegisterState {
+  const counters = { ...state.counters };
+  const inherited = { ...state.inherited };
+  for (const sample of samples.filter(({ channel }) => counters[channel] === undefined)) {
+    const register = registerOf(sample);
+    const last = sample.input === 0 ? inherited[register] : undefined;
+    counters[sample.channel] = openCounter({ valueWh: sample.value, receivedMs, clockMs });
+    if (last === undefined) continue;
+    delete inherited[register];
+    // The inherited value is a sum: this counter takes the whole difference.
+    const primary = samples.filter(({ input }) => input === 0);
+    const valueWh = sample.value - (shownWh(primary, register) - last.valueWh);
+    if (valueWh >= 0) counters[sample.channel] = openCounter({ ...last, valueWh });
+  }
+  const isThreePhase = state.isThreePhase || samples.some(({ input }) => input === 2);
+  const hasGross = state.hasGross || samples.some(({ quantity }) => quantity === 'gross');
+  return { ...state, counters, inherited, isThreePhase, hasGross };
+}
+
+export function updateRegisters(
+  before: RegisterState,
+  observation: Observation,
+  limits: Limits,
+): RegisterUpdate {
+  if (isReplay(before, observation)) return { state: before, skipped: 'duplicate', event: null };
+  const { samples, receivedMs, clockMs } = observation;
+  const opened = withCounters(before, observation);
+  const state = { ...opened, counters: { ...opened.counters } };
+  let skipped: RegisterUpdate['skipped'] = samples.some(({ input }) => input === 0 || state.isThreePhase)
+    ? null
+    : 'ignored';
+  let stuck: RegisterUpdate['skipped'] = null;
+  let event: CounterEvent | null = null;
+  let isAlive = false;
+  const trustsZero = Object.values(before.counters).some(isRunning);
+  for (const sample of samples) {
+    const old = state.counters[sample.channel]!;
+    const { counter, verdict } = observe(
+      old,
+      { valueWh: sample.value, receivedMs, clockMs },
+      { ...limits, trustsZero },
+    );
+    state.counters[sample.channel] = counter;
+    if (sample.input > 0 && !state.isThreePhase) continue;
+    const energyWh = counter.series.totalWh - old.series.totalWh;
+    state[registerOf(sample)] += energyWh;
+    if (state.hasGross && sample.quantity === 'export') state.importWh -= energyWh;
+    if (verdict === 'backwards' || verdict === 'implausible') {
+      if (old.suspects.at(-1)?.valueWh === sample.value) stuck = verdict;
+      else skipped = verdict;
+    } else {
+      isAlive ||= sample.value > 0;
+      if (energyWh < 0) event = 'corrected';
+      else if (verdict === 'restarted') event ??= verdict;
+    }
+  }
+  // A counter that stays at a suspect value, such as an idle export register after a reset, does not block the others.
+  if (stuck !== null && !isAlive) {
+    const isOtherAlive = Object.values(state.counters).some(
+      ({ series, suspects }) => suspects.length === 0 && series.point.valueWh > 0,
+    );
+    skipped ??= isOtherAlive ? 'ignored' : stuck;
+  }
+  return { state, skipped, event };
+}
