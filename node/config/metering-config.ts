@@ -1,6 +1,6 @@
 /** The `metering` section of `node.json`. */
 import * as z from 'zod';
-import { port, uint32, withoutUser } from './fields.ts';
+import { listenHost, port, uint32, withoutUser } from './fields.ts';
 
 const meterName = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$/);
 
@@ -76,17 +76,12 @@ export const MeterConfig = z
       ])
       .default('wattmesh')
       .meta({ description: 'Form of its messages.' }),
-    device: topicText(100)
-      .nullable()
-      .default(null)
-      .meta({
-        description: 'Name of the device in its topics, for DSMR and AMS the topic; null: the id, dsmr/json.',
-      }),
-    mapping: Mapping.nullable()
-      .default(null)
-      .meta({
-        description: 'Topic, JSON path and unit of each value; replaces the built-in mapping of payload.',
-      }),
+    device: topicText(100).nullable().default(null).meta({
+      description: 'Name of the device in its topics, for DSMR and AMS the topic; null: the id, dsmr/json.',
+    }),
+    mapping: Mapping.nullable().default(null).meta({
+      description: 'Topic, JSON path and unit of each value; replaces the built-in mapping of payload.',
+    }),
     timeZone: z
       .string()
       .refine(isTimeZone, { message: 'expected an IANA time zone, such as Europe/Rome' })
@@ -103,12 +98,9 @@ export const MeterConfig = z
       .meta({
         description: "Public ed25519 key of a meter that signs its readings; null: the node's own meter key.",
       }),
-    maxPowerW: uint32
-      .nullable()
-      .default(null)
-      .meta({
-        description: 'Faster rises of a register are faults, W; null: twice the connection, at least 45 kW.',
-      }),
+    maxPowerW: uint32.nullable().default(null).meta({
+      description: 'Faster rises of a register are faults, W; null: twice the connection, at least 45 kW.',
+    }),
     importOffsetWh: z
       .int()
       .min(0)
@@ -133,7 +125,7 @@ export const MeteringConfig = z.strictObject({
     )
     .default('embedded')
     .meta({ description: 'embedded: a broker inside the node; or the URL of another, mqtt://HOST:PORT.' }),
-  host: z.string().default('127.0.0.1').meta({ description: 'Address of the embedded broker.' }),
+  host: listenHost.default('127.0.0.1').meta({ description: 'Address of the embedded broker.' }),
   port: port.default(1883).meta({ description: 'TCP port of the embedded broker; 0: any free one.' }),
   protocolVersion: z
     .union([z.literal(4), z.literal(5)])
@@ -145,14 +137,9 @@ export const MeteringConfig = z.strictObject({
     .nullable()
     .default(null)
     .meta({ description: 'File of the password at another broker, from the data folder; null: none.' }),
-  caFile: z
-    .string()
-    .min(1)
-    .nullable()
-    .default(null)
-    .meta({
-      description: "CA certificates for a TLS broker, relative to the data folder; null: Node.js's defaults.",
-    }),
+  caFile: z.string().min(1).nullable().default(null).meta({
+    description: "CA certificates for a TLS broker, relative to the data folder; null: Node.js's defaults.",
+  }),
   certFile: z
     .string()
     .min(1)

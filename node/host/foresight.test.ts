@@ -103,11 +103,11 @@ function createMeteredHome({ isOpen }: { isOpen: boolean }) {
   const { temperatureAt } = createClimate(7n);
   const world = { expectedLoadW, clearSkyPvW, localTime: centralEuropeanTime, clearnessBpsAt, temperatureAt };
   const meter = createHomeMeter({ ...home, location, seed: 3n }, world, calendarMs(genesis, 0));
-  const { store, add } = createTestReadings();
+  const { metering: parts, add } = createTestReadings();
   let onHome = (_: HomeFigures) => {};
   let nextMs = calendarMs(genesis, 0);
   const metering = {
-    ...{ meterId: 'm1', store, onReading: store.onStored, guideBattery: meter.bound },
+    ...{ meterId: 'm1', ...parts, admit() {}, onReading: parts.store.onStored, guideBattery: meter.bound },
     onHome(listener: typeof onHome) {
       onHome = listener;
       return () => {};

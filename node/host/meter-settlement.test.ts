@@ -12,10 +12,15 @@ import { type MeteredMember, minuteMs, START_MS, withMeteredMember } from './tes
 
 const USED_WH = 4_210_000;
 const tasmota = (wh: number) => JSON.stringify({ ENERGY: { Total: wh / 1000 } });
-const native = (importWh: number, minute: number) => readingOf(minute, { atMs: minuteMs(minute), importWh, exportWh: 0 });
+const native = (importWh: number, minute: number) =>
+  readingOf(minute, { atMs: minuteMs(minute), importWh, exportWh: 0 });
 
 /** Publishes a load of 20 Wh per minute, 300 Wh per step, from a register of `wh` at minute `from`. */
-async function publish(member: MeteredMember, run: { from: number; to: number; wh: number; every?: number }, format: (wh: number, minute: number) => string = tasmota) {
+async function publish(
+  member: MeteredMember,
+  run: { from: number; to: number; wh: number; every?: number },
+  format: (wh: number, minute: number) => string = tasmota,
+) {
   for (let minute = run.from; minute <= run.to; minute += run.every ?? 5) {
     await member.send(minute, format(run.wh + 20 * (minute - run.from), minute));
   }
@@ -46,54 +51,68 @@ describe('the chain settles', () => {
       }
       await member.runUntil(minute + 30);
       expect(member.settled()).toMatchObject(energy);
-    }));
+    }),
+  );
 
   it.each([0, 800, 40_000, USED_WH])('only energy since connection, from a register of %i Wh', (wh) =>
     withMeteredMember({}, async (member) => {
       await publish(member, { from: 30, to: 90, wh });
       expect(member.steps()).toEqual([null, 0, 300, 300, 300]);
-    }));
+    }),
+  );
 
   it.each([0.5, 1, 2, 3, 4])('every step of a 300 s period that starts at minute %d', (from) =>
     withMeteredMember({}, async (member) => {
       await publish(member, { from, to: 80, wh: USED_WH });
       expect(member.steps().slice(1)).toEqual([300, 300, 300]);
       expect(member.errors).toEqual([]);
-    }));
+    }),
+  );
 
   it.each([2, 10, 44])('all energy of an hourly period that starts at minute %d', (from) =>
     withMeteredMember({}, async (member) => {
       await publish(member, { from, to: from + 180, every: 60, wh: USED_WH });
       await member.runUntil(Math.ceil((from + 180) / 15) * 15 + 15);
       expect(member.billedWh()).toBe(3600);
-    }));
+    }),
+  );
 
   it('the same steps wherever a spike and a restart fall', () =>
     fc.assert(
-      fc.asyncProperty(fc.integer({ min: 3, max: 12 }), fc.constantFrom(500, 3000, 700_000, -700, -USED_WH), fc.nat(14), (spikeAt, spikeWh, restartAt) =>
-        withMeteredMember({}, async (member) => {
-          for (let n = 0; n <= 18; n++) {
-            await member.send(2 + 5 * n, tasmota(USED_WH + 100 * n + (n === spikeAt ? spikeWh : 0)));
-            if (n === restartAt) await member.restart();
-          }
-          expect(member.steps()).toEqual([260, 300, 300, 300, 300]);
-        })),
+      fc.asyncProperty(
+        fc.integer({ min: 3, max: 12 }),
+        fc.constantFrom(500, 3000, 700_000, -700, -USED_WH),
+        fc.nat(14),
+        (spikeAt, spikeWh, restartAt) =>
+          withMeteredMember({}, async (member) => {
+            for (let n = 0; n <= 18; n++) {
+              await member.send(2 + 5 * n, tasmota(USED_WH + 100 * n + (n === spikeAt ? spikeWh : 0)));
+              if (n === restartAt) await member.restart();
+            }
+            expect(member.steps()).toEqual([260, 300, 300, 300, 300]);
+          }),
+      ),
       { seed: 21, numRuns: 20 },
     ));
 
   it('no spike that falls exactly on the end of a step', () =>
     withMeteredMember({}, async (member) => {
-      await publish(member, { from: 0, to: 75, wh: USED_WH }, (wh, minute) => tasmota(wh + (minute === 30 ? 900 : 0)));
+      await publish(member, { from: 0, to: 75, wh: USED_WH }, (wh, minute) =>
+        tasmota(wh + (minute === 30 ? 900 : 0)),
+      );
       expect(member.steps()).toEqual([300, 300, 300, 300]);
     }));
 
-  it.each([100, 1500, USED_WH])('a meter at %i Wh after a simulated home whose last reading is pending', (wh) =>
-    withMeteredMember({}, async (member) => {
-      member.submit(reading(0, 0, 700));
-      member.submit(reading(1, 0, 1200));
-      await publish(member, { from: 31, to: 76, wh });
-      expect(member.steps()).toEqual([700, 500, 280, 300]);
-    }));
+  it.each([100, 1500, USED_WH])(
+    'a meter at %i Wh after a simulated home whose last reading is pending',
+    (wh) =>
+      withMeteredMember({}, async (member) => {
+        member.submit(reading(0, 0, 700));
+        member.submit(reading(1, 0, 1200));
+        await publish(member, { from: 31, to: 76, wh });
+        expect(member.steps()).toEqual([700, 500, 280, 300]);
+      }),
+  );
 
   it.each([
     ['a new meter', 0, {}, 200],
@@ -108,7 +127,8 @@ describe('the chain settles', () => {
       await member.restart(change);
       await publish(member, { from: 35, to: 75, wh });
       expect(member.steps()).toEqual([300, 300, expectedWh, 300]);
-    }));
+    }),
+  );
 
   it('the register plus its offset, where that continues the chain', () =>
     withMeteredMember({ importOffsetWh: 700 }, async (member) => {
@@ -138,21 +158,30 @@ describe('a readings folder without anchors', () => {
       await runUnanchored(member, registers);
       await publish(member, { from: 35, to: 75, wh });
       expect(member.billedWh()).toBe(billedWh);
-    }));
+    }),
+  );
 
   it('does not bill steps again whose substitutes are final', () =>
-    withMeteredMember({}, async (member) => {
-      member.submit(reading(0, 0, 500));
-      await runUnanchored(member, [0, 300, 600, 900].map((wh) => USED_WH + wh));
-      await publish(member, { from: 50, to: 75, wh: USED_WH + 1000 });
-      expect(member.steps()).toEqual([500, null, null, 300]);
-    }, { trueUpMs: 24_000 }));
+    withMeteredMember(
+      {},
+      async (member) => {
+        member.submit(reading(0, 0, 500));
+        await runUnanchored(
+          member,
+          [0, 300, 600, 900].map((wh) => USED_WH + wh),
+        );
+        await publish(member, { from: 50, to: 75, wh: USED_WH + 1000 });
+        expect(member.steps()).toEqual([500, null, null, 300]);
+      },
+      { trueUpMs: 24_000 },
+    ));
 });
 
 describe('a meter that signs its registers', () => {
   const signer = signerOf(1);
   const meter = { map: 'wattmesh', meterKey: signer.publicKey, hasOwnKey: true } as const;
-  const signed = (wh: number, minute: number) => writePayload(native(wh, minute), { signature: signer.sign(readingMessage(native(wh, minute))) });
+  const signed = (wh: number, minute: number) =>
+    writePayload(native(wh, minute), { signature: signer.sign(readingMessage(native(wh, minute))) });
 
   it('is reported unchanged, also after the readings are lost', () =>
     withMeteredMember(meter, async (member) => {
@@ -168,7 +197,9 @@ describe('a meter that signs its registers', () => {
       await publish(member, { from: 0, to: 90, wh: 4000 }, signed);
       expect(member.billedWh()).toBe(0);
       expect(member.errors.map(({ code }) => code)).toEqual(Array(6).fill('METER_OPENING_REGISTER'));
-      await publish(member, { from: 95, to: 120, wh: 5900 }, (wh, minute) => writePayload(native(wh, minute)));
+      await publish(member, { from: 95, to: 120, wh: 5900 }, (wh, minute) =>
+        writePayload(native(wh, minute)),
+      );
       expect(member.billedWh()).toBe(2100);
     }));
 

@@ -21,7 +21,11 @@ export interface Replay extends Registers {
 /** Messages per disk sync. */
 const BATCH = 1000;
 
-async function replayInto(store: ReadingStore, meter: MeterSource, messages: readonly CapturedMessage[]): Promise<Replay> {
+async function replayInto(
+  store: ReadingStore,
+  meter: MeterSource,
+  messages: readonly CapturedMessage[],
+): Promise<Replay> {
   const { verifier } = loadVerifier('node');
   let nowMs = 0;
   const gateway = createGateway({
@@ -42,15 +46,26 @@ async function replayInto(store: ReadingStore, meter: MeterSource, messages: rea
   }
   const readings: StoredReading[] = [];
   for await (const reading of store.readings(meter.meterId, { after: -1 })) readings.push(reading);
-  const counted = (head: StoredReading | null) => eachRegister((name) => (head === null ? 0 : head[name] - readings[0]![name]));
+  const counted = (head: StoredReading | null) =>
+    eachRegister((name) => (head === null ? 0 : head[name] - readings[0]![name]));
   const receipts = results.map(({ receipt, head }) => ({ ...receipt, ...counted(head) }));
   return { ...counted(store.latest(meter.meterId)), readings, receipts };
 }
 
-export async function replayTelemetry(meter: MeterSource, messages: readonly CapturedMessage[], log: MeteringLog): Promise<Replay> {
+export async function replayTelemetry(
+  meter: MeterSource,
+  messages: readonly CapturedMessage[],
+  log: MeteringLog,
+): Promise<Replay> {
   const dir = await mkdtemp(join(tmpdir(), 'wattmesh-telemetry-'));
   try {
-    const store = await openReadingStore({ dir: join(dir, 'readings'), meters: [meter.meterId], log, nowMs: Date.now, monotonicMs: () => performance.now() });
+    const store = await openReadingStore({
+      dir: join(dir, 'readings'),
+      meters: [meter.meterId],
+      log,
+      nowMs: Date.now,
+      monotonicMs: () => performance.now(),
+    });
     return await replayInto(store, meter, messages).finally(() => store.close());
   } finally {
     await rm(dir, { recursive: true, force: true });

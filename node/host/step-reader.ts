@@ -108,7 +108,9 @@ async function tryClose(
   const end = await startOfStep(context, step + 1);
   if (end === null || !isUsable(context, end)) return unreported(meterId, step, store.latest(meterId));
   const canWait = clockMs < fromMs + readingWindowMs / 2;
-  if (end.basis === 'unconfirmed' && canWait) return 'wait';
+  // Only the next message shows whether a device's newest value is a small spike.
+  const isNewest = meter.map !== 'wattmesh' && end.before.sequence === store.latest(meterId)?.sequence;
+  if ((end.basis === 'unconfirmed' || isNewest) && canWait) return 'wait';
   const current = await currentAnchor(context, end.before.attested);
   // Until the previous step is settled, a reading from the member's former meter may still move the registers.
   const mayMove = settled.nextStep < step && clockMs < readingWindow(genesis, step - 1).untilMs;

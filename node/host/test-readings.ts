@@ -16,7 +16,7 @@ export function createTestReadings(meter: Partial<MeterSource> = {}): TestReadin
   const readings: StoredReading[] = [];
   const listeners = new Set<Parameters<ReadingStore['onStored']>[0]>();
   const closes: StepClose[] = [];
-  const store = {
+  const store: Partial<ReadingStore> = {
     lastClose: (_) => closes.at(-1) ?? null,
     closeOf: async (_, step) => closes.find((close) => close.step === step) ?? null,
     async *readings(_, { after }) {
@@ -43,9 +43,14 @@ export function createTestReadings(meter: Partial<MeterSource> = {}): TestReadin
       listeners.add(listener);
       return () => void listeners.delete(listener);
     },
-  } as ReadingStore;
+  };
+  const whole = store as ReadingStore;
   return {
-    metering: { store, gateway: gatewayOf(store, { meters: [sourceOf(meter)] }), stepProblems: new Map() },
+    metering: {
+      store: whole,
+      gateway: gatewayOf(whole, { meters: [sourceOf(meter)] }),
+      stepProblems: new Map(),
+    },
     add(reading) {
       const stored = { ...reading, sequence: readings.length, storedIndex: 0 };
       readings.push(stored);

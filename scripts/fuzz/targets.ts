@@ -10,6 +10,7 @@ import { proofTargets } from './targets/proof.ts';
 import { rpcTargets } from './targets/rpc.ts';
 import { sszTargets } from './targets/ssz.ts';
 import { storageTargets } from './targets/storage.ts';
+import { telemetryTargets } from './targets/telemetry.ts';
 import { transactionTargets } from './targets/transactions.ts';
 
 export const TARGETS: readonly Target[] = [
@@ -18,6 +19,7 @@ export const TARGETS: readonly Target[] = [
   ...p2pTargets,
   ...proofTargets,
   ...fileTargets,
+  ...telemetryTargets,
   ...transactionTargets,
   ...blockTargets,
   ...coreTargets,

@@ -1,7 +1,7 @@
 /** One member's gateway, reading store and step reader against the real market rules, on a virtual clock. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createTestGenesis, createTestMarket } from '../../market/testing.ts';
+import { createTestGenesis, createTestMarket, reading } from '../../market/testing.ts';
 import type { MeterSource } from '../../metering/mqtt/meter-source.ts';
 import { gatewayOf, openStore, sourceOf, withFolder } from '../../metering/mqtt/testing.ts';
 import type { Receipts } from '../../protocol/receipts.ts';
@@ -17,7 +17,11 @@ export const START_MS = Date.UTC(2026, 4, 12, 9);
 export const minuteMs = (minute: number): number => START_MS + Math.round(minute * MINUTE_MS);
 
 async function openMember(dir: string, meter: Partial<MeterSource>, params: Partial<Params>) {
-  const genesis = createTestGenesis({ members: 1, miners: 1, params: { calendarStartMs: START_MS, stepNominalMs: 15 * MINUTE_MS, ...params } });
+  const genesis = createTestGenesis({
+    members: 2,
+    miners: 1,
+    params: { calendarStartMs: START_MS, stepNominalMs: 15 * MINUTE_MS, ...params },
+  });
   const market = createTestMarket(genesis);
   const lines: Receipts['settlements'] = [];
   const errors: WattmeshError[] = [];
@@ -32,7 +36,10 @@ async function openMember(dir: string, meter: Partial<MeterSource>, params: Part
     const meters = [sourceOf({ map: 'tasmota', device: 'meter', ...meter, ...change })];
     const gateway = gatewayOf(store, { meters, nowMs: () => minuteMs(now) });
     const reader = createStepReader({
-      genesis, account: 0, meterId: 'm1', settled,
+      genesis,
+      account: 0,
+      meterId: 'm1',
+      settled,
       metering: { store, gateway, stepProblems: new Map() },
       core: { clockMs },
       firstStep: settled().nextStep,
@@ -46,9 +53,12 @@ async function openMember(dir: string, meter: Partial<MeterSource>, params: Part
   async function runUntil(minute: number): Promise<void> {
     while (blockMinute + BLOCK_MINUTES <= minute) {
       blockMinute += BLOCK_MINUTES;
-      const { receipts, violations } = market.block(clockMs(), pool);
-      pool = pool.filter((_, index) => violations[index]?.code === 'TX_WINDOW_NOT_OPEN');
-      lines.push(...receipts.settlements);
+      const step = Math.floor(blockMinute / 15);
+      // The market skips steps in which nothing happens, so a neighbor always reports.
+      const bodies = [reading(Math.max(0, step - 1), 1, 0), ...pool.filter((body) => body.step < step)];
+      const { receipts } = market.block(clockMs(), bodies);
+      pool = pool.filter((body) => body.step >= step);
+      lines.push(...receipts.settlements.filter(({ member }) => member === 0));
       node.reader.onTip();
       await node.reader.idle();
     }
@@ -61,7 +71,10 @@ async function openMember(dir: string, meter: Partial<MeterSource>, params: Part
   }
 
   return {
-    errors, settled, runUntil, stop,
+    errors,
+    settled,
+    runUntil,
+    stop,
     node: () => node,
     /** Import of each settled step, Wh; null: substituted. */
     steps: () => lines.map(({ flags, importWh }) => (flags === 0 ? importWh : null)),
@@ -83,7 +96,11 @@ async function openMember(dir: string, meter: Partial<MeterSource>, params: Part
 
 export type MeteredMember = Awaited<ReturnType<typeof openMember>>;
 
-export function withMeteredMember(meter: Partial<MeterSource>, body: (member: MeteredMember) => Promise<void>, params: Partial<Params> = {}): Promise<void> {
+export function withMeteredMember(
+  meter: Partial<MeterSource>,
+  body: (member: MeteredMember) => Promise<void>,
+  params: Partial<Params> = {},
+): Promise<void> {
   return withFolder(async (dir) => {
     const member = await openMember(dir, meter, params);
     try {

@@ -136,7 +136,12 @@ export function createAssembler(store: Pick<ReadingStore, 'head' | 'tracking'>) 
       return sequence === null ? inArrivalOrder(reading, head, receivedMs) : reading;
     };
     if (isSigned) return { result: build(translate(meter, telemetry, head, null)) };
-    const before = head === null ? openRegisters(opening) : resume(meter, head, store.tracking(meterId));
+    const known = store.tracking(meterId);
+    // Before the first reading, only a second input can have a counter.
+    const before =
+      head === null
+        ? { ...openRegisters(opening), counters: known?.state.counters ?? {} }
+        : resume(meter, head, known);
     if (sequence !== null && head !== null && sequence <= head.sequence) {
       return { result: build(translate(meter, telemetry, head, before)) };
     }

@@ -273,7 +273,7 @@ describe('a device with topics of its own', () => {
         ['shellies/shellyem-1/announce', announcement],
         ['shellies/shellyem-1/relay/0', 'off'],
         ['shellies/shellyem-1/emeter/0/voltage', '229.95'],
-        ['shellies/shellyem-1/emeter/1/total', '7'],
+        ['shellies/shellyem-1/emeter/1/voltage', '7'],
         ['shellies/shellyem-1/emeter/0/total', '1500.4'],
       ],
     ],

@@ -24,16 +24,22 @@ export function captureError(problem: string): WattmeshError {
   return new WattmeshError({
     code: 'TELEMETRY_FILE',
     message: problem,
-    remedy: 'give a file with one message per line, such as {"at": "2026-05-12T09:00:00Z", "topic": "…", "payload": "…"}',
+    remedy:
+      'give a file with one message per line, such as {"at": "2026-05-12T09:00:00Z", "topic": "…", "payload": "…"}',
   });
 }
 
 /** Accepts a space for the T, and mosquitto's offsets: `+0200`, or `Z+0200` after a local time. */
 function toIso(at: string): string {
-  return at.trim().replace(' ', 'T').replace(/Z?([+-]\d\d)(\d\d)$/, '$1:$2');
+  return at
+    .trim()
+    .replace(' ', 'T')
+    .replace(/Z?([+-]\d\d)(\d\d)$/, '$1:$2');
 }
 
-function readLine(text: string): Omit<CapturedMessage, 'line' | 'atMs'> & { at: string | number | undefined } {
+function readLine(
+  text: string,
+): Omit<CapturedMessage, 'line' | 'atMs'> & { at: string | number | undefined } {
   const parsed = Line.safeParse(JSON.parse(text));
   if (!parsed.success) {
     const { path, message } = parsed.error.issues[0]!;
@@ -57,9 +63,15 @@ export function parseCapture(text: string, timeZone: string | null): CapturedMes
       throw captureError(`line ${line} is not an MQTT message: ${(cause as Error).message}`);
     }
     const { at, ...message } = read;
-    const { atMs } = readDeviceTime(typeof at === 'string' ? toIso(at) : at, timeZone, messages.at(-1)?.atMs ?? 0);
+    const { atMs } = readDeviceTime(
+      typeof at === 'string' ? toIso(at) : at,
+      timeZone,
+      messages.at(-1)?.atMs ?? 0,
+    );
     if (atMs === null) {
-      throw captureError(`line ${line}: "at" must be Unix seconds, or an ISO 8601 time with an offset or --time-zone`);
+      throw captureError(
+        `line ${line}: "at" must be Unix seconds, or an ISO 8601 time with an offset or --time-zone`,
+      );
     }
     messages.push({ ...message, line, atMs });
   }

@@ -1,6 +1,7 @@
 /** What the parts of the reading store share. */
+import { writeBatch } from '../../storage/level-walk.ts';
 import { toHex } from '../../util/bytes.ts';
-import { createGroupCommit, type GroupCommit, type Op } from './group-commit.ts';
+import { createGroupCommit, type GroupCommit } from './group-commit.ts';
 import { type MeteringLog, type ReadingsDb, readingsError } from './open-readings.ts';
 import { OUTCOMES, type Outcome, type Stored, type StoredReading } from './reading.ts';
 import {
@@ -116,7 +117,7 @@ function createGroup(db: ReadingsDb, given: PartsOptions, tally: Tally): GroupCo
   return createGroupCommit({
     async write(ops) {
       try {
-        await db.batch(ops as Op[], { sync: true });
+        await writeBatch(db, ops, { sync: true });
       } catch (error) {
         const failure = readingsError(error, given.dir);
         given.log.warn(
