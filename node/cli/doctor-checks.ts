@@ -1,4 +1,5 @@
 /** What `wattmesh doctor` looks at: each check says how it is and, where something is amiss, what to do. */
+
 import { randomBytes } from 'node:crypto';
 import {
   accessSync,
@@ -20,6 +21,8 @@ import { readNodeConfig } from '../config/layers.ts';
 import { loadVerifier } from '../host/crypto.ts';
 import { installHasher } from '../host/hasher.ts';
 import { WattmeshError } from '../util/errors.ts';
+import { bindHost, hostAndPort } from '../util/hosts.ts';
+import { nearestRankQuantile } from '../util/statistics.ts';
 
 /** ok: as it should be; note: works, with less; bad: a node will not work. */
 export type State = 'ok' | 'note' | 'bad';
@@ -54,12 +57,6 @@ const finding = (name: string, state: State, detail: string, remedy: string | nu
   detail,
   remedy: state === 'ok' ? null : remedy,
 });
-
-/** Values in any order; the least one that `share` of them do not exceed. */
-export function quantile(values: readonly number[], share: number): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  return sorted[Math.min(sorted.length - 1, Math.max(0, Math.ceil(sorted.length * share) - 1))] ?? 0;
-}
 
 export function checkNode(version: string): Finding {
   const [major = 0, minor = 0] = version.split('.').map(Number);
@@ -173,7 +170,7 @@ export function syncTimes(
 }
 
 export function checkDisk({ dataDir }: Place, times = syncTimes): Finding {
-  const p99 = quantile(times(existing(dataDir), SYNCS), 0.99);
+  const p99 = nearestRankQuantile(times(existing(dataDir), SYNCS), 0.99);
   return finding(
     'disk',
     p99 <= SLOW_SYNC_MS ? 'ok' : 'note',
@@ -243,8 +240,8 @@ export async function checkConfig({ dataDir, env }: Place, isRunning: boolean): 
       ['rpc', config.rpc.host, config.rpc.port],
     ] as const;
     const ports = wanted.map(async ([name, host, port]) => {
-      const problem = await portProblem(host, port);
-      const where = port === 0 ? `any free port of ${host}` : `${host}:${port}`;
+      const problem = await portProblem(bindHost(host), port);
+      const where = port === 0 ? `any free port of ${host}` : hostAndPort(host, port);
       return finding(
         `port ${name}`,
         problem === null ? 'ok' : 'bad',

@@ -16,7 +16,6 @@ import {
   checkSignatures,
   checkTimer,
   findProgram,
-  quantile,
   syncTimes,
 } from './doctor-checks.ts';
 
@@ -52,13 +51,6 @@ describe('doctor', () => {
       state: 'note',
       remedy: expect.stringContaining('icacls'),
     });
-  });
-
-  it('takes the slowest of few, and one in a hundred less of many', () => {
-    expect(quantile([3, 1, 2], 0.99)).toBe(3);
-    const hundred = Array.from({ length: 100 }, (_, i) => i);
-    expect(quantile(hundred, 0.99)).toBe(98);
-    expect(quantile([], 0.99)).toBe(0);
   });
 
   it('judges disk, timer, memory and clock on both sides of their limits', async () => {

@@ -134,6 +134,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
 
   const { genesis } = core.chain.rules;
   const { submit, lastReading } = createSubmitter(options);
+  const priceProblems = () => options.observations?.priceProblems?.() ?? [];
   let agentFailures = 0;
   const services = createMemberServices({
     config,
@@ -186,7 +187,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
 
   return {
     services,
-    shown: { sealed: options.sealed, agentFailures: () => agentFailures, lastReading },
+    shown: { sealed: options.sealed, agentFailures: () => agentFailures, lastReading, priceProblems },
     onTip(notice) {
       // Effects of this event are still being performed: what the member does now is the next event.
       setImmediate(() => {

@@ -31,7 +31,7 @@ export async function serveRpc(given: {
   const { access, folder, log } = given;
   const { config, startedMs, network } = access;
   const isLight = config.roles.includes('light');
-  const monitor = startWarningMonitor(access, log);
+  const monitor = await startWarningMonitor(access, log);
   const handlers = withWarnings(createHandlers(access), monitor.report);
   const server = createRpcServer({
     host: config.rpc.host,

@@ -1,10 +1,12 @@
 /** Handlers of `meters_*`, and the event of the topic `meter`. */
+
 import { mappingOf } from '../../metering/mqtt/mappings.ts';
 import type { StoredReading } from '../../metering/mqtt/reading.ts';
 import { notFound } from '../../rpc/errors.ts';
 import type { RpcHandlers } from '../../rpc/schema/methods.ts';
 import type { TopicData } from '../../rpc/schema/rpc.ts';
 import { toHex } from '../../util/bytes.ts';
+import { nearestRankQuantile } from '../../util/statistics.ts';
 import type { Metering } from '../metering.ts';
 import type { Queries } from './queries.ts';
 
@@ -20,8 +22,7 @@ export function meterEvent({ storedIndex: _, ...reading }: StoredReading): Topic
 /** The value that 99 of 100 do not exceed, rounded up; null: there is none. */
 export function percentile99(values: readonly number[]): number | null {
   if (values.length === 0) return null;
-  const sorted = [...values].sort((a, b) => a - b);
-  return Math.ceil(sorted[Math.ceil(sorted.length * 0.99) - 1]!);
+  return Math.ceil(nearestRankQuantile(values, 0.99));
 }
 
 function listed(metering: Metering) {

@@ -1,4 +1,5 @@
 /** The single source of warnings for RPC, metrics and the log. They are derived from current state, never stored. */
+
 import { isProven } from '../../core/light/proven-state.ts';
 import type { Logger } from '../../log/logger.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
@@ -6,29 +7,14 @@ import type { RpcHandlers } from '../../rpc/schema/methods.ts';
 import type { Warning, WarningReport } from '../../rpc/schema/warnings.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import type { NodeAccess } from '../access.ts';
-import { calendarNow, type Metering } from '../metering.ts';
+import { calendarNow } from '../metering.ts';
 import { genesisOf, tipState } from '../queries/queries.ts';
+import { type MeterWarning, meteringWarnings, trackRefusals } from './gateway.ts';
 import { priceNotices, priceWarnings } from './prices.ts';
 import { readingWarnings, type SubmittedReading } from './readings.ts';
 import { homeNotices, type Periods, trackSimulatedPeriods } from './simulated-home.ts';
 
 const CHECK_EVERY_MS = 2000;
-
-function gatewayWarnings(metering: Metering | undefined): (Warning & { meterId: string })[] {
-  if (metering === undefined) return [];
-  if (!metering.isConnected()) {
-    return [
-      {
-        meterId: metering.meterId,
-        code: 'METER_DISCONNECTED',
-        message: `the node is not connected to the MQTT broker ${metering.url}`,
-        remedy:
-          'start the broker, or correct metering.broker and its login; node.log has the connection error',
-      },
-    ];
-  }
-  return [];
-}
 
 /** After a restart, the reading store still knows what was submitted last. */
 function lastSubmitted({ lastReading, metering }: NodeAccess): SubmittedReading | null {
@@ -61,11 +47,11 @@ function memberWarnings(access: NodeAccess, state: StateStore, problem: Warning 
   }
 }
 
-function currentReport(access: NodeAccess, periods: Periods): WarningReport {
+function currentReport(access: NodeAccess, periods: Periods, refused: MeterWarning[]): WarningReport {
   const { config, metering } = access;
   const genesis = genesisOf(access);
   const state = tipState(access);
-  const gateway = gatewayWarnings(metering);
+  const gateway = metering === undefined ? [] : [...meteringWarnings(metering), ...refused];
   const own = gateway.find(({ meterId }) => meterId === metering?.meterId);
   const warnings = [
     ...gateway,
@@ -96,18 +82,19 @@ export function createTransitionLog(log: Pick<Logger, 'info' | 'warn'>): (report
   };
 }
 
-export function startWarningMonitor(
+export async function startWarningMonitor(
   access: NodeAccess,
   log: Logger,
-): { report(): WarningReport; stop(): void } {
+): Promise<{ report(): WarningReport; stop(): void }> {
   const { config, dataDir, metering } = access;
   const genesis = genesisOf(access);
   const nowMs = () => calendarNow(genesis, access.nowMs() + (access.dev?.clockSkewMs() ?? 0));
+  const refusals = metering && (await trackRefusals(metering.gateway, () => check()));
   const tracker = metering && trackSimulatedPeriods({ config, dataDir, genesis, metering, nowMs, log });
   const logTransitions = createTransitionLog(log);
   // Every report passes through the log, so that the log has whatever a client was shown.
   const report = (): WarningReport => {
-    const current = currentReport(access, tracker?.periods() ?? []);
+    const current = currentReport(access, tracker?.periods() ?? [], refusals?.warnings() ?? []);
     logTransitions(current);
     return current;
   };
@@ -125,6 +112,7 @@ export function startWarningMonitor(
     stop() {
       clearInterval(timer);
       tracker?.stop();
+      refusals?.stop();
     },
   };
 }
