@@ -106,6 +106,21 @@ describe('metering of a node', () => {
       expect(() => none.meters_latest({}, context)).toThrow(/no meter/);
     }));
 
+  it("accepts a joiner's meter under its member name once it is admitted", () =>
+    withMetering(
+      {},
+      async (metering) => {
+        const login = { username: 'p-0002', password: metering.passwordOf('p-0002'), reconnectPeriod: 0 };
+        await expect(mqtt.connectAsync(metering.url, login)).rejects.toThrow(/password/);
+        metering.admit(2, 3000);
+        const client = await mqtt.connectAsync(metering.url, login);
+        await client.publishAsync('energy/meters/p-0002', '{"meterId":"p-0002","importWh":7}', { qos: 1 });
+        await client.endAsync();
+        expect(metering.store.latest(metering.meterId)).toMatchObject({ importWh: 7 });
+      },
+      { config: configOf({ port: 0 }, null) },
+    ));
+
   it('gives the readings of the last hour, and no more of them than asked for', () =>
     withMetering({}, async (metering) => {
       const signer = signerFromSeed(SEED);
@@ -209,6 +224,9 @@ describe('the meters of a configuration', () => {
     { meters: [{ id: 'a' }, { id: 'a' }] },
     { meters: [{ id: 'a', device: '#' }] },
     { meters: [{ id: 'a', payload: 'sml' }] },
+    { meters: [{ id: 'a', mapping: [{ topic: 'a', unit: 'W' }] }] },
+    { meters: [{ id: 'a', mapping: [{ topic: 'a/+', unit: 'Wh' }] }] },
+    { meters: [{ id: 'a', mapping: [] }] },
     { protocolVersion: 3 },
     { keepDays: 0 },
     { port: 65_536 },

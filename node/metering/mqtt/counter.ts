@@ -25,7 +25,7 @@ interface Series {
   readonly point: Point;
   /** Energy counted since the first value. */
   readonly totalWh: number;
-  /** The series before a recent fall, which the counter may return to within `risesLeft` changes. */
+  /** The series before a recent jump (`fallWh` is negative for one upwards), which the counter may return to within `risesLeft` changes. */
   readonly former: { point: Point; totalWh: number; fallWh: number; risesLeft: number } | null;
 }
 
@@ -83,7 +83,7 @@ function advance(series: Series, point: Point): Series {
   const riseWh = point.valueWh - series.point.valueWh;
   const totalWh = series.totalWh + riseWh;
   if (former === null) return { point, totalWh, former };
-  if (point.valueWh < former.point.valueWh) {
+  if (former.fallWh < 0 || point.valueWh < former.point.valueWh) {
     const risesLeft = former.risesLeft - 1;
     return { point, totalWh, former: risesLeft > 0 ? { ...former, risesLeft } : null };
   }
@@ -96,7 +96,12 @@ function advance(series: Series, point: Point): Series {
 /** The series that begins at a confirmed suspect. */
 function restartAt({ series, previous }: Counter, start: Point, limits: Limits): Series {
   const { point, totalWh, former } = series;
-  if (former !== null && continues(former.point, start, limits)) {
+  // A return: the value is nearer to the former series than to the present one, and continues it.
+  if (
+    former !== null &&
+    start.valueWh - former.point.valueWh < Math.abs(start.valueWh - point.valueWh) &&
+    continues(former.point, start, limits)
+  ) {
     return advance({ ...former, former: null }, start);
   }
   const fallWh = point.valueWh - start.valueWh;
@@ -108,7 +113,7 @@ function restartAt({ series, previous }: Counter, start: Point, limits: Limits):
   return {
     point: start,
     totalWh: totalWh + (isFromZero ? start.valueWh : 0),
-    former: fallWh > 0 ? { point, totalWh, fallWh, risesLeft: RETURN_WITHIN_RISES } : null,
+    former: point.valueWh > 0 ? { point, totalWh, fallWh, risesLeft: RETURN_WITHIN_RISES } : null,
   };
 }
 
@@ -157,7 +162,7 @@ export function observe(
   if (riseWh > 0 && riseWh <= allowedWh + IMPLAUSIBLE_SLACK_WH && !isAfterJump) {
     return { counter: from(series, Math.max(0, allowedWh - riseWh)), verdict: 'counted' };
   }
-  if (riseWh < 0 && previous !== null && point.valueWh >= previous.point.valueWh) {
+  if (riseWh < 0 && start === undefined && previous !== null && point.valueWh >= previous.point.valueWh) {
     // Keeps the earlier time: if this value is the faulty one, the rise must be allowed again.
     const corrected = advance(previous, { ...previous.point, valueWh: point.valueWh });
     return { counter: { ...counter, series: corrected, suspects: [] }, verdict: 'corrected' };

@@ -111,6 +111,25 @@ describe.skipIf(MOSQUITTO === null)('with mosquitto (skipped where it is not ins
       expect(store().latest('m1')).toMatchObject({ importWh: 2 });
     }));
 
+  it('makes no reading of a retained message, however often it connects', () =>
+    withMosquitto(async ({ mosquitto, startGateway, stopGateway, store }) => {
+      await mosquitto.start();
+      const plug = await mqtt.connectAsync(mosquitto.url);
+      const send = () =>
+        plug.publishAsync('tele/plug/SENSOR', '{"ENERGY":{"Total":7}}', { qos: 1, retain: true });
+      await send();
+      for (const protocolVersion of [4, 5] as const) {
+        await stopGateway();
+        await startGateway({ protocolVersion });
+        await until(() => store().counters().retained > 0);
+        expect(store().head('m2')).toBeNull();
+      }
+      // The broker clears the flag on what it forwards live.
+      await send();
+      await until(() => store().latest('m2') !== null);
+      await plug.endAsync();
+    }));
+
   it('gets from the broker what came while the gateway was away', () =>
     withMosquitto(async ({ mosquitto, startGateway, stopGateway, store }) => {
       await mosquitto.start();

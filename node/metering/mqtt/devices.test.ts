@@ -1,0 +1,127 @@
+import { describe, expect, it } from 'vitest';
+import { readDeviceTime } from './device-time.ts';
+import type { GatewayOptions } from './gateway.ts';
+import type { MeterSource } from './meter-source.ts';
+import type { StoredReading } from './reading.ts';
+import { gatewayOf, openStore, sourceOf, T0, withFolder } from './testing.ts';
+
+type Sent = readonly [minute: number, topic: string, json: unknown, flags?: { retain?: true; dup?: true }];
+
+async function run(
+  meter: Partial<MeterSource>,
+  messages: readonly Sent[],
+  given: Partial<GatewayOptions> = {},
+) {
+  const outcomes: string[] = [];
+  const readings: StoredReading[] = [];
+  await withFolder(async (dir) => {
+    const store = await openStore(dir);
+    let nowMs = T0;
+    const gateway = gatewayOf(store, { meters: [sourceOf(meter)], nowMs: () => nowMs, ...given });
+    gateway.onReading((reading) => readings.push(reading));
+    for (const [minute, topic, json, flags] of messages) {
+      nowMs = T0 + minute * 60_000;
+      outcomes.push(
+        (await gateway.receive({ topic, payload: Buffer.from(JSON.stringify(json)), ...flags })).outcome,
+      );
+    }
+    await store.close();
+  });
+  const [first, last] = [readings[0]!, readings.at(-1)!];
+  return { outcomes, last, energy: [last.importWh - first.importWh, last.exportWh - first.exportWh] };
+}
+
+const SENSOR = 'tele/m1/SENSOR';
+const tasmota = (payloads: readonly object[]) =>
+  run(
+    { map: 'tasmota' },
+    payloads.map((json, n) => [n, SENSOR, json]),
+  );
+const timed = (minute: number) => ({
+  Time: `2026-01-01T01:0${minute}:00`,
+  ENERGY: { Total: `50.${minute}` },
+});
+
+describe('counters of one device', () => {
+  it('reset phase by phase', async () => {
+    const totals = [
+      [10, 20, 30],
+      [10.1, 20.1, 30.1],
+      [10.2, 0, 30.2],
+      [10.3, 0.1, 30.3],
+    ];
+    expect((await tasmota(totals.map((Total) => ({ ENERGY: { Total } })))).energy).toEqual([800, 0]);
+  });
+
+  it('may appear later, and stay at 0 after a reset', async () => {
+    const rows = [[5], [5.1, 900], [5.2, 900.05], [0, 0], [0.1, 0], [0.2, 0]];
+    expect((await tasmota(rows.map(([a, b]) => ({ '': { Total_in: a, Total_out: b } })))).energy).toEqual([
+      400, 50,
+    ]);
+  });
+
+  it('give no reading while the device sends only zeros', async () => {
+    const { outcomes } = await tasmota([5, 0, 0].map((Total) => ({ ENERGY: { Total, ExportActive: 0 } })));
+    expect(outcomes).toEqual(['stored', 'backwards', 'backwards']);
+  });
+
+  it.each([
+    [[0, 1], 20],
+    [[1, 2, 0], 60],
+  ])('of the inputs %j give %i Wh: only three are phases', async (inputs, wh) => {
+    const messages = [0, 1, 2].flatMap((n) =>
+      inputs.map((input): Sent => [n, `shellies/m1/emeter/${input}/total`, 7000 + 10 * n]),
+    );
+    expect((await run({ map: 'shelly-gen1' }, messages)).energy).toEqual([wh, 0]);
+  });
+
+  it('survive a spike and a reset in the native payload', async () => {
+    const messages = [40_000, 40_020, 900_000, 40_060, 0, 20].map(
+      (importWh, sequence): Sent => [sequence, 'energy/meters/m1', { meterId: 'm1', sequence, importWh }],
+    );
+    const { energy, outcomes } = await run({}, [...messages, messages.at(-1)!]);
+    expect([energy, outcomes.at(-1)]).toEqual([[80, 0], 'duplicate']);
+  });
+});
+
+describe('old messages', () => {
+  it('are skipped when retained, unless their own time is recent', async () => {
+    const messages = [0, 9].map((minute): Sent => [9, SENSOR, timed(minute), { retain: true }]);
+    expect((await run({ map: 'tasmota', timeZone: 'Europe/Rome' }, messages)).outcomes).toEqual([
+      'retained',
+      'stored',
+    ]);
+  });
+
+  it('count once when they are delivered again', async () => {
+    const order = [0, 1, 2, 3, 0, 1, 2, 3, 4];
+    expect((await tasmota(order.map(timed))).energy).toEqual([400, 0]);
+    const untimed = order.map(
+      (value, n): Sent => [n, 'zigbee2mqtt/m1', { energy: `50.${value}` }, n > value ? { dup: true } : {}],
+    );
+    expect((await run({ map: 'zigbee2mqtt' }, untimed)).energy).toEqual([400, 0]);
+  });
+});
+
+describe('device time', () => {
+  it('gives way to the time of arrival on an accelerated calendar', async () => {
+    const { last } = await run({ map: 'tasmota', timeZone: 'Europe/Rome' }, [[300, SENSOR, timed(1)]], {
+      wallMs: () => T0 + 60_000,
+      delayedMs: 300 * 60_000,
+    });
+    expect(last.atMs).toBe(T0 + 300 * 60_000);
+  });
+
+  it.each(['2026-10-25T00:30:00Z', '2026-10-25T01:30:00Z'])('in the repeated hour can be %s', (utc) => {
+    expect(readDeviceTime('2026-10-25T02:30:00', 'Europe/Rome', Date.parse(utc) + 900).atMs).toBe(
+      Date.parse(utc),
+    );
+  });
+
+  it.each(['2026-03-29T02:30:00', '1970-01-01T00:00:09', '2026-13-01T00:00:00'])(
+    'is unknown for %s',
+    (time) => {
+      expect(readDeviceTime(time, 'Europe/Rome', T0).atMs).toBeNull();
+    },
+  );
+});
