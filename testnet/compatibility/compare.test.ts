@@ -1,0 +1,51 @@
+import { expect, it } from 'vitest';
+import {
+  changedValues,
+  coversEntry,
+  coversTopic,
+  fieldPaths,
+  missingNames,
+  newlyRequired,
+  withoutProse,
+} from './testing/compare.ts';
+
+const released = withoutProse({ note: 'all is well', lines: [{ amount: '12' }] });
+
+it('accepts added fields and reworded prose', () => {
+  expect(changedValues(released, { note: 'OK', lines: [{ amount: '12', unit: 'Wh' }] })).toEqual([]);
+});
+
+it('reports removed fields, changed values and lost rows', () => {
+  expect(changedValues(released, { lines: [{ amount: 12 }] })).toEqual([
+    '.note: "<prose>", now undefined',
+    '.lines[0].amount: "12", now 12',
+  ]);
+  expect(changedValues(released, { note: 'OK', lines: [] })).toEqual(['.lines: 1 items, now 0']);
+});
+
+it('reports removed names and newly required inputs', () => {
+  const before = { start: ['--set'], stop: [] };
+  const after = { start: ['--port'], inspect: ['--file'] };
+  expect(missingNames(before, after)).toEqual(['start: --set', 'stop']);
+  expect(newlyRequired(before, after)).toEqual(['start: --port']);
+});
+
+it('lets inputs widen, but not narrow', () => {
+  expect(coversEntry('--zone:string', '--zone=nord')).toBe(true);
+  expect(coversEntry('--zone=nord', '--zone:string')).toBe(false);
+  expect(coversEntry('result.kind:string', 'result.kind=P2P')).toBe(false);
+});
+
+it('lists nested fields once', () => {
+  expect(fieldPaths({ a: [{ b: 1 }, { b: 2, c: null }] })).toEqual(['.a', '.a[].b', '.a[].c']);
+});
+
+it.each([
+  ['a/+/c', 'a/0/c', true],
+  ['a/#', 'a/+/c', true],
+  ['a/0', 'a/+', false],
+  ['a/+', 'a/#', false],
+  ['a/+', 'a/0/c', false],
+])('the filter %s covers %s: %s', (filter, other, expected) => {
+  expect(coversTopic(filter, other)).toBe(expected);
+});

@@ -1,0 +1,58 @@
+/** The current build opens what each release stored, and reports what that release reported. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { build } from '../test-daemon.ts';
+import { changedValues, coversTopic, missingNames } from './testing/compare.ts';
+import { type Release, readRecorded, releasedVersions, unpackFixture } from './testing/fixture.ts';
+import { type Answers, PROBES, type ProbeName } from './testing/probes.ts';
+import { createProgram } from './testing/program.ts';
+
+const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+/** Two days of the community's calendar: well within the retention of readings. */
+const DOWNTIME_MS = 600_000;
+
+beforeAll(build);
+
+describe.each(releasedVersions())('the files of release %s', (version) => {
+  const { stoppedMs } = readRecorded<Release>(version, 'release');
+  const answers = readRecorded<Record<ProbeName, Answers>>(version, 'answers');
+  let folder: string;
+
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), 'wattmesh-compatibility-'));
+    unpackFixture(version, folder);
+  });
+  afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+  async function differences(name: ProbeName, nowMs = stoppedMs): Promise<string[]> {
+    const released = answers[name];
+    const current = await PROBES[name](createProgram(ROOT, folder, nowMs));
+    return [
+      ...changedValues(released.values, current.values ?? {}, name),
+      ...missingNames(released.names ?? {}, current.names ?? {}),
+      ...missingNames(released.filters ?? {}, current.filters ?? {}, coversTopic),
+    ];
+  }
+
+  it('starts the miner and the light node twice, with the same chain, statements and readings', async () => {
+    for (const nowMs of [stoppedMs, stoppedMs + DOWNTIME_MS]) {
+      expect(await differences('miner', nowMs)).toEqual([]);
+      expect(await differences('light', nowMs)).toEqual([]);
+    }
+    expect(await differences('readings', stoppedMs + DOWNTIME_MS)).toEqual([]);
+  });
+
+  it.each<[string, ProbeName]>([
+    ['exports the readings before any start', 'readings'],
+    ['decrypts the keys', 'keys'],
+    ['verifies the proofs', 'proofs'],
+    ['restores the backup to a node that synchronises and keeps its MQTT topics', 'backup'],
+    ['loads the strategy, and keeps the CSV columns and JSON fields of node commands', 'nodeOutputs'],
+    ['runs the clearing rule, and keeps the CSV columns and JSON fields of simulations', 'studyOutputs'],
+  ])('%s', async (_, name) => {
+    expect(await differences(name)).toEqual([]);
+  });
+});

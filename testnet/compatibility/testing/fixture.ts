@@ -1,0 +1,42 @@
+/** The files that a release wrote, and what that release reported about them. See ../README.md. */
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { unzipSync } from 'fflate';
+
+export const FIXTURES = fileURLToPath(new URL('./fixtures', import.meta.url));
+
+/** Data folders, relative to an unpacked fixture. */
+export const MINER = { dir: 'net/nodes/n01', member: 'p-0000' };
+export const LIGHT = { dir: 'net/nodes/n11', member: 'p-0010' };
+/** The node in `backup.json`; its keys are encrypted. */
+export const BACKED_UP = { dir: 'encrypted', member: 'p-0001' };
+export const GENESIS = `${MINER.dir}/genesis.json`;
+export const PASSWORD_FILE = 'password.txt';
+
+export interface Release {
+  version: string;
+  commit: string;
+  /** The command that produced the testnet. */
+  command: string;
+  /** Wall clock shortly after the testnet stopped, UTC ms. */
+  stoppedMs: number;
+}
+
+export function releasedVersions(): string[] {
+  return readdirSync(FIXTURES);
+}
+
+export function readRecorded<T>(version: string, name: 'release' | 'surface' | 'answers'): T {
+  return JSON.parse(readFileSync(join(FIXTURES, version, `${name}.json`), 'utf8')) as T;
+}
+
+/** Writes the release's files below `folder`, readable by this user only. */
+export function unpackFixture(version: string, folder: string): void {
+  const files = unzipSync(readFileSync(join(FIXTURES, version, 'files.zip')));
+  for (const [name, content] of Object.entries(files)) {
+    const path = join(folder, name);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, content, { mode: 0o600 });
+  }
+}

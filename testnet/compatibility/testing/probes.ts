@@ -1,0 +1,231 @@
+/** Uses a fixture as its owner would. The recorder runs these probes with the release, the test with the current build. */
+import { randomBytes } from 'node:crypto';
+import { cpSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse } from 'csv-parse/sync';
+import { connectAsync } from 'mqtt';
+import { identityFromSeed } from '../../../node/p2p/identity.ts';
+import { WattmeshError } from '../../../node/util/errors.ts';
+import { type Daemon, until } from '../../test-daemon.ts';
+import { fieldPaths, type Names } from './compare.ts';
+import { BACKED_UP, GENESIS, LIGHT, MINER, PASSWORD_FILE } from './fixture.ts';
+import type { Program } from './program.ts';
+
+export interface Answers {
+  /** Must keep their values. */
+  values?: Record<string, unknown>;
+  /** JSON fields and CSV columns whose values vary or may be corrected. */
+  names?: Names;
+  /** MQTT subscriptions by payload kind; they may widen. */
+  filters?: Names;
+}
+
+async function tipOf({ call }: Daemon) {
+  const { genesisHash, height, hash, stateRoot } = await call('chain_getInfo');
+  return { genesisHash, height, hash, stateRoot };
+}
+
+/** What both a full and a light node hold. */
+async function memberValues(node: Daemon, id: string) {
+  const { finalHeight, finalHash, safeMode } = await node.call('chain_getInfo');
+  const { durationMs, ...verified } = await node.call('chain_verify');
+  return {
+    tip: await tipOf(node),
+    finality: { finalHeight, finalHash, safeMode },
+    verified,
+    member: await node.call('prosumer_get', { id }),
+    statement: await node.call('prosumer_getStatement', { id }),
+    readings: await node.call('meters_readings', { limit: 3 }),
+  };
+}
+
+function miner(program: Program): Promise<Answers> {
+  return program.withNode(MINER.dir, [], async (node) => {
+    const members = (await node.call('prosumer_list')).items;
+    return {
+      values: {
+        peerId: node.peerId,
+        ...(await memberValues(node, MINER.member)),
+        balances: Object.fromEntries(members.map(({ id, balanceNanoEur }) => [id, balanceNanoEur])),
+        contracts: (await node.call('market_listTrades', { kind: 'P2P', limit: 3 })).items,
+        auctionTrades: (await node.call('market_listTrades', { kind: 'AUCTION', limit: 3 })).items,
+        policy: await node.call('regulator_getPolicy'),
+      },
+    };
+  });
+}
+
+/** Copies a data folder under a peer id that is in no address book, so that no node dials a recorded port for it. */
+function copyAsNewPeer(program: Program, dataDir: string): { dir: string; peerId: string } {
+  const seed = randomBytes(32);
+  const { peerId } = identityFromSeed(seed);
+  const dir = `${dataDir}-${peerId}`;
+  cpSync(join(program.folder, dataDir), join(program.folder, dir), { recursive: true });
+  const keys = { ...JSON.parse(program.read(`${dir}/keys.json`)), peer: seed.toString('hex') };
+  writeFileSync(join(program.folder, dir, 'keys.json'), JSON.stringify(keys));
+  return { dir, peerId };
+}
+
+async function hasTip(node: Daemon, hash: string): Promise<boolean> {
+  try {
+    return (await tipOf(node)).hash === hash;
+  } catch (error) {
+    // A light node has no state until a full node has proven it.
+    if (error instanceof WattmeshError && error.code === 'LIGHT_DISABLED') return false;
+    throw error;
+  }
+}
+
+/** Runs `use` once the node has the tip of the miner in `minerDir`, its only peer. */
+function withFollower<T>(
+  program: Program,
+  minerDir: string,
+  follower: { dir: string; peerId: string; settings?: string[] },
+  use: (node: Daemon) => Promise<T>,
+): Promise<T> {
+  return program.withNode(minerDir, [`p2p.allowedPeers=${follower.peerId}`], (source) => {
+    const peers = [`p2p.seeds=${source.address}`, `p2p.allowedPeers=${source.peerId}`];
+    return program.withNode(follower.dir, [...peers, ...(follower.settings ?? [])], async (node) => {
+      const { hash } = await tipOf(source);
+      await until(`${follower.dir} to reach the miner's tip`, () => hasTip(node, hash));
+      return use(node);
+    });
+  });
+}
+
+/** Alone first: with a peer, the node could replace lost headers unnoticed. */
+async function light(program: Program): Promise<Answers> {
+  const alone = await program.withNode(LIGHT.dir, [], async ({ call, peerId }) => ({
+    peerId,
+    headers: await call('chain_getHeaders', { order: 'desc', limit: 1 }),
+    trades: (await call('market_listTrades', { member: LIGHT.member })).items.map(({ id }) => id),
+  }));
+  const source = copyAsNewPeer(program, MINER.dir);
+  const connected = await withFollower(program, source.dir, copyAsNewPeer(program, LIGHT.dir), (node) =>
+    memberValues(node, LIGHT.member),
+  );
+  return { values: { alone, connected } };
+}
+
+/** Every stored reading, as `data export` gives it. */
+async function readings(program: Program): Promise<Answers> {
+  const values: Record<string, unknown> = {};
+  for (const { dir, member } of [MINER, LIGHT]) {
+    await program.run(`data export --data-dir ${dir} --out ${member}.json`);
+    const stored: Record<string, number>[] = JSON.parse(program.read(`${member}.json`)).readings[member];
+    values[member] = stored.map((row) => [row.sequence, row.atMs, row.importWh, row.exportWh, row.powerW]);
+  }
+  return { values };
+}
+
+async function keys(program: Program): Promise<Answers> {
+  const folder = `--data-dir ${BACKED_UP.dir} --password-file ${PASSWORD_FILE}`;
+  await program.run(`key import regulator key.json ${folder} --key-password-file ${PASSWORD_FILE}`);
+  await program.run(`key decrypt ${folder}`);
+  return { values: { listed: await program.json(`key list --data-dir ${BACKED_UP.dir}`) } };
+}
+
+async function proofs(program: Program): Promise<Answers> {
+  const verify = (file: string) => program.json(`proof verify ${file} --genesis ${GENESIS}`);
+  const clearing = (await verify('proof-clearing.json')) as { certificate: unknown };
+  return {
+    values: {
+      trade: await verify('proof-trade.json'),
+      balance: await verify('proof-balance.json'),
+      certificate: clearing.certificate,
+    },
+    names: { audit: fieldPaths(await program.json(`audit verify audit.json --genesis ${GENESIS}`)) },
+  };
+}
+
+/** Retained Home Assistant topics with the fields of their payloads. */
+async function publishedTopics(url: string, password: string): Promise<Names> {
+  const client = await connectAsync(url, { username: 'reader', password, reconnectPeriod: 0 });
+  try {
+    const names: Names = {};
+    client.on('message', (topic, payload) => {
+      const text = payload.toString();
+      names[topic] = text.startsWith('{') ? fieldPaths(JSON.parse(text)) : [text];
+    });
+    const expected = (prefix: string, count: number) =>
+      Object.keys(names).filter((topic) => topic.startsWith(prefix)).length >= count;
+    await client.subscribeAsync(['homeassistant/#', 'wattmesh/#']);
+    await until('the Home Assistant topics', () => expected('homeassistant/', 5) && expected('wattmesh/', 2));
+    // One more round trip, for the retained messages of a version that publishes more.
+    await client.unsubscribeAsync('homeassistant/#');
+    return names;
+  } finally {
+    await client.endAsync();
+  }
+}
+
+/** Restores the backup; the node opens its encrypted keys, fetches the chain from the miner and serves MQTT. */
+async function backup(program: Program): Promise<Answers> {
+  await program.run('data restore backup.json --data-dir restored');
+  const printed = await program.run(
+    `meters password reader --data-dir restored --password-file ${PASSWORD_FILE}`,
+  );
+  const password = printed.trim();
+  const unlock = `keysPasswordFile=../${PASSWORD_FILE}`;
+  const devices = ['tasmota', 'shelly-gen1', 'shelly-gen2', 'dsmr'].map((payload) => ({
+    id: payload,
+    payload,
+  }));
+  const peerId = await program.withNode('restored', [unlock], async (node) => node.peerId);
+  const settings = [
+    unlock,
+    'metering.homeAssistant=homeassistant',
+    `metering.meters=${JSON.stringify([{ id: BACKED_UP.member }, ...devices])}`,
+  ];
+  return withFollower(program, MINER.dir, { dir: 'restored', peerId, settings }, async (node) => {
+    const { broker, meters } = await node.call('meters_list');
+    return {
+      values: { peerId, password, tip: await tipOf(node) },
+      names: await publishedTopics(broker!, password),
+      filters: Object.fromEntries(meters.map(({ payload, filters }) => [payload, filters])),
+    };
+  });
+}
+
+/** Columns with their positions, of every CSV file in a folder. */
+function csvColumns(program: Program, folder: string): Names {
+  const files = readdirSync(join(program.folder, folder)).filter((name) => name.endsWith('.csv'));
+  return Object.fromEntries(
+    files.map((name) => {
+      const [header] = parse(program.read(`${folder}/${name}`), { to: 1, bom: true });
+      return [`${folder}/${name}`, header!.map((column, i) => `${i}:${column}`)];
+    }),
+  );
+}
+
+function nodeOutputs(program: Program): Promise<Answers> {
+  const strategy = join(program.folder, 'strategy-patient.mjs');
+  return program.withNode(MINER.dir, [`household.strategyFile=${strategy}`], async () => {
+    const target = `--data-dir ${MINER.dir}`;
+    await program.run(`export csv ${target} --out export`);
+    await program.run(`prosumer statement ${target} --format csv --out export/statement.csv`);
+    const names = csvColumns(program, 'export');
+    for (const command of ['status', 'meters list', 'community kpis', 'data list']) {
+      names[command] = fieldPaths(await program.json(`${command} ${target}`));
+    }
+    return { names };
+  });
+}
+
+async function studyOutputs(program: Program): Promise<Answers> {
+  const studies = {
+    full: 'simulate run --seed 1',
+    market: 'simulate run --seed 1 --market-only',
+    compare: 'simulate compare --seeds 1 --rules kda --rule rule-pay-as-bid.mjs',
+  };
+  const names: Names = {};
+  for (const [folder, command] of Object.entries(studies)) {
+    names[folder] = fieldPaths(await program.json(`${command} --preset demo --steps 2 --out ${folder}`));
+    Object.assign(names, csvColumns(program, folder));
+  }
+  await program.run('report net');
+  return { names };
+}
+
+export const PROBES = { miner, light, readings, keys, proofs, backup, nodeOutputs, studyOutputs };
+export type ProbeName = keyof typeof PROBES;

@@ -1,0 +1,145 @@
+/**
+ * Records the fixture of a release.
+ *
+ * Usage: npx tsx testnet/compatibility/testing/record.ts BUILT_CHECKOUT [--testnet FINISHED_RUN]
+ *
+ * An existing files.zip is kept; only the release's answers and names are recorded again.
+ */
+import '../../../node/util/polyfill.ts';
+import { ok } from 'node:assert';
+import { execFileSync } from 'node:child_process';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { zipSync } from 'fflate';
+import { withoutProse } from './compare.ts';
+import {
+  BACKED_UP,
+  FIXTURES,
+  LIGHT,
+  MINER,
+  PASSWORD_FILE,
+  type Release,
+  readRecorded,
+  unpackFixture,
+} from './fixture.ts';
+import { type Answers, PROBES } from './probes.ts';
+import { createProgram, type Program } from './program.ts';
+import { readSurface } from './surface.ts';
+
+const TESTNET_COMMAND = 'testnet run --preset demo --seed 42 --prosumers 2 --steps 6';
+/** Logs and process state. LevelDB's numbered `.log` files are data. */
+const TRANSIENT = /(^|\/)([a-z]+\.log|LOG(\.old)?|LOCK|token|(running|process)\.json)$|^(state|data)\//;
+const DATABASE = /^(net\/nodes\/[^/]+)\/(chain|headers|readings)\//;
+
+function isKept(path: string): boolean {
+  const owner = DATABASE.exec(path)?.[1];
+  return !TRANSIENT.test(path) && (owner === undefined || owner === MINER.dir || owner === LIGHT.dir);
+}
+
+/** This restart also moves the miner's data into LevelDB tables; the light node's stays in write-ahead logs. */
+async function writeProofs(program: Program): Promise<void> {
+  const target = `--data-dir ${MINER.dir}`;
+  await program.withNode(MINER.dir, [], async ({ call }) => {
+    const [contract] = (await call('market_listTrades', { kind: 'P2P', order: 'asc' })).items;
+    const [auction] = (await call('market_listTrades', { kind: 'AUCTION' })).items;
+    ok(contract && auction, 'the testnet needs a contract and an auction trade: record again');
+    await program.run(`proof trade ${contract.id} --headers 2 ${target} --out proof-trade.json`);
+    await program.run(`proof balance --member ${LIGHT.member} ${target} --out proof-balance.json`);
+    await program.run(`proof clearing ${target} --out proof-clearing.json`);
+    await program.run(`audit export --member ${MINER.member} ${target} --out audit.json`);
+  });
+}
+
+/** Covers both key derivation functions. */
+async function writeKeys(program: Program): Promise<void> {
+  writeFileSync(join(program.folder, PASSWORD_FILE), 'public fixture password\n', { mode: 0o600 });
+  cpSync(join(program.folder, 'net/nodes/n02'), join(program.folder, BACKED_UP.dir), {
+    recursive: true,
+    filter: (path) => !/\/(chain|readings)$/.test(path),
+  });
+  const folder = `--data-dir ${BACKED_UP.dir}`;
+  const password = `--key-password-file ${PASSWORD_FILE}`;
+  await program.run(`key new --out key.json --kdf scrypt ${password}`);
+  // A new peer id is in no stored address book, so the miner never dials a recorded port for it.
+  await program.run(`key import peer key.json --replace ${folder} ${password}`);
+  await program.run(`key encrypt ${folder} --kdf pbkdf2 --new-password-file ${PASSWORD_FILE}`);
+  await program.run(`data backup ${folder} --out backup.json`);
+}
+
+function archive(folder: string, testnetDir: string, checkout: string): Uint8Array {
+  const files: Record<string, Uint8Array> = {};
+  for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort()) {
+    if (!isKept(name) || !statSync(join(folder, name)).isFile()) continue;
+    const stored = readFileSync(join(folder, name));
+    const content = name.endsWith('.json')
+      ? Buffer.from(stored.toString().replaceAll(testnetDir, 'net'))
+      : stored;
+    for (const path of [folder, testnetDir, checkout])
+      ok(!content.includes(path), `${name} contains ${path}`);
+    files[name] = content;
+  }
+  return zipSync(files, { level: 9 });
+}
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { testnet: { type: 'string' } },
+});
+ok(positionals.length === 1, 'usage: record.ts BUILT_CHECKOUT [--testnet FINISHED_RUN]');
+const checkout = resolve(positionals[0]!);
+const { version } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')) as { version: string };
+const out = join(FIXTURES, version);
+const save = (name: string, value: unknown) =>
+  writeFileSync(join(out, `${name}.json`), JSON.stringify(value));
+
+async function recordFiles(folder: string): Promise<void> {
+  const program = createProgram(checkout, folder, Date.now());
+  const testnetDir = resolve(values.testnet ?? join(folder, 'net'));
+  if (values.testnet === undefined) await program.run(`${TESTNET_COMMAND} --dir net`);
+  else cpSync(testnetDir, join(folder, 'net'), { recursive: true });
+  // The supervisor is a process of the recording machine.
+  const state = { ...JSON.parse(program.read('net/testnet.json')), supervisor: null };
+  writeFileSync(join(folder, 'net/testnet.json'), JSON.stringify(state));
+  const stoppedMs = Math.ceil(statSync(join(testnetDir, 'summary.json')).mtimeMs);
+  await writeProofs(createProgram(checkout, folder, stoppedMs));
+  await writeKeys(program);
+  for (const name of ['rule-pay-as-bid.mjs', 'strategy-patient.mjs']) {
+    cpSync(join(checkout, 'docs/examples', name), join(folder, name));
+  }
+  const commit = execFileSync('git', ['rev-parse', 'HEAD'], { cwd: checkout, encoding: 'utf8' }).trim();
+  mkdirSync(out, { recursive: true });
+  save('release', { version, commit, command: `wattmesh ${TESTNET_COMMAND}`, stoppedMs } satisfies Release);
+  writeFileSync(join(out, 'files.zip'), archive(folder, testnetDir, checkout));
+}
+
+const scratch = mkdtempSync(join(tmpdir(), 'wattmesh-record-'));
+try {
+  if (!existsSync(join(out, 'files.zip'))) await recordFiles(mkdtempSync(join(scratch, 'files-')));
+  const { stoppedMs } = readRecorded<Release>(version, 'release');
+  const answers: Record<string, Answers> = {};
+  for (const [name, probe] of Object.entries(PROBES)) {
+    process.stderr.write(`recording ${name}\n`);
+    const folder = join(scratch, name);
+    unpackFixture(version, folder);
+    const found = await probe(createProgram(checkout, folder, stoppedMs));
+    answers[name] = { ...found, values: withoutProse(found.values ?? {}) };
+  }
+  ok(!JSON.stringify(answers).includes(scratch), 'an answer contains a local path');
+  save('answers', answers);
+  save('surface', await readSurface(checkout));
+  execFileSync('npx', ['--no-install', 'biome', 'format', '--write', out], { stdio: 'inherit' });
+} finally {
+  rmSync(scratch, { recursive: true, force: true });
+}

@@ -1,0 +1,135 @@
+/** Lists the public names of a checkout from its sources: commands, RPC methods, settings, metrics, topics, errors. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import * as z from 'zod';
+import type { Names } from './compare.ts';
+
+export interface Surface {
+  names: Record<'commands' | 'methods' | 'events' | 'settings' | 'metrics' | 'topics' | 'errors', Names>;
+  /** Mandatory inputs, by command, method or settings object. */
+  required: Names;
+}
+
+type Schema = z.core.JSONSchema.JSONSchema;
+
+interface Modules {
+  'node/cli/parser.ts': typeof import('../../../node/cli/parser.ts');
+  'node/cli/exit-codes.ts': typeof import('../../../node/cli/exit-codes.ts');
+  'node/config/node-config.ts': typeof import('../../../node/config/node-config.ts');
+  'node/metering/mqtt/home-link.ts': typeof import('../../../node/metering/mqtt/home-link.ts');
+  'node/metering/mqtt/reading.ts': typeof import('../../../node/metering/mqtt/reading.ts');
+  'node/metrics/registry.ts': typeof import('../../../node/metrics/registry.ts');
+  'node/rpc/errors.ts': typeof import('../../../node/rpc/errors.ts');
+  'node/rpc/schema/methods.ts': typeof import('../../../node/rpc/schema/methods.ts');
+  'node/rpc/schema/rpc.ts': typeof import('../../../node/rpc/schema/rpc.ts');
+  'node/util/errors.ts': typeof import('../../../node/util/errors.ts');
+}
+
+function load<P extends keyof Modules>(checkout: string, path: P): Promise<Modules[P]> {
+  return import(pathToFileURL(join(checkout, path)).href);
+}
+
+function namesOf<T>(table: Record<string, T>, list: (item: T, key: string) => string[]): Names {
+  return Object.fromEntries(Object.entries(table).map(([key, item]) => [key, [...new Set(list(item, key))]]));
+}
+
+/** One entry per field and type, and per enumerated value. Adds each object's mandatory fields to `required`. */
+function schemaEntries(schema: Schema, path: string, required: Names): string[] {
+  const variants = schema.anyOf ?? schema.oneOf;
+  if (variants !== undefined) {
+    return variants.flatMap((variant) => {
+      // Variants of a tagged union have their own mandatory fields.
+      const fields = Object.values(variant.properties ?? {}) as Schema[];
+      const tag = fields.find((field) => field.const !== undefined)?.const;
+      return schemaEntries(variant, tag === undefined ? path : `${path}(${tag})`, required);
+    });
+  }
+  const values = schema.const === undefined ? schema.enum : [schema.const];
+  if (values !== undefined) return values.map((value) => `${path}=${value}`);
+  if (schema.items !== undefined) return schemaEntries(schema.items as Schema, `${path}[]`, required);
+  if (schema.properties === undefined) return [schema.type ?? 'json'].flat().map((type) => `${path}:${type}`);
+  required[path] = schema.required ?? [];
+  return Object.entries(schema.properties).flatMap(([name, field]) =>
+    schemaEntries(field as Schema, `${path}.${name}`, required),
+  );
+}
+
+function inputEntries(type: z.ZodType, owner: string, required: Names): string[] {
+  const entries = schemaEntries(z.toJSONSchema(type, { io: 'input' }), owner, required);
+  return entries.map((entry) => entry.slice(owner.length));
+}
+
+function outputEntries(type: z.ZodType): string[] {
+  return schemaEntries(z.toJSONSchema(type), 'result', {});
+}
+
+/** Flags and positional arguments with their types and choices, from the help of a command and its subcommands. */
+async function commandNames(checkout: string, words: string[], required: Names): Promise<Names> {
+  const { createParser } = await load(checkout, 'node/cli/parser.ts');
+  const help = await createParser(words).locale('en').wrap(null).getHelp();
+  const command = ['wattmesh', ...words].join(' ');
+  const names: Names = { [command]: [] };
+  required[command] = [];
+  let position = 0;
+  const inputs = /^ +(?:(-\w), )?([\w-]+) .*?\[(?:boolean|string|number|array|count|choices)\b.*$/gm;
+  for (const [line, alias, word] of help.matchAll(inputs)) {
+    const name = word!.startsWith('--') ? word! : `argument${++position}`;
+    const choices = /\[choices: ([^\]]*)\]/.exec(line)?.[1]?.replaceAll('"', '').split(', ');
+    const type = /\[(boolean|string|number|array|count)\]/.exec(line)?.[1];
+    names[command]!.push(...(choices?.map((choice) => `${name}=${choice}`) ?? [`${name}:${type}`]));
+    if (alias !== undefined) names[command]!.push(alias);
+    if (line.includes('[required]')) required[command].push(name);
+  }
+  const listed = /\nCommands:\n((?: {2}.*\n)+)/.exec(`${help}\n`)?.[1] ?? '';
+  for (const [, word] of listed.matchAll(new RegExp(`^ {2}${command} ([a-z][\\w-]*)`, 'gm'))) {
+    Object.assign(names, await commandNames(checkout, [...words, word!], required));
+  }
+  return names;
+}
+
+/** Each documented code with its JSON-RPC number, and its exit codes when raised locally and when a node returns it. */
+async function errorNames(checkout: string): Promise<Names> {
+  const { exitCodeOf } = await load(checkout, 'node/cli/exit-codes.ts');
+  const { rpcCodeOf } = await load(checkout, 'node/rpc/errors.ts');
+  const { WattmeshError } = await load(checkout, 'node/util/errors.ts');
+  const page = readFileSync(join(checkout, 'docs/reference/errors.md'), 'utf8');
+  const names: Names = {};
+  for (const match of page.matchAll(/^\| `([A-Z][A-Z0-9_]*)` \|/gm)) {
+    const code = match[1] as ConstructorParameters<typeof WattmeshError>[0]['code'];
+    const rpcCode = rpcCodeOf(code);
+    const exit = (details: Record<string, unknown>) =>
+      exitCodeOf(new WattmeshError({ code, message: '', remedy: '', details }));
+    names[code] = [`rpc=${rpcCode}`, `exit=${exit({})}`, `exitOverRpc=${exit({ rpcCode })}`];
+  }
+  return names;
+}
+
+export async function readSurface(checkout: string): Promise<Surface> {
+  const { METHODS } = await load(checkout, 'node/rpc/schema/methods.ts');
+  const { TOPIC_DATA } = await load(checkout, 'node/rpc/schema/rpc.ts');
+  const { NodeConfig } = await load(checkout, 'node/config/node-config.ts');
+  const { METRICS } = await load(checkout, 'node/metrics/registry.ts');
+  const { readingTopic, storedTopic } = await load(checkout, 'node/metering/mqtt/reading.ts');
+  const { homeTopic, batteryTopic } = await load(checkout, 'node/metering/mqtt/home-link.ts');
+  const topics = { reading: readingTopic, stored: storedTopic, home: homeTopic, battery: batteryTopic };
+  const required: Names = {};
+  const names = {
+    commands: await commandNames(checkout, [], required),
+    methods: namesOf(METHODS, ({ access, params, result }, name) => [
+      `access=${access}`,
+      ...Object.keys(params().shape).map((key, i) => `params[${i}]=${key}`),
+      ...inputEntries(params(), name, required).map((entry) => `params${entry}`),
+      ...outputEntries(result()),
+    ]),
+    events: namesOf(TOPIC_DATA, (data) => outputEntries(data())),
+    settings: { 'node.json': inputEntries(NodeConfig, 'node.json', required) },
+    metrics: namesOf(METRICS, (metric) => [
+      metric.kind,
+      ...('label' in metric ? [`label=${metric.label}`] : []),
+    ]),
+    topics: namesOf(topics, (topic) => [topic('ID')]),
+    errors: await errorNames(checkout),
+  };
+  return { names, required };
+}
