@@ -71,7 +71,7 @@ describe('what lies behind the meters', () => {
   it('is empty with a reason where one home did not', () => {
     const run = measured((member) => (member === 'p-0000' ? flows : null));
     expect(run.kpis).toMatchObject({ importWh: 1000n, loadWh: null, dischargedWh: null, storedWh: null });
-    expect(kpisCsv(run)).toMatch(/^loadWh,,Wh,"only the household knows it/m);
+    expect(kpisCsv(run)).toMatch(/^loadWh,,Wh,"behind-the-meter data is missing/m);
   });
 });
 

@@ -22,17 +22,21 @@ export function parseCsv({ path, text }: CsvFile, columns: readonly string[]): R
   try {
     records = parse(text, {
       record_delimiter: ['\r\n', '\n', '\r'],
-      trim: true,
+      // Spreadsheets in some locales save with semicolons or tabs.
+      delimiter: /[,;\t]/.exec(text)?.[0] ?? ',',
       skip_empty_lines: true,
       skip_records_with_empty_values: true,
     });
   } catch (cause) {
-    throw damaged(path, `expected comma-separated values: ${(cause as Error).message}`, cause);
+    throw damaged(path, `malformed CSV: ${(cause as Error).message}`, cause);
   }
-  const [header = [], ...rows] = records;
+  const [first = [], ...rows] = records;
+  const header = first.map((name) => name.trim());
   const missing = columns.find((name) => !header.includes(name));
   if (missing !== undefined) throw damaged(path, `missing column ${missing}`);
-  return rows.map((row) => Object.fromEntries(header.map((name, i) => [name, unescapeFormula(row[i]!)])));
+  return rows.map((row) =>
+    Object.fromEntries(header.map((name, i) => [name, unescapeFormula(row[i]!.trim())])),
+  );
 }
 
 /** Rejects cells that a spreadsheet has reformatted, which would otherwise give wrong figures. */

@@ -35,7 +35,7 @@ export const messages = {
     connection: { open: 'live', connecting: 'connecting', lost: 'disconnected' },
     token: 'RPC token',
     tokenGiven: 'set; type to replace',
-    tokenHint: 'contents of <data-dir>/token',
+    tokenHint: 'from <data-dir>/token',
     tokenRefused: 'Invalid token. The node generates a new token on every start; enter the current one.',
     notRenewed: 'Updates failed; this data may be out of date.',
     heard: (seconds: number) => (seconds === 0 ? 'now' : `${seconds} s ago`),
@@ -83,7 +83,7 @@ export const messages = {
   },
   live: {
     title: 'Community overview',
-    localShare: 'Traded between members',
+    localShare: 'Local share',
     localShareHint: 'of member purchases in all settled steps',
     price: 'Price',
     priceNow: 'Current price (predicted)',
@@ -392,7 +392,7 @@ export const messages = {
     residualHint: 'closing minus opening minus line items',
     begin: 'Start',
     what: 'Description',
-    with: 'Counterparty',
+    with: 'Party',
     bonus: 'Bonus',
     amount: 'Amount',
     lineKinds: {

@@ -251,7 +251,10 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
       await expect.poll(reading, { timeout: WAIT_MS }).not.toBe(await reading());
     };
     await plot.hover();
-    await plot.locator('.chart-tooltip b', { hasText: /\d k?W/ }).waitFor();
+    await plot
+      .locator('.chart-tooltip b', { hasText: /\d k?W/ })
+      .first()
+      .waitFor();
     await zoomIn(plot);
     await nextReading();
     const zoomed = await timeLabels(plot);

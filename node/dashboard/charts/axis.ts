@@ -5,7 +5,7 @@ import { calendar, duration, energy, power, price, TIME_ZONE } from '../format.t
 export const PRICE_AXIS: Axis = { name: 'ct/kWh', divisor: 10_000, format: price };
 export const ENERGY_AXIS: Axis = { name: 'kWh', divisor: 1000, format: energy };
 export const POWER_AXIS: Axis = { name: 'kW', divisor: 1000, format: power };
-export const DURATION_AXIS: Axis = { name: 's', divisor: 1000, format: duration };
+export const DURATION_AXIS: Axis = { name: 'seconds', divisor: 1000, format: duration };
 export const TIME_AXIS: Axis = { name: '', timeZone: TIME_ZONE, format: calendar };
 
 /** Whole numbers, such as steps or block heights. */

@@ -247,20 +247,20 @@ async function getAccuracy(
 }
 
 const REASONS: Readonly<Record<FactorName, string>> = {
-  region: 'the neighbourhood, by the table of the genesis',
-  residents: 'people in the home, by the table of the genesis',
-  area: 'living area, by the table of the genesis',
-  heating: 'kind of heating, by the table of the genesis',
-  yearBuilt: 'year of construction, by the table of the genesis',
-  consumption: 'import of the settled step, by the table of the genesis',
-  own: 'what this household paid beside the community so far, where members share',
-  season: 'the month, by the table of the genesis; part of the hour',
-  hour: 'the reference price at this time of day, from past days, its level and reports',
-  aggregator: "the aggregator's margin or tariff on it",
-  share: 'the part of that which members usually pay at this time of day',
-  temperature: 'temperature against the usual one',
-  demand: 'demand of the settled step against the usual one',
-  recent: 'the last deviation from the usual part',
+  region: 'the neighbourhood (genesis lookup table)',
+  residents: 'people in the home (genesis lookup table)',
+  area: 'living area (genesis lookup table)',
+  heating: 'heating type (genesis lookup table)',
+  yearBuilt: 'year of construction (genesis lookup table)',
+  consumption: 'import in the settled step (genesis lookup table)',
+  own: 'past prices of this household relative to the community, where members share energy',
+  season: 'month (genesis lookup table); included in the hour factor',
+  hour: 'time-of-day profile of the reference price, from history and oracle reports',
+  aggregator: 'aggregator margin or tariff',
+  share: 'typical fraction of the aggregator price paid at this time of day',
+  temperature: 'deviation from the typical temperature',
+  demand: 'deviation from typical demand in the settled step',
+  recent: 'latest deviation from the typical fraction',
 };
 
 async function explain(
