@@ -10,6 +10,7 @@ import { proofTargets } from './targets/proof.ts';
 import { rpcTargets } from './targets/rpc.ts';
 import { sszTargets } from './targets/ssz.ts';
 import { storageTargets } from './targets/storage.ts';
+import { tableTargets } from './targets/tables.ts';
 import { telemetryTargets } from './targets/telemetry.ts';
 import { transactionTargets } from './targets/transactions.ts';
 
@@ -19,6 +20,7 @@ export const TARGETS: readonly Target[] = [
   ...p2pTargets,
   ...proofTargets,
   ...fileTargets,
+  ...tableTargets,
   ...telemetryTargets,
   ...transactionTargets,
   ...blockTargets,
