@@ -53,6 +53,20 @@ describe('writeFileAtomic', () => {
     expect(statSync(path).mode & 0o777).toBe(0o600);
   });
 
+  it('creates the missing target of a link', () => {
+    const { path } = scratchFile();
+    symlinkSync('file', `${path}-link`);
+    writeFileAtomic(`${path}-link`, 'new');
+    expect(readFileSync(path, 'utf8')).toBe('new');
+  });
+
+  it.skipIf(process.getuid?.() === 0)('does not replace a write-protected file', () => {
+    const { path } = scratchFile();
+    writeFileSync(path, 'old', { mode: 0o444 });
+    expect(() => writeFileAtomic(path, 'new')).toThrow('EACCES');
+    expect(readFileSync(path, 'utf8')).toBe('old');
+  });
+
   it('replaces nothing when exclusive', () => {
     const { path } = scratchFile();
     writeFileAtomic(path, 'first', { exclusive: true });

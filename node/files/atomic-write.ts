@@ -4,15 +4,19 @@
  */
 import { randomBytes } from 'node:crypto';
 import {
+  accessSync,
   closeSync,
+  constants,
   existsSync,
   fchmodSync,
   fchownSync,
   fstatSync,
   fsyncSync,
   ftruncateSync,
+  lstatSync,
   openSync,
   readdirSync,
+  readlinkSync,
   realpathSync,
   renameSync,
   rmSync,
@@ -56,6 +60,13 @@ export function syncDirectory(dir: string): void {
   }
 }
 
+/** Where the symbolic links at `path` lead, even if nothing is there. Throws ELOOP. */
+export function followLinks(path: string): string {
+  if (statSync(path, { throwIfNoEntry: false })) return realpathSync.native(path);
+  if (!lstatSync(path, { throwIfNoEntry: false })) return path;
+  return followLinks(resolve(realpathSync.native(dirname(path)), readlinkSync(path)));
+}
+
 /** Errors of calls on a descriptor name no path, and the others name the temporary file. */
 function naming<T>(path: string, action: () => T): T {
   try {
@@ -83,7 +94,10 @@ export function openAtomicFile(path: string, options: AtomicWriteOptions = {}): 
   // Pipes and devices cannot be replaced. For an exclusive write, opening the path itself raises EEXIST.
   const isDirect =
     replaced !== undefined && (exclusive || !replaced.isFile() || DESCRIPTOR_PATH.test(resolve(path)));
-  const target = replaced === undefined || isDirect ? path : realpathSync(path);
+  const target = exclusive || isDirect ? path : followLinks(path);
+  // A rename ignores write protection. Secrets, which come with a mode, are often read-only and still replaced.
+  const isProtected = replaced !== undefined && (replaced.mode & 0o222) === 0;
+  if (isProtected && !isDirect && mode === undefined) accessSync(path, constants.W_OK);
   const written = isDirect ? path : `${target}.${randomBytes(4).toString('hex')}.tmp`;
   const flags = isDirect && !exclusive ? 'w' : 'wx';
   const fd = naming(path, () => openSync(written, flags, mode ?? (replaced?.mode ?? 0o666) & 0o777));
@@ -133,7 +147,7 @@ export function createFiles(files: readonly { path: string; text: string; mode?:
 
 /** Removes the temporary files that killed writers of `path` left. No other writer may be running. */
 export function removeTemporaryFiles(path: string): void {
-  const target = existsSync(path) ? realpathSync(path) : path;
+  const target = followLinks(path);
   const [dir, base] = [dirname(target), basename(target)];
   if (!existsSync(dir)) return;
   for (const name of readdirSync(dir)) {
