@@ -26,7 +26,7 @@ export async function withChainCopy<T>(
   const { genesis } = document;
   const copy = mkdtempSync(join(tmpdir(), 'wattmesh-chain-'));
   try {
-    cpSync(folder.chain, join(copy, 'chain'), { recursive: true });
+    cpSync(folder.chain, join(copy, 'chain'), { recursive: true, dereference: true });
     const raw = await openLevelStore(join(copy, 'chain'), { log: NO_LOG });
     try {
       const chain = await readChain(raw, {

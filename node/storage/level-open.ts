@@ -1,6 +1,8 @@
 /** How every LevelDB folder is opened: locked, checked and, where damaged, recovered before LevelDB reads it. */
+import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, realpath, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { followLinks } from '../files/atomic-write.ts';
 import type { KeyRange } from './layout.ts';
 import { recoverTables, type StoreFolders, salvage } from './level-recovery.ts';
 import { type Db, openDb } from './level-walk.ts';
@@ -33,7 +35,7 @@ export async function openGuardedDb(
   foldersOf: (root: string) => StoreFolders,
   log: StoreLog,
 ): Promise<GuardedDb> {
-  const root = await prepareFolder(dir);
+  const root = await prepareFolder(dir, foldersOf);
   if (openFolders.has(root)) throw lockedError(dir);
   openFolders.add(root);
   // In the order of closing: the lock last.
@@ -70,9 +72,11 @@ async function warnOfDroppedWrites(data: string, log: StoreLog): Promise<void> {
     log.warn({ dir: data, bytes }, 'the write-ahead log is damaged: some recent records are lost');
 }
 
-async function prepareFolder(dir: string): Promise<string> {
+async function prepareFolder(dir: string, foldersOf: (root: string) => StoreFolders): Promise<string> {
   try {
-    await mkdir(dir, { recursive: true });
+    // A kill during a replacement leaves a link dangling. So does an unmounted disk, which must stay an error.
+    const target = followLinks(dir);
+    await mkdir(existsSync(foldersOf(target).damaged) ? target : dir, { recursive: true });
     return await realpath(dir);
   } catch (error) {
     throw storeError(error, dir);

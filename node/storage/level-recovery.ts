@@ -1,9 +1,9 @@
 import { copyFile, link, mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { syncDirectory } from '../files/atomic-write.ts';
 import type { KeyRange } from './layout.ts';
 import { currentLogNumber } from './level-manifest.ts';
-import { type Db, openDb, repairDb, walk, writeBatch } from './level-walk.ts';
+import { type Db, liveTables, openDb, repairDb, walk, writeBatch } from './level-walk.ts';
 import { folderDamagedError, isCorruption } from './store-errors.ts';
 import { checkTable, hasReadableBlock, type TableDamage } from './table-check.ts';
 
@@ -22,8 +22,8 @@ export type StoreFolders = {
   rebuilt: string;
   /** The damaged one, between its replacement and its removal. */
   damaged: string;
-  /** Where to keep the damaged one instead of removing it, for data that no peer has. */
-  keepDamagedAs?: string;
+  /** An unused path at which to keep the damaged one instead of removing it, for data that no peer has. */
+  keepDamagedAs?: () => string;
 };
 
 /**
@@ -119,14 +119,20 @@ async function namesIn(dir: string): Promise<string[]> {
   }
 }
 
-async function finishReplacement({ data, rebuilt, damaged }: StoreFolders): Promise<void> {
+async function finishReplacement(folders: StoreFolders): Promise<void> {
+  const { data, rebuilt, damaged } = folders;
   const dataIsThere = (await namesIn(data)).length > 0;
   if (!dataIsThere && (await namesIn(damaged)).length > 0) {
     await rm(data, { recursive: true, force: true });
     await rename(damaged, data);
   }
   await rm(rebuilt, { recursive: true, force: true });
-  await rm(damaged, { recursive: true, force: true });
+  await retireDamaged(folders);
+}
+
+async function retireDamaged({ damaged, keepDamagedAs }: StoreFolders): Promise<void> {
+  if (keepDamagedAs && (await namesIn(damaged)).length > 0) await rename(damaged, keepDamagedAs());
+  else await rm(damaged, { recursive: true, force: true });
 }
 
 async function seal(path: string, damages: readonly TableDamage[]): Promise<void> {
@@ -145,7 +151,10 @@ async function rebuild(folders: StoreFolders, suspects: readonly string[]): Prom
   const source = await openDb(folders.data);
   let damages: TableDamage[];
   try {
-    damages = (await Promise.all(suspects.map(damagesLeft))).flat();
+    // Opening may start a compaction, whose unfinished output reuses the names that a killed one left.
+    const live = liveTables(source);
+    const inUse = suspects.filter((path) => live.has(Number.parseInt(basename(path), 10)));
+    damages = (await Promise.all(inUse.map(damagesLeft))).flat();
     if (damages.length === 0) return [];
     await copyInto(folders.rebuilt, source);
   } finally {
@@ -167,13 +176,13 @@ async function damagesLeft(path: string): Promise<TableDamage[]> {
   }
 }
 
-async function replaceData({ data, rebuilt, damaged, keepDamagedAs }: StoreFolders): Promise<void> {
+async function replaceData(folders: StoreFolders): Promise<void> {
+  const { data, rebuilt, damaged } = folders;
   syncDirectory(rebuilt);
   await rename(data, damaged);
   await rename(rebuilt, data);
   syncDirectory(dirname(data));
-  if (keepDamagedAs === undefined) await rm(damaged, { recursive: true, force: true });
-  else await rename(damaged, keepDamagedAs);
+  await retireDamaged(folders);
 }
 
 async function copyInto(dir: string, source: Db): Promise<void> {

@@ -1,5 +1,5 @@
-import { readdir, rm, truncate } from 'node:fs/promises';
-import { join } from 'node:path';
+import { readdir, rm, truncate, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { equalBytes } from '../util/bytes.ts';
 import { blockKey, tipKey } from './layout.ts';
@@ -109,6 +109,27 @@ describe('salvage', () => {
         await expectStarts(dir, { blocks: BLOCKS, losses: 1 });
       }),
     ));
+});
+
+describe('the unfinished tables of a killed compaction', () => {
+  it.each([0, 100, 4096])('are no damage when the next one reuses their names (%i bytes)', (size) =>
+    withFolder(async (dir) => {
+      // The fourth table on level 0, which the last opening writes, starts a compaction.
+      for (let table = 0; table < 4; table++) {
+        await withRawLevel(dir, async (db) => {
+          for (let i = 0; i < 100; i++) await db.put(Uint8Array.of(1, i, table), new Uint8Array(30_000));
+        });
+      }
+      const data = join(dir, 'data');
+      const last = Number.parseInt(basename(await newestFile(data, LOG)), 10);
+      for (let number = last + 1; number < last + 10; number++) {
+        await writeFile(join(data, `${String(number).padStart(6, '0')}.ldb`), new Uint8Array(size));
+      }
+      const store = await openForTest(dir);
+      await store.close();
+      expect(store.losses).toEqual([]);
+    }),
+  );
 });
 
 describe('compressed tables of an earlier salvage', () => {

@@ -45,6 +45,13 @@ export async function writeBatch(
   }
 }
 
+/** The file numbers of the tables that belong to the database; these are completely written. */
+export function liveTables(db: Db): Set<number> {
+  // Inherited, but not in the types of `level`.
+  const listing = (db as unknown as { getProperty(name: string): string }).getProperty('leveldb.sstables');
+  return new Set([...listing.matchAll(/^ (\d+):/gm)].map(([, number]) => Number(number)));
+}
+
 /** LevelDB's own repair of a closed folder; fails with the errors of `level`. */
 export async function repairDb(dir: string): Promise<void> {
   // Inherited, but not in the types of `level`.

@@ -1,4 +1,4 @@
-import { readdir, rename, rm, symlink } from 'node:fs/promises';
+import { cp, readdir, rename, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import {
@@ -79,6 +79,30 @@ describe('the readings folder', () => {
       await rm(join(folder, 'CURRENT'));
       await rename(folder, `${folder}.damaged`);
       expect(await recover(folder)).toEqual(RECOVERED);
+    }));
+
+  it('keeps an earlier original that was not yet set aside', () =>
+    withReadings(async (folder) => {
+      await cp(folder, `${folder}.damaged`, { recursive: true });
+      await rm(join(folder, 'CURRENT'));
+      expect(await recover(folder)).toEqual(RECOVERED);
+      expect(await readdir(`${folder}.damaged-${T0}`)).toContain('CURRENT');
+      expect(await readdir(`${folder}.damaged-${T0 + 1}`)).not.toContain('CURRENT');
+    }));
+
+  it('recovers after a kill that left its symbolic link dangling', () =>
+    withReadings(async (folder) => {
+      await rm(join(folder, 'CURRENT'));
+      await symlink('readings', `${folder}-link`);
+      await rename(folder, `${folder}.damaged`);
+      expect(await recover(`${folder}-link`)).toEqual(RECOVERED);
+    }));
+
+  it('does not start empty behind a link to a disk that is not mounted', () =>
+    withFolder(async (dir) => {
+      await symlink('unmounted', join(dir, 'readings'));
+      await expect(start(join(dir, 'readings'))).rejects.toThrow('the readings in');
+      expect(await readdir(dir)).toEqual(['readings']);
     }));
 
   it('recovers behind a symbolic link', () =>

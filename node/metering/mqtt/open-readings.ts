@@ -67,11 +67,16 @@ export async function openReadings(
 ): Promise<ReadingsDb> {
   let [root, aside] = ['', ''];
 
+  function keepDamagedAs(): string {
+    aside = unusedAsidePath(root, nowMs());
+    return aside;
+  }
+
   /** The folder is the LevelDB itself, so the others are its siblings. */
   function foldersOf(data: string): StoreFolders {
-    [root, aside] = [data, unusedAsidePath(data, nowMs())];
+    root = data;
     const lock = `${resolve(dir)}.lock`;
-    return { data, lock, rebuilt: `${data}.rebuilt`, damaged: `${data}.damaged`, keepDamagedAs: aside };
+    return { data, lock, rebuilt: `${data}.rebuilt`, damaged: `${data}.damaged`, keepDamagedAs };
   }
 
   try {
@@ -82,8 +87,8 @@ export async function openReadings(
     return db;
   } catch (error) {
     const named = readingsError(error, dir);
-    if (named.code !== 'METER_STORE_DAMAGED' || root === '') throw named;
-    log.warn({ dir, aside, err: named }, 'the readings are set aside');
+    if (named.code !== 'METER_STORE_DAMAGED' || !existsSync(root)) throw named;
+    log.warn({ dir, aside: keepDamagedAs(), err: named }, 'the readings are set aside');
   }
   try {
     await rename(root, aside);
