@@ -28,7 +28,7 @@ export async function helpOf(words: readonly string[], width: number | null = WI
 /** The commands that a help text lists, as words after the program's name. */
 export function subcommandsOf(help: string): string[][] {
   const listed = /\nCommands:\n((?: {2}.*\n)+)/.exec(`${help}\n`)?.[1] ?? '';
-  return [...listed.matchAll(/^ {2}wattmesh ((?:[a-z]+ ?)+)/gm)].map((match) => match[1]!.trim().split(' '));
+  return [...listed.matchAll(/^ {2}wattmesh ((?:[a-z-]+ ?)+)/gm)].map((match) => match[1]!.trim().split(' '));
 }
 
 async function sectionsOf(words: readonly string[]): Promise<string[]> {
