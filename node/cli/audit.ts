@@ -1,11 +1,11 @@
 /** What `wattmesh audit verify` does with a file, and how failures are shown. */
 import { installHasher } from '../host/hasher.ts';
 import { type BundleFailure, type CheckedBundle, checkBundle } from '../market/prediction/bundle.ts';
+import { proofRules } from '../proofs/verify.ts';
 import { accountName, NOBODY } from '../protocol/accounts.ts';
 import { toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { fieldLines, printResult } from './output.ts';
-import { proofRules } from './proof.ts';
 import { genesisRootFrom, readText } from './statement-files.ts';
 
 interface ShownFailure {

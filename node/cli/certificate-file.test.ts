@@ -2,9 +2,10 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { loadVerifier } from '../host/crypto.ts';
 import { createFixture, type Fixture } from '../host/queries/test-access.ts';
 import { checkStepCertificate } from '../market/certified-step.ts';
+import { certificateText, evidenceOf, requireCertificate } from '../proofs/certificate-file.ts';
 import type { Result } from '../rpc/schema/methods.ts';
 import { WattmeshError } from '../util/errors.ts';
-import { certificateLines, certificateText, evidenceOf, requireCertificate } from './certificate-file.ts';
+import { certificateLines } from './proof.ts';
 
 /** The simulation's blocks are found by its clock, not by hashing. */
 const rules = { verifier: loadVerifier().verifier, hasWork: () => true };

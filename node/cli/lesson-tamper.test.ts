@@ -8,13 +8,13 @@ import { exportPredictions } from '../host/audit-bundle.ts';
 import { checkBlock } from '../host/verify-predictions.ts';
 import { checkBundle } from '../market/prediction/bundle.ts';
 import { reading } from '../market/testing.ts';
+import { proofRules } from '../proofs/verify.ts';
 import { NOBODY } from '../protocol/accounts.ts';
 import { encode } from '../protocol/codec.ts';
 import { FACTOR_NAMES, Prediction, type Receipts } from '../protocol/receipts.ts';
 import { toHex } from '../util/bytes.ts';
 import { verifyBundleFile } from './audit.ts';
 import { seedLesson } from './lesson-tamper.ts';
-import { proofRules } from './proof.ts';
 import { brokenSeedBlock, seedLedger } from './seed-ledger.ts';
 
 /** A chain that has settled a step: the header of the block that did, and its receipts. */

@@ -8,6 +8,7 @@ import { exportPredictions } from '../host/audit-bundle.ts';
 import type { ChainStore } from '../host/chain-store.ts';
 import { type PredictionFailure, verifyPredictions } from '../host/verify-predictions.ts';
 import { type BundleFailure, checkBundle } from '../market/prediction/bundle.ts';
+import { proofRules } from '../proofs/verify.ts';
 import { accountName, NOBODY } from '../protocol/accounts.ts';
 import { encode } from '../protocol/codec.ts';
 import { Prediction, type Receipts } from '../protocol/receipts.ts';
@@ -15,7 +16,6 @@ import type { Genesis } from '../protocol/types.ts';
 import { toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { withChainCopy } from './chain-copy.ts';
-import { proofRules } from './proof.ts';
 import { brokenSeedBlock, type SeedPrediction, seedLedger } from './seed-ledger.ts';
 
 /** What is changed: a price of one prediction in the receipts of one block. */

@@ -1,18 +1,11 @@
 import { createHash } from 'node:crypto';
-import { FLOOR_TARGET, isBelowTarget } from '../consensus/target.ts';
-import { loadVerifier } from '../host/crypto.ts';
 import { ACTION_KINDS } from '../market/actions.ts';
+import type { CheckedCertificate } from '../proofs/certificate-file.ts';
 import { accountName, NOBODY } from '../protocol/accounts.ts';
 import { kindOf } from '../protocol/codec.ts';
-import {
-  checkProofText,
-  type ProofRules,
-  type ProvenFact,
-  type ProvenFile,
-} from '../protocol/proof-check.ts';
+import type { ProvenFact, ProvenFile } from '../protocol/proof-check.ts';
 import { TRADE_KINDS } from '../protocol/receipts.ts';
 import { toHex } from '../util/bytes.ts';
-import { WattmeshError } from '../util/errors.ts';
 import { kwhText, moneyText, priceText, timeText } from './output.ts';
 
 /** A Merkle branch as `chain_getProof` gives it, in hex. */
@@ -35,40 +28,6 @@ export function proofRoot({ leaf, gindex, branch }: Branch): string | null {
     index /= 2n;
   }
   return index === 1n ? node.toString('hex') : null;
-}
-
-/** What a light client holds a header to: work at its own target, which no rule lets rise above the floor. */
-export function proofRules(): ProofRules {
-  return {
-    verifier: loadVerifier().verifier,
-    hasWork: ({ body }, id) => body.target <= FLOOR_TARGET && isBelowTarget(id, body.target),
-  };
-}
-
-export function invalidProof(check: string, where: string, message: string): WattmeshError {
-  return new WattmeshError({
-    code: 'PROOF_INVALID',
-    message: `${where} ${message} (check: ${check})`,
-    remedy: 'do not rely on this file; export the proof again from a node that you trust',
-    details: { check, where },
-  });
-}
-
-/**
- * Checks the text of a file of proofs with no node; `genesisRoot` is the one that the reader trusts. Whoever measures the
- * check loads the rules before. Throws PROOF_INVALID.
- */
-export function requireProof(
-  text: string,
-  genesisRoot: Uint8Array | null = null,
-  rules: ProofRules = proofRules(),
-): ProvenFile {
-  const checked = checkProofText(text, rules);
-  if (!checked.ok) throw invalidProof(checked.check, checked.where, checked.message);
-  if (genesisRoot !== null && toHex(genesisRoot) !== toHex(checked.genesisRoot)) {
-    throw invalidProof('genesis', 'genesisRoot', `is ${toHex(checked.genesisRoot)}, of another community`);
-  }
-  return checked;
 }
 
 const nameOf = (account: number): string => (account === NOBODY ? 'everybody' : accountName(account));
@@ -140,5 +99,18 @@ export function provenLines({ headers, facts, genesisRoot, tip }: ProvenFile, li
       : [`${headers.length} headers: work and signatures of their authors`]),
     ...(tip === null ? [] : [`unbroken chain up to ${toHex(tip)}`]),
     `genesis root ${toHex(genesisRoot)}`,
+  ];
+}
+
+/** What a checked file says, in lines for people. */
+export function certificateLines({ proven, certificate }: CheckedCertificate): string[] {
+  const { step, orders, tradedWh, zones } = certificate;
+  const prices = zones.flatMap(({ priceMicroEurPerKwh }, zone) =>
+    priceMicroEurPerKwh === null ? [] : [`${priceText(priceMicroEurPerKwh)} EUR/kWh in zone ${zone}`],
+  );
+  const outcome = prices.length === 0 ? 'nothing traded' : `${kwhText(tradedWh)} kWh at ${prices.join(', ')}`;
+  return [
+    `auction of step ${step}: ${outcome}; this follows from ${orders.length} orders`,
+    ...provenLines(proven),
   ];
 }

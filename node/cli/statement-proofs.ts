@@ -1,9 +1,10 @@
 /** The proofs that go with a statement: of every receipt that it names, in one file. */
+
+import { requireProof } from '../proofs/verify.ts';
 import type { RpcClient } from '../rpc/client.ts';
 import { proofTextOf } from '../rpc/proof-text.ts';
 import type { ParamsInput, Result } from '../rpc/schema/methods.ts';
 import { WattmeshError } from '../util/errors.ts';
-import { requireProof } from './proof.ts';
 import type { Statement } from './statement-rows.ts';
 
 /** What is to be proven: each trade, each sealed order that cost its deposit, each settlement line; once. */

@@ -1,7 +1,8 @@
 /** Offline proof verification, with the checks of `wattmesh proof verify`. */
-import { requireCertificate } from '../cli/certificate-file.ts';
-import { invalidProof, requireProof } from '../cli/proof.ts';
+
 import { genesisRoot } from '../consensus/genesis.ts';
+import { requireCertificate } from '../proofs/certificate-file.ts';
+import { invalidProof, requireProof } from '../proofs/verify.ts';
 import { genesisFromJson } from '../protocol/genesis-file.ts';
 import { jsonOf } from '../rpc/codec.ts';
 import { proofTextOf } from '../rpc/proof-text.ts';

@@ -5,8 +5,7 @@ import type { ProofSubject } from '../protocol/proof.ts';
 import type { ProofRules, ProvenFact, ProvenFile } from '../protocol/proof-check.ts';
 import { proofTextOf } from '../rpc/proof-text.ts';
 import type { Result } from '../rpc/schema/methods.ts';
-import { kwhText, priceText } from './output.ts';
-import { invalidProof, provenLines, requireProof } from './proof.ts';
+import { invalidProof, requireProof } from './verify.ts';
 
 const FORMAT = 'wattmesh-certificate/1';
 
@@ -101,17 +100,4 @@ export function requireCertificate(
     throw invalidProof('text', 'file', 'differs from the canonical text');
   }
   return { proven, certificate };
-}
-
-/** What a checked file says, in lines for people. */
-export function certificateLines({ proven, certificate }: CheckedCertificate): string[] {
-  const { step, orders, tradedWh, zones } = certificate;
-  const prices = zones.flatMap(({ priceMicroEurPerKwh }, zone) =>
-    priceMicroEurPerKwh === null ? [] : [`${priceText(priceMicroEurPerKwh)} EUR/kWh in zone ${zone}`],
-  );
-  const outcome = prices.length === 0 ? 'nothing traded' : `${kwhText(tradedWh)} kWh at ${prices.join(', ')}`;
-  return [
-    `auction of step ${step}: ${outcome}; this follows from ${orders.length} orders`,
-    ...provenLines(proven),
-  ];
 }

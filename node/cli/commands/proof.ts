@@ -22,12 +22,15 @@ function withExportOptions<T>(y: Argv<T>): Argv<T & ExportOptions> {
 
 /** Asks for a proof, checks it as a stranger would, and writes the file. */
 async function exportProof(args: ExportOptions, asked: ParamsInput<'chain_getProof'>): Promise<void> {
-  const [{ findNode }, { provenLines, requireProof }, { proofTextOf }, { writeText }] = await Promise.all([
-    import('../target.ts'),
-    import('../proof.ts'),
-    import('../../rpc/proof-text.ts'),
-    import('../statement-files.ts'),
-  ]);
+  const [{ findNode }, { provenLines }, { requireProof }, { proofTextOf }, { writeText }] = await Promise.all(
+    [
+      import('../target.ts'),
+      import('../proof.ts'),
+      import('../../proofs/verify.ts'),
+      import('../../rpc/proof-text.ts'),
+      import('../statement-files.ts'),
+    ],
+  );
   const { client } = await findNode(args);
   const text = proofTextOf([await client.call('chain_getProof', { ...asked, headers: args.headers })]);
   const proven = requireProof(text);
@@ -145,10 +148,11 @@ function clearingCommand(y: Argv): Argv {
         .option('out', { type: 'string', describe: 'file to write to (default: stdout)' })
         .example('$0 proof clearing --out clearing.json', 'orders, fills and prices, with their proofs'),
     async (args) => {
-      const [{ findNode }, { certificateLines, certificateText, requireCertificate }, { writeText }] =
+      const [{ findNode }, { certificateLines }, { certificateText, requireCertificate }, { writeText }] =
         await Promise.all([
           import('../target.ts'),
-          import('../certificate-file.ts'),
+          import('../proof.ts'),
+          import('../../proofs/certificate-file.ts'),
           import('../statement-files.ts'),
         ]);
       const { client } = await findNode(args);
@@ -179,14 +183,16 @@ function verifyCommand(y: Argv): Argv {
         .example('$0 proof verify trade.json --genesis genesis.json', 'and of this community'),
     async (args) => {
       const [
-        { proofRules, provenLines, requireProof },
-        { certificateLines, requireCertificate },
+        { certificateLines, provenLines },
+        { proofRules, requireProof },
+        { requireCertificate },
         { genesisRootFrom, readText },
         { jsonOf },
         { installHasher },
       ] = await Promise.all([
         import('../proof.ts'),
-        import('../certificate-file.ts'),
+        import('../../proofs/verify.ts'),
+        import('../../proofs/certificate-file.ts'),
         import('../statement-files.ts'),
         import('../../rpc/codec.ts'),
         import('../../host/hasher.ts'),

@@ -1,6 +1,7 @@
 /** The lab on a bill: each line follows from a receipt, whose branch leads to a block that was worked for. */
+
+import { requireProof } from '../../proofs/verify.ts';
 import { toHex } from '../../util/bytes.ts';
-import { requireProof } from '../proof.ts';
 import { readText } from '../statement-files.ts';
 import type { Attempt, Lesson, Mark } from './interface.ts';
 
