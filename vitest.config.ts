@@ -3,11 +3,11 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** They replace modules or what all modules share, or look at ports that a test beside them might take. */
 const APART = [
-  'node/host/foresight.test.ts',
+  'node/simulation/engine/foresight.test.ts',
   'node/protocol/hashers.test.ts',
   'node/rpc/specification.test.ts',
-  'testnet/launcher.test.ts',
-  'testnet/process-lock.test.ts',
+  'testnet/launcher/launcher.test.ts',
+  'testnet/launcher/process-lock.test.ts',
 ];
 
 /** They start nodes and other programs. */
@@ -61,7 +61,7 @@ export default defineConfig({
       { extends: true, test: { name: 'long', include: [LONG], ...WITH_PROCESSES } },
       { extends: true, test: { name: 'chaos', include: [CHAOS] } },
     ],
-    setupFiles: ['scripts/test-setup.ts'],
+    setupFiles: ['scripts/testing/setup.ts'],
     testTimeout: 120_000,
     hookTimeout: 120_000,
   },

@@ -33,7 +33,7 @@ await build({
 const gateway = join(DIST, 'metering-gateway.mjs');
 await build({
   ...bundleOptions,
-  entryPoints: [join(ROOT, 'node/metering/mqtt/gateway-child.ts')],
+  entryPoints: [join(ROOT, 'node/metering/mqtt/testing/gateway-child.ts')],
   outfile: gateway,
 });
 const { main } = await import(pathToFileURL(outfile).href);

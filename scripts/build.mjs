@@ -33,9 +33,9 @@ const PROGRAMS = {
   library: 'node/library/index.ts',
   'node-main': 'node/host/daemon.ts',
   'miner-worker': 'node/miner/worker.ts',
-  'strategy-worker': 'node/host/strategy-worker.ts',
-  'price-worker': 'node/host/price-worker.ts',
-  'nature-worker': 'node/host/simulation/market-only/nature-worker.ts',
+  'strategy-worker': 'node/services/member/strategy-worker.ts',
+  'price-worker': 'node/services/member/price-worker.ts',
+  'exogenous-worker': 'node/studies/market/exogenous-worker.ts',
 };
 /** In dist/: the licences of the packages that are in the bundles. */
 export const LICENCES = 'THIRD-PARTY-LICENSES.txt';

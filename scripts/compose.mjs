@@ -1,5 +1,5 @@
 /**
- * Writes testnet/compose from a preset: the Compose file with what its services read.
+ * Writes testnet/deploy/compose from a preset: the Compose file with what its services read.
  *
  * Usage: node scripts/compose.mjs [--preset NAME] [--seed N] [--out FOLDER] [--check]
  *
@@ -15,14 +15,14 @@ const { values } = readArguments(import.meta.url, {
   options: {
     preset: { type: 'string', default: 'demo' },
     seed: { type: 'string', default: '42' },
-    out: { type: 'string', default: join(ROOT, 'testnet/compose') },
+    out: { type: 'string', default: join(ROOT, 'testnet/deploy/compose') },
     check: { type: 'boolean', default: false },
   },
 });
 
 const { build } = await import('esbuild');
 const outfile = join(DIST, 'compose.mjs');
-await build({ ...bundleOptions, entryPoints: [join(ROOT, 'testnet/compose/files.ts')], outfile });
+await build({ ...bundleOptions, entryPoints: [join(ROOT, 'testnet/deploy/compose/files.ts')], outfile });
 const { composeFiles } = await import(pathToFileURL(outfile).href);
 
 function textOf(path) {

@@ -8,10 +8,8 @@ import { fileURLToPath } from 'node:url';
 import { EXIT, exitCodeOf } from '../node/cli/exit-codes.ts';
 import { withInterrupt } from '../node/cli/interrupt.ts';
 import { dataFolder } from '../node/config/data-folder.ts';
+import { readJsonFile } from '../node/config/json-file.ts';
 import { NodeKeys } from '../node/config/node-config.ts';
-import { readJsonFile } from '../node/host/files.ts';
-import { calendarNow, meteringSecret } from '../node/host/metering.ts';
-import { readGenesis } from '../node/host/open-chain.ts';
 import { STORED } from '../node/metering/mqtt/reading.ts';
 import { openSpool } from '../node/metering/mqtt/spool.ts';
 import {
@@ -20,14 +18,16 @@ import {
   runKills,
   type Target,
   type Victim,
-} from '../node/metering/mqtt/test-kills.ts';
-import { createMosquitto, MOSQUITTO, type Mosquitto } from '../node/metering/mqtt/test-mosquitto.ts';
+} from '../node/metering/mqtt/testing/kills.ts';
+import { createMosquitto, MOSQUITTO, type Mosquitto } from '../node/metering/mqtt/testing/mosquitto.ts';
 import { accountName } from '../node/protocol/accounts.ts';
+import { readGenesis } from '../node/services/chain/open-chain.ts';
+import { calendarNow, meteringSecret } from '../node/services/member/metering.ts';
+import { initNode } from '../node/services/setup/init.ts';
 import { toHex } from '../node/util/bytes.ts';
 import { createRng } from '../node/util/rng.ts';
-import { freePort } from '../node/util/test-port.ts';
-import { initNode } from '../testnet/init.ts';
-import { type Daemon, startDaemon, until } from '../testnet/test-daemon.ts';
+import { freePort } from '../node/util/testing/port.ts';
+import { type Daemon, startDaemon, until } from '../testnet/testing/daemon.ts';
 
 interface Arguments {
   kills: string;

@@ -1,7 +1,7 @@
 /** The shipped strategies in the market of their tests, over many seeds. */
 import { NEGOTIATION_STRATEGIES } from '../node/agent/negotiation/strategies.ts';
-import { runMarket, STANDARD } from '../node/agent/negotiation/test-market.ts';
-import { summarise } from '../node/market/kpi/statistics.ts';
+import { runMarket, STANDARD } from '../node/agent/negotiation/testing/market.ts';
+import { summarise } from '../node/analytics/kpi/statistics.ts';
 
 function interval(values: readonly number[]): string {
   const { mean, ci95Low, ci95High } = summarise(values);

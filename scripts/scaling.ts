@@ -1,8 +1,8 @@
 /** What runs of testnets of several sizes cost, as rows of one table. */
-import { presetOf } from '../testnet/configured.ts';
-import { staleRateAt } from '../testnet/stale.ts';
-import type { Summary } from '../testnet/summary.ts';
-import type { RoleUsage } from '../testnet/usage.ts';
+import { presetOf } from '../node/community/configured.ts';
+import { staleRateAt } from '../testnet/checks/stale.ts';
+import type { Summary } from '../testnet/checks/summary.ts';
+import type { RoleUsage } from '../testnet/launcher/usage.ts';
 
 interface RoleCosts {
   nodes: number;

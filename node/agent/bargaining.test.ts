@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ASK, BID } from '../market/clearing/interface.ts';
-import { createTestGenesis } from '../market/testing.ts';
+import { createTestGenesis } from '../market/testing/helpers.ts';
 import { MAX_ZONES } from '../protocol/types.ts';
 import { createRng } from '../util/rng.ts';
 import {
@@ -14,9 +14,9 @@ import {
 import type { AgentEffect, ChainNews } from './interface.ts';
 import type { NegotiationStrategy, Partner } from './negotiation/interface.ts';
 import type { Intent } from './negotiation/messages.ts';
-import { scripted } from './negotiation/test-options.ts';
-import { fakeSigner } from './negotiation/test-signer.ts';
-import { QUIET, viewAt } from './test-view.ts';
+import { scripted } from './negotiation/testing/options.ts';
+import { fakeSigner } from './negotiation/testing/signer.ts';
+import { QUIET, viewAt } from './testing/view.ts';
 
 const STEP = 7;
 const START_MS = 1_000_000;

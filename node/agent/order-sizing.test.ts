@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { createTestGenesis } from '../market/testing.ts';
+import { createTestGenesis } from '../market/testing/helpers.ts';
 import type { ChainNews } from './interface.ts';
 import { createOrderSizing, type OrderSizing } from './order-sizing.ts';
-import { QUIET, viewAt } from './test-view.ts';
+import { QUIET, viewAt } from './testing/view.ts';
 
 const GENESIS = createTestGenesis();
 const ACCOUNT = 1;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { createTestGenesis } from '../market/testing.ts';
+import { createTestGenesis } from '../market/testing/helpers.ts';
 import { calendarMs, deliveryStartMs } from '../market/windows.ts';
 import { createOutlook } from './outlook.ts';
-import { viewAt } from './test-view.ts';
+import { viewAt } from './testing/view.ts';
 
 const HOUR_MS = 3_600_000;
 const hourOf = (utcMs: number) => Math.floor(utcMs / HOUR_MS) % 24;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { createTestGenesis } from '../market/testing.ts';
+import { createTestGenesis } from '../market/testing/helpers.ts';
 import type { Beliefs, StepForecast } from './beliefs.ts';
 import { planStep } from './planning.ts';
-import { viewAt } from './test-view.ts';
+import { viewAt } from './testing/view.ts';
 
 const battery = { capacityWh: 5000, powerW: 2500, efficiencyBps: 9000, wearMicroEurPerKwh: 5000 };
 

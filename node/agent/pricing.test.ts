@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { createTestGenesis } from '../market/testing.ts';
+import { createTestGenesis } from '../market/testing/helpers.ts';
 import { createRng } from '../util/rng.ts';
 import { PRICING, rewardedLimit } from './pricing.ts';
-import { viewAt } from './test-view.ts';
+import { viewAt } from './testing/view.ts';
 
 const genesis = createTestGenesis();
 /** The aggregator pays 95 000 and asks 105 000. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createTestGenesis, TEST_POLICY } from '../market/testing.ts';
+import { createTestGenesis, TEST_POLICY } from '../market/testing/helpers.ts';
 import { commitWindow, orderWindow } from '../market/windows.ts';
 import { kindOf, payloadOf } from '../protocol/codec.ts';
 import type { Genesis, TransactionBody } from '../protocol/types.ts';

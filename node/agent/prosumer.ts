@@ -25,8 +25,8 @@ import type {
 import { createOrderSizing, type OrderSizing } from './order-sizing.ts';
 import { type Dispatcher, planStep, type StepPlan } from './planning.ts';
 import type { PricingStrategy } from './pricing.ts';
-import { type PastStep, rehearse } from './rehearsal.ts';
 import type { SizingName } from './sizing.ts';
+import { type PastStep, rehearse } from './warm-up.ts';
 
 /** Round-trip efficiency and ageing that the plan assumes. */
 const EFFICIENCY_BPS = 9000;

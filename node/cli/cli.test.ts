@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { rememberTestnet } from '../../testnet/state.ts';
+import { rememberTestnet } from '../../testnet/launcher/state.ts';
 import { dataFolder } from '../config/data-folder.ts';
 import { NodeConfig, NodeKeys } from '../config/node-config.ts';
 import { checkGenesis } from '../consensus/genesis.ts';

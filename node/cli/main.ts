@@ -1,9 +1,9 @@
 /** The command line: parses, runs one command, turns every outcome into an exit code. */
 import '../util/polyfill.ts';
+import { asPathError } from '../files/path-errors.ts';
 import { completeShortWrites } from '../files/redirected-output.ts';
-import { asPathError } from '../host/path-errors.ts';
+import { nextCommand } from './error-hints.ts';
 import { EXIT, exitCodeOf } from './exit-codes.ts';
-import { nextCommand } from './mistakes.ts';
 import { printError, printNote } from './output.ts';
 import { createParser } from './parser.ts';
 

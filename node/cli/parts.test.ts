@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { WattmeshError } from '../util/errors.ts';
+import { proofRoot } from './commands/proof/verify.ts';
 import { exitCodeOf } from './exit-codes.ts';
 import { errorLines, moneyText, tableLines } from './output.ts';
-import { proofRoot } from './proof.ts';
 
 const failure = (code: string, details: Record<string, unknown> = {}) =>
   new WattmeshError({ code, message: 'cause', remedy: 'remedy', details });

@@ -1,11 +1,11 @@
 /** Finds the node that a command is about. */
 import { resolve } from 'node:path';
-import { requireNode } from '../../testnet/control.ts';
-import { nodeFolder } from '../../testnet/folders.ts';
-import { clientOf } from '../../testnet/rpc.ts';
-import { readRunningFile, readToken } from '../../testnet/running-file.ts';
-import { currentTestnet, findTestnet } from '../../testnet/state.ts';
+import { requireNode } from '../../testnet/launcher/control.ts';
+import { currentTestnet, findTestnet } from '../../testnet/launcher/state.ts';
+import { nodeFolder } from '../../testnet/setup/folders.ts';
+import { readRunningFile, readToken } from '../config/running-file.ts';
 import type { RpcClient } from '../rpc/client.ts';
+import { clientOf } from '../rpc/client-pool.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { checkAddress, type NodeOptions } from './options.ts';
 import { defaultDataDir } from './paths.ts';

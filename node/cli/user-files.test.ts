@@ -2,15 +2,15 @@
 import { truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { readConfig } from '../../testnet/configured.ts';
+import { readConfig } from '../community/configured.ts';
 import { readNodeConfig } from '../config/layers.ts';
 import { parseSeedConfig } from '../config/seed-config.ts';
 import { scratchFile } from '../files/testing/scratch.ts';
-import { isKeystoreFile } from '../host/keys-file.ts';
-import { readGenesis } from '../host/open-chain.ts';
-import { findPassword } from '../host/password.ts';
-import { policyChangeOf } from './policy-simulation.ts';
-import { readText } from './statement-files.ts';
+import { readGenesis } from '../services/chain/open-chain.ts';
+import { isKeystoreFile } from '../services/keys/keys-file.ts';
+import { findPassword } from '../services/keys/password.ts';
+import { policyChangeOf } from './commands/regulator/policy-simulation.ts';
+import { readText } from './document-files.ts';
 
 it.each<[string, string, (path: string) => unknown]>([
   ['--config', 'CONFIG_INVALID', readConfig],

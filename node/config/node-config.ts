@@ -79,12 +79,10 @@ export const NodeConfig = z.strictObject({
   }),
   p2p: z
     .strictObject({
-      host: listenHost
-        .default('127.0.0.1')
-        .meta({
-          description:
-            'Address or name to listen on for peers; 0.0.0.0: all IPv4 addresses; "::": all IPv6 ones.',
-        }),
+      host: listenHost.default('127.0.0.1').meta({
+        description:
+          'Address or name to listen on for peers; 0.0.0.0: all IPv4 addresses; "::": all IPv6 ones.',
+      }),
       port: port.meta({ description: 'TCP port for peers; 0: any free one.' }),
       seeds: z
         .array(z.string().check(withoutUser('give it as /dns4/HOST/tcp/PORT: peers know no passwords')))

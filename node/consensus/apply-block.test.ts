@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ask, balanceOf, bid, cancel, observation, reading } from '../market/testing.ts';
+import { ask, balanceOf, bid, cancel, observation, reading } from '../market/testing/helpers.ts';
 import { decode, encode, transactionId } from '../protocol/codec.ts';
 import { Block, type Transaction } from '../protocol/types.ts';
 import { toHex } from '../util/bytes.ts';
@@ -7,7 +7,7 @@ import { buildBody, checkExecution, type Execution, executeBody, isViolation } f
 import { checkHeader } from './header.ts';
 import { type HeaderNode, marketClockMs } from './header-chain.ts';
 import { signersName } from './signers.ts';
-import { createTestChain, mineBlock, signTransaction } from './testing.ts';
+import { createTestChain, mineBlock, signTransaction } from './testing/helpers.ts';
 
 const chain = createTestChain({ zones: 2 });
 const { rules, genesisNode, genesisState } = chain;

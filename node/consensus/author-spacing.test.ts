@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { admittedSpacing, mayAuthor, spacingOf } from './author-spacing.ts';
 import { latestTimestampMs } from './header.ts';
-import { fakeBranch } from './testing.ts';
+import { fakeBranch } from './testing/helpers.ts';
 
 describe('author spacing by admitted miners', () => {
   it('is a third of them, at least 1', () => {

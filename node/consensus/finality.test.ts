@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { type SignedAgainst, VOICE_REACH } from './conflicts.ts';
 import { createFinality, quorumOf } from './finality.ts';
 import { ancestorAt, commonAncestor, type HeaderNode } from './header-chain.ts';
-import { fakeBranch, fakeNode } from './testing.ts';
+import { fakeBranch, fakeNode } from './testing/helpers.ts';
 
 const cycle = (authors: number, length: number) => Array.from({ length }, (_, i) => i % authors);
 const heights = (tip: HeaderNode, depth = 12, minerCount = 10) => {

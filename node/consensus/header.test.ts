@@ -3,7 +3,7 @@ import { mayAuthor, requiredSpacing } from './author-spacing.ts';
 import { earliestTimestampMs, latestTimestampMs, targetAfter } from './header.ts';
 import { ancestorAt, commonAncestor, type HeaderNode, marketClockMs } from './header-chain.ts';
 import { FLOOR_TARGET, isBelowTarget, minSpacingMs, nextTarget, workOf } from './target.ts';
-import { fakeBranch, fakeNode } from './testing.ts';
+import { fakeBranch, fakeNode } from './testing/helpers.ts';
 
 const T = 2n ** 240n;
 const next = (height: number, target: bigint, elapsedMs: number, spacingMs = 5000) =>

@@ -9,11 +9,11 @@ import {
   reading,
   register,
   regulatorSigner,
-} from '../market/testing.ts';
+} from '../market/testing/helpers.ts';
 import { NETWORK_OPERATOR } from '../protocol/accounts.ts';
 import type { TransactionBody } from '../protocol/types.ts';
 import { checkSignatures } from './apply-block.ts';
-import { createTestChain, signTransaction, type TestChain } from './testing.ts';
+import { createTestChain, signTransaction, type TestChain } from './testing/helpers.ts';
 
 const PROOF = new Uint8Array(32).fill(1);
 const suspension = decree('suspend', { step: 0, sequence: 0 }, { member: 1, untilStep: 9, evidence: PROOF });

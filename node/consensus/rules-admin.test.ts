@@ -6,11 +6,11 @@ import {
   meterSigner,
   register,
   TEST_POLICY,
-} from '../market/testing.ts';
+} from '../market/testing/helpers.ts';
 import { bodyRoot } from '../protocol/codec.ts';
 import type { StateStore } from '../protocol/state-store.ts';
 import type { Member, Policy } from '../protocol/types.ts';
-import { describeRules, type MarketCase, marketRow, type RuleRow } from './testing.ts';
+import { describeRules, type MarketCase, marketRow, type RuleRow } from './testing/helpers.ts';
 
 const NOTHING: Uint8Array = new Uint8Array(32);
 const PROOF: Uint8Array = new Uint8Array(32).fill(1);

@@ -1,8 +1,8 @@
-import { ask, bid, cancel, contract, observation, SALT, sealed } from '../market/testing.ts';
+import { ask, bid, cancel, contract, observation, SALT, sealed } from '../market/testing/helpers.ts';
 import { createBody } from '../protocol/codec.ts';
 import type { StateStore } from '../protocol/state-store.ts';
 import type { Params, TransactionBody } from '../protocol/types.ts';
-import { describeRules, type MarketCase, marketRow, type RuleRow } from './testing.ts';
+import { describeRules, type MarketCase, marketRow, type RuleRow } from './testing/helpers.ts';
 
 // ── Contracts ───────────────────────────────────────────────────────────────────────────────────────────────────────
 

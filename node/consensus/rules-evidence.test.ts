@@ -1,4 +1,4 @@
-import { accountSigner, appeal } from '../market/testing.ts';
+import { accountSigner, appeal } from '../market/testing/helpers.ts';
 import { createBody } from '../protocol/codec.ts';
 import { Conflicts, type HeaderBody, type SignedHeader, type TransactionBody } from '../protocol/types.ts';
 import { checkSignatures } from './apply-block.ts';
@@ -14,7 +14,7 @@ import {
   type RuleRow,
   signHeader,
   signTransaction,
-} from './testing.ts';
+} from './testing/helpers.ts';
 
 const NOTHING: Uint8Array = new Uint8Array(32);
 const PROOF: Uint8Array = new Uint8Array(32).fill(1);

@@ -1,10 +1,10 @@
-import { createTestGenesis } from '../market/testing.ts';
+import { createTestGenesis } from '../market/testing/helpers.ts';
 import type { FactorTables, PredictionParams } from '../protocol/prediction-params.ts';
 import { HOURLY_PREDICTION } from '../protocol/presets/prediction.ts';
 import { NO_TARIFF } from '../protocol/presets/seed-policy.ts';
 import type { Genesis, Params, Tariff } from '../protocol/types.ts';
 import { checkGenesis } from './genesis.ts';
-import { describeRules, type RuleRow } from './testing.ts';
+import { describeRules, type RuleRow } from './testing/helpers.ts';
 
 // ── Genesis ─────────────────────────────────────────────────────────────────────────────────────────────────────────
 

@@ -1,9 +1,9 @@
-import { ask, bid, cancel, observation, reading } from '../market/testing.ts';
+import { ask, bid, cancel, observation, reading } from '../market/testing/helpers.ts';
 import { NETWORK_OPERATOR } from '../protocol/accounts.ts';
 import { createBody } from '../protocol/codec.ts';
 import type { StateStore } from '../protocol/state-store.ts';
 import type { Member, TransactionBody } from '../protocol/types.ts';
-import { describeRules, type MarketCase, marketRow, type RuleRow } from './testing.ts';
+import { describeRules, type MarketCase, marketRow, type RuleRow } from './testing/helpers.ts';
 
 const member = (change: Partial<Member>): MarketCase => ({ community: { member: change } });
 const buy = (energyWh: number, limit = 1, sequence = 0) =>

@@ -10,12 +10,12 @@ import {
   observation,
   reading,
   sealed as sealedPair,
-} from '../market/testing.ts';
+} from '../market/testing/helpers.ts';
 import type { Violation } from '../market/violation.ts';
 import { transactionMessage } from '../protocol/signing.ts';
 import type { Transaction, TransactionBody } from '../protocol/types.ts';
 import type { ChainRules } from './header.ts';
-import { createTestChain, describeRules, type RuleRow, signTransaction } from './testing.ts';
+import { createTestChain, describeRules, type RuleRow, signTransaction } from './testing/helpers.ts';
 
 const chain = createTestChain({ params: { contractQuota: 8 } });
 const { rules, genesisState } = chain;

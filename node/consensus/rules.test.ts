@@ -9,7 +9,7 @@ import {
   decree,
   observation,
   register,
-} from '../market/testing.ts';
+} from '../market/testing/helpers.ts';
 import type { Violation } from '../market/violation.ts';
 import { transactionMessage } from '../protocol/signing.ts';
 import type { Block, Genesis, HeaderBody, Transaction, TransactionBody } from '../protocol/types.ts';
@@ -27,7 +27,7 @@ import {
   type RuleRow,
   signHeader,
   signTransaction,
-} from './testing.ts';
+} from './testing/helpers.ts';
 
 const chain = createTestChain();
 const { rules, genesisNode, genesisState } = chain;

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { emptyReceipts } from '../market/context.ts';
-import { createTestGenesis, testSigner } from '../market/testing.ts';
+import { createTestGenesis, testSigner } from '../market/testing/helpers.ts';
 import { blockId, createBody, decode, encode, kindOf, transactionId } from '../protocol/codec.ts';
 import { genesisFromJson, genesisToJson } from '../protocol/genesis-file.ts';
 import { FACTOR_NAMES, PredictionInputs, Receipts } from '../protocol/receipts.ts';
@@ -28,7 +28,7 @@ import { conflictsAt } from './conflicts.ts';
 import { createGenesisBlock, createGenesisState, genesisRoot } from './genesis.ts';
 import { type HeaderNode, marketClockMs } from './header-chain.ts';
 import { FLOOR_TARGET, nextTarget, workOf } from './target.ts';
-import { fakeNode } from './testing.ts';
+import { fakeNode } from './testing/helpers.ts';
 
 const FOLDER = new URL('../protocol/vectors/', import.meta.url);
 const genesis = createTestGenesis();

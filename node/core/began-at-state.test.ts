@@ -1,10 +1,10 @@
 /** A node that began at a state has none below it: what it does about better branches on either side. */
 import { expect, it } from 'vitest';
 import { createGenesisBlock } from '../consensus/genesis.ts';
-import { createTestChain, mineBlock } from '../consensus/testing.ts';
-import { beginningOf, restoreChain } from '../host/restore.ts';
+import { createTestChain, mineBlock } from '../consensus/testing/helpers.ts';
 import { announce, BlockAnnouncement } from '../protocol/announcement.ts';
 import { encode } from '../protocol/codec.ts';
+import { beginningOf, restoreChain } from '../services/chain/restore.ts';
 import { createRng } from '../util/rng.ts';
 import type { Effect } from './events.ts';
 import { type Core, createCore } from './node.ts';

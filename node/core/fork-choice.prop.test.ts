@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Execution } from '../consensus/apply-block.ts';
 import { createFinality } from '../consensus/finality.ts';
 import { ancestorAt, commonAncestor, type HeaderNode } from '../consensus/header-chain.ts';
-import { fakeNode } from '../consensus/testing.ts';
+import { fakeNode } from '../consensus/testing/helpers.ts';
 import type { Block } from '../protocol/types.ts';
 import {
   addNode,

@@ -1,10 +1,8 @@
 /** What the owner of a transaction hears whose block has left the chain. */
 import { describe, expect, it } from 'vitest';
 import { createGenesisBlock } from '../consensus/genesis.ts';
-import { createTestChain, mineBlock, signTransaction } from '../consensus/testing.ts';
-import { createHistory } from '../host/history.ts';
-import { beginningOf, restoreChain } from '../host/restore.ts';
-import { accountSigner, ask } from '../market/testing.ts';
+import { createTestChain, mineBlock, signTransaction } from '../consensus/testing/helpers.ts';
+import { accountSigner, ask } from '../market/testing/helpers.ts';
 import { orderWindow } from '../market/windows.ts';
 import { announce, BlockAnnouncement } from '../protocol/announcement.ts';
 import { encode, transactionIdHex } from '../protocol/codec.ts';
@@ -12,6 +10,8 @@ import { FollowAnswer } from '../protocol/follow-wire.ts';
 import { State } from '../protocol/state.ts';
 import { tellState } from '../protocol/state-parts.ts';
 import type { Transaction } from '../protocol/types.ts';
+import { createHistory } from '../services/chain/history.ts';
+import { beginningOf, restoreChain } from '../services/chain/restore.ts';
 import { createRng } from '../util/rng.ts';
 import type { Effect } from './events.ts';
 import { ownTransactions, toldBlock } from './light/answer.ts';

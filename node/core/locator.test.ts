@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { HeaderNode } from '../consensus/header-chain.ts';
-import { fakeBranch, fakeNode } from '../consensus/testing.ts';
+import { fakeBranch, fakeNode } from '../consensus/testing/helpers.ts';
 import { MAX_FOLLOWED } from '../protocol/follow-wire.ts';
 import { toHex } from '../util/bytes.ts';
 import { blocksAfter } from './light/answer.ts';

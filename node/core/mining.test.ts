@@ -2,11 +2,11 @@
 import { describe, expect, it } from 'vitest';
 import { createGenesisBlock } from '../consensus/genesis.ts';
 import { earliestTimestampMs, latestTimestampMs } from '../consensus/header.ts';
-import { createTestChain, mineBlock } from '../consensus/testing.ts';
-import { beginningOf, restoreChain } from '../host/restore.ts';
-import { accountSigner } from '../market/testing.ts';
+import { createTestChain, mineBlock } from '../consensus/testing/helpers.ts';
+import { accountSigner } from '../market/testing/helpers.ts';
 import { decode, encode } from '../protocol/codec.ts';
 import { Status } from '../protocol/wire.ts';
+import { beginningOf, restoreChain } from '../services/chain/restore.ts';
 import { createRng } from '../util/rng.ts';
 import type { Effect } from './events.ts';
 import { createCore } from './node.ts';

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import type { Execution } from '../consensus/apply-block.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
-import { createTestChain, mineBlock, signTransaction } from '../consensus/testing.ts';
-import { loadVerifier, signerFromSeed } from '../host/crypto.ts';
-import { installHasher } from '../host/hasher.ts';
-import { createSimCommunity } from '../host/simulation/community.ts';
-import { GOOD_LINKS } from '../host/simulation/network.ts';
-import { claimedWork } from '../host/simulation/work.ts';
-import type { Adversary } from '../host/simulation/world.ts';
-import { createSimulation } from '../host/simulation.ts';
-import { bid } from '../market/testing.ts';
+import { createTestChain, mineBlock, signTransaction } from '../consensus/testing/helpers.ts';
+import { loadVerifier, signerFromSeed } from '../crypto/ed25519.ts';
+import { installHasher } from '../crypto/hasher.ts';
+import { bid } from '../market/testing/helpers.ts';
 import { transactionIdHex } from '../protocol/codec.ts';
 import type { Transaction } from '../protocol/types.ts';
+import { createSimCommunity } from '../simulation/engine/community.ts';
+import { GOOD_LINKS } from '../simulation/engine/network.ts';
+import { createSimulation } from '../simulation/engine/simulation.ts';
+import { claimedWork } from '../simulation/engine/work.ts';
+import type { Adversary } from '../simulation/engine/world.ts';
 import type { PendingTransaction } from './mempool.ts';
 import { createOmissions, type Omissions } from './omissions.ts';
 

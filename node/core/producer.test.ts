@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { speaksFor } from '../consensus/conflicts.ts';
 import { type HeaderNode, linkHeader } from '../consensus/header-chain.ts';
-import { createTestChain, fakeBranch, fakeNode } from '../consensus/testing.ts';
-import { accountSigner } from '../market/testing.ts';
+import { createTestChain, fakeBranch, fakeNode } from '../consensus/testing/helpers.ts';
+import { accountSigner } from '../market/testing/helpers.ts';
 import { toHex } from '../util/bytes.ts';
 import { MAX_REORG_DEPTH } from './block-tree.ts';
 import type { Chain } from './chain.ts';

@@ -1,7 +1,7 @@
 /** Which states stay, and where a restart begins. */
 import { expect, it } from 'vitest';
 import type { HeaderNode } from '../consensus/header-chain.ts';
-import { fakeNode } from '../consensus/testing.ts';
+import { fakeNode } from '../consensus/testing/helpers.ts';
 import { MAX_REORG_DEPTH } from './block-tree.ts';
 import type { Chain } from './chain.ts';
 import { createSnapshots, SNAPSHOT_INTERVAL } from './snapshots.ts';

@@ -1,8 +1,8 @@
 /** Whom a node asks for its status, and when. */
 import { describe, expect, it } from 'vitest';
 import { createGenesisBlock } from '../consensus/genesis.ts';
-import { createTestChain } from '../consensus/testing.ts';
-import { beginningOf, restoreChain } from '../host/restore.ts';
+import { createTestChain } from '../consensus/testing/helpers.ts';
+import { beginningOf, restoreChain } from '../services/chain/restore.ts';
 import { createRng } from '../util/rng.ts';
 import type { CoreEvent } from './events.ts';
 import { createCore } from './node.ts';

@@ -1,7 +1,7 @@
 import { afterEach, expect, it } from 'vitest';
 import type { NodeConfig } from '../config/node-config.ts';
 import { generateIdentity } from '../p2p/identity.ts';
-import { createTestCluster, until } from '../p2p/test-nodes.ts';
+import { createTestCluster, until } from '../p2p/testing/nodes.ts';
 import { admissionOf } from './admission.ts';
 
 const cluster = createTestCluster();

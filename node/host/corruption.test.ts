@@ -1,13 +1,13 @@
 /** Random damage to real LevelDB files: none of it is believed. */
 import { rm } from 'node:fs/promises';
 import { beforeAll, expect, it } from 'vitest';
+import { installHasher } from '../crypto/hasher.ts';
 import { blockKey, receiptsKey } from '../storage/layout.ts';
 import { openLevelStore } from '../storage/level-store.ts';
 import { equalBytes } from '../util/bytes.ts';
-import { installHasher } from './hasher.ts';
-import { corruptAtRandom, createSpecimen, type Trial, tryCorruption } from './test-corruption.ts';
-import { type Life, recordLife } from './test-crash-world.ts';
-import { SILENT } from './test-node.ts';
+import { corruptAtRandom, createSpecimen, type Trial, tryCorruption } from './testing/corruption.ts';
+import { type Life, recordLife } from './testing/crash-world.ts';
+import { SILENT } from './testing/node.ts';
 
 /** `WATTMESH_CORRUPTIONS=1000` for the long run, which prints its figures. */
 const ASKED = process.env.WATTMESH_CORRUPTIONS;

@@ -1,16 +1,16 @@
 /** Every moment at which a node can lose its power, and what its next start makes of what the disk kept. */
 import { beforeAll, describe, expect, it } from 'vitest';
+import { installHasher } from '../crypto/hasher.ts';
 import { blockId, encode } from '../protocol/codec.ts';
 import { Block } from '../protocol/types.ts';
+import { type OpenChain, readChain } from '../services/chain/open-chain.ts';
+import { type CrashMode, createSimDisk, type SimDisk } from '../simulation/engine/disk.ts';
 import type { Store } from '../storage/interface.ts';
 import { authoredKey, blockKey } from '../storage/layout.ts';
 import { fromHex, toHex } from '../util/bytes.ts';
 import { createRng, deriveSeed, type Rng } from '../util/rng.ts';
-import { installHasher } from './hasher.ts';
-import { type OpenChain, readChain } from './open-chain.ts';
-import { type CrashMode, createSimDisk, type SimDisk } from './simulation/disk.ts';
-import { type Boundary, type Life, recordLife } from './test-crash-world.ts';
-import { createTestPeer, startTestNode, until } from './test-node.ts';
+import { type Boundary, type Life, recordLife } from './testing/crash-world.ts';
+import { createTestPeer, startTestNode, until } from './testing/node.ts';
 
 const MODES: readonly CrashMode[] = ['prefix', 'subset', 'torn'];
 /** Every mode at every boundary of a longer life, where asked for; otherwise one mode at each, in turn. */

@@ -5,9 +5,9 @@
 import '../util/polyfill.ts';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { asPathError } from '../files/path-errors.ts';
 import { isEndedLink } from '../p2p/stream-errors.ts';
 import { WattmeshError } from '../util/errors.ts';
-import { asPathError } from './path-errors.ts';
 import { type RunningNode, startNode } from './real.ts';
 
 /** Exit codes of the daemon; the command line documents them. */

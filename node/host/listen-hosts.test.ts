@@ -4,11 +4,11 @@ import { listenHost } from '../config/fields.ts';
 import { startBroker } from '../metering/mqtt/broker.ts';
 import { connect } from '../metering/mqtt/connection.ts';
 import { brokerPassword } from '../metering/mqtt/credentials.ts';
-import { silentLog as log } from '../metering/mqtt/testing.ts';
+import { silentLog as log } from '../metering/mqtt/testing/helpers.ts';
 import { listenAddress } from '../p2p/listen-address.ts';
-import { createTestCluster, until } from '../p2p/test-nodes.ts';
+import { createTestCluster, until } from '../p2p/testing/nodes.ts';
 import { createRpcClient } from '../rpc/client.ts';
-import { startTestServer } from '../rpc/test-server.ts';
+import { startTestServer } from '../rpc/testing/server.ts';
 import { listenerUrl } from '../util/hosts.ts';
 
 const hasIpv6 = Object.values(networkInterfaces())

@@ -9,8 +9,8 @@ import type { Network } from '../p2p/interface.ts';
 import { encode, encodeOnce } from '../protocol/codec.ts';
 import { Block, HeaderBody, type Transaction } from '../protocol/types.ts';
 import { BlocksAnswer, MAX_ANSWER_BYTES, type Protocol } from '../protocol/wire.ts';
+import type { ChainStore } from '../services/chain/chain-store.ts';
 import type { WattmeshError } from '../util/errors.ts';
-import type { ChainStore } from './chain-store.ts';
 
 /** Largest answer that is read from a peer, its framing included. */
 export const MAX_RESPONSE_BYTES = MAX_ANSWER_BYTES + 65_536;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { AUCTION_RULES } from './clearing/auction.ts';
-import { ask, bid, createTestGenesis, createTestMarket, createTestState } from './testing.ts';
+import { ask, bid, createTestGenesis, createTestMarket, createTestState } from './testing/helpers.ts';
 
 const orders = [
   bid({ step: 0, account: 0, energyWh: 700, limit: 120_000 }),

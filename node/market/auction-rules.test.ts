@@ -15,7 +15,7 @@ import {
   reading,
   type TestCommunity,
   type TestMarket,
-} from './testing.ts';
+} from './testing/helpers.ts';
 
 const [KDA, PAIRWISE, TRADE_REDUCTION, MID_MARKET] = [0, 1, 2, 3];
 const POSTED = 255;

@@ -1,7 +1,7 @@
 /**
  * Bad input to the market, under every clearing rule: a clear outcome, and books that balance. A counterparty that
  * never answers is tested with the negotiator and between processes (`agent/negotiation/negotiator.test.ts`,
- * `testnet/negotiation.long.test.ts`), a strategy that throws or hangs with its thread (`host/strategy-file.test.ts`).
+ * `testnet/e2e/negotiation.long.test.ts`), a strategy that throws or hangs with its thread (`services/member/strategy-file.test.ts`).
  */
 import { describe, expect, it } from 'vitest';
 import type { TransactionBody } from '../protocol/types.ts';
@@ -16,7 +16,7 @@ import {
   observation,
   reading,
   type TestMarket,
-} from './testing.ts';
+} from './testing/helpers.ts';
 import { connectionLimitWh } from './windows.ts';
 
 const MEMBERS = 6;

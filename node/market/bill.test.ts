@@ -11,7 +11,7 @@ import {
   EUR,
   reading,
   type TestMarket,
-} from './testing.ts';
+} from './testing/helpers.ts';
 
 /**
  * From 8 to 19 on working days energy costs 0.15 EUR/kWh, else 0.10; network charge 0.04 and levies 0.03 on top, and

@@ -14,7 +14,7 @@ import {
   type TestAccount,
   type TestCommunity,
   type TestMarket,
-} from './testing.ts';
+} from './testing/helpers.ts';
 
 function marketOf(given: TestCommunity = {}, account: TestAccount = {}): TestMarket {
   const genesis = createTestGenesis({ members: 4, miners: 1, ...given });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { NETWORK_OPERATOR } from '../protocol/accounts.ts';
-import { createTestGenesis, createTestMarket, reading, type TestMarket } from './testing.ts';
+import { createTestGenesis, createTestMarket, reading, type TestMarket } from './testing/helpers.ts';
 
 type Flow = readonly [importWh: number, exportWh: number];
 

@@ -17,7 +17,7 @@ import {
   createTestState,
   reading,
   type TestCommunity,
-} from './testing.ts';
+} from './testing/helpers.ts';
 
 /** A community of copies of one member: signatures play no part here. */
 function crowd(members: number, given: TestCommunity = {}): Genesis {

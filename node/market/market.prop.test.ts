@@ -17,7 +17,7 @@ import {
   observation,
   reading,
   type TestMarket,
-} from './testing.ts';
+} from './testing/helpers.ts';
 
 const MEMBERS = 5;
 const STEPS = 4;

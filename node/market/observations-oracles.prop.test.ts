@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MAX_TEMPERATURE_CENTI_C, MAX_WHOLESALE_MICRO_EUR_PER_KWH } from './observations.ts';
-import { bid, createTestGenesis, createTestMarket, observation } from './testing.ts';
+import { bid, createTestGenesis, createTestMarket, observation } from './testing/helpers.ts';
 
 const genesis = createTestGenesis({ members: 2, miners: 2, oracles: 5 });
 

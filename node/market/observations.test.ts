@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { lastObserved, lowerMedian } from './observations.ts';
-import { bid, createTestGenesis, createTestMarket, observation } from './testing.ts';
+import { bid, createTestGenesis, createTestMarket, observation } from './testing/helpers.ts';
 
 const genesis = createTestGenesis({ members: 2, miners: 2, oracles: 5 });
 

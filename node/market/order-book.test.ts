@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Genesis } from '../protocol/types.ts';
 import { AUCTION_RULES } from './clearing/auction.ts';
 import { ASK, BID } from './clearing/interface.ts';
-import { bookOf, termsOf } from './clearing/test-markets.ts';
+import { bookOf, termsOf } from './clearing/testing/markets.ts';
 import { callAuction } from './order-book.ts';
 
 const terms = { ...termsOf({ fees: [0], gridBuy: 200, gridSell: 100 }) };

@@ -8,7 +8,7 @@ import {
   observation,
   reading,
   type TestMarket,
-} from './testing.ts';
+} from './testing/helpers.ts';
 
 const marketOf = (): TestMarket => createTestMarket(createTestGenesis({ members: 3, miners: 1 }));
 const progress = (market: TestMarket) => {

@@ -14,7 +14,7 @@ import {
   type TestAccount,
   type TestCommunity,
   type TestMarket,
-} from './testing.ts';
+} from './testing/helpers.ts';
 
 const buys = (trades: readonly Trade[]) => trades.filter(({ kind }) => TRADE_KINDS[kind] === 'GRID_BUY');
 const sells = (trades: readonly Trade[]) => trades.filter(({ kind }) => TRADE_KINDS[kind] === 'GRID_SELL');

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { NO_TARIFF } from '../protocol/presets/seed-policy.ts';
 import type { Tariff } from '../protocol/types.ts';
 import { retailMicroEurPerKwh, stepPrices } from './tariff.ts';
-import { createTestGenesis, TEST_POLICY } from './testing.ts';
+import { createTestGenesis, TEST_POLICY } from './testing/helpers.ts';
 
 const MONDAY = 1;
 const WORKDAYS = 31;

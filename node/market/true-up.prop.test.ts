@@ -9,7 +9,7 @@ import {
   createTestState,
   observation,
   reading,
-} from './testing.ts';
+} from './testing/helpers.ts';
 
 const STEPS = 5;
 

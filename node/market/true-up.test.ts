@@ -11,7 +11,7 @@ import {
   type TestAccount,
   type TestCommunity,
   type TestMarket,
-} from './testing.ts';
+} from './testing/helpers.ts';
 
 /** Member 0 usually imports 500 Wh in every hour; prices are what the oracles say, 10 % about. */
 function marketOf(given: TestCommunity = {}, account: TestAccount = {}): TestMarket {

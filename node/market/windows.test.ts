@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createTestGenesis } from './testing.ts';
+import { createTestGenesis } from './testing/helpers.ts';
 import {
   calendarMs,
   connectionLimitWh,

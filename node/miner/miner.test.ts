@@ -5,8 +5,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import { bigintFromBytes } from '../util/bytes.ts';
 import type { WattmeshError } from '../util/errors.ts';
 import { createMiner, type FoundNonce, type Miner, type MinerOptions, type MiningJob } from './miner.ts';
+import { bundleMiner, type TestBundle } from './testing/worker-bundle.ts';
 import { MAX_SLICE_MS } from './token-bucket.ts';
-import { bundleMiner, type TestBundle } from './worker-bundle.ts';
 
 const FLOOR = 2n ** 244n - 1n;
 const CERTAIN = 2n ** 256n - 1n;

@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { fetchGenesis } from './fetch-genesis.ts';
 import { GENESIS_PROTOCOL_ID, MAX_GENESIS_BYTES } from './genesis-protocol.ts';
-import { bytesOf, createTestCluster, until } from './test-nodes.ts';
+import { bytesOf, createTestCluster, until } from './testing/nodes.ts';
 
 const cluster = createTestCluster();
 const servers: Server[] = [];

@@ -1,7 +1,7 @@
 /** Faults on real connections over loopback. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { type LinkRule, policyOf } from './link-rules.ts';
-import { bytesOf, createTestCluster, type TestNode, until } from './test-nodes.ts';
+import { bytesOf, createTestCluster, type TestNode, until } from './testing/nodes.ts';
 
 const cluster = createTestCluster();
 afterEach(() => cluster.stopAll());

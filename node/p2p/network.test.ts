@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { generateIdentity, identityFromBytes } from './identity.ts';
 import type { LinkPolicy } from './interface.ts';
-import { bytesOf, createTestCluster, MAX_TEST_BYTES, type TestNode, until } from './test-nodes.ts';
+import { bytesOf, createTestCluster, MAX_TEST_BYTES, type TestNode, until } from './testing/nodes.ts';
 
 const cluster = createTestCluster();
 afterEach(() => cluster.stopAll());

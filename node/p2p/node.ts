@@ -6,6 +6,7 @@ import type { ConnectionGater, Libp2p } from '@libp2p/interface';
 import type { Ping } from '@libp2p/ping';
 import { ping } from '@libp2p/ping';
 import { createLibp2p } from 'libp2p';
+import { thriftyYamux } from './batched-window-updates.ts';
 import type { LinkFaults } from './faulty-transport.ts';
 import type { GossipRouter } from './gossip.ts';
 import { gossipService } from './gossip.ts';
@@ -13,7 +14,6 @@ import { decodePrivateKey } from './identity.ts';
 import type { Names } from './names.ts';
 import type { Penalties } from './penalties.ts';
 import type { Settings } from './settings.ts';
-import { thriftyYamux } from './thrifty-yamux.ts';
 import type { TrafficCounter } from './traffic.ts';
 import { watchedTcp } from './watched-tcp.ts';
 

@@ -5,7 +5,7 @@ import { generateIdentity } from './identity.ts';
 import type { Links } from './links.ts';
 import type { Node } from './node.ts';
 import { reach } from './reach.ts';
-import { bytesOf, createTestCluster, until } from './test-nodes.ts';
+import { bytesOf, createTestCluster, until } from './testing/nodes.ts';
 
 const { peerId: PEER } = await generateIdentity();
 const { peerId: STRANGER } = await generateIdentity();

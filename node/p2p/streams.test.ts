@@ -2,7 +2,7 @@ import type { Connection } from '@libp2p/interface';
 import { afterEach, describe, expect, it } from 'vitest';
 import { concatBytes } from '../util/bytes.ts';
 import { encodeLength } from './frames.ts';
-import { bytesOf, createTestCluster, type TestNode, type TestOptions, until } from './test-nodes.ts';
+import { bytesOf, createTestCluster, type TestNode, type TestOptions, until } from './testing/nodes.ts';
 
 const cluster = createTestCluster();
 afterEach(() => cluster.stopAll());

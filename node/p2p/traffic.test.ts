@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { bytesOf, createTestCluster, until } from './test-nodes.ts';
+import { bytesOf, createTestCluster, until } from './testing/nodes.ts';
 
 const cluster = createTestCluster();
 afterEach(() => cluster.stopAll());

@@ -1,6 +1,6 @@
 /** Offline verification of proof files, for the command line and the library. */
 import { FLOOR_TARGET, isBelowTarget } from '../consensus/target.ts';
-import { loadVerifier } from '../host/crypto.ts';
+import { loadVerifier } from '../crypto/ed25519.ts';
 import { checkProofText, type ProofRules, type ProvenFile } from '../protocol/proof-check.ts';
 import { toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';

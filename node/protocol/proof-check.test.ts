@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { isBelowTarget } from '../consensus/target.ts';
-import { createTestChain, mineBlock, signTransaction } from '../consensus/testing.ts';
-import { installHasher } from '../host/hasher.ts';
-import { ask, balanceOf, bid, decree, reading, testVerifier } from '../market/testing.ts';
+import { createTestChain, mineBlock, signTransaction } from '../consensus/testing/helpers.ts';
+import { installHasher } from '../crypto/hasher.ts';
+import { ask, balanceOf, bid, decree, reading, testVerifier } from '../market/testing/helpers.ts';
 import { equalBytes, toHex } from '../util/bytes.ts';
 import { FUND, SYSTEM_ACCOUNT_BASE } from './accounts.ts';
 import { encode, transactionId } from './codec.ts';

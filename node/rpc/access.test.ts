@@ -2,7 +2,15 @@ import { chmod, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { createRpcServer } from './server.ts';
-import { callBody, http, plainOptions, raw, rpc, startTestServer, temporaryFolder } from './test-server.ts';
+import {
+  callBody,
+  http,
+  plainOptions,
+  raw,
+  rpc,
+  startTestServer,
+  temporaryFolder,
+} from './testing/server.ts';
 
 const info = callBody('chain_getInfo');
 

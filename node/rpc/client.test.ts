@@ -4,7 +4,7 @@ import { describe, expect, expectTypeOf, it, onTestFinished, vi } from 'vitest';
 import { createRpcClient, type RpcClientOptions } from './client.ts';
 import { notFound } from './errors.ts';
 import { SAMPLE_SUMMARY } from './schema/samples.ts';
-import { exampleHandlers, startTestServer } from './test-server.ts';
+import { exampleHandlers, startTestServer } from './testing/server.ts';
 
 function client(options: RpcClientOptions) {
   const made = createRpcClient(options);

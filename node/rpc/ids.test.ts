@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { parseBody, responseId } from './body.ts';
 import { DEFAULT_LIMITS } from './limits.ts';
-import { http, startTestServer } from './test-server.ts';
+import { http, startTestServer } from './testing/server.ts';
 
 const idsOf = (text: string) => parseBody(text, DEFAULT_LIMITS).entries.map(responseId);
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { openRpcDocument } from './open-rpc.ts';
 import { METHOD_NAMES } from './schema/methods.ts';
-import { rpc, startTestServer } from './test-server.ts';
+import { rpc, startTestServer } from './testing/server.ts';
 
 /** Every `$ref` in a document. */
 function references(value: unknown): string[] {

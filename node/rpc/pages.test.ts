@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { PAGE_NAMES } from './page-names.ts';
-import { http, startTestServer } from './test-server.ts';
+import { http, startTestServer } from './testing/server.ts';
 
 const folders: string[] = [];
 afterEach(() => {

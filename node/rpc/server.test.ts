@@ -4,7 +4,15 @@ import { describe, expect, it, vi } from 'vitest';
 import { WattmeshError } from '../util/errors.ts';
 import { notFound, rejected } from './errors.ts';
 import { createRpcServer } from './server.ts';
-import { callBody, exampleHandlers, http, plainOptions, raw, rpc, startTestServer } from './test-server.ts';
+import {
+  callBody,
+  exampleHandlers,
+  http,
+  plainOptions,
+  raw,
+  rpc,
+  startTestServer,
+} from './testing/server.ts';
 
 const info = callBody('chain_getInfo');
 

@@ -1,6 +1,6 @@
 /** The examples of the JSON-RPC 2.0 specification, section 7, over a real socket. */
 import { describe, expect, it, vi } from 'vitest';
-import { http, startTestServer } from './test-server.ts';
+import { http, startTestServer } from './testing/server.ts';
 
 vi.mock('./schema/methods.ts', async () => {
   const z = await import('zod');

@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { SAMPLE_STEP } from './schema/market.ts';
 import { SAMPLE_SUMMARY } from './schema/samples.ts';
-import { callBody, exampleHandlers, startTestServer } from './test-server.ts';
+import { callBody, exampleHandlers, startTestServer } from './testing/server.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: tests look into messages of any shape
 type Message = any;
@@ -143,7 +143,7 @@ describe('WebSocket', () => {
 describe('subscriptions', () => {
   it('are refused over HTTP', async () => {
     const { url } = await startTestServer();
-    const { rpc } = await import('./test-server.ts');
+    const { rpc } = await import('./testing/server.ts');
     const { error } = await rpc(url, callBody('sub_subscribe', { topic: 'newBlock' }));
     expect(error).toMatchObject({ code: -32006, data: { reason: 'RPC_WEBSOCKET_ONLY' } });
   });

@@ -8,7 +8,7 @@ import { decodeCommit, encodeCommit } from './commit.ts';
 import type { Store } from './interface.ts';
 import { addressesKey, blockKey, receiptsKey, tipKey } from './layout.ts';
 import type { LevelStore } from './level-store.ts';
-import { openForTest, withFolder } from './test-folder.ts';
+import { openForTest, withFolder } from './testing/folder.ts';
 
 const BLOCKS = 60;
 

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { compareBytes } from '../util/bytes.ts';
 import type { Store } from './interface.ts';
-import { buildStoreChild, startStoreChild } from './store-child.ts';
-import { openForTest, withFolder } from './test-folder.ts';
+import { openForTest, withFolder } from './testing/folder.ts';
+import { buildStoreChild, startStoreChild } from './testing/store-child.ts';
 
 const HOLD = `await print('ready'); setInterval(() => {}, 1000);`;
 // Batch n puts the same value n under every key of 0..19, and moves key 20+n: all or nothing must show.

@@ -5,7 +5,7 @@ import { compareBytes } from '../util/bytes.ts';
 import type { Store } from './interface.ts';
 import { blockKey, familyRange, metaKey } from './layout.ts';
 import { checkTable } from './table-check.ts';
-import { openForTest, withFolder, withRawLevel } from './test-folder.ts';
+import { openForTest, withFolder, withRawLevel } from './testing/folder.ts';
 import { verifyRecords } from './verify.ts';
 
 const BLOCKS = 40;

@@ -3,8 +3,7 @@ import { basename, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { equalBytes } from '../util/bytes.ts';
 import { blockKey, tipKey } from './layout.ts';
-import { buildStoreChild, startStoreChild } from './store-child.ts';
-import { openForTest, withFolder, withRawLevel } from './test-folder.ts';
+import { openForTest, withFolder, withRawLevel } from './testing/folder.ts';
 import {
   flipMiddleBit,
   LOG,
@@ -13,6 +12,7 @@ import {
   repairInPlace,
   TABLE,
 } from './testing/level-damage.ts';
+import { buildStoreChild, startStoreChild } from './testing/store-child.ts';
 
 const BLOCKS = 200;
 const key = (height: number) => blockKey(height, new Uint8Array(32).fill(height));

@@ -1,8 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describeStoreContract } from './store-contract.ts';
-import { openForTest, withRawLevel } from './test-folder.ts';
+import { openForTest, withRawLevel } from './testing/folder.ts';
+import { describeStoreContract } from './testing/store-contract.ts';
 
 describeStoreContract('level', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'wattmesh-store-'));

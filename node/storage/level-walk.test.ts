@@ -1,7 +1,7 @@
 import { open } from 'node:fs/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { writeBatch } from './level-walk.ts';
-import { withFolder, withRawLevel } from './test-folder.ts';
+import { withFolder, withRawLevel } from './testing/folder.ts';
 
 it.each([
   ['darwin', true, 1],

@@ -1,6 +1,6 @@
 import { fromHex, toHex } from '../util/bytes.ts';
 import { createMemoryStore } from './memory-store.ts';
-import { describeStoreContract } from './store-contract.ts';
+import { describeStoreContract } from './testing/store-contract.ts';
 
 describeStoreContract('memory', async () => {
   const records = new Map<string, Uint8Array>();

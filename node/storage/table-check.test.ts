@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { compareBytes } from '../util/bytes.ts';
 import { checkTable, crc32c } from './table-check.ts';
-import { openForTest, withFolder } from './test-folder.ts';
+import { openForTest, withFolder } from './testing/folder.ts';
 import { repairInPlace } from './testing/level-damage.ts';
 
 async function makeTable(dir: string, records: number, compressed = false): Promise<Uint8Array> {

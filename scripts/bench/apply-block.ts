@@ -1,11 +1,11 @@
 /** Execution of a block of 500 orders over 1 000 accounts, with signatures known and unknown. */
 import { executeBody, isViolation } from '../../node/consensus/apply-block.ts';
 import { createGenesisState, genesisRoot } from '../../node/consensus/genesis.ts';
-import { loadVerifier, signerFromSeed } from '../../node/host/crypto.ts';
-import { createSimCommunity } from '../../node/host/simulation/community.ts';
+import { loadVerifier, signerFromSeed } from '../../node/crypto/ed25519.ts';
 import { createBody, transactionId } from '../../node/protocol/codec.ts';
 import { transactionMessage } from '../../node/protocol/signing.ts';
 import { type Transaction, Transactions } from '../../node/protocol/types.ts';
+import { createSimCommunity } from '../../node/simulation/engine/community.ts';
 import { assert } from '../../node/util/errors.ts';
 import { type Benchmark, collectGarbage, cpuTimeMs, median, round } from './interface.ts';
 

@@ -9,10 +9,8 @@ import { targetAfter } from '../../node/consensus/header.ts';
 import { type HeaderNode, linkHeader, marketClockMs } from '../../node/consensus/header-chain.ts';
 import type { PersistBatch } from '../../node/core/events.ts';
 import { SNAPSHOT_INTERVAL } from '../../node/core/snapshots.ts';
-import { createChainStore } from '../../node/host/chain-store.ts';
-import { loadVerifier, signerFromSeed } from '../../node/host/crypto.ts';
-import { installHasher } from '../../node/host/hasher.ts';
-import { createSimCommunity, type SimCommunity } from '../../node/host/simulation/community.ts';
+import { loadVerifier, signerFromSeed } from '../../node/crypto/ed25519.ts';
+import { installHasher } from '../../node/crypto/hasher.ts';
 import { openSteps, stepAt } from '../../node/market/windows.ts';
 import { loadBatchHasher } from '../../node/miner/native-hash.ts';
 import { createSearcher, type Searcher } from '../../node/miner/search.ts';
@@ -28,10 +26,12 @@ import {
   type Transaction,
   type TransactionBody,
 } from '../../node/protocol/types.ts';
+import { createChainStore } from '../../node/services/chain/chain-store.ts';
+import { createSimCommunity, type SimCommunity } from '../../node/simulation/engine/community.ts';
 import { openLevelStore } from '../../node/storage/level-store.ts';
 import { bytesFromBigint, toHex } from '../../node/util/bytes.ts';
 import { createRng, deriveSeed, type Rng } from '../../node/util/rng.ts';
-import { writeNodeFolder } from '../../testnet/folders.ts';
+import { writeNodeFolder } from '../../testnet/setup/folders.ts';
 
 export interface ChainSize {
   readonly members: number;

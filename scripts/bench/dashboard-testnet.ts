@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Browser, Page } from 'playwright-core';
-import { findBrowser, launchBrowser, openPage } from '../../testnet/dashboard/browser.ts';
-import { nodeFolder } from '../../testnet/folders.ts';
-import { callOf } from '../../testnet/rpc.ts';
-import { readRunningFile } from '../../testnet/running-file.ts';
-import { until, wattmesh } from '../../testnet/test-daemon.ts';
+import { readRunningFile } from '../../node/config/running-file.ts';
+import { callOf } from '../../node/rpc/client-pool.ts';
+import { nodeFolder } from '../../testnet/setup/folders.ts';
+import { findBrowser, launchBrowser, openPage } from '../../testnet/testing/browser.ts';
+import { until, wattmesh } from '../../testnet/testing/daemon.ts';
 import { type Benchmark, round } from './interface.ts';
 
 /** The first node of a testnet serves the pages; these are killed one after the other. */

@@ -1,9 +1,9 @@
 /** What requests from outside do to mining: hashes count only while a miner stands on the newest block. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { dataFolder } from '../../node/config/data-folder.ts';
+import { clientOf } from '../../node/rpc/client-pool.ts';
 import type { WattmeshError } from '../../node/util/errors.ts';
-import { createLineReader, parseLogLine } from '../../testnet/log-lines.ts';
-import { clientOf } from '../../testnet/rpc.ts';
+import { createLineReader, parseLogLine } from '../../testnet/launcher/log-lines.ts';
 import { type Benchmark, round } from './interface.ts';
 import { holdSlowly, load } from './load.ts';
 import type { BenchNode } from './testnet.ts';

@@ -1,10 +1,11 @@
 /** Communities of full nodes only, in virtual time: how fast blocks travel among many, and what each node has to carry. */
-import { createSimCommunity } from '../../node/host/simulation/community.ts';
-import { simulatedSigner, simulatedVerifier } from '../../node/host/simulation/keys.ts';
-import { GOOD_LINKS } from '../../node/host/simulation/network.ts';
-import { claimedWork } from '../../node/host/simulation/work.ts';
-import { createSimulation } from '../../node/host/simulation.ts';
+
 import { findPreset } from '../../node/protocol/presets/presets.ts';
+import { createSimCommunity } from '../../node/simulation/engine/community.ts';
+import { simulatedSigner, simulatedVerifier } from '../../node/simulation/engine/keys.ts';
+import { GOOD_LINKS } from '../../node/simulation/engine/network.ts';
+import { createSimulation } from '../../node/simulation/engine/simulation.ts';
+import { claimedWork } from '../../node/simulation/engine/work.ts';
 import { type Benchmark, round } from './interface.ts';
 
 const SIZES = [30, 100, 300, 1000];

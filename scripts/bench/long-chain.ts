@@ -1,16 +1,16 @@
 /** A long chain in a real LevelDB: ten miners in virtual time, with real keys and real work. Kept for later runs. */
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { loadVerifier, signerFromSeed } from '../../node/host/crypto.ts';
-import { createSimCommunity, type SimCommunity } from '../../node/host/simulation/community.ts';
-import { rememberingVerifier } from '../../node/host/simulation/keys.ts';
-import { GOOD_LINKS } from '../../node/host/simulation/network.ts';
-import type { WorkPort } from '../../node/host/simulation/work.ts';
-import { createSimulation } from '../../node/host/simulation.ts';
+import { loadVerifier, signerFromSeed } from '../../node/crypto/ed25519.ts';
 import { loadBatchHasher } from '../../node/miner/native-hash.ts';
 import { createSearcher } from '../../node/miner/search.ts';
 import { genesisToJson } from '../../node/protocol/genesis-file.ts';
 import { HeaderBody } from '../../node/protocol/types.ts';
+import { createSimCommunity, type SimCommunity } from '../../node/simulation/engine/community.ts';
+import { rememberingVerifier } from '../../node/simulation/engine/keys.ts';
+import { GOOD_LINKS } from '../../node/simulation/engine/network.ts';
+import { createSimulation } from '../../node/simulation/engine/simulation.ts';
+import type { WorkPort } from '../../node/simulation/engine/work.ts';
 import type { Store, StoreOp } from '../../node/storage/interface.ts';
 import { openLevelStore } from '../../node/storage/level-store.ts';
 import { bytesFromBigint } from '../../node/util/bytes.ts';

@@ -1,16 +1,16 @@
 /** All benchmarks of the project, each beside its yardstick from the same run. */
 
 import { cpus } from 'node:os';
-import { installHasher } from '../../node/host/hasher.ts';
-import { benchClearing } from '../../node/market/clearing/bench.ts';
-import { benchHashRate } from '../../node/miner/bench.ts';
+import { installHasher } from '../../node/crypto/hasher.ts';
 import { benchApplyBlock } from './apply-block.ts';
 import { benchCatchUp } from './catch-up.ts';
+import { benchClearing } from './clearing.ts';
 import { benchCommunity } from './community.ts';
 import { benchDashboard } from './dashboard.ts';
 import { benchDashboardTestnet } from './dashboard-testnet.ts';
 import { benchDifficulty } from './difficulty.ts';
 import { benchFullNodes } from './full-nodes.ts';
+import { benchHashRate } from './hashing.ts';
 import { type Benchmark, cpuTimeMs, round } from './interface.ts';
 import { benchMetering } from './metering.ts';
 import { benchDemo, benchProcessStart } from './process.ts';

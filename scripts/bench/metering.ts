@@ -8,13 +8,13 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Level } from 'level';
-import { meterEvent } from '../../node/host/queries/meters.ts';
+import { meterEvent } from '../../node/api/meters.ts';
 import { startBroker } from '../../node/metering/mqtt/broker.ts';
 import { brokerPassword } from '../../node/metering/mqtt/credentials.ts';
 import { createGateway } from '../../node/metering/mqtt/gateway.ts';
 import { createMeterPublisher } from '../../node/metering/mqtt/publisher.ts';
 import { openReadingStore } from '../../node/metering/mqtt/reading-store.ts';
-import { CHILD_SECRET, silentLog, sourceOf } from '../../node/metering/mqtt/testing.ts';
+import { CHILD_SECRET, silentLog, sourceOf } from '../../node/metering/mqtt/testing/helpers.ts';
 import { createRpcClient } from '../../node/rpc/client.ts';
 import type { RpcHandlers } from '../../node/rpc/schema/methods.ts';
 import { createRpcServer } from '../../node/rpc/server.ts';
@@ -237,7 +237,7 @@ async function benchLatency(): Promise<Benchmark> {
   }
 }
 
-/** `gateway`: the bundle of node/metering/mqtt/gateway-child.ts. */
+/** `gateway`: the bundle of node/metering/mqtt/testing/gateway-child.ts. */
 export async function benchMetering(gateway: string, wants: (name: string) => boolean): Promise<Benchmark[]> {
   const found: Benchmark[] = [];
   if (wants('metering-throughput')) found.push(await benchThroughput(gateway));

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { UpNode } from '../../testnet/up.ts';
+import type { UpNode } from '../../testnet/launcher/up.ts';
 
 /** Time that a testnet gets to settle before it is measured. */
 const SETTLE_MS = 30_000;

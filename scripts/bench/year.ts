@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { loadVerifier, signerFromSeed } from '../../node/host/crypto.ts';
+import { loadVerifier, signerFromSeed } from '../../node/crypto/ed25519.ts';
 import { type Benchmark, cpuTimeMs, round } from './interface.ts';
 
 const STEPS = 8760;

@@ -1,6 +1,6 @@
 /**
  * What programs of others do with a node: each calls by name and by position, asks for something that is not there, and
- * gives back what it got. `testnet/clients.e2e.test.ts` compares.
+ * gives back what it got. `testnet/e2e/clients.e2e.test.ts` compares.
  *
  * The packages are no part of the project: npm run test:clients installs them here.
  */

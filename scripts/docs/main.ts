@@ -11,7 +11,7 @@ import { metricsPage } from './metrics.ts';
 import { openRpcFile, rpcPage } from './rpc.ts';
 
 /** Helpers of tests; the same names as in the tidy test. */
-const TEST_FILE = /\.test\.tsx?$|(^|[/-])(testing|test-[a-z-]+|[a-z-]+-contract|[a-z-]+-child)\.ts$/;
+const TEST_FILE = /\.test\.tsx?$|\/testing\//;
 
 function* sourcesIn(root: string, folder: string): Generator<SourceText> {
   const entries = readdirSync(join(root, folder), { withFileTypes: true });

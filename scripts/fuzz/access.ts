@@ -1,13 +1,14 @@
 /** A running node as its RPC handlers see it, without processes: a core on the trunk, and a store in memory. */
+
+import type { NodeAccess } from '../../node/api/access.ts';
 import type { CoreEvent } from '../../node/core/events.ts';
 import { createCore } from '../../node/core/node.ts';
-import type { NodeAccess } from '../../node/host/access.ts';
-import { createChainStore } from '../../node/host/chain-store.ts';
-import { createHistory } from '../../node/host/history.ts';
-import { verifyChain } from '../../node/host/verify-chain.ts';
-import { accountSigner } from '../../node/market/testing.ts';
+import { accountSigner } from '../../node/market/testing/helpers.ts';
 import { announce, BlockAnnouncement } from '../../node/protocol/announcement.ts';
 import { encode } from '../../node/protocol/codec.ts';
+import { createChainStore } from '../../node/services/chain/chain-store.ts';
+import { createHistory } from '../../node/services/chain/history.ts';
+import { verifyChain } from '../../node/services/chain/verify-chain.ts';
 import { createMemoryStore } from '../../node/storage/memory-store.ts';
 import { createRng } from '../../node/util/rng.ts';
 import type { World } from './world.ts';

@@ -1,6 +1,6 @@
 /** Builds transactions out of the decisions of an input: near the rules' edges, of every kind, signed or not. */
 import type { ChainRules } from '../../node/consensus/header.ts';
-import { accountSigner, meterSigner, oracleSigner } from '../../node/market/testing.ts';
+import { accountSigner, meterSigner, oracleSigner } from '../../node/market/testing/helpers.ts';
 import { deliveryStartMs, readingWindow, stepAt } from '../../node/market/windows.ts';
 import { createBody, kindOf } from '../../node/protocol/codec.ts';
 import { type Signer, transactionMessage } from '../../node/protocol/signing.ts';

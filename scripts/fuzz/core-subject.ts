@@ -1,7 +1,7 @@
 /** A core under test with its clock, and what every step of it promises. */
 import type { CoreEvent, Effect } from '../../node/core/events.ts';
 import { type Core, createCore } from '../../node/core/node.ts';
-import { accountSigner } from '../../node/market/testing.ts';
+import { accountSigner } from '../../node/market/testing/helpers.ts';
 import { BlockAnnouncement } from '../../node/protocol/announcement.ts';
 import { decode } from '../../node/protocol/codec.ts';
 import { MAX_ANSWER_BYTES, MAX_HEADERS, PROTOCOLS, TransactionBatch } from '../../node/protocol/wire.ts';

@@ -2,12 +2,12 @@
 import { createGenesisBlock } from '../../node/consensus/genesis.ts';
 import { type ChainRules, earliestTimestampMs } from '../../node/consensus/header.ts';
 import { type HeaderNode, marketClockMs } from '../../node/consensus/header-chain.ts';
-import { createTestChain, mineBlock, signTransaction } from '../../node/consensus/testing.ts';
+import { createTestChain, mineBlock, signTransaction } from '../../node/consensus/testing/helpers.ts';
 import type { ChainStart } from '../../node/core/block-tree.ts';
-import { loadVerifier } from '../../node/host/crypto.ts';
-import { installHasher } from '../../node/host/hasher.ts';
+import { loadVerifier } from '../../node/crypto/ed25519.ts';
+import { installHasher } from '../../node/crypto/hasher.ts';
 import { emptyReceipts } from '../../node/market/context.ts';
-import { ask, bid, observation, reading } from '../../node/market/testing.ts';
+import { ask, bid, observation, reading } from '../../node/market/testing/helpers.ts';
 import { openSteps } from '../../node/market/windows.ts';
 import { loadBatchHasher } from '../../node/miner/native-hash.ts';
 import { createSearcher } from '../../node/miner/search.ts';

@@ -1,7 +1,7 @@
 /** The program that a planted bug is bundled into: runs seeds one after the other, one line of JSON each. */
-import { installHasher } from '../../node/host/hasher.ts';
-import { drawPlan } from '../../node/host/simulation/draw-plan.ts';
-import { runPlan } from '../../node/host/simulation/run-plan.ts';
+import { installHasher } from '../../node/crypto/hasher.ts';
+import { drawPlan } from '../../node/simulation/swarm/draw-plan.ts';
+import { runPlan } from '../../node/simulation/swarm/run-plan.ts';
 import type { SeedResult } from './interface.ts';
 
 /** Arguments: first seed, last seed, nodes (0: as drawn), and 'all' to go on after a violation. */

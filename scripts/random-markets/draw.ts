@@ -2,7 +2,7 @@
 
 import type { BookRow } from '../../node/market/clearing/book.ts';
 import { ASK, BID } from '../../node/market/clearing/interface.ts';
-import { createTestGenesis, TEST_POLICY } from '../../node/market/testing.ts';
+import { createTestGenesis, TEST_POLICY } from '../../node/market/testing/helpers.ts';
 import { connectionLimitWh } from '../../node/market/windows.ts';
 import { createBody } from '../../node/protocol/codec.ts';
 import type { Genesis, Tariff, TransactionBody } from '../../node/protocol/types.ts';

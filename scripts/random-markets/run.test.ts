@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ask, bid, createTestGenesis, createTestMarket } from '../../node/market/testing.ts';
+import { ask, bid, createTestGenesis, createTestMarket } from '../../node/market/testing/helpers.ts';
 import type { Receipts } from '../../node/protocol/receipts.ts';
 import { createRng } from '../../node/util/rng.ts';
 import { drawBook, drawGenesis, drawStep, shuffled } from './draw.ts';

@@ -3,7 +3,7 @@
  * random order spread over two blocks: both must give the same trades, settlements and balances.
  */
 import { executeBlock } from '../../node/market/pipeline.ts';
-import { createTestState } from '../../node/market/testing.ts';
+import { createTestState } from '../../node/market/testing/helpers.ts';
 import { deliveryStartMs } from '../../node/market/windows.ts';
 import type { Receipts } from '../../node/protocol/receipts.ts';
 import type { StateStore } from '../../node/protocol/state-store.ts';

@@ -1,17 +1,17 @@
 /** A simulated community with real keys and real work, written as `wattmesh export chain` writes a node's chain. */
 import { writeFileSync } from 'node:fs';
-import { CHAIN_FILE } from '../../node/cli/export-chain.ts';
-import { loadVerifier, signerFromSeed } from '../../node/host/crypto.ts';
-import { installHasher } from '../../node/host/hasher.ts';
-import { createSimCommunity } from '../../node/host/simulation/community.ts';
-import { rememberingVerifier } from '../../node/host/simulation/keys.ts';
-import { GOOD_LINKS } from '../../node/host/simulation/network.ts';
-import { realWork } from '../../node/host/simulation/work.ts';
-import { createSimulation } from '../../node/host/simulation.ts';
+import { CHAIN_FILE } from '../../node/cli/commands/export/chain.ts';
+import { loadVerifier, signerFromSeed } from '../../node/crypto/ed25519.ts';
+import { installHasher } from '../../node/crypto/hasher.ts';
 import { encode } from '../../node/protocol/codec.ts';
 import { genesisToJson } from '../../node/protocol/genesis-file.ts';
 import { Receipts } from '../../node/protocol/receipts.ts';
 import { Block } from '../../node/protocol/types.ts';
+import { createSimCommunity } from '../../node/simulation/engine/community.ts';
+import { rememberingVerifier } from '../../node/simulation/engine/keys.ts';
+import { GOOD_LINKS } from '../../node/simulation/engine/network.ts';
+import { createSimulation } from '../../node/simulation/engine/simulation.ts';
+import { realWork } from '../../node/simulation/engine/work.ts';
 import { toHex } from '../../node/util/bytes.ts';
 
 const SPACING_MS = 2000;

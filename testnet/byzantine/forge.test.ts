@@ -1,12 +1,12 @@
 import { beforeAll, describe, expect, it } from 'vitest';
+import { deriveKeySeed, publicKeyOf } from '../../node/community/keys.ts';
 import { checkExecution, executeBody, isViolation } from '../../node/consensus/apply-block.ts';
 import { createGenesisBlock, createGenesisState } from '../../node/consensus/genesis.ts';
 import { checkHeader } from '../../node/consensus/header.ts';
 import { linkHeader, marketClockMs } from '../../node/consensus/header-chain.ts';
-import { createTestGenesis, testVerifier } from '../../node/market/testing.ts';
+import { createTestGenesis, testVerifier } from '../../node/market/testing/helpers.ts';
 import { toHex } from '../../node/util/bytes.ts';
 import { createRng } from '../../node/util/rng.ts';
-import { deriveKeySeed, publicKeyOf } from '../keys.ts';
 import { createForge, type Forge, signerOf } from './forge.ts';
 
 const MINER = 3;

@@ -2,6 +2,7 @@
 import { createPrivateKey, sign } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import { digest64 } from '@chainsafe/as-sha256';
+import { publicKeyOf } from '../../node/community/keys.ts';
 import { buildBody, type Execution, executeBody, isViolation } from '../../node/consensus/apply-block.ts';
 import { createGenesisBlock, createGenesisState, genesisRoot } from '../../node/consensus/genesis.ts';
 import { type ChainRules, earliestTimestampMs, targetAfter } from '../../node/consensus/header.ts';
@@ -31,7 +32,6 @@ import {
 import { bytesFromBigint, compareBytes, concatBytes, equalBytes } from '../../node/util/bytes.ts';
 import { assert } from '../../node/util/errors.ts';
 import type { Rng } from '../../node/util/rng.ts';
-import { publicKeyOf } from '../keys.ts';
 
 /** DER frame of an ed25519 seed (RFC 8410). */
 const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');

@@ -1,7 +1,7 @@
 /** The target and the honest nodes as RPC shows them: the only witness of the verdict. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { callOf, type RpcCall } from '../../node/rpc/client-pool.ts';
 import type { Result } from '../../node/rpc/schema/methods.ts';
-import { callOf, type RpcCall } from '../rpc.ts';
 
 const ANSWER_LIMIT_MS = 15_000;
 /** A kept connection may have ended meanwhile, as may the next one: only who stays away is gone. */

@@ -1,8 +1,12 @@
 /** The faults of scenarios, done to real processes; what they do is counted. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { WattmeshError } from '../../node/util/errors.ts';
-import { killNode, startDownNode } from '../control.ts';
-import { corruptFiles, moveDatabaseAway } from '../corrupt.ts';
+import { killNode, startDownNode } from '../launcher/control.ts';
+import type { StartOptions } from '../launcher/launcher.ts';
+import { stopProcesses } from '../launcher/processes.ts';
+import { runningNodes, type Testnet } from '../launcher/state.ts';
+import { STOP_GRACE_MS } from '../launcher/up.ts';
+import { corruptFiles, moveDatabaseAway } from './corrupt.ts';
 import {
   adminCall,
   healLinks,
@@ -13,11 +17,7 @@ import {
   resumeNode,
   skewNode,
   slowNode,
-} from '../faults.ts';
-import type { StartOptions } from '../launcher.ts';
-import { stopProcesses } from '../processes.ts';
-import { runningNodes, type Testnet } from '../state.ts';
-import { STOP_GRACE_MS } from '../up.ts';
+} from './faults.ts';
 import { type ChaosActions, count, type Figures } from './scenario.ts';
 
 /** A port may linger for a moment after its process. */

@@ -1,13 +1,13 @@
 /** The pure parts of the verdict: tips, accounts, bars, quantiles, owners. */
 import { describe, expect, it } from 'vitest';
+import { createManifest } from '../../node/community/manifest.ts';
 import { createRng } from '../../node/util/rng.ts';
-import { createManifest } from '../manifest.ts';
-import { requireScenario, SCENARIOS } from '../scenarios/scenarios.ts';
 import { quantile } from './calibrate.ts';
 import type { Accounts } from './ledger.ts';
 import { ownerOf } from './outcomes.ts';
 import { judgeBar, makeReport, reportLines } from './report.ts';
 import { draw } from './scenario.ts';
+import { requireScenario, SCENARIOS } from './scenarios/scenarios.ts';
 import { accountViolations } from './settle.ts';
 import { joined } from './tips.ts';
 

@@ -1,7 +1,7 @@
 /** What a chaos scenario is, and what it may do. */
 import type { Rng } from '../../node/util/rng.ts';
-import type { NodeAddress } from '../observe.ts';
-import type { Testnet } from '../state.ts';
+import type { NodeAddress } from '../launcher/observe.ts';
+import type { Testnet } from '../launcher/state.ts';
 import type { Violation } from './ledger.ts';
 
 /** A time that must not be too long, unless the machine was unfit to judge by. */

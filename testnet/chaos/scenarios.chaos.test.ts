@@ -3,10 +3,10 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { birthOf } from '../processes.ts';
-import { SCENARIOS } from '../scenarios/scenarios.ts';
-import { build, launchWattmesh, until, wattmesh } from '../test-daemon.ts';
+import { birthOf } from '../launcher/processes.ts';
+import { build, launchWattmesh, until, wattmesh } from '../testing/daemon.ts';
 import type { ChaosReport } from './report.ts';
+import { SCENARIOS } from './scenarios/scenarios.ts';
 
 const LIMIT_MS = 1_800_000;
 /** More than the default where the bar asks for it. */

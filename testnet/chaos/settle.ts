@@ -1,7 +1,7 @@
 /** After the faults: waits until every promise can be judged, and judges them. */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { ManifestNode } from '../manifest.ts';
-import { callOf } from '../rpc.ts';
+import type { ManifestNode } from '../../node/community/manifest.ts';
+import { callOf } from '../../node/rpc/client-pool.ts';
 import type { Accounts, Held, Ledger, TransactionOutside, Violation } from './ledger.ts';
 import type { Observer } from './observer.ts';
 import { type Outcome, outcomeOf, ownerOf } from './outcomes.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { build } from '../test-daemon.ts';
+import { build } from '../testing/daemon.ts';
 import { changedValues, coversTopic, missingNames } from './testing/compare.ts';
 import { type Release, readRecorded, releasedVersions, unpackFixture } from './testing/fixture.ts';
 import { type Answers, PROBES, type ProbeName } from './testing/probes.ts';

@@ -6,8 +6,8 @@ import { quietUntil } from './dialogues.ts';
 import type { NegotiationEffect, NegotiationStrategy, Negotiator } from './interface.ts';
 import { type ContractTerms, contractKey, type NegotiationMessage } from './messages.ts';
 import { createNegotiator } from './negotiator.ts';
-import { intentOf, optionsFor } from './test-options.ts';
-import { fakeSignature, fakeSigner } from './test-signer.ts';
+import { intentOf, optionsFor } from './testing/options.ts';
+import { fakeSignature, fakeSigner } from './testing/signer.ts';
 
 const ACCOUNTS = [1, 2, 3, 4] as const;
 const sideOf = (account: number) => (account % 2 === 1 ? ASK : BID);

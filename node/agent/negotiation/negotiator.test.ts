@@ -15,8 +15,8 @@ import {
   scripted,
   sentOf,
   submittedOf,
-} from './test-options.ts';
-import { fakeSignature } from './test-signer.ts';
+} from './testing/options.ts';
+import { fakeSignature } from './testing/signer.ts';
 
 const seller = (overrides: Partial<NegotiatorOptions> = {}) => drive(optionsFor(SELLER, overrides));
 const counterAt = (price: number, energyWh = 400): NegotiationStrategy =>

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { meanBy } from '../../util/statistics.ts';
 import { concession } from './concession.ts';
 import { NEGOTIATION_STRATEGIES } from './strategies.ts';
-import { type Outcome, runMarket, type Scenario, STANDARD } from './test-market.ts';
+import { type Outcome, runMarket, type Scenario, STANDARD } from './testing/market.ts';
 
 /** Of 100 prosumers that meet at random (the same values, costs and energies). */
 const RANDOM_BILATERAL = 0.74;

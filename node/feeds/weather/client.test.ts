@@ -6,7 +6,7 @@ import { usualTemperatureAt } from '../climate.ts';
 import { createFolderCache, createMemoryCache, type WeatherCache } from './cache.ts';
 import { createWeatherClient } from './client.ts';
 import { ASK_LIMITS, ask, retryAfterMs } from './retry.ts';
-import { createTestService, hourlyAnswer, NO_BACKOFF, type TestAnswer } from './test-service.ts';
+import { createTestService, hourlyAnswer, NO_BACKOFF, type TestAnswer } from './testing/service.ts';
 
 const START_MS = Date.UTC(2024, 5, 1);
 const NOW_MS = START_MS + 9 * 3_600_000 + 123;

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { WattmeshError } from '../../util/errors.ts';
 import { parseCurrent, parseHourly, questionUrl } from './open-meteo.ts';
-import { hourlyAnswer } from './test-service.ts';
+import { hourlyAnswer } from './testing/service.ts';
 
 const SAMPLE = new URL('../../../../shared/data/sample-open-meteo-forecast.json', import.meta.url);
 const START_MS = Date.UTC(2024, 5, 1);

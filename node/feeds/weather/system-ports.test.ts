@@ -5,7 +5,7 @@ import { createMemoryCache } from './cache.ts';
 import { createWeatherClient } from './client.ts';
 import { ASK_LIMITS } from './retry.ts';
 import { createSystemPorts } from './system-ports.ts';
-import { hourlyAnswer } from './test-service.ts';
+import { hourlyAnswer } from './testing/service.ts';
 
 describe('createSystemPorts', () => {
   it('end a pause when nobody needs it any more', async () => {

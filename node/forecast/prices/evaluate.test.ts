@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { evaluate } from './evaluate.ts';
 import { HOURS, type PricePeriod, type PriceTable, SLOTS } from './market-days.ts';
 import { FIRST_FORECAST_ROW, type PriceModel } from './model.ts';
-import { madePrices, tableOfPrices } from './test-prices.ts';
+import { madePrices, tableOfPrices } from './testing/prices.ts';
 
 /** Yesterday's hours, as a model. */
 function yesterdayModel(table: PriceTable): PriceModel {

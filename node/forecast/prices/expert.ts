@@ -1,7 +1,7 @@
+import { factor, solveFactored } from '../matrix.ts';
 import { FIRST_ROW, type Frame, frameOf, fromModel, toModel } from './features.ts';
 import type { Holidays } from './holidays.ts';
 import { HOURS, type PriceTable } from './market-days.ts';
-import { factor, solveFactored } from './matrix.ts';
 import { shippedInputs } from './shipped.ts';
 
 /** Ridge on the mean squares of inputs that are near one in size; the first input is the constant and has none. */

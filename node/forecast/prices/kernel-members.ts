@@ -1,7 +1,8 @@
 /** Models that forecast a day as a weighted sum of the days that looked like it. */
+
+import { dot } from '../matrix.ts';
 import { createKernelWindow } from './kernel.ts';
 import { HOURS } from './market-days.ts';
-import { dot } from './matrix.ts';
 
 /** A day as the kernels see it: standardised features, and the outputs in the day's own frame. */
 export interface KernelDay {

@@ -1,4 +1,4 @@
-import { factor, factorRow, solveFactored } from './matrix.ts';
+import { factor, factorRow, solveFactored } from '../matrix.ts';
 
 /** Days whose likeness to each other is factored once; more can be added. */
 export interface KernelWindow {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createRng } from '../../util/rng.ts';
-import { factor, factorRow, solveFactored } from './matrix.ts';
+import { factor, factorRow, solveFactored } from '../matrix.ts';
 import {
   addRow,
   correlationsOf,

@@ -1,5 +1,5 @@
 /** Linear models from sums of products: ridge and LASSO share one matrix for all outputs. */
-import { dot, factor, solveFactored } from './matrix.ts';
+import { dot, factor, solveFactored } from '../matrix.ts';
 
 /** Sums of products of rows (1, features, outputs); rows are added one by one. */
 export interface Moments {

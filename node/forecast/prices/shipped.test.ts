@@ -3,7 +3,7 @@ import { holidaysOf } from './holidays.ts';
 import { HOURS } from './market-days.ts';
 import { SHIPPED_MIN_DAYS, shippedForecast, shippedInputs } from './shipped.ts';
 import { SHIPPED_WEIGHTS_MILLI } from './shipped-weights.ts';
-import { madePrices, tableOfPrices } from './test-prices.ts';
+import { madePrices, tableOfPrices } from './testing/prices.ts';
 
 const holidays = holidaysOf('italy');
 const table = tableOfPrices(madePrices(Date.UTC(2024, 7, 4, 22), 24 * 30));

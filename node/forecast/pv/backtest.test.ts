@@ -5,7 +5,7 @@ import { metricsOf, LEVELS as SHARES } from '../prices/metrics.ts';
 import { type BacktestOptions, backtestPv, type HourForecast } from './backtest.ts';
 import { DAY_HOURS, HOUR_MS, type PvHistory } from './history.ts';
 import { naiveForecasts } from './naive.ts';
-import { makeSky, TEST_SITE } from './test-sky.ts';
+import { makeSky, TEST_SITE } from './testing/sky.ts';
 
 const HORIZONS = [1, 24] as const;
 const PV_FILE = new URL('../../../../shared/data/pv-turin.csv.gz', import.meta.url);

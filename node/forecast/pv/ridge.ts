@@ -1,6 +1,6 @@
 /** Ridge regression per hour of the day from running moments: a day more of history costs one pass over that day. */
 import { assert } from '../../util/errors.ts';
-import { factor, solveFactored } from '../prices/matrix.ts';
+import { factor, solveFactored } from '../matrix.ts';
 
 const HOURS = 24;
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { fitSite } from './site.ts';
-import { makeSky, TEST_SITE } from './test-sky.ts';
+import { makeSky, TEST_SITE } from './testing/sky.ts';
 
 const PLACE = {
   latitudeMicroDeg: TEST_SITE.latitudeMicroDeg,

@@ -7,8 +7,8 @@ import { AUCTION_RULES } from './auction.ts';
 import { createBook } from './book.ts';
 import { ASK, BID } from './interface.ts';
 import { payAsBid } from './pay-as-bid.ts';
-import type { Market } from './test-markets.ts';
-import { bookOf, markets, paidByRow, termsOf } from './test-markets.ts';
+import type { Market } from './testing/markets.ts';
+import { bookOf, markets, paidByRow, termsOf } from './testing/markets.ts';
 
 const THIN = { clearingRule: 0, thinMarketMembers: 3 } as Genesis['params'];
 const RULES: Record<string, AuctionRule> = {

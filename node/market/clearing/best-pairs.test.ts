@@ -5,9 +5,9 @@ import { createBook } from './book.ts';
 import { ASK, BID } from './interface.ts';
 import { pairwiseMidpoint } from './pairwise-midpoint.ts';
 import { payAsBid } from './pay-as-bid.ts';
-import type { Market } from './test-markets.ts';
-import { bookOf, markets, termsOf } from './test-markets.ts';
-import type { RowTuple } from './test-rows.ts';
+import type { Market } from './testing/markets.ts';
+import { bookOf, markets, termsOf } from './testing/markets.ts';
+import type { RowTuple } from './testing/rows.ts';
 
 const fillsOf = (rule: AuctionRule, fees: number[], rows: RowTuple[]) =>
   rule(bookOf(...rows), termsOf({ fees, gridBuy: 0, gridSell: 0 })).fills.map((fill) => [

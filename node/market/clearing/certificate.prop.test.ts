@@ -4,7 +4,7 @@ import { createBook } from './book.ts';
 import type { Certificate } from './certificate.ts';
 import { certificateOf, checkCertificate } from './certificate.ts';
 import { clearKda } from './kda.ts';
-import { markets, termsOf } from './test-markets.ts';
+import { markets, termsOf } from './testing/markets.ts';
 
 /** A market with its certificate. */
 const certified = (maxRows: number) =>

@@ -3,7 +3,7 @@ import type { Certificate } from './certificate.ts';
 import { certificateOf, checkCertificate } from './certificate.ts';
 import { ASK, BID } from './interface.ts';
 import { clearKda } from './kda.ts';
-import { bookOf } from './test-markets.ts';
+import { bookOf } from './testing/markets.ts';
 
 /** Zone 0 imports, zone 1 exports, zone 2 clears alone. */
 const book = bookOf(

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ASK, BID } from './interface.ts';
-import type { RowTuple } from './test-rows.ts';
-import { clearRows } from './test-rows.ts';
+import type { RowTuple } from './testing/rows.ts';
+import { clearRows } from './testing/rows.ts';
 
 describe('kda across zones', () => {
   // Zone 0 sells at 100, zone 1 buys at 200; the legs cost 30 and 40.

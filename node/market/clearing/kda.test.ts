@@ -3,8 +3,8 @@ import { createBook } from './book.ts';
 import { MAX_BOOK_ROWS } from './curves.ts';
 import { ASK, BID } from './interface.ts';
 import { clearKda } from './kda.ts';
-import type { RowTuple } from './test-rows.ts';
-import { clearRows, rowsOf } from './test-rows.ts';
+import type { RowTuple } from './testing/rows.ts';
+import { clearRows, rowsOf } from './testing/rows.ts';
 
 const MAX_WH = 2 ** 32 - 1;
 

@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { createBook } from './book.ts';
 import { ASK, BID } from './interface.ts';
 import { midMarketPrice, midMarketRate } from './mid-market-rate.ts';
-import { bookOf, markets, termsOf } from './test-markets.ts';
-import type { RowTuple } from './test-rows.ts';
+import { bookOf, markets, termsOf } from './testing/markets.ts';
+import type { RowTuple } from './testing/rows.ts';
 
 const terms = termsOf({ fees: [5, 3], gridBuy: 201, gridSell: 100 }); // price 150
 const clear = (...rows: RowTuple[]) => {

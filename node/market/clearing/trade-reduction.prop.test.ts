@@ -4,8 +4,8 @@ import type { BookRow } from './book.ts';
 import { createBook } from './book.ts';
 import { ASK, BID } from './interface.ts';
 import { clearKda } from './kda.ts';
-import type { Market } from './test-markets.ts';
-import { markets, termsOf, welfareOf } from './test-markets.ts';
+import type { Market } from './testing/markets.ts';
+import { markets, termsOf, welfareOf } from './testing/markets.ts';
 import { tradeReduction } from './trade-reduction.ts';
 
 const run = (market: Market) => tradeReduction(createBook(market.rows), termsOf(market));

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { createBook } from './book.ts';
 import { ASK, BID } from './interface.ts';
-import { bookOf, termsOf } from './test-markets.ts';
-import type { RowTuple } from './test-rows.ts';
+import { bookOf, termsOf } from './testing/markets.ts';
+import type { RowTuple } from './testing/rows.ts';
 import { tradeReduction } from './trade-reduction.ts';
 
 const clear = (rows: RowTuple[], fees: number[], owner?: number[]) => {

@@ -5,7 +5,7 @@ import type { AuctionRule } from './auction.ts';
 import { AUCTION_RULES } from './auction.ts';
 import type { Book } from './interface.ts';
 import { payAsBid } from './pay-as-bid.ts';
-import { randomBook, termsOf, welfareOf } from './test-markets.ts';
+import { randomBook, termsOf, welfareOf } from './testing/markets.ts';
 
 const DRAWS = 200;
 const terms = termsOf({ fees: [0], gridBuy: 300_000, gridSell: 80_000 });

@@ -4,7 +4,7 @@ import { BPS_ONE } from '../../protocol/units.ts';
 import { INITIAL_STANDING } from './decisions.ts';
 import type { AuditedMember, AuditedStep, PolicyDecision, Standing } from './interface.ts';
 import { auditStep, OBJECTIVE_RULES } from './objectives.ts';
-import { TEST_POLICY } from './test-community.ts';
+import { TEST_POLICY } from './testing/community.ts';
 import { tierFactorBps } from './tiers.ts';
 
 const energy = fc.oneof(fc.nat({ max: 3 }), fc.nat({ max: 5000 }), fc.nat({ max: 3_000_000_000 }));

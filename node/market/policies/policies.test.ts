@@ -3,7 +3,7 @@ import { OBJECTIVES } from '../regulator.ts';
 import { INITIAL_STANDING, reasonBits, reasonNames } from './decisions.ts';
 import { type AuditedMember, type AuditedStep, REASONS, type Standing } from './interface.ts';
 import { auditStep } from './objectives.ts';
-import { TEST_POLICY } from './test-community.ts';
+import { TEST_POLICY } from './testing/community.ts';
 import { tierFactorBps } from './tiers.ts';
 
 const IDLE = {

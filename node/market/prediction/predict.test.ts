@@ -12,7 +12,7 @@ import {
   reading,
   type TestCommunity,
   type TestMarket,
-} from '../testing.ts';
+} from '../testing/helpers.ts';
 import { errorBps, smoothed } from './accuracy.ts';
 import { checkPredictions } from './verify.ts';
 

@@ -16,7 +16,7 @@ import {
   type TestAccount,
   type TestCommunity,
   type TestMarket,
-} from '../testing.ts';
+} from '../testing/helpers.ts';
 
 /** Members 0 and 2 live in zone 0, members 1 and 3 in zone 1, where there are two. */
 function marketOf(given: TestCommunity = {}, account: TestAccount = {}): TestMarket {

@@ -15,7 +15,7 @@ import {
   reading,
   register,
   type TestMarket,
-} from '../testing.ts';
+} from '../testing/helpers.ts';
 import { openAccount, registrantOf } from './joining.ts';
 
 const marketOf = (): TestMarket => createTestMarket(createTestGenesis({ members: 3, miners: 1 }));

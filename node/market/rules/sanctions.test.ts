@@ -16,7 +16,7 @@ import {
   reading,
   TEST_POLICY,
   type TestMarket,
-} from '../testing.ts';
+} from '../testing/helpers.ts';
 
 const marketOf = (policy: Partial<Policy> = {}): TestMarket =>
   createTestMarket(createTestGenesis({ members: 4, miners: 1, policy }));

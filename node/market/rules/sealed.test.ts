@@ -10,7 +10,7 @@ import {
   SALT,
   sealed,
   type TestMarket,
-} from '../testing.ts';
+} from '../testing/helpers.ts';
 import { commitmentOf } from './sealed.ts';
 
 const DEPOSIT = 5000n;

@@ -17,7 +17,7 @@ import {
   sourceOf,
   until,
   withFolder,
-} from './testing.ts';
+} from './testing/helpers.ts';
 
 const SECRET = brokerSecret(new Uint8Array(32).fill(7));
 

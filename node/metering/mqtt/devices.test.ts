@@ -3,7 +3,7 @@ import { readDeviceTime } from './device-time.ts';
 import type { GatewayOptions } from './gateway.ts';
 import type { MeterSource } from './meter-source.ts';
 import type { StoredReading } from './reading.ts';
-import { gatewayOf, openStore, sourceOf, T0, withFolder } from './testing.ts';
+import { gatewayOf, openStore, sourceOf, T0, withFolder } from './testing/helpers.ts';
 
 type Sent = readonly [minute: number, topic: string, json: unknown, flags?: { retain?: true; dup?: true }];
 

@@ -5,7 +5,6 @@ import type { Gateway } from './gateway.ts';
 import { writePayload } from './payload.ts';
 import { createMeterPublisher, type MeterPublisher, type PublisherOptions } from './publisher.ts';
 import type { ReadingStore } from './reading-store.ts';
-import { createMosquitto, MOSQUITTO, type Mosquitto } from './test-mosquitto.ts';
 import {
   figuresOf,
   gatewayOf,
@@ -16,7 +15,8 @@ import {
   sourceOf,
   until,
   withFolder,
-} from './testing.ts';
+} from './testing/helpers.ts';
+import { createMosquitto, MOSQUITTO, type Mosquitto } from './testing/mosquitto.ts';
 
 interface World {
   dir: string;

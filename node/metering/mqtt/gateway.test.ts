@@ -13,7 +13,7 @@ import {
   sourceOf,
   T0,
   withFolder,
-} from './testing.ts';
+} from './testing/helpers.ts';
 
 const TOPIC = 'energy/meters/m1';
 const bytes = (text: string) => new TextEncoder().encode(text);

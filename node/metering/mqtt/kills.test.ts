@@ -6,12 +6,12 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 import { createRng } from '../../util/rng.ts';
-import { freePort } from '../../util/test-port.ts';
-import type { GatewayArguments } from './gateway-child.ts';
-import type { MetersArguments } from './meters-child.ts';
-import { auditReadings, runKills, type Victim } from './test-kills.ts';
-import { createMosquitto, MOSQUITTO } from './test-mosquitto.ts';
-import { openStore, registersAt, withFolder } from './testing.ts';
+import { freePort } from '../../util/testing/port.ts';
+import type { GatewayArguments } from './testing/gateway-child.ts';
+import { openStore, registersAt, withFolder } from './testing/helpers.ts';
+import { auditReadings, runKills, type Victim } from './testing/kills.ts';
+import type { MetersArguments } from './testing/meters-child.ts';
+import { createMosquitto, MOSQUITTO } from './testing/mosquitto.ts';
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 const MODULES = fileURLToPath(new URL('../../../node_modules', import.meta.url));
@@ -20,7 +20,7 @@ const KILLS = 3;
 
 async function buildPrograms(dir: string) {
   await build({
-    entryPoints: [join(HERE, 'gateway-child.ts'), join(HERE, 'meters-child.ts')],
+    entryPoints: [join(HERE, 'testing/gateway-child.ts'), join(HERE, 'testing/meters-child.ts')],
     outdir: dir,
     outExtension: { '.js': '.mjs' },
     bundle: true,

@@ -10,7 +10,7 @@ import {
   TABLE,
 } from '../../storage/testing/level-damage.ts';
 import { openReadingStore } from './reading-store.ts';
-import { ARRIVAL, openStore, readingOf, sequencesOf, T0, withFolder } from './testing.ts';
+import { ARRIVAL, openStore, readingOf, sequencesOf, T0, withFolder } from './testing/helpers.ts';
 
 const HALF = 2000;
 

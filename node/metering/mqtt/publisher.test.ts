@@ -2,7 +2,7 @@ import { appendFile, readFile, stat } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { freePort } from '../../util/test-port.ts';
+import { freePort } from '../../util/testing/port.ts';
 import { type Broker, startBroker } from './broker.ts';
 import { brokerPassword } from './credentials.ts';
 import { createMeterPublisher, type PublisherOptions } from './publisher.ts';
@@ -18,7 +18,7 @@ import {
   sourceOf,
   until,
   withFolder,
-} from './testing.ts';
+} from './testing/helpers.ts';
 
 const SECRET = new Uint8Array(32).fill(3);
 

@@ -10,7 +10,16 @@ import type { Outcome } from './reading.ts';
 import { MAX_REFUSED, openReadingStore } from './reading-store.ts';
 import { readingKey } from './records.ts';
 import { provesReading, telemetryProof, telemetryRoot } from './telemetry-root.ts';
-import { ARRIVAL, openStore, readingOf, sequencesOf, silentLog, T0, until, withFolder } from './testing.ts';
+import {
+  ARRIVAL,
+  openStore,
+  readingOf,
+  sequencesOf,
+  silentLog,
+  T0,
+  until,
+  withFolder,
+} from './testing/helpers.ts';
 
 describe('group commit', () => {
   const op = (n: number): Op => ({ type: 'put', key: Uint8Array.of(n), value: Uint8Array.of(n) });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { checkPolicy } from '../../market/regulator.ts';
 import { stepPrices } from '../../market/tariff.ts';
-import { createTestGenesis } from '../../market/testing.ts';
+import { createTestGenesis } from '../../market/testing/helpers.ts';
 import { findPreset, PRESETS } from './presets.ts';
 
 /** What the aggregator of the pilot asks at an instant, in microEUR/kWh. */

@@ -2,7 +2,7 @@
 import { buildBody } from '../../../node/consensus/apply-block.ts';
 import { type ChainRules, earliestTimestampMs, targetAfter } from '../../../node/consensus/header.ts';
 import { type HeaderNode, marketClockMs } from '../../../node/consensus/header-chain.ts';
-import { signHeader } from '../../../node/consensus/testing.ts';
+import { signHeader } from '../../../node/consensus/testing/helpers.ts';
 import { type Chain, createChain } from '../../../node/core/chain.ts';
 import { decode, encode, transactionsRoot } from '../../../node/protocol/codec.ts';
 import { Block, type HeaderBody, type Transaction } from '../../../node/protocol/types.ts';

@@ -1,7 +1,7 @@
 /** The node's core under arbitrary events: from peers anything, from the host only what a host can say. */
 
 import { targetAfter } from '../../../node/consensus/header.ts';
-import { signHeader } from '../../../node/consensus/testing.ts';
+import { signHeader } from '../../../node/consensus/testing/helpers.ts';
 import type { CoreEvent } from '../../../node/core/events.ts';
 import { announce, BlockAnnouncement } from '../../../node/protocol/announcement.ts';
 import { decode, encode, transactionsRoot } from '../../../node/protocol/codec.ts';

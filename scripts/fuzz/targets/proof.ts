@@ -1,5 +1,5 @@
 /** Merkle proofs, as a light client gets them from somebody it does not trust. */
-import { proofRoot } from '../../../node/cli/proof.ts';
+import { proofRoot } from '../../../node/cli/commands/proof/verify.ts';
 import { emptyReceipts } from '../../../node/market/context.ts';
 import {
   type BranchProof,

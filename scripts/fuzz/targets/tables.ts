@@ -2,8 +2,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readPvFile } from '../../../node/cli/forecast-pv-file.ts';
 import { readPriceFile } from '../../../node/feeds/wholesale/load.ts';
+import { readPvFile } from '../../../node/studies/forecast/pv-file.ts';
 import { workbook } from '../../../node/tables/testing/workbook.ts';
 import { WattmeshError } from '../../../node/util/errors.ts';
 import { bytesOfTexts, type OpenTarget, promise, type Target } from '../interface.ts';

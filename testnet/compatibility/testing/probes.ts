@@ -6,7 +6,7 @@ import { parse } from 'csv-parse/sync';
 import { connectAsync } from 'mqtt';
 import { identityFromSeed } from '../../../node/p2p/identity.ts';
 import { WattmeshError } from '../../../node/util/errors.ts';
-import { type Daemon, until } from '../../test-daemon.ts';
+import { type Daemon, until } from '../../testing/daemon.ts';
 import { fieldPaths, type Names } from './compare.ts';
 import { BACKED_UP, GENESIS, LIGHT, MINER, PASSWORD_FILE } from './fixture.ts';
 import type { Program } from './program.ts';

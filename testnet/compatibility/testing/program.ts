@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { identityFromSeed } from '../../../node/p2p/identity.ts';
-import { type Daemon, startDaemon } from '../../test-daemon.ts';
+import { type Daemon, startDaemon } from '../../testing/daemon.ts';
 
 export interface Program {
   /** Working directory of every command. */

@@ -1,0 +1,106 @@
+/**
+ * The same chain under another policy: every block's transactions at their own market clock, executed by the rules of
+ * the market on a state in which another policy is in force. Nobody answers to it: orders, contracts, readings and
+ * observations stay as they were, so what differs is what the policy itself did.
+ */
+
+import { executeBlock } from '../../market/pipeline.ts';
+import { FUND } from '../../protocol/accounts.ts';
+import { createBody, kindOf, payloadOf } from '../../protocol/codec.ts';
+import type { StateStore } from '../../protocol/state-store.ts';
+import type { Genesis, Policy, TransactionBody } from '../../protocol/types.ts';
+import { createTallyBook, type Tally } from './tally.ts';
+
+/** What of a block its execution reads. */
+export interface ReplayedBlock {
+  readonly height: number;
+  /** Market clock of the block. */
+  readonly clockMs: number;
+  readonly author: number;
+  /** In canonical order. */
+  readonly bodies: readonly TransactionBody[];
+}
+
+export interface ChainReplay {
+  /** Executes the next block of the chain. Throws on a broken invariant. */
+  take(block: ReplayedBlock): void;
+  /** The first step that is not settled yet. */
+  nextToSettle(): number;
+  stateRoot(): Uint8Array;
+  fundNanoEur(): bigint;
+  policy(): Policy;
+  tally(): Tally;
+  /** Transactions that broke a rule here, by the code of the rule. */
+  refused(): ReadonlyMap<string, number>;
+}
+
+export interface ReplayOptions {
+  readonly genesis: Genesis;
+  readonly genesisRoot: Uint8Array;
+  /** After the genesis block; the replay takes it over and changes it. */
+  readonly state: StateStore;
+  /** In force from `fromStep` on, whatever the chain's regulators ordered; null: as the chain had it. */
+  readonly policy: Policy | null;
+  /** Steps that are tallied, inclusive; Infinity: to the end. */
+  readonly fromStep: number;
+  readonly toStep: number;
+}
+
+/**
+ * A replay of a chain from its genesis. With the chain's own policy it gives the chain's own state roots. From
+ * `fromStep` on, changes of policy that the chain's regulators ordered are replaced; all their other acts stand. As with
+ * any change of policy, a step that cleared before `fromStep` and is settled after it is settled under the new policy.
+ */
+export function createChainReplay(options: ReplayOptions): ChainReplay {
+  const { genesis, genesisRoot, state, policy, fromStep } = options;
+  const book = createTallyBook(genesis, options);
+  const refused = new Map<string, number>();
+  if (policy !== null) enforce(state, policy, fromStep);
+
+  return {
+    take({ height, clockMs, author, bodies }) {
+      if (policy !== null) sortPending(state);
+      const { receipts, outcome } = executeBlock(
+        { genesis, genesisRoot, state, clockMs, height, author },
+        (apply) =>
+          bodies.flatMap((body) => apply(policy === null ? body : underPolicy(body, options, policy)) ?? []),
+      );
+      for (const { code } of outcome) refused.set(code, (refused.get(code) ?? 0) + 1);
+      book.add(receipts, state.policy());
+    },
+    nextToSettle: () => state.market().nextToSettle,
+    stateRoot: () => state.root(),
+    fundNanoEur() {
+      const { creditNanoEur, debitNanoEur } = state.systemBalance(FUND);
+      return creditNanoEur - debitNanoEur;
+    },
+    policy: () => state.policy(),
+    tally: () => book.tally(),
+    refused: () => refused,
+  };
+}
+
+/** From step 0 on it is the policy that the chain begins with: fees of contracts for step 0 are fixed before it clears. */
+function enforce(state: StateStore, policy: Policy, fromStep: number): void {
+  if (fromStep === 0) state.setPolicy(policy);
+  else state.setPendingPolicies([{ fromStep, policy }]);
+}
+
+/** Pending policies count in the order of the list: the one that was entered first must not be undone by an earlier step's. */
+function sortPending(state: StateStore): void {
+  const pending = state.pendingPolicies();
+  if (pending.length > 1) state.setPendingPolicies([...pending].sort((a, b) => a.fromStep - b.fromStep));
+}
+
+/** A change of policy within the replay's range orders the replay's policy instead. */
+function underPolicy(
+  body: TransactionBody,
+  { fromStep }: Pick<ReplayOptions, 'fromStep'>,
+  policy: Policy,
+): TransactionBody {
+  if (kindOf(body) !== 'policy') return body;
+  const ordered = payloadOf(body, 'policy');
+  if (ordered.fromStep < fromStep) return body;
+  const { step, account, sequence } = body;
+  return createBody({ kind: 'policy', step, account, sequence, payload: { ...ordered, policy } });
+}

@@ -1,0 +1,183 @@
+/** What a replayed chain brought every member over a window of steps, out of the receipts of its blocks. */
+
+import { ACTION_KINDS } from '../../market/actions.ts';
+import { stepPrices } from '../../market/tariff.ts';
+import { AGGREGATOR, isSystemAccount } from '../../protocol/accounts.ts';
+import { type Receipts, type SettlementLine, TRADE_KINDS, type Trade } from '../../protocol/receipts.ts';
+import type { Genesis, Policy } from '../../protocol/types.ts';
+import { BPS_ONE, valueNanoEur } from '../../protocol/units.ts';
+import { assert } from '../../util/errors.ts';
+import { getOrInsert } from '../../util/maps.ts';
+import { type CommunityStep, type MemberStep, untradedStep } from '../kpi/community-step.ts';
+
+const P2P = TRADE_KINDS.indexOf('P2P');
+const AUCTION = TRADE_KINDS.indexOf('AUCTION');
+const SUSPENDED = ACTION_KINDS.indexOf('suspended-by-policy');
+
+/** A member over the window. Money in nanoEUR, positive is paid; counts and factors as after the window's last step. */
+export interface MemberTally {
+  billNanoEur: bigint;
+  bonusNanoEur: bigint;
+  /** Surcharges on purchases from the aggregator. */
+  penaltyNanoEur: bigint;
+  /** Between members: bought and sold. */
+  boughtWh: number;
+  soldWh: number;
+  /** From and to the aggregator. */
+  gridBoughtWh: number;
+  gridSoldWh: number;
+  rewardCount: number;
+  penaltyCount: number;
+  bonusBps: number;
+  penaltyBps: number;
+  /** Times that the policy suspended it. */
+  suspensions: number;
+}
+
+/** A suspension that a policy decided: the member trades with nobody in steps below `untilStep`. */
+export interface PolicySuspension {
+  member: number;
+  fromStep: number;
+  untilStep: number;
+}
+
+export interface Tally {
+  readonly members: ReadonlyMap<number, Readonly<MemberTally>>;
+  /** Settled steps of the window. Load and PV are what the meters saw: own use behind a meter is not on the chain. */
+  readonly steps: readonly CommunityStep[];
+  readonly suspensions: readonly PolicySuspension[];
+}
+
+export interface TallyBook {
+  /** Takes the receipts of the next block; `policy` is the one in force after it. */
+  add(receipts: Receipts, policy: Policy): void;
+  tally(): Tally;
+}
+
+/** What a step has until it is settled. */
+interface OpenStep {
+  trades: Trade[];
+  wholesaleMicroEurPerKwh: number;
+}
+
+function emptyMember(): MemberTally {
+  return {
+    billNanoEur: 0n,
+    bonusNanoEur: 0n,
+    penaltyNanoEur: 0n,
+    boughtWh: 0,
+    soldWh: 0,
+    gridBoughtWh: 0,
+    gridSoldWh: 0,
+    rewardCount: 0,
+    penaltyCount: 0,
+    bonusBps: BPS_ONE,
+    penaltyBps: BPS_ONE,
+    suspensions: 0,
+  };
+}
+
+/** What lies behind a meter the chain does not know: its figures stand for load and production. */
+function emptyLine(line: SettlementLine): MemberStep {
+  const { importWh: loadWh, exportWh: pvWh } = line;
+  return untradedStep(line, { loadWh, pvWh, chargedWh: 0, dischargedWh: 0 });
+}
+
+function postBuyer(line: MemberStep, tally: MemberTally, trade: Trade): void {
+  const { kind, energyWh, priceMicroEurPerKwh, feeNanoEur, penaltyNanoEur, buyerBonusNanoEur } = trade;
+  const value = valueNanoEur(energyWh, priceMicroEurPerKwh);
+  line.costNanoEur += value + feeNanoEur + penaltyNanoEur - buyerBonusNanoEur;
+  tally.bonusNanoEur += buyerBonusNanoEur;
+  if (kind === P2P) line.boughtContractWh += energyWh;
+  else if (kind === AUCTION) line.boughtAuctionWh += energyWh;
+  else {
+    line.boughtGridWh += energyWh;
+    tally.penaltyNanoEur += penaltyNanoEur;
+  }
+}
+
+function postSeller(line: MemberStep, tally: MemberTally, trade: Trade): void {
+  const { kind, energyWh, priceMicroEurPerKwh, sellerBonusNanoEur } = trade;
+  line.costNanoEur -= valueNanoEur(energyWh, priceMicroEurPerKwh) + sellerBonusNanoEur;
+  tally.bonusNanoEur += sellerBonusNanoEur;
+  if (kind === P2P) line.soldContractWh += energyWh;
+  else if (kind === AUCTION) line.soldAuctionWh += energyWh;
+  else line.soldGridWh += energyWh;
+}
+
+/** A book over the steps from `fromStep` to `toStep` (inclusive; Infinity: all). */
+export function createTallyBook(
+  genesis: Genesis,
+  { fromStep, toStep }: { fromStep: number; toStep: number },
+): TallyBook {
+  const open = new Map<number, OpenStep>();
+  const members = new Map<number, MemberTally>();
+  const steps: CommunityStep[] = [];
+  const suspensions: PolicySuspension[] = [];
+  const memberOf = (member: number) => getOrInsert(members, member, emptyMember);
+  const isInside = (step: number) => step >= fromStep && step <= toStep;
+  const openStep = (step: number) =>
+    getOrInsert(open, step, (): OpenStep => ({ trades: [], wholesaleMicroEurPerKwh: 0 }));
+
+  const settle = (step: number, lines: readonly SettlementLine[], policy: Policy): void => {
+    const { trades, wholesaleMicroEurPerKwh } = openStep(step);
+    open.delete(step);
+    const posted = new Map(lines.map((line) => [line.member, emptyLine(line)]));
+    const lineOf = (member: number): MemberStep => {
+      const line = posted.get(member);
+      assert(line !== undefined, `member ${member} trades in step ${step} without a settlement line`);
+      return line;
+    };
+    let fundDeltaNanoEur = 0n;
+    let networkFeesNanoEur = 0n;
+    for (const trade of trades) {
+      const { buyer, seller, feeNanoEur, penaltyNanoEur, sellerBonusNanoEur, buyerBonusNanoEur } = trade;
+      if (buyer !== AGGREGATOR) postBuyer(lineOf(buyer), memberOf(buyer), trade);
+      if (seller !== AGGREGATOR) postSeller(lineOf(seller), memberOf(seller), trade);
+      fundDeltaNanoEur += penaltyNanoEur - sellerBonusNanoEur - buyerBonusNanoEur;
+      networkFeesNanoEur += feeNanoEur;
+    }
+    for (const line of lines) addLine(memberOf(line.member), line, posted.get(line.member)!);
+    const prices = stepPrices(genesis, policy, { step, wholesaleMicroEurPerKwh });
+    steps.push({
+      step,
+      gridBuyMicroEurPerKwh: prices.buyMicroEurPerKwh,
+      gridSellMicroEurPerKwh: prices.sellMicroEurPerKwh,
+      members: [...posted.values()],
+      fundDeltaNanoEur,
+      networkFeesNanoEur,
+    });
+  };
+
+  return {
+    add(receipts, policy) {
+      for (const { step, wholesaleMicroEurPerKwh } of receipts.clearings) {
+        if (isInside(step)) openStep(step).wholesaleMicroEurPerKwh = wholesaleMicroEurPerKwh;
+      }
+      for (const trade of receipts.trades) if (isInside(trade.step)) openStep(trade.step).trades.push(trade);
+      const settled = new Map<number, SettlementLine[]>();
+      for (const line of receipts.settlements) {
+        if (isInside(line.step)) getOrInsert(settled, line.step, () => []).push(line);
+      }
+      for (const [step, lines] of settled) settle(step, lines, policy);
+      for (const { kind, member, fromStep: first, untilStep } of receipts.actions) {
+        if (kind !== SUSPENDED || isSystemAccount(member) || !isInside(first)) continue;
+        memberOf(member).suspensions++;
+        suspensions.push({ member, fromStep: first, untilStep });
+      }
+    },
+    tally: () => ({ members, steps, suspensions }),
+  };
+}
+
+function addLine(tally: MemberTally, line: SettlementLine, posted: MemberStep): void {
+  tally.billNanoEur += posted.costNanoEur;
+  tally.boughtWh += line.boughtWh;
+  tally.soldWh += line.soldWh;
+  tally.gridBoughtWh += posted.boughtGridWh;
+  tally.gridSoldWh += posted.soldGridWh;
+  tally.rewardCount = line.p2pSteps;
+  tally.penaltyCount = line.gridSteps;
+  tally.bonusBps = line.bonusBps;
+  tally.penaltyBps = line.penaltyBps;
+}

@@ -1,0 +1,39 @@
+/** Hand-written steps for the tests of this folder. */
+import type { CommunityStep, MemberStep } from '../community-step.ts';
+
+/** A member of which only the given figures differ from 0. */
+export function memberStep(fields: Partial<MemberStep> & { member: number }): MemberStep {
+  return {
+    loadWh: 0,
+    pvWh: 0,
+    chargedWh: 0,
+    dischargedWh: 0,
+    importWh: 0,
+    exportWh: 0,
+    boughtContractWh: 0,
+    soldContractWh: 0,
+    boughtAuctionWh: 0,
+    soldAuctionWh: 0,
+    boughtGridWh: 0,
+    soldGridWh: 0,
+    costNanoEur: 0n,
+    deviationWh: 0,
+    ...fields,
+  };
+}
+
+/** A step at 300 000 / 100 000 microEUR/kWh unless told otherwise. */
+export function communityStep(
+  members: readonly (Partial<MemberStep> & { member: number })[],
+  fields: Partial<Omit<CommunityStep, 'members'>> = {},
+): CommunityStep {
+  return {
+    step: 0,
+    gridBuyMicroEurPerKwh: 300_000,
+    gridSellMicroEurPerKwh: 100_000,
+    fundDeltaNanoEur: 0n,
+    networkFeesNanoEur: 0n,
+    ...fields,
+    members: members.map(memberStep),
+  };
+}

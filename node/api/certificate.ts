@@ -1,0 +1,112 @@
+/** `market_getCertificate`: why the auction of a step came out as it did, with proofs of all that it follows from. */
+import { getNode } from '@chainsafe/persistent-merkle-tree';
+import type { HeaderNode } from '../consensus/header-chain.ts';
+import { certifyStep, hasCertificate } from '../market/certified-step.ts';
+import { accountName } from '../protocol/accounts.ts';
+import { encode } from '../protocol/codec.ts';
+import { proveReceipts, proveState } from '../protocol/proof.ts';
+import { ClearingReceipt, Receipts } from '../protocol/receipts.ts';
+import { MarketScalars, State, StepBook } from '../protocol/state.ts';
+import type { StateStore } from '../protocol/state-store.ts';
+import { Policy, STEP_RING } from '../protocol/types.ts';
+import { invalidParams, notFound } from '../rpc/errors.ts';
+import type { Result } from '../rpc/schema/methods.ts';
+import { type Proven, proofRow } from './proofs.ts';
+import { asOf, type Queries, tipState } from './queries.ts';
+
+/** Throws CERTIFICATE_NOT_FOUND, and RPC_INVALID_PARAMS for a step that another rule than `kda` cleared. */
+export async function getCertificate(
+  queries: Queries,
+  asked: { step?: number | undefined },
+): Promise<Result<'market_getCertificate'>> {
+  const { access } = queries;
+  const newest = tipState(access).market().nextToClear - 1;
+  const step = asked.step ?? newest;
+  const missing = (message: string) =>
+    notFound('CERTIFICATE', message, `the newest cleared step is ${newest}; ask for that one`);
+  const cleared = await findClearing(queries, step);
+  if (cleared === null) throw missing(`no block of the main chain has cleared orders of step ${step}`);
+  const { node, receipts, index } = cleared;
+  const clearing = receipts.clearings[index]!;
+  if (!hasCertificate(clearing)) {
+    throw invalidParams(
+      `step: only auctions by the rule kda have a certificate, and step ${step} had another`,
+    );
+  }
+  const after = stateBeforeNext(queries, node, step);
+  if (after === null) throw missing(`the state in which step ${step} was cleared is not held any more`);
+  const parts = partsOf(after.state, step);
+  const { trades } = receipts;
+  const { orders, ...certificate } = certifyStep({ clearing, trades, ...parts });
+  const proofs = [...ofReceipts(cleared), ...ofState(after, parts, step)];
+  return {
+    ...certificate,
+    orders: orders.map(({ account, ...order }) => ({ member: accountName(account), ...order })),
+    proofs: proofs.map((proven) => proofRow(queries, proven)),
+    asOf: asOf(access),
+  };
+}
+
+interface Cleared {
+  node: HeaderNode;
+  receipts: Receipts;
+  /** Place among the clearings of the block. */
+  index: number;
+}
+
+async function findClearing({ walk }: Queries, step: number): Promise<Cleared | null> {
+  for (const node of await walk.blocksOfStep(step)) {
+    const { receipts } = await walk.receipts(node);
+    const index = receipts.clearings.findIndex((clearing) => clearing.step === step);
+    if (index >= 0) return { node, receipts, index };
+  }
+  return null;
+}
+
+/** The state after the clearing or after a later block, as long as nothing else was cleared: terms change only then. */
+function stateBeforeNext({ access }: Queries, cleared: HeaderNode, step: number) {
+  const { chain } = access.core;
+  const node = chain.mainChainAt(Math.max(cleared.height, chain.finalOnDisk().height));
+  if (node === null) return null;
+  const { state } = chain.execution(node);
+  return state.market().nextToClear === step + 1 ? { node, state } : null;
+}
+
+function partsOf(state: StateStore, step: number) {
+  const { gindex } = State.getPathInfo(['steps', step % STEP_RING]);
+  const members = Array.from({ length: state.memberCount() }, (_, index) => state.member(index));
+  return {
+    members,
+    policy: state.policy(),
+    market: state.market(),
+    book: StepBook.tree_toValue(getNode(state.tree(), gindex)),
+  };
+}
+
+function ofReceipts({ node, receipts, index }: Cleared): Proven[] {
+  const wanted = [
+    { subject: 'clearing', index, encoded: encode(ClearingReceipt, receipts.clearings[index]!) },
+    { subject: 'trades', index: 0, encoded: encode(Receipts.fields.trades, receipts.trades) },
+  ] as const;
+  const proofs = proveReceipts(node.signed.header, receipts, wanted);
+  return wanted.map(({ subject, encoded }, i) => ({ subject, node, encoded, proof: proofs[i]! }));
+}
+
+function ofState(
+  { node, state }: { node: HeaderNode; state: StateStore },
+  { book, members, policy, market }: ReturnType<typeof partsOf>,
+  step: number,
+): Proven[] {
+  const wanted = [
+    { subject: 'step-book', index: step % STEP_RING, encoded: encode(StepBook, book) },
+    { subject: 'members', index: 0, encoded: encode(State.fields.members, members) },
+    { subject: 'policy', index: 0, encoded: encode(Policy, policy) },
+    { subject: 'market', index: 0, encoded: encode(MarketScalars, market) },
+  ] as const;
+  return wanted.map(({ subject, index, encoded }) => ({
+    subject,
+    node,
+    encoded,
+    proof: proveState(node.signed.header, state.tree(), { subject, index }),
+  }));
+}

@@ -1,0 +1,50 @@
+/** The handlers of every method that the node answers, over one view of the running node. */
+import type { RpcHandlers } from '../rpc/schema/methods.ts';
+import type { NodeAccess } from './access.ts';
+import { auditHandlers } from './audit.ts';
+import { bookHandlers } from './book.ts';
+import { chainHandlers } from './chain.ts';
+import { communityHandlers } from './community.ts';
+import { decisionHandlers } from './decisions.ts';
+import { devHandlers } from './dev/dev.ts';
+import { labHandlers } from './dev/lab.ts';
+import { marketHandlers } from './market.ts';
+import { memberHandlers } from './member.ts';
+import { meterHandlers } from './meters.ts';
+import { miningHandlers } from './mining.ts';
+import { netHandlers } from './net.ts';
+import { nodeHandlers } from './node.ts';
+import { priceHandlers } from './price.ts';
+import { prosumerHandlers } from './prosumer.ts';
+import { queriesOf } from './queries.ts';
+import { regulatorHandlers } from './regulator.ts';
+import { simulatePolicyHandlers } from './simulate-policy.ts';
+import { statementHandlers } from './statement.ts';
+import { treeHandlers } from './tree.ts';
+import { txHandlers } from './tx.ts';
+
+export function createHandlers(access: NodeAccess): RpcHandlers {
+  const queries = queriesOf(access);
+  return {
+    ...nodeHandlers(queries),
+    ...netHandlers(queries),
+    ...chainHandlers(queries),
+    ...treeHandlers(queries),
+    ...txHandlers(queries),
+    ...miningHandlers(queries),
+    ...marketHandlers(queries),
+    ...bookHandlers(queries),
+    ...priceHandlers(queries),
+    ...auditHandlers(queries),
+    ...prosumerHandlers(queries),
+    ...decisionHandlers(queries),
+    ...statementHandlers(queries),
+    ...communityHandlers(queries),
+    ...regulatorHandlers(queries),
+    ...simulatePolicyHandlers(queries),
+    ...memberHandlers(queries),
+    ...meterHandlers(queries),
+    ...devHandlers(queries),
+    ...labHandlers(queries),
+  };
+}

@@ -1,0 +1,62 @@
+/** What a light node answers by RPC: what concerns its member, and headers. */
+import { notHeld } from '../core/light/proven-state.ts';
+import { accountName } from '../protocol/accounts.ts';
+import type { RpcHandlers } from '../rpc/schema/methods.ts';
+import type { NodeAccess } from './access.ts';
+
+/** Answered as on a full node: everything that these read is here, and proven. */
+const ANSWERED: ReadonlySet<string> = new Set<keyof RpcHandlers>([
+  'node_info',
+  'node_health',
+  'node_shutdown',
+  'net_peers',
+  'net_traffic',
+  'chain_getInfo',
+  'chain_getHeaders',
+  'chain_getReorgs',
+  'chain_verify',
+  'mining_getInfo',
+  'market_getStep',
+  'market_listTrades',
+  'market_submitOrder',
+  'tx_submit',
+  'tx_get',
+  'tx_getPending',
+  'prosumer_get',
+  'prosumer_getDecisions',
+  'prosumer_getStatement',
+  'member_status',
+  'member_register',
+  'member_appeal',
+]);
+/** Of the node itself, whatever it holds of the chain. */
+const OWN = /^(?:meters?|dev|lab)_/;
+
+const isAnswered = (method: string): boolean => ANSWERED.has(method) || OWN.test(method);
+
+/** Other methods throw LIGHT_DISABLED. */
+export function lightHandlers(access: NodeAccess, all: RpcHandlers): RpcHandlers {
+  const refuse = (method: string) => () => {
+    throw notHeld(`what ${method} asks for`);
+  };
+  const entries = Object.entries(all).map(([method, handler]) => [
+    method,
+    isAnswered(method) ? handler : refuse(method),
+  ]);
+  const handlers = Object.fromEntries(entries) as RpcHandlers;
+  return {
+    ...handlers,
+    async chain_verify(params, context) {
+      const checked = await all.chain_verify(params, context);
+      const { member } = access.config;
+      if (!checked.ok || member === null) return checked;
+      // The member's receipts must add up to the balance that was proven.
+      const id = accountName(member);
+      const statement = await all.prosumer_getStatement({ id, fromStep: 0 }, context);
+      const { residualNanoEur, asOf } = statement;
+      if (residualNanoEur === '0') return checked;
+      const message = `receipts and balance of ${id} differ by ${residualNanoEur} nanoEUR`;
+      return { ...checked, ok: false, firstFailure: { ...asOf, rule: 'LIGHT_BALANCE', message } };
+    },
+  };
+}

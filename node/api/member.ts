@@ -1,0 +1,159 @@
+/** Handlers of `member_*`: how this node's own household joins the community, and objects. */
+import { REGISTRATION_STEPS, registrantOf } from '../market/rules/joining.ts';
+import { openSteps } from '../market/windows.ts';
+import { accountName } from '../protocol/accounts.ts';
+import { bodyRoot, createBody, kindOf, payloadOf } from '../protocol/codec.ts';
+import { HEATING_TYPES } from '../protocol/households.ts';
+import { type Signer, transactionMessage } from '../protocol/signing.ts';
+import type { Member, TransactionBody } from '../protocol/types.ts';
+import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import { equalBytes, fromHex, toHex } from '../util/bytes.ts';
+import { WattmeshError } from '../util/errors.ts';
+import type { NodeAccess } from './access.ts';
+import { lastOpenStep, refusedAct } from './admin-transactions.ts';
+import { asOf, genesisOf, type Queries, tipState } from './queries.ts';
+import { waitingRegistrations } from './regulator.ts';
+import { foresee } from './submit.ts';
+
+type MemberHandlers = Pick<RpcHandlers, 'member_status' | 'member_register' | 'member_appeal'>;
+
+/** The household as it registers. Throws MEMBER_KEYS_MISSING, MEMBER_HOME_MISSING. */
+function householdOf(access: NodeAccess): { signer: Signer; member: Member } {
+  const { signer, meterKey, config } = access;
+  if (signer === null || meterKey === undefined) {
+    throw new WattmeshError({
+      code: 'MEMBER_KEYS_MISSING',
+      message: `node ${config.name} has no keys of an account and a meter`,
+      remedy: 'make a data folder with keys: wattmesh init --join ADDRESS --data-dir DIR',
+    });
+  }
+  const home = config.household?.home ?? null;
+  if (home === null) {
+    throw new WattmeshError({
+      code: 'MEMBER_HOME_MISSING',
+      message: `node.json of ${config.name} does not say what household it stands for`,
+      remedy: 'fill "household.home" in node.json and start the node again; "wattmesh init --join" writes it',
+    });
+  }
+  const { heating, creditLimitNanoEur, ...rest } = home;
+  const member = {
+    key: signer.publicKey,
+    meterKey,
+    ...rest,
+    heating: HEATING_TYPES.indexOf(heating),
+    status: 0,
+    suspendedUntilStep: 0,
+    creditLimitNanoEur: BigInt(creditLimitNanoEur),
+  };
+  return { signer, member };
+}
+
+async function send(access: NodeAccess, given: { body: TransactionBody; signer: Signer; duplicate: string }) {
+  const { body, signer, duplicate } = given;
+  const foreseen = foresee(access, body);
+  if (foreseen !== null) throw refusedAct(foreseen, duplicate);
+  const message = transactionMessage(access.core.chain.rules.genesisRoot, body);
+  const { idHex, violation } = await access.submit({ body, signatures: [signer.sign(message)] });
+  if (violation !== null) throw refusedAct(violation, duplicate);
+  return { id: idHex, step: body.step, asOf: asOf(access) };
+}
+
+async function register(access: NodeAccess): Promise<Result<'member_register'>> {
+  const duplicate = 'see where it stands: wattmesh member status';
+  const { member: held } = access.config;
+  if (held !== null) {
+    const message = `this node is member ${accountName(held)} already`;
+    throw refusedAct({ code: 'TX_DUPLICATE', message }, duplicate);
+  }
+  const { signer, member } = householdOf(access);
+  const body = createBody({
+    kind: 'register',
+    step: lastOpenStep(access),
+    account: registrantOf(member.key),
+    sequence: 0,
+    payload: { member },
+  });
+  if (submittedRegistration(access, member.key) !== null) {
+    const message = 'a registration of this key waits for a block';
+    throw refusedAct({ code: 'TX_DUPLICATE', message }, duplicate);
+  }
+  return { ...(await send(access, { body, signer, duplicate })), registration: toHex(bodyRoot(body)) };
+}
+
+async function appeal(
+  access: NodeAccess,
+  { action, evidence }: { action: string; evidence: string },
+): Promise<Result<'member_appeal'>> {
+  const { signer, config } = access;
+  const account = config.member;
+  if (signer === null || account === null) {
+    throw new WattmeshError({
+      code: 'MEMBER_DISABLED',
+      message: 'this node is no member that could appeal',
+      remedy: 'ask the node of the member: wattmesh member status',
+    });
+  }
+  const body = createBody({
+    kind: 'appeal',
+    step: lastOpenStep(access),
+    account,
+    sequence: 0,
+    payload: { action: fromHex(action)!, evidence: fromHex(evidence)! },
+  });
+  const duplicate = 'one appeal per step: see "wattmesh regulator actions", and try again in the next step';
+  return { ...(await send(access, { body, signer, duplicate })), member: accountName(account) };
+}
+
+/** The registration of a key that waits for a block. */
+function submittedRegistration(access: NodeAccess, key: Uint8Array): TransactionBody | null {
+  const entry = access.core.mempool.list().find(({ transaction: { body } }) => {
+    return kindOf(body) === 'register' && equalBytes(payloadOf(body, 'register').member.key, key);
+  });
+  return entry?.transaction.body ?? null;
+}
+
+function statusOf(access: NodeAccess): Result<'member_status'> {
+  const state = tipState(access);
+  const key = access.signer?.publicKey ?? null;
+  const unknown = {
+    status: 'unknown' as const,
+    key: key === null ? null : toHex(key),
+    member: null,
+    memberStatus: null,
+    suspendedUntilStep: null,
+    registration: null,
+    registrationUntilStep: null,
+    nextStep: state.market().nextToClear,
+    asOf: asOf(access),
+  };
+  const { member } = access.config;
+  if (member !== null && member < state.memberCount()) {
+    const { status, suspendedUntilStep } = state.member(member);
+    const { first } = openSteps(genesisOf(access), access.core.clockMs());
+    const active = suspendedUntilStep > first ? 'suspended' : 'active';
+    const memberStatus = status === 0 ? active : 'expelled';
+    return {
+      ...unknown,
+      status: 'admitted',
+      member: accountName(member),
+      memberStatus,
+      suspendedUntilStep,
+    };
+  }
+  if (key === null) return unknown;
+  const waits = waitingRegistrations(state).find((held) => equalBytes(held.member.key, key));
+  if (waits !== undefined) {
+    const registrationUntilStep = waits.step + REGISTRATION_STEPS;
+    return { ...unknown, status: 'registered', registration: toHex(waits.id), registrationUntilStep };
+  }
+  const sent = submittedRegistration(access, key);
+  return sent === null ? unknown : { ...unknown, status: 'submitted', registration: toHex(bodyRoot(sent)) };
+}
+
+export function memberHandlers({ access }: Queries): MemberHandlers {
+  return {
+    member_status: () => statusOf(access),
+    member_register: () => register(access),
+    member_appeal: (params) => appeal(access, params),
+  };
+}

@@ -1,0 +1,225 @@
+/** `chain_getProof`: from what a block decided, or from the state after it, up to the block hash. */
+import { ancestorAt, type HeaderNode } from '../consensus/header-chain.ts';
+import { ACTION_KINDS } from '../market/actions.ts';
+import { accountName, isSystemAccount, SYSTEM_ACCOUNT_BASE } from '../protocol/accounts.ts';
+import { encode } from '../protocol/codec.ts';
+import {
+  type BranchProof,
+  type ProofSubject,
+  proveMiner,
+  proveReceipt,
+  proveState,
+  proveTransaction,
+} from '../protocol/proof.ts';
+import { RegulatorAction, SettlementLine, Trade } from '../protocol/receipts.ts';
+import { Account, Balance } from '../protocol/state.ts';
+import { Miner, Policy, Transaction } from '../protocol/types.ts';
+import { invalidParams, notFound } from '../rpc/errors.ts';
+import type { Params, Result } from '../rpc/schema/methods.ts';
+import { equalBytes, fromHex, toHex } from '../util/bytes.ts';
+import { headerOf } from './blocks.ts';
+import { accountOf, asOf, confirmations, genesisOf, isFinal, type Queries } from './queries.ts';
+import { mainChainFrom } from './receipt-walk.ts';
+import { actionsOf } from './statement-policies.ts';
+import { findTrade } from './trades.ts';
+import { findIncluded } from './transactions.ts';
+
+type Asked = Params<'chain_getProof'>;
+
+/** A subject with its branch to the id of a block. */
+export interface Proven {
+  subject: ProofSubject;
+  node: HeaderNode;
+  encoded: Uint8Array;
+  proof: BranchProof;
+}
+
+/** Throws TRADE_NOT_FOUND, TX_NOT_FOUND, SETTLEMENT_NOT_FOUND, ACTION_NOT_FOUND, PROSUMER_NOT_FOUND. */
+export async function getProof(queries: Queries, asked: Asked): Promise<Result<'chain_getProof'>> {
+  return proofRow(queries, await prove(queries, asked), asked.headers);
+}
+
+/** A proof as clients get it, with the header that it leads to and up to `headers` above. */
+export function proofRow(queries: Queries, proven: Proven, headers = 0): Result<'chain_getProof'> {
+  const { access } = queries;
+  const { subject, node, encoded, proof } = proven;
+  const following = headersAbove(queries, node, headers);
+  return {
+    subject,
+    leaf: toHex(proof.leaf),
+    encoded: toHex(encoded),
+    gindex: proof.gindex.toString(),
+    branch: proof.branch.map((sibling) => toHex(sibling)),
+    blockHash: node.idHex,
+    blockHeight: node.height,
+    header: headerOf(node),
+    following: following.map(headerOf),
+    genesisRoot: toHex(access.core.chain.rules.genesisRoot),
+    miners: authorsOf(queries, [node, ...following]),
+    confirmations: confirmations(access, node),
+    final: isFinal(access, node),
+    asOf: asOf(access),
+  };
+}
+
+function prove(queries: Queries, asked: Asked): Promise<Proven> | Proven {
+  if (asked.tradeId !== undefined) return ofTrade(queries, asked.tradeId);
+  if (asked.transactionId !== undefined) return ofTransaction(queries, asked.transactionId);
+  if (asked.settlement !== undefined) return ofSettlement(queries, asked.settlement);
+  if (asked.balance !== undefined) return ofBalance(queries, asked.balance);
+  if (asked.action !== undefined) return ofAction(queries, asked.action);
+  return ofPolicy(queries, asked.policy!);
+}
+
+/** The headers above a block of the main chain, as many as there are up to `count`. */
+function headersAbove({ access }: Queries, node: HeaderNode, count: number): HeaderNode[] {
+  const { chain } = access.core;
+  const top = chain.mainChainAt(Math.min(node.height + count, chain.tip().height));
+  // After a change of branch nothing stands above the block that was found before it.
+  if (top === null || ancestorAt(top, node.height) !== node) return [];
+  return mainChainFrom(chain, node.height + 1).slice(0, top.height - node.height);
+}
+
+function authorsOf({ access }: Queries, nodes: readonly HeaderNode[]): Result<'chain_getProof'>['miners'] {
+  const genesis = genesisOf(access);
+  const authors = new Set(nodes.map(({ author }) => author));
+  return genesis.miners.flatMap((miner, index) =>
+    authors.has(miner.member)
+      ? [
+          {
+            index,
+            encoded: toHex(encode(Miner, miner)),
+            branch: proveMiner(genesis, index).branch.map(toHex),
+          },
+        ]
+      : [],
+  );
+}
+
+async function ofTrade(queries: Queries, id: string): Promise<Proven> {
+  const found = await findTrade(queries, id);
+  if (found === null) {
+    throw notFound(
+      'TRADE',
+      `no block of the main chain holds trade ${id}`,
+      'market_listTrades gives the ids',
+    );
+  }
+  const { node, index, entry } = found;
+  const { receipts } = entry;
+  return {
+    subject: 'trade',
+    node,
+    encoded: encode(Trade, receipts.trades[index]!),
+    proof: proveReceipt(node.signed.header, receipts, { subject: 'trade', index }),
+  };
+}
+
+async function ofTransaction(queries: Queries, id: string): Promise<Proven> {
+  const found = await findIncluded(queries, id);
+  if (found === null) {
+    throw notFound('TX', `no block of the main chain holds transaction ${id}`, 'tx_get says where it stands');
+  }
+  const { node, index, transactions } = found;
+  return {
+    subject: 'transaction',
+    node,
+    encoded: encode(Transaction, transactions[index]!),
+    proof: proveTransaction(node.signed.header, transactions, index),
+  };
+}
+
+async function ofSettlement(
+  queries: Queries,
+  { step, member }: NonNullable<Asked['settlement']>,
+): Promise<Proven> {
+  const account = accountOf(queries.access, member);
+  const nodes = await queries.walk.blocksOfStep(step);
+  // The last of a step's blocks is the one that settled it, if any did.
+  const node = nodes.at(-1);
+  const receipts = node === undefined ? null : (await queries.walk.receipts(node)).receipts;
+  const index =
+    receipts?.settlements.findIndex((line) => line.step === step && line.member === account) ?? -1;
+  if (node === undefined || receipts === null || index < 0) {
+    throw notFound(
+      'SETTLEMENT',
+      `no block of the main chain has settled step ${step} for ${accountName(account)}`,
+      'market_getStep says where the step stands; a member has lines from the step after it joined',
+    );
+  }
+  return {
+    subject: 'settlement',
+    node,
+    encoded: encode(SettlementLine, receipts.settlements[index]!),
+    proof: proveReceipt(node.signed.header, receipts, { subject: 'settlement', index }),
+  };
+}
+
+async function ofAction(queries: Queries, given: NonNullable<Asked['action']>): Promise<Proven> {
+  const { access, walk } = queries;
+  const member = given.member === undefined ? null : accountOf(access, given.member);
+  const id = given.id === undefined ? null : fromHex(given.id)!;
+  const fits = (action: RegulatorAction) =>
+    (member === null || action.member === member) &&
+    (given.kind === undefined || ACTION_KINDS[action.kind] === given.kind) &&
+    (id === null ||
+      equalBytes(action.transaction, id) ||
+      equalBytes(RegulatorAction.hashTreeRoot(action), id));
+  for (const node of mainChainFrom(access.core.chain, 1).reverse()) {
+    const index = (await actionsOf(queries, node)).findLastIndex(fits);
+    if (index < 0) continue;
+    const { receipts } = await walk.receipts(node);
+    return {
+      subject: 'action',
+      node,
+      encoded: encode(RegulatorAction, receipts.actions[index]!),
+      proof: proveReceipt(node.signed.header, receipts, { subject: 'action', index }),
+    };
+  }
+  throw notFound(
+    'ACTION',
+    'no block of the main chain holds such an action',
+    'regulator_listActions gives the actions with their kinds and ids',
+  );
+}
+
+/** The block whose state is asked for; throws RPC_INVALID_PARAMS where this node cannot make it any more. */
+function stateNode({ access }: Queries, height: number | undefined): HeaderNode {
+  const { chain } = access.core;
+  const final = chain.final().height;
+  const tip = chain.tip().height;
+  // Nobody signs block 0, so nothing is proven by it.
+  const wanted = height ?? (final > 0 ? final : tip);
+  if (wanted >= Math.max(1, final) && wanted <= tip) return chain.mainChainAt(wanted)!;
+  throw invalidParams(
+    tip === 0
+      ? 'height: nobody signs block 0, and there is no other yet'
+      : `height: states are kept of the blocks ${Math.max(1, final)} to ${tip}`,
+  );
+}
+
+function ofBalance(queries: Queries, { account: name, height }: NonNullable<Asked['balance']>): Proven {
+  const { chain } = queries.access.core;
+  const node = stateNode(queries, height);
+  const account = accountOf(queries.access, name);
+  const { state } = chain.execution(node);
+  const { header } = node.signed;
+  if (isSystemAccount(account)) {
+    const subject = 'system-balance';
+    const proof = proveState(header, state.tree(), { subject, index: account - SYSTEM_ACCOUNT_BASE });
+    return { subject, node, encoded: encode(Balance, state.systemBalance(account)), proof };
+  }
+  if (account >= state.memberCount()) {
+    throw notFound('PROSUMER', `${name} was no member at block ${node.height}`, 'ask for a later height');
+  }
+  const subject = 'balance';
+  const proof = proveState(header, state.tree(), { subject, index: account });
+  return { subject, node, encoded: encode(Account, state.account(account)), proof };
+}
+
+function ofPolicy(queries: Queries, { height }: NonNullable<Asked['policy']>): Proven {
+  const node = stateNode(queries, height);
+  const { state } = queries.access.core.chain.execution(node);
+  const proof = proveState(node.signed.header, state.tree(), { subject: 'policy', index: 0 });
+  return { subject: 'policy', node, encoded: encode(Policy, state.policy()), proof };
+}

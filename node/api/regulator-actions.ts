@@ -1,0 +1,109 @@
+/** What the regulator did, out of the receipts of the chain, page by page, and what waits for its step. */
+import type { HeaderNode } from '../consensus/header-chain.ts';
+import { ACTION_KINDS } from '../market/actions.ts';
+import { accountName, NOBODY } from '../protocol/accounts.ts';
+import { bodyRoot, transactionIdHex } from '../protocol/codec.ts';
+import type { RegulatorAction } from '../protocol/receipts.ts';
+import type { StateStore } from '../protocol/state-store.ts';
+import type { Params, Result } from '../rpc/schema/methods.ts';
+import { toHex } from '../util/bytes.ts';
+import { createLru } from '../util/lru.ts';
+import type { NodeAccess } from './access.ts';
+import { readBlock } from './blocks.ts';
+import { accountOf, asOf, isFinal, type Queries, tipState } from './queries.ts';
+import { mainChainFrom } from './receipt-walk.ts';
+import { decodeCursor, encodeCursor } from './trades.ts';
+
+type Filter = Params<'regulator_listActions'>;
+type Page = Result<'regulator_listActions'>;
+type Row = Page['items'][number];
+
+/** Blocks of which is remembered whether they hold actions: few do. */
+const MAX_COUNTS = 65_536;
+/** Blocks that one call looks into at most. */
+const MAX_BLOCKS = 20_000;
+const PENDING_KINDS = ['expulsion', 'key', 'appealed-expulsion'] as const;
+
+function isZero(bytes: Uint8Array): boolean {
+  return bytes.every((byte) => byte === 0);
+}
+
+function pendingActs(state: StateStore): Page['pending'] {
+  const policies = state
+    .pendingPolicies()
+    .map(({ fromStep }) => ({ kind: 'policy' as const, member: null, fromStep, action: null, key: null }));
+  const changes = state.pendingChanges().map(({ kind, member, fromStep, transaction, key }) => ({
+    kind: PENDING_KINDS[kind] ?? 'expulsion',
+    member: accountName(member),
+    fromStep,
+    action: toHex(transaction),
+    key: isZero(key) ? null : toHex(key),
+  }));
+  return [...policies, ...changes].sort((a, b) => a.fromStep - b.fromStep);
+}
+
+async function rowOf(access: NodeAccess, node: HeaderNode, action: RegulatorAction): Promise<Row> {
+  const { member, fromStep, untilStep } = action;
+  const isOrdered = !isZero(action.transaction);
+  const root = toHex(action.transaction);
+  const { transactions } = isOrdered ? await readBlock(access, node) : { transactions: [] };
+  const transaction = transactions.find(({ body }) => toHex(bodyRoot(body)) === root);
+  return {
+    kind: ACTION_KINDS[action.kind]!,
+    member: member === NOBODY ? null : accountName(member),
+    fromStep,
+    untilStep,
+    action: isOrdered ? root : null,
+    transaction: transaction === undefined ? null : transactionIdHex(transaction),
+    blockHash: node.idHex,
+    blockHeight: node.height,
+    final: isFinal(access, node),
+  };
+}
+
+/** Gives the function that lists; it remembers which blocks hold no action. */
+export function createActionList(queries: Queries): (filter: Filter) => Promise<Page> {
+  const { access, walk } = queries;
+  const counts = createLru<string, number>(MAX_COUNTS);
+  const actionsOf = async (node: HeaderNode): Promise<readonly RegulatorAction[]> => {
+    if (counts.get(node.idHex) === 0) return [];
+    const { actions } = (await walk.receipts(node)).receipts;
+    counts.set(node.idHex, actions.length);
+    return actions;
+  };
+
+  return async (filter) => {
+    const account = filter.member === undefined ? null : accountOf(access, filter.member);
+    const isWanted = (action: RegulatorAction) =>
+      (account === null || action.member === account) &&
+      (filter.kind === undefined || ACTION_KINDS[action.kind] === filter.kind);
+    const start = filter.cursor === undefined ? null : decodeCursor(queries, filter.cursor);
+    const nodes = mainChainFrom(access.core.chain, 1).reverse();
+    const from = start === null ? 0 : nodes.findIndex(({ height }) => height === start.height);
+    const items: Row[] = [];
+    const page = (nextCursor: string | null): Page => ({
+      items,
+      pending: pendingActs(tipState(access)),
+      nextCursor,
+      asOf: asOf(access),
+    });
+    for (const [looked, node] of nodes.slice(from).entries()) {
+      const { height, idHex: hash } = node;
+      const actions = await actionsOf(node);
+      const last = height === start?.height ? Math.min(start.index, actions.length - 1) : actions.length - 1;
+      for (let index = last; index >= 0; index--) {
+        if (!isWanted(actions[index]!)) continue;
+        if (items.length === filter.limit) return page(encodeCursor({ height, hash, index }));
+        items.push(await rowOf(access, node, actions[index]!));
+      }
+      const next = nodes[from + looked + 1];
+      if (looked + 1 === MAX_BLOCKS && next !== undefined) {
+        return page(encodeCursor({ height: next.height, hash: next.idHex, index: LAST_INDEX }));
+      }
+    }
+    return page(null);
+  };
+}
+
+/** No block has so many actions: a page that begins there begins with the block's last. */
+const LAST_INDEX = 999_999;

@@ -1,0 +1,226 @@
+/** What a regulator orders: proposed and signed here, signed by others where the community wants more than one. */
+import { LOCATION_GRID_MICRO_DEG } from '../config/node-config.ts';
+import { isAdministrative } from '../market/rules/admin.ts';
+import { orderWindow } from '../market/windows.ts';
+import { createBody, decode, encode, kindOf, payloadOf, transactionIdHex } from '../protocol/codec.ts';
+import { type Signer, transactionMessage, verifySignature } from '../protocol/signing.ts';
+import { Transaction, type TransactionBody } from '../protocol/types.ts';
+import { invalidParams, rejected } from '../rpc/errors.ts';
+import type { Params, Result } from '../rpc/schema/methods.ts';
+import { equalBytes, fromHex, toHex } from '../util/bytes.ts';
+import { WattmeshError } from '../util/errors.ts';
+import type { NodeAccess } from './access.ts';
+import { lastOpenStep, refusedAct } from './admin-transactions.ts';
+import { changedPolicy, policyAt } from './policy-json.ts';
+import { accountOf, asOf, genesisOf, tipState } from './queries.ts';
+import { foresee } from './submit.ts';
+
+type Act = Result<'regulator_propose'>;
+type Proposal = Params<'regulator_propose'>['action'];
+
+const SEQUENCES = 65_536;
+/** `suspend` until this step lifts what there is. */
+const LIFTED = 0;
+const NO_EVIDENCE = new Uint8Array(32);
+
+/** A signature with the place of its key in genesis. */
+interface Vote {
+  regulator: number;
+  signature: Uint8Array;
+}
+
+/** Throws REGULATOR_KEY_MISSING, REGULATOR_KEY_UNKNOWN. */
+function ownKey(access: NodeAccess): { signer: Signer; regulator: number } {
+  const signer = access.regulator;
+  if (signer === undefined) {
+    throw new WattmeshError({
+      code: 'REGULATOR_KEY_MISSING',
+      message: `node ${access.config.name} has no regulator's key`,
+      remedy: 'ask the node of a regulator, or put its key into keys.json as "regulator" and start it again',
+    });
+  }
+  const regulator = genesisOf(access).regulators.findIndex((key) => equalBytes(key, signer.publicKey));
+  if (regulator >= 0) return { signer, regulator };
+  throw new WattmeshError({
+    code: 'REGULATOR_KEY_UNKNOWN',
+    message: `the key ${toHex(signer.publicKey)} of this node is no regulator's of this community`,
+    remedy: 'see whose are: wattmesh regulator policy --json',
+  });
+}
+
+/** The least sequence that neither the chain nor an act that waits here has taken. */
+function nextSequence(access: NodeAccess): number {
+  const waiting = new Set<number>();
+  for (const { transaction } of access.core.mempool.list()) {
+    if (isAdministrative(kindOf(transaction.body))) waiting.add(transaction.body.sequence);
+  }
+  let sequence = tipState(access).market().adminSequence;
+  while (waiting.has(sequence)) sequence = (sequence + 1) % SEQUENCES;
+  return sequence;
+}
+
+const bytesOf = (hex: string): Uint8Array => fromHex(hex)!;
+
+function bodyOf(access: NodeAccess, proposal: Proposal): TransactionBody {
+  const place = { step: lastOpenStep(access), account: 0, sequence: nextSequence(access) };
+  switch (proposal.kind) {
+    case 'admit': {
+      const payload = { registration: bytesOf(proposal.registration), miner: false };
+      return createBody({ kind: 'admit', ...place, payload });
+    }
+    case 'suspend': {
+      const { untilStep } = proposal;
+      // By the time it is in a block that step may have begun, and what was a suspension would lift one.
+      if (untilStep <= place.step) {
+        throw invalidParams(`untilStep: a suspension that begins now ends after step ${place.step}`);
+      }
+      const member = accountOf(access, proposal.member);
+      const payload = { member, untilStep, evidence: bytesOf(proposal.evidence) };
+      return createBody({ kind: 'suspend', ...place, payload });
+    }
+    case 'lift': {
+      const member = accountOf(access, proposal.member);
+      return createBody({
+        kind: 'suspend',
+        ...place,
+        payload: { member, untilStep: LIFTED, evidence: NO_EVIDENCE },
+      });
+    }
+    case 'expel': {
+      const payload = {
+        member: accountOf(access, proposal.member),
+        evidence: bytesOf(proposal.evidence),
+      };
+      return createBody({ kind: 'expel', ...place, payload });
+    }
+    case 'rotateKey': {
+      const payload = { member: accountOf(access, proposal.member), key: bytesOf(proposal.key) };
+      return createBody({ kind: 'rotateKey', ...place, payload });
+    }
+    case 'policy': {
+      const state = tipState(access);
+      const { timeLockSteps } = genesisOf(access).params;
+      // Counted from the last step in which the act can still reach a block: early enough in every case.
+      const fromStep = proposal.fromStep ?? place.step + timeLockSteps;
+      const base = policyAt(state.policy(), state.pendingPolicies(), fromStep);
+      const payload = { policy: changedPolicy(base, proposal.change), fromStep };
+      return createBody({ kind: 'policy', ...place, payload });
+    }
+  }
+}
+
+/** Throws ADMIT_POSITION for a household that says more exactly where it is than others should know. */
+function checkPosition(access: NodeAccess, body: TransactionBody): void {
+  const { registration } = payloadOf(body, 'admit');
+  const found = tipState(access)
+    .registrations()
+    .find(({ id }) => equalBytes(id, registration));
+  if (found === undefined) return;
+  const { latitudeMicroDeg, longitudeMicroDeg } = found.member;
+  if ([latitudeMicroDeg, longitudeMicroDeg].every((at) => at % LOCATION_GRID_MICRO_DEG === 0)) return;
+  throw new WattmeshError({
+    code: 'ADMIT_POSITION',
+    message:
+      'the household registered with its exact position, which everybody would see in the list of members',
+    remedy:
+      'let the registration run out; then the household registers again, its position in hundredths of a degree',
+  });
+}
+
+/** What the chain would say of it by its turn. Throws the broken rule with the next command, and ADMIT_POSITION. */
+function checkAct(access: NodeAccess, body: TransactionBody): void {
+  if (kindOf(body) === 'admit') checkPosition(access, body);
+  if (access.core.clockMs() >= orderWindow(genesisOf(access), body.step).untilMs) {
+    throw refusedAct({
+      code: 'TX_WINDOW_CLOSED',
+      message: `it had to be in a block before step ${body.step} began`,
+    });
+  }
+  const refused = foresee(access, body);
+  if (refused === null) return;
+  const { adminSequence: sequence } = tipState(access).market();
+  const inTurn = refused.code === 'ADMIN_SEQUENCE_AHEAD' ? foresee(access, { ...body, sequence }) : refused;
+  if (inTurn !== null) throw refusedAct(inTurn);
+}
+
+/** Submits what has all its signatures, and says what is missing of the rest. */
+async function finish(access: NodeAccess, body: TransactionBody, votes: readonly Vote[]): Promise<Act> {
+  const { regulators, regulatorThreshold } = genesisOf(access);
+  const ordered = [...votes].sort((a, b) => a.regulator - b.regulator);
+  const transaction = { body, signatures: ordered.map(({ signature }) => signature) };
+  const missing = Math.max(0, regulatorThreshold - votes.length);
+  if (missing === 0) {
+    const { violation } = await access.submit(transaction);
+    if (violation !== null) throw refusedAct(violation);
+  }
+  const kind = kindOf(body);
+  return {
+    status: missing === 0 ? 'pending' : 'partly-signed',
+    id: missing === 0 ? transactionIdHex(transaction) : null,
+    kind: kind === 'suspend' && payloadOf(body, 'suspend').untilStep === LIFTED ? 'lift' : kind,
+    step: body.step,
+    sequence: body.sequence,
+    fromStep: kind === 'policy' ? payloadOf(body, 'policy').fromStep : null,
+    transaction: toHex(encode(Transaction, transaction)),
+    signedBy: ordered.map(({ regulator }) => toHex(regulators[regulator]!)),
+    missing,
+    asOf: asOf(access),
+  };
+}
+
+function voteOf({ signer, regulator }: ReturnType<typeof ownKey>, message: Uint8Array): Vote {
+  return { regulator, signature: signer.sign(message) };
+}
+
+export async function propose(access: NodeAccess, proposal: Proposal): Promise<Act> {
+  const own = ownKey(access);
+  const body = bodyOf(access, proposal);
+  checkAct(access, body);
+  const message = transactionMessage(access.core.chain.rules.genesisRoot, body);
+  return finish(access, body, [voteOf(own, message)]);
+}
+
+/** Whose each signature is. Throws COSIGN_SIGNATURE for one that is nobody's or given twice. */
+function votesOf(access: NodeAccess, { signatures }: Transaction, message: Uint8Array): Vote[] {
+  const { verifier } = access.core.chain.rules;
+  const votes: Vote[] = [];
+  for (const [index, signature] of signatures.entries()) {
+    const regulator = genesisOf(access).regulators.findIndex((publicKey) =>
+      verifySignature(verifier, { publicKey, message, signature }),
+    );
+    if (regulator < 0 || votes.some((vote) => vote.regulator === regulator)) {
+      throw new WattmeshError({
+        code: 'COSIGN_SIGNATURE',
+        message: `signature ${index} is ${regulator < 0 ? "no regulator's" : 'given twice'}`,
+        remedy: 'take the transaction as the other regulator got it, whole and unchanged',
+      });
+    }
+    votes.push({ regulator, signature });
+  }
+  return votes;
+}
+
+/** Throws TX_MALFORMED, COSIGN_KIND, COSIGN_SIGNATURE, and what `propose` throws. */
+export async function cosign(access: NodeAccess, hex: string): Promise<Act> {
+  const own = ownKey(access);
+  const transaction = decode(Transaction, bytesOf(hex));
+  if (transaction === null) {
+    throw rejected(
+      { code: 'TX_MALFORMED', message: 'these bytes are not the canonical SSZ encoding of a transaction' },
+      'copy the whole line that the other regulator was given',
+    );
+  }
+  const { body } = transaction;
+  if (!isAdministrative(kindOf(body))) {
+    throw new WattmeshError({
+      code: 'COSIGN_KIND',
+      message: `a transaction of kind ${kindOf(body)} needs no regulator`,
+      remedy: 'whoever signed it submits it: tx_submit',
+    });
+  }
+  const message = transactionMessage(access.core.chain.rules.genesisRoot, body);
+  const votes = votesOf(access, transaction, message);
+  checkAct(access, body);
+  const hasOwn = votes.some(({ regulator }) => regulator === own.regulator);
+  return finish(access, body, hasOwn ? votes : [...votes, voteOf(own, message)]);
+}

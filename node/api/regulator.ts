@@ -1,0 +1,72 @@
+/** Handlers of `regulator_*`. */
+import { REGISTRATION_STEPS } from '../market/rules/joining.ts';
+import { FUND } from '../protocol/accounts.ts';
+import { HEATING_TYPES } from '../protocol/households.ts';
+import type { Registration } from '../protocol/state.ts';
+import type { StateStore } from '../protocol/state-store.ts';
+import { moneyToJson } from '../rpc/codec.ts';
+import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import { toHex } from '../util/bytes.ts';
+import { policyRow } from './policy-json.ts';
+import { asOf, genesisOf, type Queries, tipState } from './queries.ts';
+import { createActionList } from './regulator-actions.ts';
+import { cosign, propose } from './regulator-transactions.ts';
+
+type RegulatorHandlers = Pick<
+  RpcHandlers,
+  | 'regulator_getPolicy'
+  | 'regulator_listRegistrations'
+  | 'regulator_listActions'
+  | 'regulator_propose'
+  | 'regulator_cosign'
+>;
+
+/** Registrations that the regulator may still admit, oldest first. */
+export function waitingRegistrations(state: StateStore): Registration[] {
+  const { nextToClear } = state.market();
+  return state.registrations().filter(({ step }) => step + REGISTRATION_STEPS > nextToClear);
+}
+
+function registrationRow(registration: Registration): Result<'regulator_listRegistrations'>['items'][number] {
+  const { id, step, member } = registration;
+  const { key, meterKey, heating, status: _, suspendedUntilStep: __, creditLimitNanoEur, ...home } = member;
+  return {
+    id: toHex(id),
+    step,
+    untilStep: step + REGISTRATION_STEPS,
+    key: toHex(key),
+    meterKey: toHex(meterKey),
+    ...home,
+    heating: HEATING_TYPES[heating] ?? 'other',
+    creditLimitNanoEur: moneyToJson(creditLimitNanoEur),
+  };
+}
+
+export function regulatorHandlers(queries: Queries): RegulatorHandlers {
+  const { access } = queries;
+  return {
+    regulator_getPolicy() {
+      const state = tipState(access);
+      const fund = state.systemBalance(FUND);
+      const { regulators, regulatorThreshold, params } = genesisOf(access);
+      return {
+        ...policyRow(state.policy()),
+        fundNanoEur: moneyToJson(fund.creditNanoEur - fund.debitNanoEur),
+        regulatorThreshold,
+        regulators: regulators.map((key) => toHex(key)),
+        timeLockSteps: params.timeLockSteps,
+        nextStep: state.market().nextToClear,
+        pending: state
+          .pendingPolicies()
+          .map(({ fromStep, policy }) => ({ fromStep, policy: policyRow(policy) })),
+        asOf: asOf(access),
+      };
+    },
+    regulator_listRegistrations() {
+      return { items: waitingRegistrations(tipState(access)).map(registrationRow), asOf: asOf(access) };
+    },
+    regulator_listActions: createActionList(queries),
+    regulator_propose: ({ action }) => propose(access, action),
+    regulator_cosign: ({ transaction }) => cosign(access, transaction),
+  };
+}

@@ -1,0 +1,14 @@
+import { expect, it } from 'vitest';
+import type { Chain } from '../core/chain.ts';
+import { firstKept, requireKept } from './retention.ts';
+
+const chainFrom = (base: number) => ({ baseHeight: () => base }) as Chain;
+
+it('names the first height that is here where an older one is asked for', () => {
+  expect([firstKept(chainFrom(0)), firstKept(chainFrom(128))]).toEqual([0, 129]);
+  expect(() => requireKept(chainFrom(128), 128)).toThrow('from height 129 on, not block 128');
+  expect(() => requireKept(chainFrom(128), 129)).not.toThrow();
+  // Everybody has the genesis, and an old block of a node that keeps all is missing for another reason.
+  expect(() => requireKept(chainFrom(128), 0)).not.toThrow();
+  expect(() => requireKept(chainFrom(0), 1)).not.toThrow();
+});

@@ -1,0 +1,21 @@
+/** What a node has of the chain's past, and what it says of the rest. */
+import type { Chain } from '../core/chain.ts';
+import { WattmeshError } from '../util/errors.ts';
+
+/** Lowest height whose block this node has, 0 for one with every block. */
+export function firstKept(chain: Chain): number {
+  const base = chain.baseHeight();
+  return base === 0 ? 0 : base + 1;
+}
+
+/** Throws HISTORY_NOT_KEPT where the block of a height, and its receipts, are not kept here. */
+export function requireKept(chain: Chain, height: number): void {
+  const first = firstKept(chain);
+  if (height >= first || height === 0) return;
+  throw new WattmeshError({
+    code: 'HISTORY_NOT_KEPT',
+    message: `this node has the blocks from height ${first} on, not block ${height}`,
+    remedy: 'ask a node that keeps every block: one with chain.start "genesis" and chain.keepBlocks null',
+    details: { height, firstHeight: first },
+  });
+}

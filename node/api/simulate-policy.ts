@@ -1,0 +1,174 @@
+/** `regulator_simulatePolicy`: the chain's own inputs under another policy, block by block beside the chain itself. */
+
+import { differenceOf, type PolicyDifference } from '../analytics/counterfactual/difference.ts';
+import { type ChainReplay, createChainReplay } from '../analytics/counterfactual/replay.ts';
+import type { MemberTally, PolicySuspension } from '../analytics/counterfactual/tally.ts';
+import { createGenesisState } from '../consensus/genesis.ts';
+import type { HeaderNode } from '../consensus/header-chain.ts';
+import { checkPolicy } from '../market/regulator.ts';
+import { accountName } from '../protocol/accounts.ts';
+import type { Policy } from '../protocol/types.ts';
+import { jsonOf, moneyToJson } from '../rpc/codec.ts';
+import { invalidParams, limitExceeded } from '../rpc/errors.ts';
+import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import { equalBytes } from '../util/bytes.ts';
+import type { NodeAccess } from './access.ts';
+import { readBlock } from './blocks.ts';
+import { changedPolicy, policyRow } from './policy-json.ts';
+import { genesisOf, type Queries, tipState } from './queries.ts';
+import { clockOf, mainChainFrom } from './receipt-walk.ts';
+
+type Asked = Params<'regulator_simulatePolicy'>;
+type Answer = Result<'regulator_simulatePolicy'>;
+
+/** Blocks of one replay at most: some minutes of execution. */
+const MAX_BLOCKS = 50_000;
+/** Blocks executed before other work gets a turn. */
+const BLOCKS_PER_TURN = 4;
+
+/** Nodes that replay at this moment: one at a time, for it takes a core. */
+const busy = new WeakSet<NodeAccess>();
+
+function askedPolicy(access: NodeAccess, { change }: Asked): Policy {
+  const policy = changedPolicy(tipState(access).policy(), change);
+  const broken = checkPolicy(policy);
+  if (broken !== null) throw invalidParams(`change: ${broken.message}`, { reason: broken.code });
+  return policy;
+}
+
+function replays(access: NodeAccess, asked: Asked): { actual: ChainReplay; simulated: ChainReplay } {
+  const genesis = genesisOf(access);
+  const { fromStep, toStep = Number.POSITIVE_INFINITY } = asked;
+  const replayUnder = (policy: Policy | null) =>
+    createChainReplay({
+      genesis,
+      genesisRoot: access.core.chain.rules.genesisRoot,
+      state: createGenesisState(genesis),
+      policy,
+      fromStep,
+      toStep,
+    });
+  return { actual: replayUnder(null), simulated: replayUnder(askedPolicy(access, asked)) };
+}
+
+/**
+ * Replays the main chain of a node, or of a folder whose node is down. Throws RPC_INVALID_PARAMS,
+ * POLICY_REPLAY_TOO_LARGE, BLOCK_NOT_FOUND.
+ */
+export async function simulatePolicy(
+  chainAndStore: Pick<NodeAccess, 'core' | 'store'>,
+  asked: Asked,
+): Promise<Answer> {
+  // Of a node nothing but its chain and its store is read.
+  const access = chainAndStore as NodeAccess;
+  const both = replays(access, asked);
+  const nodes = mainChainFrom(access.core.chain, 1);
+  if (nodes.length > MAX_BLOCKS) {
+    throw limitExceeded(
+      'POLICY_REPLAY_TOO_LARGE',
+      `the chain has ${nodes.length} blocks, a node replays ${MAX_BLOCKS} at most`,
+      'replay it where there is time: wattmesh simulate compare has the same rules and policies',
+    );
+  }
+  let last: HeaderNode = access.core.chain.genesis;
+  let blocks = 0;
+  for (const node of nodes) {
+    if (blocks % BLOCKS_PER_TURN === 0) await new Promise(setImmediate);
+    const { transactions } = await readBlock(access, node);
+    const block = {
+      height: node.height,
+      clockMs: clockOf(node),
+      author: node.author,
+      bodies: transactions.map(({ body }) => body),
+    };
+    both.actual.take(block);
+    both.simulated.take(block);
+    blocks++;
+    last = node;
+    const { toStep = Number.POSITIVE_INFINITY } = asked;
+    if (both.actual.nextToSettle() > toStep && both.simulated.nextToSettle() > toStep) break;
+  }
+  const exact = equalBytes(both.actual.stateRoot(), last.signed.header.body.stateRoot);
+  const rows = rowsOf(differenceOf(both));
+  const { steps } = both.actual.tally();
+  return {
+    fromStep: asked.fromStep,
+    toStep: steps.at(-1)?.step ?? null,
+    settledSteps: steps.length,
+    blocks,
+    exact,
+    policy: {
+      actual: policyRow(both.actual.policy()),
+      simulated: policyRow(both.simulated.policy()),
+    },
+    ...rows,
+    asOf: { height: last.height, hash: last.idHex },
+  };
+}
+
+function sideOf(tally: MemberTally): Answer['members'][number]['actual'] {
+  return jsonOf(tally) as unknown as Answer['members'][number]['actual'];
+}
+
+function money({ actual, simulated }: { actual: bigint; simulated: bigint }) {
+  return { actual: moneyToJson(actual), simulated: moneyToJson(simulated) };
+}
+
+/** Shares and ratios have six places: JSON carries no float that a reader might round otherwise. */
+function kpiOf(value: number | bigint | null): string | null {
+  if (value === null) return null;
+  return typeof value === 'bigint' || Number.isInteger(value) ? value.toString() : value.toFixed(6);
+}
+
+function suspensionRows(list: readonly PolicySuspension[]) {
+  return list.map(({ member, ...rest }) => ({ member: accountName(member), ...rest }));
+}
+
+function rowsOf(difference: PolicyDifference) {
+  const { fundNanoEur, bonusesNanoEur, penaltiesNanoEur, rewarded, penalised, suspensions } = difference;
+  return {
+    fundNanoEur: money(fundNanoEur),
+    bonusesNanoEur: money(bonusesNanoEur),
+    penaltiesNanoEur: money(penaltiesNanoEur),
+    rewarded,
+    penalised,
+    kpis: difference.kpis.map(({ key, unit, actual, simulated }) => ({
+      key,
+      unit,
+      actual: kpiOf(actual),
+      simulated: kpiOf(simulated),
+    })),
+    members: difference.members.map(({ member, actual, simulated }) => ({
+      member: accountName(member),
+      changeNanoEur: moneyToJson(simulated.billNanoEur - actual.billNanoEur),
+      actual: sideOf(actual),
+      simulated: sideOf(simulated),
+    })),
+    suspensions: {
+      actual: suspensionRows(suspensions.actual),
+      simulated: suspensionRows(suspensions.simulated),
+    },
+    refused: difference.refused.map((row) => ({ ...row })),
+  };
+}
+
+/** The handler throws POLICY_REPLAY_BUSY too. */
+export function simulatePolicyHandlers({ access }: Queries): Pick<RpcHandlers, 'regulator_simulatePolicy'> {
+  return {
+    async regulator_simulatePolicy(asked) {
+      if (busy.has(access)) {
+        throw limitExceeded(
+          'POLICY_REPLAY_BUSY',
+          'this node replays its chain for somebody else at the moment',
+          'ask again in a while',
+        );
+      }
+      busy.add(access);
+      try {
+        return await simulatePolicy(access, asked);
+      } finally {
+        busy.delete(access);
+      }
+    },
+  };
+}

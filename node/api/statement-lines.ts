@@ -1,0 +1,217 @@
+/** The lines of a member's statement that one block makes: what it moved on the member's account, and why. */
+import { calendarMs } from '../market/windows.ts';
+import { AGGREGATOR, FUND, NETWORK_OPERATOR } from '../protocol/accounts.ts';
+import { kindOf, transactionIdHex } from '../protocol/codec.ts';
+import { type Receipts, TRADE_KINDS, type Trade } from '../protocol/receipts.ts';
+import type { Genesis, Policy, Transaction } from '../protocol/types.ts';
+import { BPS_ONE, valueNanoEur } from '../protocol/units.ts';
+import type { LINE_KINDS } from '../rpc/schema/statement.ts';
+import { feedInParts, retailParts, type TariffParts } from './statement-tariff.ts';
+
+/** Amounts in nanoEUR from the member's side: received is positive, paid is negative. */
+export interface Line {
+  step: number;
+  calendarMs: number;
+  kind: (typeof LINE_KINDS)[number];
+  counterparty: number;
+  energyWh: number;
+  priceMicroEurPerKwh: number | null;
+  valueNanoEur: bigint;
+  feeNanoEur: bigint;
+  bonusNanoEur: bigint;
+  penaltyNanoEur: bigint;
+  amountNanoEur: bigint;
+  tariff: TariffParts | null;
+  substituted: boolean;
+  corrected: boolean;
+  receiptId: string;
+}
+
+export interface StatementBlock {
+  author: number;
+  receipts: Receipts;
+  /** Ids of the trades, in their order. */
+  tradeIds: readonly string[];
+}
+
+export interface StatementRules {
+  genesis: Genesis;
+  member: number;
+  /** The policy under which a step of this block cleared. */
+  policyAtClearing(step: number): Policy;
+  /** Every policy so far, newest first. */
+  policies: readonly Policy[];
+}
+
+const NOTHING = { feeNanoEur: 0n, bonusNanoEur: 0n, penaltyNanoEur: 0n };
+const UNMETERED = { tariff: null, substituted: false, corrected: false };
+
+type Draft = Omit<Line, 'calendarMs' | 'amountNanoEur'>;
+
+function finished(genesis: Genesis, draft: Draft): Line {
+  const { valueNanoEur: value, feeNanoEur, bonusNanoEur, penaltyNanoEur } = draft;
+  return {
+    ...draft,
+    calendarMs: calendarMs(genesis, draft.step),
+    amountNanoEur: value + feeNanoEur + bonusNanoEur + penaltyNanoEur,
+  };
+}
+
+/** Lines of the trades of a block, in their order; deposits are not among them. */
+export function tradeLines(block: StatementBlock, rules: StatementRules): Line[] {
+  const { receipts, tradeIds } = block;
+  const lines: Line[] = [];
+  for (const [index, trade] of receipts.trades.entries()) {
+    const id = tradeIds[index]!;
+    const drafts = [
+      ...betweenMembers(trade, rules.member),
+      ...withAggregator(block, index, rules),
+      ...feeShare(block, trade, rules),
+    ];
+    for (const draft of drafts) lines.push(finished(rules.genesis, { ...draft, receiptId: id }));
+  }
+  return lines;
+}
+
+type Nameless = Omit<Draft, 'receiptId'>;
+
+/** A contract or a fill of the auction. */
+function betweenMembers(trade: Trade, member: number): Nameless[] {
+  const { step, kind, seller, buyer, energyWh, priceMicroEurPerKwh } = trade;
+  const tier = { P2P: 'contract', AUCTION: 'auction', GRID_BUY: null, GRID_SELL: null }[TRADE_KINDS[kind]!];
+  if (tier === null) return [];
+  const value = valueNanoEur(energyWh, priceMicroEurPerKwh);
+  const common = { step, energyWh, priceMicroEurPerKwh, ...UNMETERED };
+  const lines: Nameless[] = [];
+  if (buyer === member) {
+    lines.push({
+      ...common,
+      kind: `${tier as 'contract' | 'auction'}-purchase`,
+      counterparty: seller,
+      valueNanoEur: -value,
+      feeNanoEur: -trade.feeNanoEur,
+      bonusNanoEur: trade.buyerBonusNanoEur,
+      penaltyNanoEur: -trade.penaltyNanoEur,
+    });
+  }
+  if (seller === member) {
+    lines.push({
+      ...common,
+      ...NOTHING,
+      kind: `${tier as 'contract' | 'auction'}-sale`,
+      counterparty: buyer,
+      valueNanoEur: value,
+      bonusNanoEur: trade.sellerBonusNanoEur,
+    });
+  }
+  return lines;
+}
+
+/** What the meter left over, and what a reading took back. */
+function withAggregator({ receipts }: StatementBlock, index: number, rules: StatementRules): Nameless[] {
+  const trade = receipts.trades[index]!;
+  const { genesis, member, policies } = rules;
+  const { step, seller, buyer, energyWh, priceMicroEurPerKwh, penaltyNanoEur } = trade;
+  const kind = TRADE_KINDS[trade.kind];
+  const settled = receipts.settlements.find((line) => line.step === step && line.member === member);
+  const corrected = (settled?.correctedWh ?? 0) > 0;
+  const common = {
+    step,
+    counterparty: AGGREGATOR,
+    energyWh,
+    priceMicroEurPerKwh,
+    ...NOTHING,
+    substituted: ((settled?.flags ?? 0) & 1) !== 0,
+    corrected,
+  };
+  const value = valueNanoEur(energyWh, priceMicroEurPerKwh);
+  const delivery = { step, energyWh, priceMicroEurPerKwh };
+  if (kind === 'GRID_BUY' && buyer === member) {
+    const parts = retailParts(genesis, policies, { ...delivery, surchargeNanoEur: penaltyNanoEur });
+    return [
+      {
+        ...common,
+        kind: 'aggregator-purchase',
+        valueNanoEur: -value,
+        penaltyNanoEur: -penaltyNanoEur,
+        tariff: parts === null ? null : negated(parts),
+      },
+    ];
+  }
+  if (kind !== 'GRID_SELL' || seller !== member) return [];
+  // Of a step's sales to the aggregator the correction is the last.
+  const isCorrection =
+    corrected &&
+    !receipts.trades.some(
+      (later, at) =>
+        at > index && later.step === step && later.kind === trade.kind && later.seller === member,
+    );
+  const tariff = isCorrection
+    ? retailParts(genesis, policies, { ...delivery, surchargeNanoEur: 0n })
+    : feedInParts(policies, delivery);
+  return [{ ...common, kind: isCorrection ? 'correction' : 'aggregator-sale', valueNanoEur: value, tariff }];
+}
+
+function negated(parts: TariffParts): TariffParts {
+  return {
+    energyNanoEur: -parts.energyNanoEur,
+    networkNanoEur: -parts.networkNanoEur,
+    leviesNanoEur: -parts.leviesNanoEur,
+    vatNanoEur: -parts.vatNanoEur,
+    roundingNanoEur: -parts.roundingNanoEur,
+    surchargeNanoEur: -parts.surchargeNanoEur,
+  };
+}
+
+/** What the author of a block receives of a trade's network fee, rounded down. */
+function feeShare({ author }: StatementBlock, trade: Trade, rules: StatementRules): Nameless[] {
+  if (author !== rules.member || trade.feeNanoEur === 0n) return [];
+  const { minerFeeShareBps } = rules.policyAtClearing(trade.step);
+  const share = (trade.feeNanoEur * BigInt(minerFeeShareBps)) / BigInt(BPS_ONE);
+  if (share === 0n) return [];
+  return [
+    {
+      step: trade.step,
+      kind: 'network-fee-share',
+      counterparty: NETWORK_OPERATOR,
+      energyWh: 0,
+      priceMicroEurPerKwh: null,
+      valueNanoEur: share,
+      ...NOTHING,
+      ...UNMETERED,
+    },
+  ];
+}
+
+/**
+ * Lines of the sealed orders of a step that the member did not reveal, out of the transactions of the blocks in which
+ * they could lie: all before the one that cleared the step.
+ */
+export function depositLines(
+  { genesis, member }: Pick<StatementRules, 'genesis' | 'member'>,
+  step: number,
+  transactions: Iterable<Transaction>,
+): Line[] {
+  const hidden = new Map<number, string>();
+  for (const transaction of transactions) {
+    const { body } = transaction;
+    if (body.step !== step || body.account !== member) continue;
+    const kind = kindOf(body);
+    if (kind === 'sealedOrder') hidden.set(body.sequence, transactionIdHex(transaction));
+    if (kind === 'reveal') hidden.delete(body.sequence);
+  }
+  return [...hidden.values()].map((receiptId) =>
+    finished(genesis, {
+      step,
+      kind: 'deposit',
+      counterparty: FUND,
+      energyWh: 0,
+      priceMicroEurPerKwh: null,
+      valueNanoEur: 0n,
+      ...NOTHING,
+      penaltyNanoEur: -genesis.params.depositNanoEur,
+      ...UNMETERED,
+      receiptId,
+    }),
+  );
+}

@@ -1,0 +1,79 @@
+/** What the price of the aggregator was made of, for the reader of a statement. */
+import { retailMicroEurPerKwh, stepPrices } from '../market/tariff.ts';
+import type { Genesis, Policy, Tariff } from '../protocol/types.ts';
+import { BPS_ONE, valueNanoEur } from '../protocol/units.ts';
+
+/** Parts of a payment in nanoEUR; they sum to it exactly. */
+export interface TariffParts {
+  energyNanoEur: bigint;
+  networkNanoEur: bigint;
+  leviesNanoEur: bigint;
+  /** Rounded down; what is left of the price, which is rounded up per kWh, is the rounding. */
+  vatNanoEur: bigint;
+  roundingNanoEur: bigint;
+  surchargeNanoEur: bigint;
+}
+
+interface Delivery {
+  step: number;
+  energyWh: number;
+  priceMicroEurPerKwh: number;
+}
+
+/** The tariff and the band whose price with VAT it is, newest policy first; a catch-up may settle at an older step's. */
+function bandOf(
+  genesis: Genesis,
+  policies: readonly Policy[],
+  { step, priceMicroEurPerKwh: price }: Delivery,
+): { tariff: Tariff; energyMicroEurPerKwh: number } | null {
+  const banded = policies.filter(({ tariff }) => tariff.bands.length > 0);
+  const ofStep = banded.find(
+    (policy) => stepPrices(genesis, policy, { step, wholesaleMicroEurPerKwh: 0 }).buyMicroEurPerKwh === price,
+  );
+  for (const { tariff } of ofStep === undefined ? banded : [ofStep]) {
+    const band = tariff.bands.find(
+      ({ energyMicroEurPerKwh }) => retailMicroEurPerKwh(tariff, energyMicroEurPerKwh) === price,
+    );
+    if (band !== undefined) return { tariff, energyMicroEurPerKwh: band.energyMicroEurPerKwh };
+  }
+  return null;
+}
+
+/**
+ * Parts of energy at a retail price, and of what a penalty adds to it, all positive; null where the price is of no band
+ * of any policy so far.
+ */
+export function retailParts(
+  genesis: Genesis,
+  policies: readonly Policy[],
+  delivery: Delivery & { surchargeNanoEur: bigint },
+): TariffParts | null {
+  const found = bandOf(genesis, policies, delivery);
+  if (found === null) return null;
+  const { tariff, energyMicroEurPerKwh } = found;
+  const { energyWh, surchargeNanoEur } = delivery;
+  const energyNanoEur = valueNanoEur(energyWh, energyMicroEurPerKwh);
+  const networkNanoEur = valueNanoEur(energyWh, tariff.networkMicroEurPerKwh);
+  const leviesNanoEur = valueNanoEur(energyWh, tariff.leviesMicroEurPerKwh);
+  const net = energyNanoEur + networkNanoEur + leviesNanoEur;
+  const vatNanoEur = (net * BigInt(tariff.vatBps)) / BigInt(BPS_ONE);
+  const roundingNanoEur = valueNanoEur(energyWh, delivery.priceMicroEurPerKwh) - net - vatNanoEur;
+  return { energyNanoEur, networkNanoEur, leviesNanoEur, vatNanoEur, roundingNanoEur, surchargeNanoEur };
+}
+
+/** Parts of energy fed in: nothing but the energy; null where the price is no feed-in of any tariff with bands so far. */
+export function feedInParts(policies: readonly Policy[], delivery: Delivery): TariffParts | null {
+  const { energyWh, priceMicroEurPerKwh: price } = delivery;
+  const isFeedIn = policies.some(
+    ({ tariff }) => tariff.bands.length > 0 && tariff.feedInMicroEurPerKwh === price,
+  );
+  if (!isFeedIn) return null;
+  return {
+    energyNanoEur: valueNanoEur(energyWh, price),
+    networkNanoEur: 0n,
+    leviesNanoEur: 0n,
+    vatNanoEur: 0n,
+    roundingNanoEur: 0n,
+    surchargeNanoEur: 0n,
+  };
+}

@@ -1,0 +1,85 @@
+/** What `wattmesh audit verify` does with a file, and how failures are shown. */
+import { installHasher } from '../../../crypto/hasher.ts';
+import { type BundleFailure, type CheckedBundle, checkBundle } from '../../../market/prediction/bundle.ts';
+import { proofRules } from '../../../proofs/verify.ts';
+import { accountName, NOBODY } from '../../../protocol/accounts.ts';
+import { toHex } from '../../../util/bytes.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+import { genesisRootFrom, readText } from '../../document-files.ts';
+import { fieldLines, printResult } from '../../output.ts';
+
+interface ShownFailure {
+  readonly check: string;
+  readonly receipt: string | null;
+  readonly member: string | null;
+  readonly field: string | null;
+  readonly byte: number | null;
+  readonly message: string;
+  readonly blockHeight?: number;
+  readonly where?: string;
+}
+
+/** A failure in lines for people: where, what, and by which check. */
+export function failureLines(failure: ShownFailure): string[] {
+  const { check, receipt, member, field, byte, message, blockHeight, where } = failure;
+  const place = [
+    ...(blockHeight === undefined ? [] : [`block ${blockHeight}`]),
+    ...(where === undefined ? [] : [where]),
+    ...(receipt === null ? [] : [`receipt ${receipt}`]),
+    ...(member === null ? [] : [member === 'nobody' ? 'the community' : member]),
+    ...(field === null ? [] : [`field ${field}`]),
+    ...(byte === null ? [] : [`byte ${byte}`]),
+  ];
+  return [`${place.join(', ')}:`, `  ${message} (check: ${check})`];
+}
+
+function shown({ member, ...failure }: BundleFailure): ShownFailure {
+  const name = member === null ? null : member === NOBODY ? 'nobody' : accountName(member);
+  return { ...failure, member: name };
+}
+
+/** The check of a bundle as a value that JSON holds. */
+export function bundleJson(checked: CheckedBundle) {
+  const { genesisRoot, failures, ...rest } = checked;
+  return {
+    ...rest,
+    genesisRoot: genesisRoot === null ? null : toHex(genesisRoot),
+    failures: failures.map(shown),
+  };
+}
+
+export function bundleLines(checked: CheckedBundle): string[] {
+  return [
+    ...fieldLines([
+      ['steps', checked.steps.length === 0 ? '-' : checked.steps.join(', ')],
+      ['blocks', checked.heights.length === 0 ? '-' : checked.heights.join(', ')],
+      ['predictions', `${checked.predictions} proven, and made again from their inputs`],
+      ['genesis root', checked.genesisRoot === null ? '-' : toHex(checked.genesisRoot)],
+      ['result', checked.ok ? 'sound' : 'NOT what the chain decided'],
+    ]),
+    ...checked.failures.flatMap((failure) => failureLines(shown(failure))),
+  ];
+}
+
+/** Checks a file with no node. Throws AUDIT_INVALID, FILE_NOT_FOUND, USAGE. */
+export async function verifyBundleFile(
+  path: string,
+  genesis: string | undefined,
+  json: boolean,
+): Promise<void> {
+  await installHasher();
+  const trusted = genesis === undefined ? null : genesisRootFrom(genesis);
+  const checked = checkBundle(readText(path), proofRules());
+  printResult(json, bundleJson(checked), () => bundleLines(checked));
+  const [first] = checked.failures;
+  const invalid = (message: string) =>
+    new WattmeshError({
+      code: 'AUDIT_INVALID',
+      message,
+      remedy: 'do not rely on this file; export it again from a node that you trust',
+    });
+  if (first !== undefined) throw invalid(`${first.where} ${first.message}`);
+  if (trusted === null || checked.genesisRoot === null || toHex(trusted) === toHex(checked.genesisRoot))
+    return;
+  throw invalid(`its genesis root is ${toHex(checked.genesisRoot)}, of another community`);
+}

@@ -1,0 +1,55 @@
+/** `wattmesh completion`: a script for bash or zsh that completes commands, options, and the nodes of the testnet. */
+import type { Argv } from 'yargs';
+import { currentTestnet, findTestnet } from '../../../../testnet/launcher/state.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+
+/** Words after which a node of the testnet is meant. */
+const WANTS_NODE = /^(?:--node|kill|start|pause|resume|slow|skew|corrupt|rm|logs)$/;
+
+/** Names of the testnet started last; none where there is none. */
+function nodeNames(): string[] {
+  try {
+    return currentTestnet() === null ? [] : findTestnet(undefined).manifest.nodes.map(({ name }) => name);
+  } catch (error) {
+    if (error instanceof WattmeshError) return [];
+    throw error;
+  }
+}
+
+/** What may stand after the word `previous`: nodes, else what the command knows. The shell drops what does not fit. */
+export function completions(previous: string, current: string, known: readonly string[]): readonly string[] {
+  if (!WANTS_NODE.test(previous) || current.startsWith('-')) return known;
+  const names = nodeNames();
+  return names.length === 0 ? known : names;
+}
+
+export function withCompletion(y: Argv): Argv {
+  type Filter = (error: Error | null, known: string[] | undefined) => void;
+  const complete = (
+    current: string,
+    argv: { _: (string | number)[]; node?: unknown },
+    filter: (done: Filter) => void,
+    done: (words: string[]) => void,
+  ): void => {
+    filter((_, known = []) => {
+      const words = argv._.map(String);
+      const previous = current !== '' && words.at(-1) === current ? words.at(-2) : words.at(-1);
+      const isNode = 'node' in argv && (argv.node === '' || argv.node === current);
+      done([...completions(isNode ? '--node' : (previous ?? ''), current, known)]);
+    });
+  };
+  // The library's types lack the form with a filter. Its own command would print whenever its help is asked for: hidden.
+  const completion = y.completion as unknown as (name: string, text: false, call: typeof complete) => Argv;
+  completion.call(y, 'completion-words', false, complete);
+  return y.command(
+    'completion',
+    'a script that lets bash or zsh complete commands, options and nodes',
+    (options) =>
+      options
+        .example('$0 completion >> ~/.bashrc', 'for bash')
+        .example('$0 completion > ~/.zfunc/_wattmesh', 'for zsh, with ~/.zfunc in fpath'),
+    () => {
+      y.showCompletionScript();
+    },
+  );
+}

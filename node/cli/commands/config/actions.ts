@@ -1,0 +1,96 @@
+/** What `wattmesh config` does; loaded when it is called. */
+import { resolve } from 'node:path';
+import { dataFolder } from '../../../config/data-folder.ts';
+import {
+  type Origin,
+  originOf,
+  originText,
+  readNodeConfig,
+  SETTINGS,
+  variableOf,
+} from '../../../config/layers.ts';
+import { printNote, printResult, tableLines } from '../../output.ts';
+import { defaultDataDir } from '../../paths.ts';
+
+export interface ConfigArguments {
+  dataDir: string | undefined;
+  set: string[] | undefined;
+  json: boolean;
+}
+
+/** Variables of ours that are no settings of a node. */
+const OTHER_VARIABLES = [
+  'WATTMESH_RPC',
+  'WATTMESH_DEBUG',
+  'WATTMESH_BROWSER',
+  'WATTMESH_GENESIS_TIME',
+  'WATTMESH_IMAGE',
+];
+
+interface Row {
+  setting: string;
+  value: unknown;
+  origin: Origin;
+}
+
+function read({ dataDir, set }: ConfigArguments) {
+  const { config: path } = dataFolder(resolve(dataDir ?? defaultDataDir()));
+  return { path, ...readNodeConfig({ path, env: process.env, settings: set ?? [] }) };
+}
+
+/** The value at a path; undefined inside of what is null. */
+function valueAt(config: unknown, path: string): unknown {
+  return path
+    .split('.')
+    .reduce<unknown>((value, key) => (value as Record<string, unknown> | null)?.[key], config);
+}
+
+/** Every setting with its value and origin; of a part that is null, the part alone. */
+export function rowsOf({ config, origins }: ReturnType<typeof readNodeConfig>): Row[] {
+  const rows = new Map<string, Row>();
+  for (const path of SETTINGS.keys()) {
+    const keys = path.split('.');
+    const at = keys.findIndex((_, i) => valueAt(config, keys.slice(0, i + 1).join('.')) === null);
+    const setting = at < 0 ? path : keys.slice(0, at + 1).join('.');
+    rows.set(setting, {
+      setting,
+      value: valueAt(config, setting) ?? null,
+      origin: originOf(origins, setting),
+    });
+  }
+  return [...rows.values()];
+}
+
+export function show(args: ConfigArguments & { origin: boolean }): void {
+  const layered = read(args);
+  const rows = rowsOf(layered);
+  printResult(args.json, args.origin ? rows : layered.config, () =>
+    tableLines(
+      args.origin ? ['SETTING', 'VALUE', 'FROM'] : ['SETTING', 'VALUE'],
+      rows.map(({ setting, value, origin }) => [
+        setting,
+        JSON.stringify(value),
+        ...(args.origin ? [originText(origin)] : []),
+      ]),
+    ),
+  );
+}
+
+/** Variables that look like settings and are none, such as a misspelt one. */
+export function strangeVariables(env: Readonly<Record<string, string | undefined>>): string[] {
+  const known = new Set([...[...SETTINGS.keys()].map(variableOf), ...OTHER_VARIABLES]);
+  return Object.keys(env).filter((name) => name.startsWith('WATTMESH_') && !known.has(name));
+}
+
+/** Throws CONFIG_MISSING, CONFIG_INVALID, CONFIG_KEY_UNKNOWN. */
+export function check(args: ConfigArguments): void {
+  const { path, origins } = read(args);
+  const strange = strangeVariables(process.env);
+  for (const name of strange) printNote(`${name} is no setting and has no effect`);
+  const count = (layer: Origin['layer']) =>
+    [...origins.values()].filter((origin) => origin.layer === layer).length;
+  const counts = { file: count('file'), environment: count('environment'), flag: count('flag') };
+  printResult(args.json, { ok: true, path, settings: counts, unknownVariables: strange }, () => [
+    `${path} is right: ${counts.file} settings of the file, ${counts.environment} of the environment, ${counts.flag} of the command line.`,
+  ]);
+}

@@ -1,0 +1,114 @@
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { dataFolder } from '../../../config/data-folder.ts';
+import { NodeConfig } from '../../../config/node-config.ts';
+import { ARRIVAL, openStore, readingOf } from '../../../metering/mqtt/testing/helpers.ts';
+import { main } from '../../main.ts';
+
+let home: string;
+const at = (name: string) => join(home, name);
+
+beforeEach(() => {
+  home = mkdtempSync(join(tmpdir(), 'wattmesh-data-'));
+  const folder = dataFolder(at('node'));
+  mkdirSync(folder.root);
+  const config = NodeConfig.parse({
+    name: 'm1',
+    roles: ['miner'],
+    member: null,
+    ...{ p2p: { port: 0 }, rpc: { port: 0 }, mining: {}, feeds: {}, log: {}, metering: {} },
+  });
+  writeFileSync(folder.config, JSON.stringify(config));
+  writeFileSync(folder.genesis, '{}');
+  writeFileSync(folder.keys, '{"peer": "secret"}', { mode: 0o600 });
+});
+afterEach(() => {
+  process.exitCode = undefined;
+  vi.restoreAllMocks();
+  rmSync(home, { recursive: true, force: true });
+});
+
+async function data(folder: string, ...argv: string[]): Promise<{ code: number; out: string; err: string }> {
+  const texts = { out: '', err: '' };
+  const collect = (name: 'out' | 'err') => (text: unknown) => {
+    texts[name] += String(text);
+    return true;
+  };
+  vi.spyOn(process.stdout, 'write').mockImplementation(collect('out'));
+  vi.spyOn(process.stderr, 'write').mockImplementation(collect('err'));
+  process.exitCode = undefined;
+  await main(['data', ...argv, '--data-dir', at(folder)]);
+  vi.restoreAllMocks();
+  return { code: Number(process.exitCode ?? 0), ...texts };
+}
+
+it('exports every reading of the household, and deletes them when it is really meant', async () => {
+  const store = await openStore(at('node'), ['m1']);
+  for (const sequence of [1, 2, 3]) await store.add(readingOf(sequence), ARRIVAL);
+  await store.close();
+  expect(await data('node', 'export', '--out', at('mine.json'))).toMatchObject({ code: 0 });
+  const text = readFileSync(at('mine.json'), 'utf8');
+  const { readings } = JSON.parse(text) as { readings: { m1: { importWh: number }[] } };
+  expect(readings.m1.map(({ importWh }) => importWh)).toEqual([2, 4, 6]);
+  expect(text).not.toContain('secret');
+  expect(await data('node', 'export', '--out', at('mine.json'))).toMatchObject({ code: 1 });
+
+  const { readings: path, keys } = dataFolder(at('node'));
+  expect(await data('node', 'delete', 'readings')).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('--yes'),
+  });
+  expect(existsSync(path)).toBe(true);
+  expect(await data('node', 'delete', 'readings', '--yes')).toMatchObject({ code: 0 });
+  expect([existsSync(path), existsSync(keys)]).toEqual([false, true]);
+});
+
+it('makes the same node from a backup, in an empty folder only', async () => {
+  expect(await data('node', 'backup', '--out', at('saved'))).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('in the clear'),
+  });
+  expect(await data('node', 'restore', at('saved'))).toMatchObject({ code: 5 });
+  const restored = await data('again', 'restore', at('saved'));
+  expect(restored).toMatchObject({ code: 0, out: expect.stringContaining('mining.enabled=false') });
+  const [before, after] = [dataFolder(at('node')), dataFolder(at('again'))];
+  for (const file of ['genesis', 'config', 'keys'] as const) {
+    expect(readFileSync(after[file], 'utf8')).toBe(readFileSync(before[file], 'utf8'));
+  }
+  expect(await data('again', 'delete', 'everything', '--yes')).toMatchObject({ code: 0 });
+  expect(existsSync(after.root)).toBe(false);
+  expect(await data('again', 'delete', 'everything', '--yes')).toMatchObject({ code: 4 });
+});
+
+it('exports from a damaged readings folder, and deletes the copy that its recovery kept', async () => {
+  const store = await openStore(at('node'), ['m1']);
+  await store.add(readingOf(1), ARRIVAL);
+  await store.close();
+  rmSync(at('node/readings/CURRENT'));
+  expect(await data('node', 'export', '--out', at('mine.json'))).toMatchObject({
+    out: expect.stringContaining('1 readings'),
+    err: expect.stringContaining('damaged folder'),
+  });
+  await (await openStore(at('node'), ['m1'])).close();
+  await data('node', 'delete', 'readings', '--yes');
+  expect(readdirSync(at('node')).sort()).toEqual(['genesis.json', 'keys.json', 'node.json']);
+});
+
+it('backs up and restores settings that were saved as UTF-16', async () => {
+  const text = `// Città\n${readFileSync(at('node/node.json'), 'utf8')}`;
+  writeFileSync(at('node/node.json'), `\uFEFF${text}`, 'utf16le');
+  expect(await data('node', 'export', '--out', at('mine.json'))).toMatchObject({ code: 0 });
+  await data('node', 'backup', '--out', at('saved'));
+  await data('restored', 'restore', at('saved'));
+  expect(readFileSync(at('restored/node.json'), 'utf8')).toBe(text);
+});

@@ -1,0 +1,123 @@
+/** What `wattmesh dev` does; loaded when it is called. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { readRunningFile } from '../../../config/running-file.ts';
+import { clientOf } from '../../../rpc/client-pool.ts';
+import { initNode } from '../../../services/setup/init.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+import { withInterrupt } from '../../interrupt.ts';
+import { printJson, printLine, printNote } from '../../output.ts';
+import { nodeScriptPath } from '../../paths.ts';
+
+export interface DevArguments {
+  preset: string;
+  dataDir: string | undefined;
+  rpcPort: number | undefined;
+  for: number | undefined;
+  json: boolean;
+}
+
+const USUAL_PORT = 8645;
+const USUAL_BROKER_PORT = 1883;
+const START_LIMIT_MS = 30_000;
+const WAIT_MS = 100;
+
+/** The usual port where it is free, else any. */
+function freePort(port: number): Promise<number> {
+  return new Promise((done) => {
+    const server = createServer();
+    server.once('error', () => done(0));
+    server.listen(port, '127.0.0.1', () => server.close(() => done(port)));
+  });
+}
+
+function failed(message: string): WattmeshError {
+  return new WattmeshError({
+    code: 'NODE_FAILED',
+    message,
+    remedy: 'read what it said above, then: wattmesh doctor',
+  });
+}
+
+/** Resolves when the node answers. Throws NODE_FAILED. */
+async function waitForUrl(dataDir: string, child: ChildProcess, signal: AbortSignal): Promise<string> {
+  for (let waitedMs = 0; waitedMs < START_LIMIT_MS; waitedMs += WAIT_MS) {
+    const running = readRunningFile(dataDir);
+    if (running !== null && running.pid === child.pid) return running.url;
+    if (child.exitCode !== null) break;
+    await setTimeout(WAIT_MS, undefined, { signal });
+  }
+  throw failed('the node did not start');
+}
+
+/** The first block after genesis. */
+async function waitForBlock(url: string, signal: AbortSignal): Promise<void> {
+  const client = clientOf({ url, timeoutMs: 5000 });
+  while ((await client.call('chain_getInfo')).height === 0) await setTimeout(WAIT_MS, undefined, { signal });
+}
+
+/** One node in a folder that goes when it ends, unless one is named. */
+export async function dev(args: DevArguments): Promise<void> {
+  const kept = args.dataDir === undefined ? null : resolve(args.dataDir);
+  const dataDir = kept ?? mkdtempSync(join(tmpdir(), 'wattmesh-dev-'));
+  try {
+    const rpcPort = args.rpcPort ?? (await freePort(USUAL_PORT));
+    const metering = { port: await freePort(USUAL_BROKER_PORT) };
+    await initNode({ preset: args.preset, dataDir, rpcPort, p2pPort: 0, p2pHost: '127.0.0.1', metering });
+    await withInterrupt((signal) => run(dataDir, args, signal));
+  } finally {
+    if (kept === null) rmSync(dataDir, { recursive: true, force: true });
+  }
+}
+
+interface Part {
+  readonly ended: Promise<'ended'>;
+  readonly child: ChildProcess;
+}
+
+/** A process that hears of an interrupt from this one alone, so that the parts end in their order. */
+function startPart(script: string, words: readonly string[]): Part {
+  // The pipe ends with this process, and the part with the pipe.
+  const child = spawn(process.execPath, [script, ...words, '--die-with-parent'], {
+    detached: true,
+    stdio: ['pipe', 'ignore', 'inherit'],
+  });
+  return { child, ended: new Promise((done) => child.once('exit', () => done('ended'))) };
+}
+
+/** The home, whose meter sends its readings to the broker of the node. */
+async function startHome(dataDir: string, url: string): Promise<Part> {
+  const { broker } = await clientOf({ url }).call('meters_list');
+  const words = ['meters', 'simulate', '--data-dir', dataDir, '--broker', broker!];
+  return startPart(join(dirname(nodeScriptPath()), 'cli.mjs'), words);
+}
+
+async function run(dataDir: string, args: DevArguments, signal: AbortSignal): Promise<void> {
+  const node = startPart(nodeScriptPath(), ['start', '--data-dir', dataDir]);
+  const parts = [node];
+  try {
+    const url = await waitForUrl(dataDir, node.child, signal);
+    if (!args.json) printLine(`Dashboard and JSON-RPC: ${url}`);
+    await waitForBlock(url, signal);
+    const home = await startHome(dataDir, url);
+    parts.unshift(home);
+    if (args.json) printJson({ url, dataDir });
+    else printLine('It mines and trades with the grid; a simulated home sends it the readings of its meter.');
+    printNote(`See it: wattmesh status --rpc ${url}    End it: Ctrl-C`);
+    const interrupted = new Promise<void>((done) => signal.addEventListener('abort', () => done()));
+    const limitMs = args.for === undefined ? null : args.for * 1000;
+    // The end of the wait is not the end of the command: an interrupt is an ordinary end here.
+    const limit = limitMs === null ? [] : [setTimeout(limitMs, undefined, { signal }).catch(() => {})];
+    const first = await Promise.race([interrupted, ...limit, ...parts.map(({ ended }) => ended)]);
+    if (first === 'ended') throw failed('the node or its simulated home has ended');
+  } finally {
+    for (const { child, ended } of parts) {
+      child.kill('SIGTERM');
+      await ended;
+    }
+  }
+}

@@ -1,0 +1,76 @@
+/** What `wattmesh doctor` does; loaded when it is called. */
+
+import { resolve } from 'node:path';
+import { readRunningFile } from '../../../config/running-file.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+import { colorsOf } from '../../colors.ts';
+import { printJson, printLine } from '../../output.ts';
+import { defaultDataDir } from '../../paths.ts';
+import {
+  checkClock,
+  checkConfig,
+  checkDisk,
+  checkFolder,
+  checkHashes,
+  checkMemory,
+  checkNode,
+  checkPrograms,
+  checkSignatures,
+  checkTimer,
+  type Finding,
+  type Place,
+} from './checks.ts';
+import { checkWarnings } from './warnings.ts';
+
+/** RPC address of the folder's node; null: its process is not running. */
+function runningUrl(dataDir: string): string | null {
+  const running = readRunningFile(dataDir);
+  if (running === null) return null;
+  try {
+    process.kill(running.pid, 0);
+    return running.url;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EPERM' ? running.url : null;
+  }
+}
+
+export async function findAll(place: Place): Promise<Finding[]> {
+  const folder = checkFolder(place);
+  const url = runningUrl(place.dataDir);
+  const isWritable = !folder.detail.includes('may not be written');
+  return [
+    checkNode(process.versions.node),
+    checkSignatures(),
+    await checkHashes(),
+    folder,
+    ...(isWritable ? [checkDisk(place)] : []),
+    await checkTimer(),
+    checkMemory(),
+    checkClock(Date.now()),
+    ...(await checkConfig(place, url !== null)),
+    ...(await checkWarnings(place, url)),
+    ...checkPrograms(place),
+  ];
+}
+
+/** Prints every finding; throws CHECK_FAILED where a node will not work. */
+export async function doctor(args: { dataDir: string | undefined; json: boolean }): Promise<void> {
+  const dataDir = resolve(args.dataDir ?? defaultDataDir());
+  const findings = await findAll({ dataDir, env: process.env });
+  const bad = findings.filter(({ state }) => state === 'bad');
+  if (args.json) printJson({ ok: bad.length === 0, findings });
+  else {
+    const colors = colorsOf(process.stdout);
+    const paint = { ok: colors.green, note: colors.yellow, bad: colors.red };
+    for (const { name, state, detail, remedy } of findings) {
+      printLine(`${paint[state](state.padEnd(4))}  ${name.padEnd(10)}  ${detail}`);
+      if (remedy !== null) printLine(`                  ${remedy}`);
+    }
+  }
+  if (bad.length === 0) return;
+  throw new WattmeshError({
+    code: 'CHECK_FAILED',
+    message: bad.map(({ name, detail }) => `${name}: ${detail}`).join('; '),
+    remedy: bad[0]!.remedy ?? '',
+  });
+}

@@ -1,0 +1,294 @@
+/** What `wattmesh doctor` looks at: each check says how it is and, where something is amiss, what to do. */
+
+import { randomBytes } from 'node:crypto';
+import {
+  accessSync,
+  closeSync,
+  existsSync,
+  fsyncSync,
+  openSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { createServer } from 'node:net';
+import { freemem } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { setTimeout } from 'node:timers/promises';
+import { dataFolder } from '../../../config/data-folder.ts';
+import { readNodeConfig } from '../../../config/layers.ts';
+import { loadVerifier } from '../../../crypto/ed25519.ts';
+import { installHasher } from '../../../crypto/hasher.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+import { bindHost, hostAndPort } from '../../../util/hosts.ts';
+import { nearestRankQuantile } from '../../../util/statistics.ts';
+
+/** ok: as it should be; note: works, with less; bad: a node will not work. */
+export type State = 'ok' | 'note' | 'bad';
+
+export interface Finding {
+  name: string;
+  state: State;
+  detail: string;
+  /** What to do; null where nothing is. */
+  remedy: string | null;
+}
+
+export interface Place {
+  dataDir: string;
+  env: Readonly<Record<string, string | undefined>>;
+}
+
+const OLDEST_NODE = [20, 19];
+const SYNCS = 40;
+/** A block must be durable well within the shortest spacing, 2 s. */
+const SLOW_SYNC_MS = 200;
+const LAG_WATCH_MS = 1000;
+const SLOW_LAG_MS = 100;
+/** A node needs about 130 MB. */
+const LEAST_FREE_BYTES = 256 * 1024 * 1024;
+/** Before this the clock was certainly not set. */
+const EARLIEST_MS = Date.UTC(2025, 0, 1);
+
+const finding = (name: string, state: State, detail: string, remedy: string | null = null): Finding => ({
+  name,
+  state,
+  detail,
+  remedy: state === 'ok' ? null : remedy,
+});
+
+export function checkNode(version: string): Finding {
+  const [major = 0, minor = 0] = version.split('.').map(Number);
+  const [wantedMajor, wantedMinor] = OLDEST_NODE as [number, number];
+  const isOk = major > wantedMajor || (major === wantedMajor && minor >= wantedMinor);
+  return finding(
+    'node',
+    isOk ? 'ok' : 'bad',
+    `Node.js ${version}`,
+    'install Node.js 20.19 or newer: https://nodejs.org',
+  );
+}
+
+export function checkSignatures(name: 'sodium' | 'node' = loadVerifier().name): Finding {
+  const detail =
+    name === 'sodium' ? 'signatures by libsodium' : "signatures by Node's own code, several times slower";
+  return finding(
+    'signatures',
+    name === 'sodium' ? 'ok' : 'note',
+    detail,
+    'install the optional package: npm install --include=optional',
+  );
+}
+
+export async function checkHashes(): Promise<Finding> {
+  const name = await installHasher();
+  const isFast = name === 'hashtree';
+  return finding(
+    'hashes',
+    isFast ? 'ok' : 'note',
+    `Merkle trees by ${name}`,
+    'install the optional package: npm install --include=optional',
+  );
+}
+
+/** The nearest folder of a path that exists. */
+function existing(path: string): string {
+  let at = path;
+  while (!existsSync(at)) at = join(at, '..');
+  return at;
+}
+
+export function checkFolder({ dataDir }: Place, platform = process.platform): Finding {
+  const place = existing(dataDir);
+  try {
+    // Write and search.
+    accessSync(place, 0b011);
+  } catch {
+    return finding(
+      'folder',
+      'bad',
+      `${place} may not be written`,
+      `give it to this user: chown -R $(id -u) ${place}`,
+    );
+  }
+  const { keys, genesis } = dataFolder(dataDir);
+  if (!existsSync(genesis)) {
+    return finding(
+      'folder',
+      'note',
+      `${dataDir} holds no node yet`,
+      `make one: wattmesh init --data-dir ${dataDir}`,
+    );
+  }
+  const mode = existsSync(keys) ? statSync(keys).mode & 0o777 : null;
+  if (mode === null)
+    return finding(
+      'folder',
+      'bad',
+      `${keys} is missing`,
+      'restore it from a backup: without it the member is lost',
+    );
+  // Windows uses access control lists; the mode that Node reports there is the same for every user.
+  if (platform === 'win32') {
+    return finding(
+      'folder',
+      'note',
+      `access to ${keys} is not checked on Windows`,
+      `confirm that only you can read it: icacls "${keys}"`,
+    );
+  }
+  const isClosed = (mode & 0o077) === 0;
+  return finding(
+    'folder',
+    isClosed ? 'ok' : 'bad',
+    `${keys} has mode ${mode.toString(8).padStart(4, '0')}`,
+    `close it: chmod 600 ${keys}`,
+  );
+}
+
+/** Times of writes of a block's size that are on disk when they return, ms. */
+export function syncTimes(
+  folder: string,
+  count: number,
+  nowMs: () => number = () => performance.now(),
+): number[] {
+  const path = join(folder, `.doctor-${randomBytes(6).toString('hex')}`);
+  const bytes = randomBytes(8192);
+  const file = openSync(path, 'wx', 0o600);
+  try {
+    return Array.from({ length: count }, () => {
+      const startMs = nowMs();
+      writeFileSync(file, bytes);
+      fsyncSync(file);
+      return nowMs() - startMs;
+    });
+  } finally {
+    closeSync(file);
+    rmSync(path, { force: true });
+  }
+}
+
+export function checkDisk({ dataDir }: Place, times = syncTimes): Finding {
+  const p99 = nearestRankQuantile(times(existing(dataDir), SYNCS), 0.99);
+  return finding(
+    'disk',
+    p99 <= SLOW_SYNC_MS ? 'ok' : 'note',
+    `99 of 100 writes are on disk within ${p99.toFixed(1)} ms`,
+    'use a disk of flash memory, no network folder, and stop what else writes to it',
+  );
+}
+
+export async function checkTimer(watch = watchTimer): Promise<Finding> {
+  const lagMs = await watch();
+  return finding(
+    'timer',
+    lagMs <= SLOW_LAG_MS ? 'ok' : 'note',
+    `timers are late by ${lagMs.toFixed(1)} ms at most in 99 of 100`,
+    'the computer is busy: stop what loads it, or lower mining.hashPower',
+  );
+}
+
+async function watchTimer(): Promise<number> {
+  const delay = monitorEventLoopDelay({ resolution: 10 });
+  delay.enable();
+  await setTimeout(LAG_WATCH_MS);
+  delay.disable();
+  // What is measured includes the interval itself.
+  return Math.max(0, delay.percentile(99) / 1e6 - 10);
+}
+
+export function checkClock(nowMs: number): Finding {
+  const text = new Date(nowMs).toISOString();
+  return finding(
+    'clock',
+    nowMs >= EARLIEST_MS ? 'ok' : 'bad',
+    `it is ${text}`,
+    'set the clock, best by NTP: timedatectl set-ntp true',
+  );
+}
+
+export function checkMemory(freeBytes = freemem()): Finding {
+  const mb = Math.floor(freeBytes / 1_000_000);
+  return finding(
+    'memory',
+    freeBytes >= LEAST_FREE_BYTES ? 'ok' : 'note',
+    `${mb} MB are free`,
+    'a node needs about 130 MB: end other programs',
+  );
+}
+
+/** Whether nobody listens on a port; the reason otherwise. */
+function portProblem(host: string, port: number): Promise<string | null> {
+  return new Promise((resolve) => {
+    const server = createServer();
+    server.once('error', (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message));
+    server.listen({ host, port, exclusive: true }, () => server.close(() => resolve(null)));
+  });
+}
+
+/** Settings of the node, and whether its ports are free; of a node that runs they are its own. */
+export async function checkConfig({ dataDir, env }: Place, isRunning: boolean): Promise<Finding[]> {
+  const { config: path, genesis } = dataFolder(dataDir);
+  if (!existsSync(genesis)) return [];
+  try {
+    const { config } = readNodeConfig({ path, env, settings: [] });
+    const settings = finding('settings', 'ok', `${path} is right`);
+    if (isRunning) return [settings, finding('ports', 'ok', 'the node runs')];
+    const wanted = [
+      ['p2p', config.p2p.host, config.p2p.port],
+      ['rpc', config.rpc.host, config.rpc.port],
+    ] as const;
+    const ports = wanted.map(async ([name, host, port]) => {
+      const problem = await portProblem(bindHost(host), port);
+      const where = port === 0 ? `any free port of ${host}` : hostAndPort(host, port);
+      return finding(
+        `port ${name}`,
+        problem === null ? 'ok' : 'bad',
+        problem === null ? `${where} is free` : `${where} cannot be used (${problem})`,
+        problem === 'EADDRINUSE'
+          ? `end what listens there, or set another ${name}.port`
+          : `set another ${name}.host`,
+      );
+    });
+    return [settings, ...(await Promise.all(ports))];
+  } catch (error) {
+    if (!(error instanceof WattmeshError)) throw error;
+    return [finding('settings', 'bad', error.message, error.remedy)];
+  }
+}
+
+/** The first of some programs that stands in a folder of PATH or in one of `more`. */
+export function findProgram(
+  names: readonly string[],
+  env: Place['env'],
+  more: readonly string[] = [],
+): string | null {
+  const folders = [...(env.PATH ?? '').split(delimiter).filter(Boolean), ...more];
+  for (const folder of folders) {
+    for (const name of names) if (existsSync(join(folder, name))) return join(folder, name);
+  }
+  return null;
+}
+
+export function checkPrograms({ env }: Place): Finding[] {
+  const browser = findProgram(
+    ['chromium', 'chromium-browser', 'google-chrome', 'firefox', 'open', 'xdg-open'],
+    env,
+  );
+  const mosquitto = findProgram(['mosquitto'], env, ['/usr/sbin', '/usr/local/sbin', '/opt/homebrew/sbin']);
+  return [
+    finding(
+      'browser',
+      browser === null ? 'note' : 'ok',
+      browser ?? 'none is installed',
+      'open the dashboard from another computer by an SSH tunnel',
+    ),
+    finding(
+      'mosquitto',
+      mosquitto === null ? 'note' : 'ok',
+      mosquitto ?? 'none is installed',
+      'not needed: a node has a broker of its own',
+    ),
+  ];
+}

@@ -1,0 +1,114 @@
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { dataFolder } from '../../../config/data-folder.ts';
+import { initNode } from '../../../services/setup/init.ts';
+import {
+  checkClock,
+  checkConfig,
+  checkDisk,
+  checkFolder,
+  checkMemory,
+  checkNode,
+  checkPrograms,
+  checkSignatures,
+  checkTimer,
+  findProgram,
+  syncTimes,
+} from './checks.ts';
+
+let dir: string;
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), 'wattmesh-doctor-'));
+});
+afterEach(() => rmSync(dir, { recursive: true, force: true }));
+const place = (dataDir = join(dir, 'node')) => ({ dataDir, env: {} });
+const init = (ports: { rpcPort?: number; p2pPort?: number } = {}) =>
+  initNode({
+    preset: 'demo',
+    dataDir: place().dataDir,
+    rpcPort: 0,
+    p2pPort: 0,
+    p2pHost: '127.0.0.1',
+    ...ports,
+  });
+
+describe('doctor', () => {
+  it.each([
+    ['20.19.0', 'ok'],
+    ['20.18.9', 'bad'],
+    ['19.99.0', 'bad'],
+    ['24.0.0', 'ok'],
+  ])('judges Node.js %s', (version, state) => expect(checkNode(version).state).toBe(state));
+
+  it('does not judge file modes on Windows', async () => {
+    await init();
+    chmodSync(dataFolder(place().dataDir).keys, 0o666);
+    expect(checkFolder(place(), 'linux').state).toBe('bad');
+    expect(checkFolder(place(), 'win32')).toMatchObject({
+      state: 'note',
+      remedy: expect.stringContaining('icacls'),
+    });
+  });
+
+  it('judges disk, timer, memory and clock on both sides of their limits', async () => {
+    const disk = (ms: number) => checkDisk(place(), () => [1, ms]).state;
+    expect([disk(200), disk(200.1)]).toEqual(['ok', 'note']);
+    const timer = async (ms: number) => (await checkTimer(async () => ms)).state;
+    expect([await timer(100), await timer(100.1)]).toEqual(['ok', 'note']);
+    const memory = (bytes: number) => checkMemory(bytes).state;
+    expect([memory(256 * 1024 * 1024), memory(256 * 1024 * 1024 - 1)]).toEqual(['ok', 'note']);
+    const clock = (ms: number) => checkClock(ms).state;
+    expect([clock(Date.UTC(2025, 0, 1)), clock(Date.UTC(2025, 0, 1) - 1)]).toEqual(['ok', 'bad']);
+    expect([checkSignatures('sodium').state, checkSignatures('node').state]).toEqual(['ok', 'note']);
+  });
+
+  it('measures writes that reach the disk, and leaves nothing behind', () => {
+    let now = 0;
+    expect(syncTimes(dir, 3, () => now++)).toEqual([1, 1, 1]);
+    expect(readdirSync(dir)).toEqual([]);
+  });
+
+  it('looks at the folder and the keys in it', async () => {
+    expect(checkFolder(place())).toMatchObject({
+      state: 'note',
+      remedy: expect.stringContaining('wattmesh init'),
+    });
+    await init();
+    expect(checkFolder(place())).toMatchObject({ state: 'ok', remedy: null });
+    const { keys } = dataFolder(place().dataDir);
+    chmodSync(keys, 0o640);
+    expect(checkFolder(place())).toMatchObject({ state: 'bad', remedy: `close it: chmod 600 ${keys}` });
+    rmSync(keys);
+    expect(checkFolder(place()).remedy).toContain('backup');
+  });
+
+  it('tries the ports of the settings, unless the node has them', async () => {
+    expect(await checkConfig(place(), false)).toEqual([]);
+    const server = createServer();
+    await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
+    const { port } = server.address() as { port: number };
+    await init({ rpcPort: port });
+    const states = async (isRunning: boolean) =>
+      (await checkConfig(place(), isRunning)).map(({ name, state }) => `${name} ${state}`);
+    expect(await states(false)).toEqual(['settings ok', 'port p2p ok', 'port rpc bad']);
+    expect(await states(true)).toEqual(['settings ok', 'ports ok']);
+    await new Promise((done) => server.close(done));
+    expect(await states(false)).toEqual(['settings ok', 'port p2p ok', 'port rpc ok']);
+    writeFileSync(dataFolder(place().dataDir).config, '{ "name": 1 }');
+    expect(await states(false)).toEqual(['settings bad']);
+  });
+
+  it('finds programs in PATH and beside it', () => {
+    const bin = join(dir, 'bin');
+    mkdirSync(bin);
+    writeFileSync(join(bin, 'mosquitto'), '');
+    expect(findProgram(['firefox', 'mosquitto'], { PATH: `/none:${bin}` })).toBe(join(bin, 'mosquitto'));
+    expect(findProgram(['mosquitto'], {}, [bin])).toBe(join(bin, 'mosquitto'));
+    expect(findProgram(['mosquitto'], { PATH: '' })).toBeNull();
+    const [browser] = checkPrograms({ dataDir: dir, env: { PATH: bin } });
+    expect(browser).toMatchObject({ state: 'note', remedy: expect.stringContaining('SSH') });
+  });
+});

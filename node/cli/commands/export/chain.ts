@@ -1,0 +1,85 @@
+/** A node's main chain as a file for verifiers in other languages: the genesis, then every block and its receipts. */
+import { resolve } from 'node:path';
+import { requireKept } from '../../../api/retention.ts';
+import { openAtomicFile } from '../../../files/atomic-write.ts';
+import { encode } from '../../../protocol/codec.ts';
+import { genesisToJson } from '../../../protocol/genesis-file.ts';
+import { Receipts } from '../../../protocol/receipts.ts';
+import { Block } from '../../../protocol/types.ts';
+import { withChainCopy } from '../../../services/chain/chain-copy.ts';
+import type { ChainStore } from '../../../services/chain/chain-store.ts';
+import { toHex } from '../../../util/bytes.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+
+export interface ChainExport {
+  file: string;
+  /** Height and id of the last block. */
+  height: number;
+  hash: string;
+  /** Blocks whose receipts the folder lacks. */
+  withoutReceipts: number;
+}
+
+/** Format of the file, in its first line. */
+export const CHAIN_FILE = { format: 'wattmesh-chain', version: 1 } as const;
+
+/** Receipts as hex; null where they are absent or damaged: whoever executes the block makes them again. */
+async function receiptsHex(store: ChainStore, id: Uint8Array): Promise<string | null> {
+  try {
+    const receipts = await store.receipts(id);
+    return receipts === null ? null : toHex(encode(Receipts, receipts));
+  } catch {
+    return null;
+  }
+}
+
+function missing(height: number): WattmeshError {
+  return new WattmeshError({
+    code: 'CHAIN_BLOCK_NOT_FOUND',
+    message: `the folder lacks block ${height}`,
+    remedy: 'start the node: it fetches the block again from its peers; then stop it and export again',
+  });
+}
+
+/**
+ * Writes the main chain of a data folder whose node is down, up to its tip or to `to`: JSON lines, first
+ * `{format, version, genesis, nonce}`, then per block `{height, block, receipts}`, both as SSZ in hex. The folder
+ * itself stays as it is. Throws GENESIS_MISSING, HISTORY_NOT_KEPT, CHAIN_BLOCK_NOT_FOUND and what the store throws.
+ */
+export async function exportChain(
+  dataDir: string,
+  options: { out: string; to?: number | undefined },
+): Promise<ChainExport> {
+  return withChainCopy(dataDir, async ({ core: { chain }, store }, document) => {
+    requireKept(chain, 1);
+    const file = resolve(options.out);
+    const first = { ...CHAIN_FILE, ...(JSON.parse(genesisToJson(document)) as object) };
+    const height = Math.min(options.to ?? Number.POSITIVE_INFINITY, chain.tip().height);
+    const nodes = Array.from({ length: height }, (_, i) => chain.mainChainAt(i + 1)!);
+    const withoutReceipts = await writeBlocks(file, first, { store, nodes });
+    return { file, height, hash: chain.mainChainAt(height)!.idHex, withoutReceipts };
+  });
+}
+
+async function writeBlocks(
+  file: string,
+  first: object,
+  { store, nodes }: { store: ChainStore; nodes: readonly { height: number; id: Uint8Array }[] },
+): Promise<number> {
+  const output = openAtomicFile(file);
+  let withoutReceipts = 0;
+  try {
+    output.write(`${JSON.stringify(first)}\n`);
+    for (const { height, id } of nodes) {
+      const block = await store.block(height, id);
+      if (block === null) throw missing(height);
+      const receipts = await receiptsHex(store, id);
+      if (receipts === null) withoutReceipts++;
+      output.write(`${JSON.stringify({ height, block: toHex(encode(Block, block)), receipts })}\n`);
+    }
+    output.commit();
+  } finally {
+    output.close();
+  }
+  return withoutReceipts;
+}

@@ -1,0 +1,158 @@
+/** `wattmesh forecast evaluate`: declarations and the table; the work is in forecast-prices and forecast-pv. */
+import type { Argv } from 'yargs';
+import { WattmeshError } from '../../../util/errors.ts';
+import { printNote, printResult, tableLines } from '../../output.ts';
+import { type PriceReadArguments, priceReadOptions, withPriceReadOptions } from '../../price-options.ts';
+
+interface Figures {
+  readonly MAE: number;
+  readonly RMSE: number;
+  readonly R2: number | null;
+  readonly sMAPE: number;
+  readonly rMAE: number | null;
+  readonly coverage80?: number;
+  readonly width80?: number;
+  readonly pinball?: number;
+}
+
+/** What `--json` prints, in this order and nothing else. */
+interface Report {
+  readonly n: number;
+  readonly model: Figures;
+  readonly naive: Readonly<Record<string, Figures>>;
+  readonly secondsPerRefit: number;
+}
+
+const MARKETS = ['pun', 'epf', 'pv'] as const;
+
+interface EvaluateArguments extends PriceReadArguments {
+  readonly market: (typeof MARKETS)[number];
+  readonly prices: string | undefined;
+  readonly pv: string | undefined;
+  readonly weather: string | undefined;
+  readonly latitude: number | undefined;
+  readonly longitude: number | undefined;
+  readonly from: string;
+  readonly to: string;
+  readonly horizon: 1 | 24;
+}
+
+function fileOf(path: string | undefined, option: 'prices' | 'pv', market: string): string {
+  if (path !== undefined) return path;
+  throw new WattmeshError({
+    code: 'USAGE',
+    message: `--market ${market} needs --${option}`,
+    remedy: 'See: wattmesh forecast evaluate --help',
+  });
+}
+
+async function evaluateMarket(args: EvaluateArguments): Promise<Report> {
+  const { market, from, to, horizon } = args;
+  if (market === 'pv') {
+    const { weather, latitude, longitude } = args;
+    const { evaluatePv } = await import('../../../studies/forecast/pv.ts');
+    return evaluatePv({
+      pv: fileOf(args.pv, 'pv', market),
+      ...{ from, to, horizon, weather, latitude, longitude },
+    });
+  }
+  const prices = fileOf(args.prices, 'prices', market);
+  const { evaluatePrices } = await import('../../../studies/forecast/prices.ts');
+  return evaluatePrices({ market, prices, from, to, horizon, ...priceReadOptions(args) });
+}
+
+const cell = (value: number | null | undefined, digits: number): string =>
+  value === null || value === undefined ? '-' : value.toFixed(digits);
+
+function figureRow(name: string, figures: Figures, digits: number): string[] {
+  return [
+    name,
+    cell(figures.MAE, digits),
+    cell(figures.RMSE, digits),
+    cell(figures.R2, 3),
+    cell(figures.sMAPE, 2),
+    cell(figures.rMAE, 3),
+    cell(figures.coverage80, 3),
+    cell(figures.width80, digits),
+    cell(figures.pinball, digits),
+  ];
+}
+
+function reportLines(report: Report, market: string): string[] {
+  const digits = market === 'pv' ? 4 : 3;
+  const unit = market === 'pv' ? 'kW per kW peak' : 'EUR/MWh';
+  const titles = [
+    'FORECAST',
+    '>MAE',
+    '>RMSE',
+    '>R2',
+    '>sMAPE %',
+    '>rMAE',
+    '>COVER 80',
+    '>WIDTH 80',
+    '>PINBALL',
+  ];
+  const naive = Object.entries(report.naive).map(([name, figures]) => figureRow(name, figures, digits));
+  return [
+    ...tableLines(titles, [figureRow('model', report.model, digits), ...naive]),
+    `${report.n} periods, errors in ${unit}; ${report.secondsPerRefit.toFixed(3)} s to learn a day and forecast the next`,
+  ];
+}
+
+const FIGURES = `Every period is forecast from what was known before it: --horizon 24 from the values up to the end of the day
+before, --horizon 1 up to the hour before. rMAE: MAE / MAE of the same time last week. COVER 80 is the share of values
+between the 10 % and the 90 % quantile, WIDTH 80 their mean distance, PINBALL the mean loss over the deciles.
+pun: any file that "wattmesh inspect prices" reads; days are Italian market days.
+epf: layout of epftoolbox: date and hour, price, forecasts known the day before. All files may be gzip'd.`;
+
+const WEATHER_BOUND =
+  'the weather is taken as known the day before: observed weather gives the least error that a forecast of it could leave';
+
+function evaluateCommand(y: Argv): Argv {
+  return y.command(
+    'evaluate',
+    'forecasts a past period day by day and compares with what came, naive forecasts beside the model',
+    (options) =>
+      withPriceReadOptions(options)
+        .option('market', { choices: MARKETS, demandOption: true, describe: 'what is forecast' })
+        .option('prices', { type: 'string', describe: 'file of prices: history and period together' })
+        .option('pv', { type: 'string', describe: 'file of PV output, for --market pv' })
+        .option('weather', {
+          type: 'string',
+          describe:
+            'pv, a day ahead: answer of Open-Meteo (JSON) with the sky of these days and of some before',
+        })
+        .option('latitude', { type: 'number', describe: 'pv: degrees north (default: Turin)' })
+        .option('longitude', { type: 'number', describe: 'pv: degrees east' })
+        .option('from', {
+          type: 'string',
+          demandOption: true,
+          describe: 'first day, YYYY-MM-DD (local; pv: UTC)',
+        })
+        .option('to', { type: 'string', demandOption: true, describe: 'last day, included' })
+        .option('horizon', {
+          choices: [1, 24] as const,
+          default: 24 as const,
+          describe: 'hours ahead',
+        })
+        .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' })
+        .epilogue(FIGURES)
+        .example(
+          '$0 forecast evaluate --market pun --prices pun.csv.gz --from 2024-11-01 --to 2025-04-30',
+          'half a year, a day ahead',
+        ),
+    async (args) => {
+      if (!args.json) printNote('forecasting day by day ...');
+      if (args.weather !== undefined) printNote(WEATHER_BOUND);
+      const report = await evaluateMarket({ ...args, horizon: args.horizon as 1 | 24 });
+      const { n, model, naive, secondsPerRefit } = report;
+      printResult(args.json, { n, model, naive, secondsPerRefit }, () => reportLines(report, args.market));
+    },
+  );
+}
+
+export function forecastCommand(y: Argv): Argv {
+  return y.command('forecast', 'forecasts of prices and of PV output', (group) =>
+    evaluateCommand(group).demandCommand(1, 'name a command').strict(),
+  );
+}

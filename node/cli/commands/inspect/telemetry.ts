@@ -1,0 +1,163 @@
+/** `wattmesh inspect telemetry`: what the gateway makes of captured MQTT messages. */
+import { readJsonText } from '../../../config/json-text.ts';
+import { MeterConfig } from '../../../config/metering-config.ts';
+import { MAX_BYTES, MIB, readTextFile, rethrowTooLarge } from '../../../files/read-file.ts';
+import { captureError, parseCapture } from '../../../metering/mqtt/capture.ts';
+import { isPower, mappingOf } from '../../../metering/mqtt/mappings.ts';
+import type { MeterSource } from '../../../metering/mqtt/meter-source.ts';
+import { OUTCOME_CAUSES } from '../../../metering/mqtt/outcome-causes.ts';
+import type { Outcome, StoredReading } from '../../../metering/mqtt/reading.ts';
+import { meterSources } from '../../../services/member/metering.ts';
+import { replayTelemetry } from '../../../services/member/replay-telemetry.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+import { fieldLines, printNote, printResult, tableLines } from '../../output.ts';
+
+export interface TelemetryOptions {
+  readonly payload: string;
+  readonly device?: string | undefined;
+  readonly timeZone?: string | undefined;
+  /** Path of a JSON file. */
+  readonly mapping?: string | undefined;
+  readonly maxPowerW?: number | undefined;
+}
+
+const MAX_CAPTURE_BYTES = 32 * MIB;
+/** A pause is a gap when it lasts this many times the usual period. */
+const GAP_PERIODS = 1.5;
+const FLAGS: Record<string, string> = { id: 'device', timeZone: 'time-zone', maxPowerW: 'max-power-w' };
+const EVENTS = {
+  corrected: 'the previous value was a spike and is taken back',
+  restarted: 'the counter continues from a new value; the jump is not counted',
+};
+
+const isoTime = (utcMs: number): string => new Date(utcMs).toISOString().replace('.000Z', 'Z');
+
+function usage(message: string): WattmeshError {
+  return new WattmeshError({
+    code: 'USAGE',
+    message,
+    remedy: 'correct the option; docs/guides/meters.md has examples',
+  });
+}
+
+function readMapping(path: string): unknown {
+  try {
+    return readJsonText(readTextFile(path, MAX_BYTES.settings)).value;
+  } catch (cause) {
+    throw usage(`--mapping ${path} cannot be read: ${(cause as Error).message}`);
+  }
+}
+
+function meterOf({ payload, device, timeZone, maxPowerW, mapping }: TelemetryOptions): MeterSource {
+  const isNative = payload === 'wattmesh' && mapping === undefined;
+  const parsed = MeterConfig.safeParse({
+    id: isNative && device !== undefined ? device : 'meter',
+    payload,
+    device,
+    timeZone,
+    maxPowerW,
+    mapping: mapping === undefined ? null : readMapping(mapping),
+  });
+  if (!parsed.success) {
+    const { path, message } = parsed.error.issues[0]!;
+    const [name = '', ...inner] = path.map(String);
+    throw usage(`${[`--${FLAGS[name] ?? name}`, ...inner].join(' ')}: ${message}`);
+  }
+  return meterSources({ name: 'meter', member: null, roles: [] }, { meters: [parsed.data] }, null)[0]!;
+}
+
+function readCapture(path: string): string {
+  try {
+    return readTextFile(path, MAX_CAPTURE_BYTES);
+  } catch (cause) {
+    rethrowTooLarge(cause, 'TELEMETRY_FILE');
+    throw captureError(`${path} cannot be read: ${(cause as Error).message}`);
+  }
+}
+
+function timingOf(readings: readonly StoredReading[]) {
+  const pauses = readings
+    .slice(1)
+    .map(({ atMs }, i) => ({ fromMs: readings[i]!.atMs, ms: atMs - readings[i]!.atMs }))
+    .filter(({ ms }) => ms >= 1000);
+  const medianMs = pauses.map(({ ms }) => ms).sort((a, b) => a - b)[(pauses.length - 1) >> 1];
+  if (medianMs === undefined) return { periodSeconds: null, gaps: [] };
+  const gaps = pauses
+    .filter(({ ms }) => ms > GAP_PERIODS * medianMs)
+    .map(({ fromMs, ms }) => ({ start: isoTime(fromMs), end: isoTime(fromMs + ms) }));
+  return { periodSeconds: Math.round(medianMs / 1000), gaps };
+}
+
+/** Throws USAGE, TELEMETRY_FILE. */
+export async function telemetryReport(path: string, options: TelemetryOptions) {
+  const meter = meterOf(options);
+  const timeZone = meter.timeZone ?? null;
+  const captured = parseCapture(readCapture(path), timeZone);
+  const log = { info() {}, warn: (_: object, message: string) => printNote(`warning: ${message}`) };
+  const { readings, receipts, ...energy } = await replayTelemetry(meter, captured, log);
+  const { fields, filters } = mappingOf(meter);
+  const units = new Set(fields.filter((field) => !isPower(field)).map(({ unit }) => unit));
+  const outcomes: Partial<Record<Outcome, number>> = {};
+  for (const { outcome } of receipts) outcomes[outcome] = (outcomes[outcome] ?? 0) + 1;
+  return {
+    payload: meter.map,
+    topics: filters,
+    unit: [...units].join(', ') || 'Wh',
+    timeZone,
+    ...energy,
+    readings: readings.length,
+    ...timingOf(readings),
+    outcomes,
+    messages: receipts.map(({ outcome, event, importWh, exportWh }, i) => {
+      const { line, atMs, topic } = captured[i]!;
+      const usual = outcome === 'stored' ? null : OUTCOME_CAUSES[outcome];
+      return {
+        line,
+        at: isoTime(atMs),
+        topic,
+        outcome,
+        cause: event ? EVENTS[event] : usual,
+        importWh,
+        exportWh,
+      };
+    }),
+  };
+}
+
+export async function inspectTelemetry(
+  path: string,
+  options: TelemetryOptions,
+  json: boolean,
+): Promise<void> {
+  const report = await telemetryReport(path, options);
+  const rows = report.messages.map(({ line, at, outcome, importWh, exportWh, cause }) =>
+    [line, at, outcome, importWh, exportWh, cause ?? ''].map(String),
+  );
+  printResult(json, report, () => [
+    ...tableLines(['>line', 'arrived', 'outcome', '>import Wh', '>export Wh', 'cause'], rows),
+    '',
+    ...fieldLines([
+      ['format', report.payload],
+      ['topics', report.topics.join(', ')],
+      ['unit', report.unit],
+      ['time zone', report.timeZone ?? 'none: local timestamps give way to the time of arrival'],
+      ['period', report.periodSeconds === null ? null : `${report.periodSeconds} s`],
+      ['gaps', report.gaps.length || 'none'],
+      ...report.gaps.map(({ start, end }) => ['', `${start} to ${end}`] as const),
+      [
+        'messages',
+        Object.entries(report.outcomes)
+          .map(([name, count]) => `${count} ${name}`)
+          .join(', '),
+      ],
+      ['import', `${report.importWh} Wh`],
+      ['export', `${report.exportWh} Wh`],
+    ]),
+  ]);
+  if (report.readings === 0) {
+    const first = JSON.stringify(report.messages[0]!.topic);
+    printNote(
+      `warning: no message gave a reading; check --payload and --device (the first topic is ${first})`,
+    );
+  }
+}

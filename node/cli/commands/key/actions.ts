@@ -1,0 +1,218 @@
+/** What `wattmesh key` does; loaded when it is called. */
+import { randomBytes } from 'node:crypto';
+import { resolve } from 'node:path';
+import { type DataFolder, dataFolder } from '../../../config/data-folder.ts';
+import type { Kdf } from '../../../config/keystore.ts';
+import type { NodeKeys } from '../../../config/node-config.ts';
+import { readRunningFile } from '../../../config/running-file.ts';
+import { writeFileAtomic } from '../../../files/atomic-write.ts';
+import { clientOf } from '../../../rpc/client-pool.ts';
+import {
+  type KeysFile,
+  keystoreOfKey,
+  publicKeyHex,
+  readKeysFile,
+  readKeystoreOfKey,
+  writeKeysFile,
+} from '../../../services/keys/keys-file.ts';
+import { findPassword } from '../../../services/keys/password.ts';
+import { toHex } from '../../../util/bytes.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+import { printResult, tableLines } from '../../output.ts';
+import { defaultDataDir } from '../../paths.ts';
+
+export type KeyName = Exclude<keyof NodeKeys, 'nextAccount'>;
+
+interface FolderArguments {
+  dataDir: string | undefined;
+  passwordFile: string | undefined;
+  json: boolean;
+}
+
+const USED_FOR: Record<KeyName, string> = {
+  peer: 'identity among peers',
+  account: 'orders, contracts, blocks',
+  meter: 'readings',
+  oracle: 'observations',
+  regulator: 'acts of the regulator',
+  feeder: 'readings of the feeder',
+};
+const KEY_NAMES = Object.keys(USED_FOR) as KeyName[];
+
+const fileOf = (path: string | undefined): string | null => (path === undefined ? null : resolve(path));
+
+/** The keys of a folder; the password is asked for where one is needed and no file is named. */
+export async function openKeys({
+  dataDir,
+  passwordFile,
+}: Pick<FolderArguments, 'dataDir' | 'passwordFile'>): Promise<KeysFile & { folder: DataFolder }> {
+  const folder = dataFolder(resolve(dataDir ?? defaultDataDir()));
+  const question = `Password of ${folder.keys}: `;
+  return { folder, ...(await readKeysFile(folder.keys, () => findPassword(fileOf(passwordFile), question))) };
+}
+
+/** A password that nobody has typed before is typed twice. Throws KEYS_PASSWORD_DIFFERS. */
+async function newPassword(file: string | undefined, what: string): Promise<string> {
+  const { text: password } = await findPassword(fileOf(file), `New password of ${what}: `);
+  if (file !== undefined || password === (await findPassword(null, 'The same again: ')).text) return password;
+  throw new WattmeshError({
+    code: 'KEYS_PASSWORD_DIFFERS',
+    message: 'the two passwords differ',
+    remedy: 'nothing was changed; give the command again',
+  });
+}
+
+/** Never over another file: it may be somebody's only copy. */
+function writeNew(path: string, text: string): void {
+  try {
+    writeFileAtomic(path, text, { exclusive: true, mode: 0o600 });
+  } catch (cause) {
+    const { code } = cause as NodeJS.ErrnoException;
+    throw new WattmeshError({
+      code: 'KEYS_FILE',
+      message: code === 'EEXIST' ? `${path} is there already` : `${path} cannot be written (${code})`,
+      remedy: 'name a new file in a folder that this user may write',
+      details: { path },
+      cause,
+    });
+  }
+}
+
+export async function listKeys(args: FolderArguments): Promise<void> {
+  const { keys, password, folder } = await openKeys(args);
+  const rows = KEY_NAMES.flatMap((name) => {
+    const seed = keys[name] ?? null;
+    return seed === null ? [] : [{ name, publicKey: publicKeyHex(seed), usedFor: USED_FOR[name] }];
+  });
+  const next = keys.nextAccount === undefined ? null : publicKeyHex(keys.nextAccount);
+  const isEncrypted = password !== null;
+  printResult(args.json, { encrypted: isEncrypted, keys: rows, nextAccount: next }, () => [
+    ...tableLines(
+      ['KEY', 'PUBLIC KEY', 'SIGNS'],
+      rows.map(({ name, publicKey, usedFor }) => [name, publicKey, usedFor]),
+    ),
+    ...(next === null ? [] : [`Waits for the regulator: ${next}; see: wattmesh key rotate`]),
+    isEncrypted
+      ? `${folder.keys} is encrypted.`
+      : `${folder.keys} is in the clear; encrypt it: wattmesh key encrypt`,
+  ]);
+}
+
+interface OutArguments {
+  out: string;
+  keyPasswordFile: string | undefined;
+  kdf: Kdf;
+  json: boolean;
+}
+
+async function writeKey(name: string, seedHex: string, args: OutArguments): Promise<void> {
+  const path = resolve(args.out);
+  const password = await newPassword(args.keyPasswordFile, path);
+  writeNew(path, keystoreOfKey(name, seedHex, password, args.kdf));
+  const publicKey = publicKeyHex(seedHex);
+  printResult(args.json, { path, publicKey }, () => [`${publicKey} is in ${path}`]);
+}
+
+export function newKey(args: OutArguments): Promise<void> {
+  return writeKey('new', toHex(randomBytes(32)), args);
+}
+
+export async function exportKey(args: FolderArguments & OutArguments & { name: KeyName }): Promise<void> {
+  const { keys, folder } = await openKeys(args);
+  const seed = keys[args.name] ?? null;
+  if (seed !== null) return writeKey(args.name, seed, args);
+  throw new WattmeshError({
+    code: 'KEY_NOT_FOUND',
+    message: `${folder.keys} has no ${args.name} key`,
+    remedy: 'see which it has: wattmesh key list',
+  });
+}
+
+interface ImportArguments extends FolderArguments {
+  name: KeyName;
+  file: string;
+  keyPasswordFile: string | undefined;
+  replace: boolean;
+}
+
+export async function importKey(args: ImportArguments): Promise<void> {
+  const { folder, ...file } = await openKeys(args);
+  const { keys } = file;
+  const { name } = args;
+  const path = resolve(args.file);
+  const seed = await readKeystoreOfKey(path, () =>
+    findPassword(fileOf(args.keyPasswordFile), `Password of ${path}: `),
+  );
+  if ((keys[name] ?? seed) !== seed && !args.replace) {
+    throw new WattmeshError({
+      code: 'KEYS_FILE',
+      message: `${folder.keys} has another ${name} key`,
+      remedy: `save it first: wattmesh key export ${name} --out FILE; then give --replace`,
+    });
+  }
+  writeKeysFile(folder.keys, { ...file, keys: { ...keys, [name]: seed } });
+  const publicKey = publicKeyHex(seed);
+  printResult(args.json, { name, publicKey }, () => [
+    `${name} is ${publicKey} from the next start of the node on.`,
+  ]);
+}
+
+export async function encryptKeys(
+  args: FolderArguments & { newPasswordFile: string | undefined; kdf: Kdf },
+): Promise<void> {
+  const { folder, keys } = await openKeys(args);
+  const password = await newPassword(args.newPasswordFile, folder.keys);
+  writeKeysFile(folder.keys, { keys, password, kdf: args.kdf });
+  printResult(args.json, { path: folder.keys, encrypted: true }, () => [
+    `${folder.keys} is encrypted. Without the password the member is lost: keep it elsewhere.`,
+    'The node asks for it when it starts; alone it starts with: wattmesh start --password-file FILE',
+  ]);
+}
+
+export async function decryptKeys(args: FolderArguments): Promise<void> {
+  const { folder, ...file } = await openKeys(args);
+  writeKeysFile(folder.keys, { ...file, password: null });
+  printResult(args.json, { path: folder.keys, encrypted: false }, () => [
+    `${folder.keys} holds the keys in the clear, for this user only.`,
+  ]);
+}
+
+/** The key by which a running node is known; null: none runs here. */
+async function runningKey(folder: DataFolder): Promise<{ key: string | null; member: string | null } | null> {
+  const running = readRunningFile(folder.root);
+  if (running === null) return null;
+  try {
+    return await clientOf({ url: running.url, timeoutMs: 5000 }).call('member_status');
+  } catch (error) {
+    if (error instanceof WattmeshError && error.code === 'NODE_UNREACHABLE') return null;
+    throw error;
+  }
+}
+
+/**
+ * Makes the next account key, or looks how far it has come. A node takes it at its first start after the regulator's change
+ * is in force; then the old one is dropped.
+ */
+export async function rotateKey(args: FolderArguments): Promise<void> {
+  const { folder, ...file } = await openKeys(args);
+  const { keys } = file;
+  const { nextAccount = toHex(randomBytes(32)), ...others } = keys;
+  const publicKey = publicKeyHex(nextAccount);
+  const now = await runningKey(folder);
+  if (now?.key === publicKey) {
+    writeKeysFile(folder.keys, { ...file, keys: { ...others, account: nextAccount } });
+    printResult(args.json, { status: 'done', publicKey }, () => [
+      `The node signs with ${publicKey}; the old key is gone from ${folder.keys}.`,
+    ]);
+    return;
+  }
+  if (keys.nextAccount === undefined) {
+    writeKeysFile(folder.keys, { ...file, keys: { ...keys, nextAccount } });
+  }
+  printResult(args.json, { status: 'waiting', publicKey }, () => [
+    `The next key is ${publicKey}. Until the regulator has put it in force the old one counts.`,
+    `1. A regulator: wattmesh regulator rotate-key ${now?.member ?? 'MEMBER'} ${publicKey}`,
+    '2. When "wattmesh member status" says unknown, start the node again: it takes the new key.',
+    '3. wattmesh key rotate, once more: drops the old key.',
+  ]);
+}

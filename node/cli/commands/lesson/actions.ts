@@ -1,0 +1,52 @@
+/** What `wattmesh lesson list|start|check` does; loaded when it is called. */
+import { installHasher } from '../../../crypto/hasher.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+import { colorsOf } from '../../colors.ts';
+import { withInterrupt } from '../../interrupt.ts';
+import type { NodeOptions } from '../../options.ts';
+import { printResult, tableLines } from '../../output.ts';
+import { findNode } from '../../target.ts';
+import { LESSONS, requireLesson } from './lessons/table.ts';
+
+export function list({ json }: { json: boolean }): void {
+  const rows = LESSONS.map(({ name, minutes, question }) => ({ name, minutes, question }));
+  printResult(json, rows, () => [
+    ...tableLines(
+      ['LAB', '>MINUTES', 'QUESTION'],
+      rows.map(({ name, minutes, question }) => [name, String(minutes), question]),
+    ),
+    'Begin: wattmesh testnet up, then: wattmesh lesson start NAME. Shown at once: wattmesh lesson tamper',
+  ]);
+}
+
+export function start({ name, json }: { name: string; json: boolean }): void {
+  const { question, steps } = requireLesson(name);
+  printResult(json, { name, question, steps }, () => [
+    question,
+    '',
+    ...steps.map((step, i) => `${i + 1}. ${step}`),
+  ]);
+}
+
+/** Throws CHECK_FAILED until everything of the lab is right. */
+export async function check(
+  args: NodeOptions & { name: string; file: string | undefined; answer: string | undefined },
+): Promise<void> {
+  const lesson = requireLesson(args.name);
+  await installHasher();
+  const { client } = await findNode(args);
+  const { file, answer } = args;
+  const marks = await withInterrupt((signal) => lesson.check({ client, file, answer, signal }));
+  const passed = marks.every(({ ok }) => ok);
+  const colors = colorsOf(process.stdout);
+  printResult(args.json, { lesson: lesson.name, passed, marks }, () => [
+    ...marks.map(({ ok, text }) => `${ok ? colors.green('right') : colors.red('open ')}  ${text}`),
+    ...(passed ? ['Passed.'] : []),
+  ]);
+  if (passed) return;
+  throw new WattmeshError({
+    code: 'CHECK_FAILED',
+    message: `lab ${lesson.name} is not done yet`,
+    remedy: `what there is to do: wattmesh lesson start ${lesson.name}`,
+  });
+}

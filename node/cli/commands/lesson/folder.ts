@@ -1,0 +1,59 @@
+/** Finds the data folder of a node that is down, for lessons that copy it. */
+import { resolve } from 'node:path';
+import { requireNode } from '../../../../testnet/launcher/control.ts';
+import { findTestnet, runningNodes } from '../../../../testnet/launcher/state.ts';
+import { nodeFolder } from '../../../../testnet/setup/folders.ts';
+import { readRunningFile } from '../../../config/running-file.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+import { defaultDataDir } from '../../paths.ts';
+
+function isAlive(pid: number): boolean {
+  try {
+    process.kill(pid, 0);
+    return true;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EPERM';
+  }
+}
+
+function runs(what: string, remedy: string): WattmeshError {
+  return new WattmeshError({
+    code: 'NODE_RUNNING',
+    message: `${what} runs: its data folder cannot be copied while it writes`,
+    remedy,
+  });
+}
+
+/** Throws NODE_RUNNING where the node runs, and what finding a testnet throws. */
+export function stoppedFolder(given: {
+  'data-dir': string | undefined;
+  node: string | undefined;
+  dir: string | undefined;
+}): string {
+  if (given['data-dir'] !== undefined) {
+    const folder = resolve(given['data-dir']);
+    const running = readRunningFile(folder);
+    if (running === null || !isAlive(running.pid)) return folder;
+    throw runs(`the node in ${folder}`, 'stop it first (Ctrl-C, or SIGTERM), then try again');
+  }
+  let testnet: ReturnType<typeof findTestnet>;
+  try {
+    testnet = findTestnet(given.dir);
+  } catch (error) {
+    const own = readRunningFile(defaultDataDir());
+    if (given.node !== undefined || given.dir !== undefined || own === null || isAlive(own.pid)) throw error;
+    return defaultDataDir();
+  }
+  const running = runningNodes(testnet.dir, testnet.manifest);
+  const { nodes } = testnet.manifest;
+  const name =
+    given.node === undefined
+      ? nodes.find((node) => !running.has(node.name))?.name
+      : requireNode(testnet, given.node).name;
+  if (name !== undefined && !running.has(name)) return nodeFolder(testnet.dir, name);
+  const last = name ?? nodes.at(-1)!.name;
+  throw runs(
+    name === undefined ? 'every node of the testnet' : name,
+    `stop one first: wattmesh testnet kill ${last}; afterwards: wattmesh testnet start ${last}`,
+  );
+}

@@ -1,0 +1,59 @@
+/** The lab on a bill: each line follows from a receipt, whose branch leads to a block that was worked for. */
+
+import { requireProof } from '../../../../proofs/verify.ts';
+import { toHex } from '../../../../util/bytes.ts';
+import { readText } from '../../../document-files.ts';
+import type { Attempt, Lesson, Mark } from './interface.ts';
+
+async function check({ client, file, answer }: Attempt): Promise<Mark[]> {
+  if (file === undefined) return [{ ok: false, text: 'name the file of proofs: --file bill.json' }];
+  const { headers, facts } = requireProof(readText(file));
+  const traded = facts.flatMap((fact) => (fact.subject === 'settlement' ? [fact.value] : []));
+  const [line] = traded;
+  if (line === undefined) return [{ ok: false, text: `${file} proves no settled step: give more steps` }];
+  const foreign: number[] = [];
+  for (const { height, id } of headers) {
+    if ((await client.call('chain_getBlock', { height })).hash !== toHex(id)) foreign.push(height);
+  }
+  const steps = traded.map(({ step }) => step);
+  const statement = await client.call('prosumer_getStatement', {
+    id: String(line.member),
+    fromStep: Math.min(...steps),
+    toStep: Math.max(...steps),
+  });
+  // Whoever only sold has no line below 0: then it is the one that brought least.
+  const amounts = statement.lines.map(({ amountNanoEur }) => BigInt(amountNanoEur));
+  const least = amounts.reduce((low, amount) => (amount < low ? amount : low), amounts[0] ?? 0n);
+  const dearest = statement.lines.filter(({ amountNanoEur }) => BigInt(amountNanoEur) === least);
+  const right = dearest.some(({ blockHeight }) => String(blockHeight) === answer);
+  return [
+    { ok: true, text: `${facts.length} lines of ${statement.member} are proven, with no node` },
+    {
+      ok: foreign.length === 0,
+      text:
+        foreign.length === 0
+          ? `their ${headers.length} blocks are on the main chain`
+          : `blocks ${foreign.join(', ')} have left the main chain: export the proofs again`,
+    },
+    {
+      ok: right,
+      text:
+        answer === undefined
+          ? 'now say which block holds the dearest line of these steps: --answer HEIGHT'
+          : `your answer, block ${answer}, is ${right ? 'right' : 'wrong'}`,
+    },
+  ];
+}
+
+export const billLesson: Lesson = {
+  name: 'bill',
+  question: 'Who says that I owe this?',
+  minutes: 10,
+  steps: [
+    'wattmesh prosumer statement --member p-0002 --to-step 1 --proofs bill.json',
+    'wattmesh proof verify bill.json           # works with the testnet down, and on another computer',
+    'wattmesh prosumer statement --member p-0002 --to-step 1 --json    # each line has its blockHeight',
+    'wattmesh lesson check bill --file bill.json --answer HEIGHT       # of the dearest line',
+  ],
+  check,
+};

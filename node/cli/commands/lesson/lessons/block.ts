@@ -1,0 +1,107 @@
+/** The lab on a changed block. */
+import { createGenesisBlock, createGenesisState, genesisRoot } from '../../../../consensus/genesis.ts';
+import { type ChainRules, checkHeader } from '../../../../consensus/header.ts';
+import { type HeaderNode, linkHeader } from '../../../../consensus/header-chain.ts';
+import { loadVerifier } from '../../../../crypto/ed25519.ts';
+import { decode, transactionsRoot } from '../../../../protocol/codec.ts';
+import { genesisFromJson } from '../../../../protocol/genesis-file.ts';
+import { Block } from '../../../../protocol/types.ts';
+import { equalBytes, fromHex } from '../../../../util/bytes.ts';
+import { WattmeshError } from '../../../../util/errors.ts';
+import { readText } from '../../../document-files.ts';
+import type { Attempt, Lesson, Mark } from './interface.ts';
+
+/** The first block of an exported chain that any node would refuse, and the rule; null: every block is right. */
+export interface Refusal {
+  height: number;
+  code: string;
+  message: string;
+}
+
+function damaged(line: number): WattmeshError {
+  return new WattmeshError({
+    code: 'CHAIN_FILE',
+    message: `line ${line} is no line of an exported chain`,
+    remedy: 'change digits inside of a block only; export anew: wattmesh export chain --help',
+  });
+}
+
+function parseLine(text: string, line: number): Record<string, unknown> {
+  try {
+    return JSON.parse(text) as Record<string, unknown>;
+  } catch {
+    throw damaged(line);
+  }
+}
+
+/** What the rules that need no state say of a block on its parent. */
+function refusalOf(
+  rules: ChainRules,
+  parent: HeaderNode,
+  bytes: Uint8Array,
+): Omit<Refusal, 'height'> | Block {
+  const block = decode(Block, bytes);
+  if (block === null) return { code: 'BLOCK_ENCODING', message: 'the bytes are no block' };
+  const violation = checkHeader(rules, parent, rules.genesis.miners, block.signedHeader);
+  if (violation !== null) return violation;
+  const { transactionsRoot: root } = block.signedHeader.header.body;
+  if (equalBytes(transactionsRoot(block.transactions), root)) return block;
+  return {
+    code: 'TRANSACTIONS_ROOT',
+    message: 'the transactions hash to another root than the header names',
+  };
+}
+
+/** Walks the text of `wattmesh export chain` from its genesis. Throws CHAIN_FILE. */
+export function firstRefusal(text: string): { refusal: Refusal | null; blocks: number } {
+  const [first = '', ...lines] = text.trimEnd().split('\n');
+  parseLine(first, 1);
+  const { genesis, nonce } = genesisFromJson(first);
+  const rules = { genesis, genesisRoot: genesisRoot(genesis), verifier: loadVerifier().verifier };
+  let parent = linkHeader(null, createGenesisBlock(genesis, createGenesisState(genesis), nonce).signedHeader);
+  for (const [i, line] of lines.entries()) {
+    const { block: hex } = parseLine(line, i + 2);
+    const bytes = typeof hex === 'string' ? fromHex(hex) : null;
+    if (bytes === null) throw damaged(i + 2);
+    const checked = refusalOf(rules, parent, bytes);
+    if ('code' in checked) return { refusal: { height: i + 1, ...checked }, blocks: lines.length };
+    parent = linkHeader(parent, checked.signedHeader);
+  }
+  return { refusal: null, blocks: lines.length };
+}
+
+async function check({ client, file, answer }: Attempt): Promise<Mark[]> {
+  if (file === undefined) return [{ ok: false, text: 'name the file that you changed: --file chain.jsonl' }];
+  const text = readText(file);
+  const { refusal, blocks } = firstRefusal(text);
+  if (refusal === null)
+    return [{ ok: false, text: `all ${blocks} blocks of ${file} are right: change a digit` }];
+  const { height, code, message } = refusal;
+  const own = await client.call('chain_getBlock', { height });
+  return [
+    { ok: true, text: `block ${height} is refused: ${message} (${code})` },
+    { ok: true, text: `the network's block ${height} is still ${own.hash.slice(0, 16)}…, by ${own.author}` },
+    {
+      ok: answer === code,
+      text:
+        answer === undefined
+          ? 'now say which rule refuses it: --answer CODE, from the line above'
+          : `your answer: ${answer}`,
+    },
+  ];
+}
+
+export const blockLesson: Lesson = {
+  name: 'block',
+  question: 'What happens to a block in which one digit was changed?',
+  minutes: 10,
+  steps: [
+    'wattmesh testnet kill n05',
+    'wattmesh export chain --node n05 --out chain.jsonl',
+    'wattmesh testnet start n05',
+    'Open chain.jsonl in an editor. Each line after the first is a block, in hex. Change one digit of one "block".',
+    'wattmesh lesson check block --file chain.jsonl',
+    'Try the beginning of a block (its header), its middle (a transaction) and the signature: which rule refuses which?',
+  ],
+  check,
+};

@@ -1,0 +1,65 @@
+/** The lab on selling the same energy twice. */
+import { setTimeout } from 'node:timers/promises';
+import { WattmeshError } from '../../../../util/errors.ts';
+import type { Attempt, Lesson, Mark } from './interface.ts';
+
+const POLL_MS = 500;
+/** 10 EUR/kWh: nobody buys at that, so that the lab moves no money. */
+const NOBODY_PAYS_MICRO_EUR_PER_KWH = 10_000_000;
+
+/**
+ * Sells all that the connection carries in a step, waits for a block with it, and sells one watt-hour more. Whoever has
+ * sold in this step before is refused at once, by the same rule.
+ */
+async function sellTwice({ client, signal }: Attempt): Promise<WattmeshError | null> {
+  const { member } = await client.call('node_info');
+  const { connectionW } = await client.call('prosumer_get', { id: member ?? '' });
+  const { calendarMs, step } = await client.call('market_getStep');
+  const next = await client.call('market_getStep', { step: step + 1 });
+  const energyWh = Math.floor((connectionW * (next.calendarMs - calendarMs)) / 3_600_000);
+  const ask = { side: 'sell', limitMicroEurPerKwh: NOBODY_PAYS_MICRO_EUR_PER_KWH } as const;
+  try {
+    const first = await client.call('market_submitOrder', { ...ask, energyWh });
+    while ((await client.call('tx_get', { id: first.id })).status === 'pending') {
+      await setTimeout(POLL_MS, undefined, { signal });
+    }
+    await client.call('market_submitOrder', { ...ask, energyWh: 1, step: first.step });
+    return null;
+  } catch (error) {
+    if (error instanceof WattmeshError) return error;
+    throw error;
+  }
+}
+
+async function check(attempt: Attempt): Promise<Mark[]> {
+  const { answer } = attempt;
+  if (answer === undefined) {
+    return [
+      {
+        ok: false,
+        text: 'say which rule refuses the second order: --answer CODE, as the command printed it',
+      },
+    ];
+  }
+  const refusal = await sellTwice(attempt);
+  if (refusal === null)
+    return [{ ok: false, text: 'the second order was taken: ask again in the next step' }];
+  return [
+    { ok: true, text: `more than the connection carries is refused: ${refusal.message}` },
+    { ok: refusal.code === answer, text: `your answer: ${answer}` },
+  ];
+}
+
+export const doubleSellLesson: Lesson = {
+  name: 'double-sell',
+  question: 'Who keeps a member from selling the same kilowatt-hour twice?',
+  minutes: 5,
+  steps: [
+    'wattmesh rpc prosumer_get id=p-0002                       # connectionW: what n03 can deliver in an hour',
+    'wattmesh market order sell --kwh 3 --min 10 --node n03    # as much as that, at a price that nobody pays',
+    'wattmesh market order sell --kwh 3 --min 10 --node n03    # the same again, once the first is in a block',
+    'wattmesh lesson check double-sell --answer CODE           # the word in brackets at the end of the error',
+    'Every node checks this rule in every block: a changed program of the seller does not help.',
+  ],
+  check,
+};

@@ -1,0 +1,177 @@
+/**
+ * The lesson on tampering: one stored prediction is changed on one node, in a copy of its data folder, and the same one
+ * in an exported bundle; both are found, and the same edit is made in a ledger that hashes no contents.
+ */
+import { genesisRoot } from '../../../consensus/genesis.ts';
+import type { HeaderNode } from '../../../consensus/header-chain.ts';
+import { type BundleFailure, checkBundle } from '../../../market/prediction/bundle.ts';
+import { proofRules } from '../../../proofs/verify.ts';
+import { accountName, NOBODY } from '../../../protocol/accounts.ts';
+import { encode } from '../../../protocol/codec.ts';
+import { Prediction, type Receipts } from '../../../protocol/receipts.ts';
+import type { Genesis } from '../../../protocol/types.ts';
+import { exportPredictions } from '../../../services/chain/audit-bundle.ts';
+import { withChainCopy } from '../../../services/chain/chain-copy.ts';
+import type { ChainStore } from '../../../services/chain/chain-store.ts';
+import { type PredictionFailure, verifyPredictions } from '../../../services/chain/verify-predictions.ts';
+import { toHex } from '../../../util/bytes.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+import { brokenSeedBlock, type SeedPrediction, seedLedger } from './seed-ledger.ts';
+
+/** What is changed: a price of one prediction in the receipts of one block. */
+export interface Edit {
+  readonly blockHeight: number;
+  readonly blockHash: string;
+  readonly issuedStep: number;
+  /** Place in the receipts' predictions. */
+  readonly index: number;
+  readonly member: string;
+  readonly targetStep: number;
+  readonly beforeMicroEurPerKwh: number;
+  readonly afterMicroEurPerKwh: number;
+}
+
+export interface TamperLesson {
+  readonly edit: Edit;
+  /** Of the untouched copy: nothing. */
+  readonly soundBefore: boolean;
+  /** What reading the changed record back finds. */
+  readonly node: readonly PredictionFailure[];
+  /** What checking the changed bundle finds; the first is enough to refuse it. */
+  readonly bundle: readonly BundleFailure[];
+  /** The ledger that hashes no contents: blocks, and the first that its own check finds broken. */
+  readonly seed: { readonly blocks: number; readonly broken: number | null; readonly shows: string };
+}
+
+interface OpenLesson {
+  readonly genesis: Genesis;
+  readonly store: ChainStore;
+  readonly node: HeaderNode;
+  readonly receipts: Receipts;
+}
+
+/** The newest block with predictions. Throws PREDICTION_NOT_FOUND. */
+async function newestBlock(
+  mainChainAt: (height: number) => HeaderNode | null,
+  tip: number,
+  store: ChainStore,
+): Promise<{ node: HeaderNode; receipts: Receipts }> {
+  for (let height = tip; height > 0; height--) {
+    const node = mainChainAt(height)!;
+    const receipts = await store.receipts(node.id);
+    if (receipts !== null && receipts.predictions.length > 0) return { node, receipts };
+  }
+  throw new WattmeshError({
+    code: 'PREDICTION_NOT_FOUND',
+    message: 'this chain has settled no step yet, so it has predicted nothing',
+    remedy: 'let the community trade some steps: wattmesh testnet run --steps 4',
+  });
+}
+
+/** A household's prediction where there is one, else the community's. */
+function chooseEdit({ node, receipts }: Pick<OpenLesson, 'node' | 'receipts'>): Edit {
+  const household = receipts.predictions.findLastIndex(({ member }) => member !== NOBODY);
+  const index = Math.max(0, household);
+  const prediction = receipts.predictions[index]!;
+  const before = prediction.pricesMicroEurPerKwh[0]!;
+  return {
+    blockHeight: node.height,
+    blockHash: node.idHex,
+    issuedStep: prediction.issuedStep,
+    index,
+    member: prediction.member === NOBODY ? 'the community' : accountName(prediction.member),
+    targetStep: prediction.firstTargetStep,
+    beforeMicroEurPerKwh: before,
+    // As somebody would who wants to have promised less: a tenth off, and never the same.
+    afterMicroEurPerKwh: before - Math.max(1, Math.floor(Math.abs(before) / 10)),
+  };
+}
+
+function edited(prediction: Prediction, { afterMicroEurPerKwh }: Edit): Prediction {
+  const [, ...others] = prediction.pricesMicroEurPerKwh;
+  return { ...prediction, pricesMicroEurPerKwh: [afterMicroEurPerKwh, ...others] };
+}
+
+function editedReceipts(receipts: Receipts, edit: Edit): Receipts {
+  const predictions = receipts.predictions.map((prediction, i) =>
+    i === edit.index ? edited(prediction, edit) : prediction,
+  );
+  return { ...receipts, predictions };
+}
+
+/** The same edit in the text of a bundle, which stays a canonical text. */
+export function editedBundle(text: string, prediction: Prediction, edit: Edit): string {
+  return text.replace(
+    toHex(encode(Prediction, prediction)),
+    toHex(encode(Prediction, edited(prediction, edit))),
+  );
+}
+
+/** The same predictions, and the same edit, in a ledger that hashes no contents. */
+export function seedLesson(
+  predictions: readonly Prediction[],
+  edit: Pick<Edit, 'index' | 'afterMicroEurPerKwh'>,
+): TamperLesson['seed'] {
+  const price = (microEurPerKwh: number) => (microEurPerKwh / 1_000_000).toFixed(4);
+  const blocks = seedLedger(
+    predictions.map(
+      ({ member, issuedStep, pricesMicroEurPerKwh, confidencesBps }, id): SeedPrediction => ({
+        id,
+        meterId: `household_${member}`,
+        price: price(pricesMicroEurPerKwh[0]!),
+        confidence: confidencesBps[0]! / 100,
+        timestamp: new Date(Date.UTC(2026, 0, 1) + issuedStep * 3_600_000).toISOString(),
+      }),
+    ),
+  );
+  const changed = blocks.map((block, i) =>
+    i === edit.index
+      ? {
+          ...block,
+          transactions: block.transactions.map((transaction) => ({
+            ...transaction,
+            price: price(edit.afterMicroEurPerKwh),
+          })),
+        }
+      : block,
+  );
+  return {
+    blocks: changed.length,
+    broken: brokenSeedBlock(changed),
+    shows: changed[edit.index]!.transactions[0]!.price,
+  };
+}
+
+/** The lesson on an open store, which it changes. */
+async function teach({ genesis, store, node, receipts }: OpenLesson): Promise<TamperLesson> {
+  const edit = chooseEdit({ node, receipts });
+  const prediction = receipts.predictions[edit.index]!;
+  const before = await verifyPredictions(genesis, store, node);
+  const bundle = exportPredictions(
+    { genesis, genesisRoot: genesisRoot(genesis) },
+    { node, receipts },
+    { issuedStep: edit.issuedStep, member: null },
+  )!.text;
+  // Written as the node itself writes, so that the record's checksum is right and says nothing.
+  await store.rewrite({ height: node.height, id: node.id, receipts: editedReceipts(receipts, edit) });
+  const after = await verifyPredictions(genesis, store, node);
+  const rules = proofRules();
+  return {
+    edit,
+    soundBefore: before?.failures.length === 0 && checkBundle(bundle, rules).ok,
+    node: after?.failures ?? [],
+    bundle: checkBundle(editedBundle(bundle, prediction, edit), rules).failures,
+    seed: seedLesson(receipts.predictions, edit),
+  };
+}
+
+/**
+ * Copies the chain of a data folder whose node is down, and teaches on the copy; the folder itself stays as it is.
+ * Throws GENESIS_MISSING, PREDICTION_NOT_FOUND and what the store throws.
+ */
+export async function tamperLesson(dataDir: string): Promise<TamperLesson> {
+  return withChainCopy(dataDir, async ({ core: { chain }, store }, { genesis }) => {
+    const found = await newestBlock((height) => chain.mainChainAt(height), chain.tip().height, store);
+    return teach({ genesis, store, ...found });
+  });
+}

@@ -1,0 +1,78 @@
+/** `wattmesh market replay`: a published run of the Prosumers project, executed again. */
+import type { Argv } from 'yargs';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../files/read-file.ts';
+import type { ReplayHour } from '../../../studies/replay/interface.ts';
+import { replayHours } from '../../../studies/replay/replay.ts';
+import { parseHours } from '../../../studies/replay/run-file.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+import { kwhText, printLine, printResult, tableLines } from '../../output.ts';
+
+const SHAPE = `FILE is JSON: {"hours": [HOUR, ...]}, hours in a row, from any hour of the day.
+HOUR: "hour", "marketPriceMicroEurPerKwh", "orders" (each "member", "side" buy, sell or none, "energyWh",
+"limitMicroEurPerKwh", and after the hour "p2pHoursAfter", "gridBuyHoursAfter", "bonusAfter", "penaltyAfter"),
+"expectedTrades" and "gridSettlements", against which the replay is compared.`;
+
+function readText(path: string): string {
+  try {
+    return readTextFile(path, MAX_BYTES.records);
+  } catch (cause) {
+    rethrowTooLarge(cause, 'RUN_FILE_NOT_FOUND');
+    throw new WattmeshError({
+      code: 'RUN_FILE_NOT_FOUND',
+      message: `${path} cannot be read: ${(cause as Error).message}`,
+      remedy: 'See: wattmesh market replay --help',
+      cause,
+    });
+  }
+}
+
+function hourRow({ hour, trades, settlements }: ReplayHour): string[] {
+  const sum = (kind: string) =>
+    settlements.reduce((wh, entry) => wh + (entry.kind === kind ? entry.energyWh : 0), 0);
+  const tradedWh = trades.reduce((wh, trade) => wh + trade.energyWh, 0);
+  return [
+    String(hour),
+    String(trades.length),
+    kwhText(tradedWh),
+    kwhText(sum('GRID_BUY')),
+    kwhText(sum('GRID_SELL')),
+  ];
+}
+
+export function marketReplayCommand(y: Argv): Argv {
+  return y.command(
+    'replay <file>',
+    'executes a published run again by the rule of pairs, and names every difference',
+    (options) =>
+      options
+        .positional('file', { type: 'string', demandOption: true, describe: 'hours of orders and results' })
+        .option('strict', { type: 'boolean', default: false, describe: 'exit 7 when anything differs' })
+        .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' })
+        .epilogue(SHAPE)
+        .example('$0 market replay hours.json', 'hour by hour')
+        .example('$0 market replay hours.json --strict --json', 'for scripts'),
+    (args) => {
+      const parsed = parseHours(readText(args.file));
+      if (parsed instanceof WattmeshError) throw parsed;
+      const replay = replayHours(parsed);
+      printResult(args.json, replay, () =>
+        tableLines(['>HOUR', '>TRADES', '>kWh', '>BOUGHT kWh', '>SOLD kWh'], replay.hours.map(hourRow)),
+      );
+      const { differences } = replay;
+      if (!args.json) {
+        for (const { hour, what, expected, got } of differences) {
+          printLine(
+            `hour ${hour}, ${what}: expected ${JSON.stringify(expected)}, got ${JSON.stringify(got)}`,
+          );
+        }
+        printLine(`${differences.length} differences`);
+      }
+      if (!args.strict || differences.length === 0) return;
+      throw new WattmeshError({
+        code: 'CHECK_FAILED',
+        message: `${differences.length} differences to the published run`,
+        remedy: 'See the differences above, or with --json.',
+      });
+    },
+  );
+}

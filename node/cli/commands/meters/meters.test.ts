@@ -1,0 +1,88 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { SAMPLE_READING } from '../../../rpc/schema/meters.ts';
+import { METHODS } from '../../../rpc/schema/methods.ts';
+import { startTestServer, type TestServer } from '../../../rpc/testing/server.ts';
+import { main } from '../../main.ts';
+import { meterPassword } from './password.ts';
+
+let home: string;
+let out = '';
+let err = '';
+
+beforeEach(() => {
+  home = mkdtempSync(join(tmpdir(), 'wattmesh-meters-'));
+  vi.spyOn(process.stdout, 'write').mockImplementation((text) => {
+    out += String(text);
+    return true;
+  });
+  vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
+    err += String(text);
+    return true;
+  });
+  [out, err] = ['', ''];
+});
+
+afterEach(() => {
+  vi.restoreAllMocks();
+  process.exitCode = undefined;
+  rmSync(home, { recursive: true, force: true });
+});
+
+async function run(server: TestServer, ...argv: string[]): Promise<number> {
+  await main(['meters', ...argv, '--rpc', server.url]);
+  return Number(process.exitCode ?? 0);
+}
+
+describe('meters', () => {
+  it('lists the meters of a node, for people and as JSON', async () => {
+    const server = await startTestServer();
+    expect(await run(server, 'list')).toBe(0);
+    expect(out).toContain('mqtt://127.0.0.1:1883');
+    expect(out).toContain('4512 stored, 3 duplicate, 1 malformed');
+    expect(out).toMatch(/p-0003\s+wattmesh\s.*1843021\s+902114\s+-1320\s+7\s+yes/);
+    out = '';
+    expect(await run(server, 'list', '--json')).toBe(0);
+    expect(JSON.parse(out)).toEqual(METHODS.meters_list.example().result);
+  });
+
+  it('watches readings until the node goes', async () => {
+    const server = await startTestServer();
+    const watching = run(server, 'watch', '--json', '--meter', 'p-0003');
+    while (!out.includes('\n')) {
+      server.server.emit('meter', { ...SAMPLE_READING, meterId: 'p-0004' });
+      server.server.emit('meter', SAMPLE_READING);
+      await new Promise((resolve) => setTimeout(resolve, 10));
+    }
+    await server.server.stop();
+    expect(await watching).toBe(3);
+    const lines = out.trim().split('\n');
+    for (const line of lines) expect(JSON.parse(line)).toEqual(SAMPLE_READING);
+    expect(err).toContain('NODE_UNREACHABLE');
+  });
+
+  it('tells the password that follows from the keys of a node', async () => {
+    const keys = {
+      peer: 'aa'.repeat(32),
+      account: null,
+      meter: 'bb'.repeat(32),
+      oracle: null,
+      regulator: null,
+    };
+    writeFileSync(join(home, 'keys.json'), JSON.stringify(keys), { mode: 0o600 });
+    const place = { dataDir: home, passwordFile: undefined };
+    const password = await meterPassword('p-0003', place);
+    expect(password).toMatch(/^[0-9a-f]{64}$/);
+    await main(['meters', 'password', 'p-0003', '--data-dir', home]);
+    expect(out).toBe(`${password}\n`);
+    expect(await meterPassword('reader', place)).not.toBe(password);
+    writeFileSync(join(home, 'keys.json'), JSON.stringify({ ...keys, meter: null }));
+    expect(await meterPassword('p-0003', place)).not.toBe(password);
+    await expect(meterPassword('a b', place)).rejects.toThrow(/not the id of a meter/);
+    await expect(meterPassword('p-0003', { ...place, dataDir: join(home, 'none') })).rejects.toThrow(
+      /there is no/,
+    );
+  });
+});

@@ -1,0 +1,23 @@
+/** The password of a meter, from the keys of a node. */
+
+import { brokerPassword, READER } from '../../../metering/mqtt/credentials.ts';
+import { METER_ID } from '../../../metering/mqtt/reading.ts';
+import { meteringSecret } from '../../../services/member/metering.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+import { openKeys } from '../key/actions.ts';
+
+/** 64 hex digits. Throws USAGE and what opening the keys throws. */
+export async function meterPassword(
+  user: string,
+  place: { dataDir: string | undefined; passwordFile: string | undefined },
+): Promise<string> {
+  if (user !== READER && !METER_ID.test(user)) {
+    throw new WattmeshError({
+      code: 'USAGE',
+      message: `"${user}" is not the id of a meter`,
+      remedy: 'give letters, digits, dashes and underscores, such as p-0003',
+    });
+  }
+  const { keys } = await openKeys(place);
+  return brokerPassword(meteringSecret(keys), user);
+}

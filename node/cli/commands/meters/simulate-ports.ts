@@ -1,0 +1,138 @@
+/** The world in which meters are simulated: a clock, and a broker or the standard output for their readings. */
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../files/read-file.ts';
+import type { HomeMeter } from '../../../household/home/meter.ts';
+import { brokerPassword } from '../../../metering/mqtt/credentials.ts';
+import type { HomeFigures } from '../../../metering/mqtt/home-link.ts';
+import { writePayload } from '../../../metering/mqtt/payload.ts';
+import type { MeterFigures } from '../../../metering/mqtt/publisher.ts';
+import type { SimulatedMeter } from '../../../simulation/meters/homes.ts';
+import type { HomeBroker } from '../../../simulation/meters/testnet.ts';
+import { fromHex } from '../../../util/bytes.ts';
+import { usageError } from '../../options.ts';
+import { printNote } from '../../output.ts';
+import type { SimulateMetersArguments } from './simulate-options.ts';
+
+/** Where the readings of one meter go. */
+export interface MeterPort {
+  /** Never waits. */
+  publish(figures: MeterFigures): unknown;
+  /** What the home's devices show besides; absent: nobody asks. */
+  publishHome?(figures: HomeFigures): void;
+  /** Readings on their way. */
+  waiting(): number;
+  /** Resolves when none is, false: not within the time. */
+  settled(timeoutMs: number): Promise<boolean>;
+  close(): Promise<void>;
+}
+
+/** The world of a simulation of meters, for tests. */
+export interface SimulateMetersPorts {
+  nowMs(): number;
+  /** Rejects when the signal ends it. */
+  sleep(ms: number, signal: AbortSignal): Promise<void>;
+  connect(home: ConnectedHome): Promise<MeterPort>;
+  note(text: string): void;
+}
+
+/** A home with its broker, where it has one of its own. */
+export type ConnectedHome = Pick<SimulatedMeter, 'meterId'> & {
+  readonly broker?: HomeBroker;
+  /** Takes what the home's node tells its battery. */
+  readonly bound: HomeMeter['bound'];
+};
+
+/** Throws USAGE. */
+function lineIn(path: string, option: string): string {
+  let line: string;
+  try {
+    line = readTextFile(path, MAX_BYTES.secret).trim();
+  } catch (cause) {
+    rethrowTooLarge(cause, 'USAGE');
+    const { code } = cause as NodeJS.ErrnoException;
+    throw usageError(`--${option} ${path} cannot be read (${code})`, 'name a file that this user may read');
+  }
+  if (line !== '') return line;
+  throw usageError(`--${option} ${path} is empty`, 'write one line into it');
+}
+
+/** The password of each user at the broker; undefined: none is given. Throws USAGE. */
+function passwordsOf({
+  passwordFile,
+  secretFile,
+}: SimulateMetersArguments): (user: string) => string | undefined {
+  if (secretFile === undefined) {
+    const password = passwordFile === undefined ? undefined : lineIn(passwordFile, 'password-file');
+    return () => password;
+  }
+  const secret = fromHex(lineIn(secretFile, 'secret-file'));
+  if (secret !== null) return (user) => brokerPassword(secret, user);
+  throw usageError(
+    `--secret-file ${secretFile} holds no hex`,
+    "name a file of the secret of the node's broker",
+  );
+}
+
+const NOTHING_WAITS = { waiting: () => 0, settled: async () => true, close: async () => {} };
+
+/** Prints readings in the form that they would be sent in, numbered by meter. */
+function createPrinter(meterId: string, print: (line: string) => void): MeterPort {
+  let sequence = 0;
+  return {
+    ...NOTHING_WAITS,
+    waiting: () => process.stdout.writableLength,
+    publish({ temperatureCentiC, pvW, ...figures }) {
+      const reading = { meterId, ...figures, sequence: sequence++, pvW: pvW ?? null };
+      print(writePayload(reading, temperatureCentiC === undefined ? {} : { temperatureCentiC }));
+    },
+  };
+}
+
+/** Sends readings to the broker, each meter over a connection of its own. */
+async function createSender(
+  args: SimulateMetersArguments,
+  passwordOf: (user: string) => string | undefined,
+  home: ConnectedHome,
+): Promise<MeterPort> {
+  const { meterId, bound } = home;
+  const { createMeterPublisher } = await import('../../../metering/mqtt/publisher.ts');
+  const { username, state, confirm } = args;
+  const { url, signer = null } = home.broker ?? { url: args.broker };
+  const password = home.broker?.password ?? passwordOf(username ?? meterId);
+  const publisher = await createMeterPublisher({
+    url,
+    meterId,
+    confirm,
+    ...(username === undefined ? {} : { username }),
+    ...(password === undefined ? {} : { password }),
+    signer,
+    onBattery: bound,
+    spoolFile: state === undefined ? null : join(state, `${meterId}.spool`),
+    nowMs: Date.now,
+    log: {
+      info: () => {},
+      warn: (fields, message) => printNote(`${meterId}: ${message} ${JSON.stringify(fields)}`),
+    },
+  });
+  return {
+    publish: (figures) => publisher.publish(figures),
+    publishHome: (figures) => publisher.publishHome(figures),
+    waiting: () => publisher.stats().waiting,
+    settled: (timeoutMs) => publisher.settled(timeoutMs),
+    close: () => publisher.close(),
+  };
+}
+
+export function realPorts(args: SimulateMetersArguments): SimulateMetersPorts {
+  const passwordOf = passwordsOf(args);
+  return {
+    nowMs: Date.now,
+    sleep: (ms, signal) => setTimeout(ms, undefined, { signal }),
+    connect: async (home) =>
+      args.stdout
+        ? createPrinter(home.meterId, (line) => process.stdout.write(`${line}\n`))
+        : createSender(args, passwordOf, home),
+    note: printNote,
+  };
+}

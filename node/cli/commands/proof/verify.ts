@@ -1,0 +1,116 @@
+import { createHash } from 'node:crypto';
+import { ACTION_KINDS } from '../../../market/actions.ts';
+import type { CheckedCertificate } from '../../../proofs/certificate-file.ts';
+import { accountName, NOBODY } from '../../../protocol/accounts.ts';
+import { kindOf } from '../../../protocol/codec.ts';
+import type { ProvenFact, ProvenFile } from '../../../protocol/proof-check.ts';
+import { TRADE_KINDS } from '../../../protocol/receipts.ts';
+import { toHex } from '../../../util/bytes.ts';
+import { kwhText, moneyText, priceText, timeText } from '../../output.ts';
+
+/** A Merkle branch as `chain_getProof` gives it, in hex. */
+export interface Branch {
+  leaf: string;
+  /** Generalised index of the leaf: its bits below the first say left (0) or right (1), from the root down. */
+  gindex: string;
+  branch: readonly string[];
+}
+
+/** The root that a branch leads to, hex; null when branch and index differ in length. SHA-256 over left and right. */
+export function proofRoot({ leaf, gindex, branch }: Branch): string | null {
+  let index = BigInt(gindex);
+  let node = Buffer.from(leaf, 'hex');
+  for (const sibling of branch) {
+    if (index <= 1n) return null;
+    const other = Buffer.from(sibling, 'hex');
+    const pair = index % 2n === 0n ? [node, other] : [other, node];
+    node = createHash('sha256').update(Buffer.concat(pair)).digest();
+    index /= 2n;
+  }
+  return index === 1n ? node.toString('hex') : null;
+}
+
+const nameOf = (account: number): string => (account === NOBODY ? 'everybody' : accountName(account));
+const eur = (nanoEur: bigint): string => `${moneyText(nanoEur.toString())} EUR`;
+
+/** What a proven fact says, in one line for people. */
+export function factText(fact: ProvenFact): string {
+  switch (fact.subject) {
+    case 'trade': {
+      const { step, kind, seller, buyer, energyWh, priceMicroEurPerKwh } = fact.value;
+      const price = `${priceText(priceMicroEurPerKwh)} EUR/kWh`;
+      return `trade ${toHex(fact.root)}: ${nameOf(seller)} sold ${nameOf(buyer)} ${kwhText(energyWh)} kWh at ${price} in step ${step} (${TRADE_KINDS[kind] ?? kind})`;
+    }
+    case 'transaction':
+      return `transaction ${toHex(fact.root)}: ${kindOf(fact.value.body)} of ${nameOf(fact.value.body.account)} for step ${fact.value.body.step}`;
+    case 'settlement': {
+      const { step, member, importWh, exportWh, flags } = fact.value;
+      const how = (flags & 1) === 0 ? 'metered' : 'substituted';
+      return `settlement of step ${step}: ${nameOf(member)} drew ${kwhText(importWh)} kWh and fed in ${kwhText(exportWh)} kWh (${how})`;
+    }
+    case 'action': {
+      const { kind, member, fromStep, untilStep } = fact.value;
+      const until = untilStep === 0 ? '' : ` until ${untilStep}`;
+      return `action ${ACTION_KINDS[kind] ?? kind}: ${nameOf(member)}, from step ${fromStep}${until}`;
+    }
+    case 'prediction': {
+      const { issuedStep, member, firstTargetStep, pricesMicroEurPerKwh } = fact.value;
+      return `prediction after step ${issuedStep} for ${nameOf(member)}: ${priceText(pricesMicroEurPerKwh[0] ?? 0)} EUR/kWh in step ${firstTargetStep}, and ${pricesMicroEurPerKwh.length - 1} more`;
+    }
+    case 'prediction-inputs': {
+      const { issuedStep, settled, boughtWh } = fact.value;
+      return `inputs of the prediction after step ${issuedStep}: members paid ${priceText(settled.priceMicroEurPerKwh)} EUR/kWh for ${kwhText(boughtWh)} kWh`;
+    }
+    case 'balance':
+    case 'system-balance': {
+      const { creditNanoEur, debitNanoEur } = fact.value;
+      return `balance of ${nameOf(fact.index)} after block ${fact.height}: ${eur(creditNanoEur - debitNanoEur)} (credit ${creditNanoEur}, debit ${debitNanoEur} nanoEUR)`;
+    }
+    case 'policy': {
+      const { objective, networkFeeBps, aggregatorFeeBps, tariff } = fact.value;
+      return `policy after block ${fact.height}: objective ${objective}, network fee ${networkFeeBps} bps, margin ${aggregatorFeeBps} bps, ${tariff.bands.length} bands`;
+    }
+    case 'trades':
+      return `all ${fact.value.length} trades of block ${fact.height}`;
+    case 'clearing': {
+      const { step, orders, contracts, tradedWh } = fact.value;
+      return `clearing of step ${step}: ${orders} orders, ${contracts} contracts, ${kwhText(tradedWh)} kWh traded`;
+    }
+    case 'members':
+      return `all ${fact.value.length} members after block ${fact.height}`;
+    case 'step-book':
+      return `book of step ${fact.value.step} after block ${fact.height}: ${fact.value.orders.length} orders`;
+    case 'market':
+      return `market after block ${fact.height}: step ${fact.value.nextToClear} is cleared next`;
+  }
+}
+
+/** What a checked file proves, in lines for people; of a long file the first facts. */
+export function provenLines({ headers, facts, genesisRoot, tip }: ProvenFile, limit = 20): string[] {
+  const shown = facts.slice(0, limit).map((fact) => `proven: ${factText(fact)}, block ${fact.height}`);
+  const [first] = headers;
+  return [
+    ...shown,
+    ...(facts.length > limit ? [`and ${facts.length - limit} more`] : []),
+    ...(headers.length === 1 && first !== undefined
+      ? [
+          `header ${first.height} ${toHex(first.id)}: work and signature of ${accountName(first.author)}, ${timeText(first.timestampMs)}`,
+        ]
+      : [`${headers.length} headers: work and signatures of their authors`]),
+    ...(tip === null ? [] : [`unbroken chain up to ${toHex(tip)}`]),
+    `genesis root ${toHex(genesisRoot)}`,
+  ];
+}
+
+/** What a checked file says, in lines for people. */
+export function certificateLines({ proven, certificate }: CheckedCertificate): string[] {
+  const { step, orders, tradedWh, zones } = certificate;
+  const prices = zones.flatMap(({ priceMicroEurPerKwh }, zone) =>
+    priceMicroEurPerKwh === null ? [] : [`${priceText(priceMicroEurPerKwh)} EUR/kWh in zone ${zone}`],
+  );
+  const outcome = prices.length === 0 ? 'nothing traded' : `${kwhText(tradedWh)} kWh at ${prices.join(', ')}`;
+  return [
+    `auction of step ${step}: ${outcome}; this follows from ${orders.length} orders`,
+    ...provenLines(proven),
+  ];
+}

@@ -1,0 +1,81 @@
+/** `wattmesh prosumer statement|decisions`. */
+import type { Argv } from 'yargs';
+import type { RpcClient } from '../../../rpc/client.ts';
+import type { Result } from '../../../rpc/schema/methods.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+import { withNodeOptions } from '../../options.ts';
+import { printNote } from '../../output.ts';
+import { decisionsCommand } from './decisions.ts';
+
+const FORMATS = ['text', 'json', 'csv', 'html'] as const;
+
+type Statement = Result<'prosumer_getStatement'>;
+
+/** The member that the node stands for. Throws USAGE when it stands for none. */
+async function ownMember(client: RpcClient): Promise<string> {
+  const { member, name } = await client.call('node_info');
+  if (member !== null) return member;
+  throw new WattmeshError({
+    code: 'USAGE',
+    message: `${name} is no member`,
+    remedy: 'name one by --member, such as --member p-0003',
+  });
+}
+
+async function textOf(statement: Statement, format: (typeof FORMATS)[number]): Promise<string> {
+  if (format === 'json') return `${JSON.stringify(statement, null, 2)}\n`;
+  if (format === 'html') return (await import('../../../reports/statement/html.ts')).statementHtml(statement);
+  const { statementCsv, statementLines } = await import('../../../reports/statement/text.ts');
+  return format === 'csv' ? statementCsv(statement) : `${statementLines(statement).join('\n')}\n`;
+}
+
+function statementCommand(y: Argv): Argv {
+  return y.command(
+    'statement',
+    'what moved the balance of a member, line by line, and whether it adds up',
+    (options) =>
+      withNodeOptions(options)
+        .option('member', { type: 'string', describe: "such as p-0003 (default: the node's own)" })
+        .option('from-step', { type: 'number', default: 0, describe: 'first step' })
+        .option('to-step', { type: 'number', describe: 'last step (default: the last that has cleared)' })
+        .option('format', { choices: FORMATS, default: 'text' as const, describe: 'form of the statement' })
+        .option('out', { type: 'string', describe: 'file to write to (default: stdout)' })
+        .option('proofs', { type: 'string', describe: 'file for a proof of every line (see: proof verify)' })
+        .example('$0 prosumer statement --member p-0003 --from-step 3', 'for people')
+        .example('$0 prosumer statement --format html --out statement.html', 'to print')
+        .example('$0 prosumer statement --format csv --proofs proofs.json', 'for a spreadsheet, with proofs'),
+    async (args) => {
+      const [{ findNode }, { writeText }] = await Promise.all([
+        import('../../target.ts'),
+        import('../../document-files.ts'),
+      ]);
+      const { client } = await findNode(args);
+      const { toStep } = args;
+      const statement = await client.call('prosumer_getStatement', {
+        id: args.member ?? (await ownMember(client)),
+        fromStep: args.fromStep,
+        ...(toStep === undefined ? {} : { toStep }),
+      });
+      if (args.proofs !== undefined) {
+        const { statementProofs } = await import('../../../reports/statement/proofs.ts');
+        const { text, count } = await statementProofs(client, statement);
+        writeText(args.proofs, text);
+        printNote(`${count} proofs written to ${args.proofs}; check: wattmesh proof verify ${args.proofs}`);
+      }
+      writeText(args.out, await textOf(statement, args.json ? 'json' : args.format));
+      if (statement.residualNanoEur === '0') return;
+      throw new WattmeshError({
+        code: 'CHECK_FAILED',
+        message: `the lines miss the balance of the ledger by ${statement.residualNanoEur} nanoEUR`,
+        remedy: 'ask another node, and report it: the receipts and the state of this one do not agree',
+      });
+    },
+  );
+}
+
+export function prosumerCommand(y: Argv): Argv {
+  return y.command('prosumer', 'a member: its statement and its decisions', (group) => {
+    for (const register of [statementCommand, decisionsCommand]) register(group);
+    return group.demandCommand(1, 'name one of: statement, decisions');
+  });
+}

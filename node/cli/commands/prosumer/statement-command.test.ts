@@ -1,0 +1,177 @@
+/** `wattmesh proof` and `wattmesh prosumer statement` against a chain out of the simulation. */
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { createFixture, type Fixture } from '../../../api/testing/access.ts';
+import { genesisToJson } from '../../../protocol/genesis-file.ts';
+import type { HandlerName } from '../../../rpc/schema/methods.ts';
+import { toHex } from '../../../util/bytes.ts';
+import { main } from '../../main.ts';
+
+let fixture: Fixture;
+let server: Server;
+let url: string;
+const folder = mkdtempSync(join(tmpdir(), 'wattmesh-proof-'));
+const file = (name: string) => join(folder, name);
+
+beforeAll(async () => {
+  fixture = await createFixture(4);
+  await fixture.run(120_000);
+  server = createServer((request, response) => {
+    let body = '';
+    request.on('data', (part) => {
+      body += part;
+    });
+    request.on('end', async () => {
+      const { id, method, params } = JSON.parse(body) as { id: number; method: HandlerName; params: never };
+      const answer = await fixture.call(method, params).then(
+        (result) => ({ result }),
+        async () => ({ error: await fixture.fail(method, params) }),
+      );
+      response.end(JSON.stringify({ jsonrpc: '2.0', id, ...answer }));
+    });
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+});
+
+afterAll(() => {
+  server.close();
+  server.closeAllConnections();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+/** Runs the command line in this process. */
+async function run(...argv: string[]): Promise<{ code: number; out: string; err: string }> {
+  const texts = { out: '', err: '' };
+  const collect = (stream: 'out' | 'err') =>
+    ((text: string) => {
+      texts[stream] += String(text);
+      return true;
+    }) as typeof process.stdout.write;
+  const spies = [
+    vi.spyOn(process.stdout, 'write').mockImplementation(collect('out')),
+    vi.spyOn(process.stderr, 'write').mockImplementation(collect('err')),
+    vi.spyOn(console, 'log').mockImplementation((text) => void collect('out')(`${text}\n`)),
+  ];
+  process.exitCode = undefined;
+  await main(argv);
+  const code = Number(process.exitCode ?? 0);
+  process.exitCode = undefined;
+  for (const spy of spies) spy.mockRestore();
+  return { code, ...texts };
+}
+
+const ask = (...argv: string[]) => run(...argv, '--rpc', url);
+
+describe('wattmesh proof', () => {
+  it('writes a proof of each kind that verifies with no node', async () => {
+    const { items } = await fixture.call('market_listTrades', { limit: 1 });
+    const ids = (await fixture.call('chain_getBlock', { height: 2 })).transactions as string[];
+    const height = String(fixture.core.chain.tip().height);
+    const asked = [
+      ['trade', items[0]!.id],
+      ['transaction', ids[0]!],
+      ['settlement', '--step', '1', '--member', 'p-0002'],
+      ['balance', '--member', 'p-0002', '--height', height],
+      ['balance', '--member', 'fund'],
+      ['policy'],
+      ['trade', items[0]!.id, '--headers', '2'],
+      ['clearing'],
+    ];
+    for (const [i, argv] of asked.entries()) {
+      const out = file(`proof-${i}.json`);
+      const { code, err } = await ask('proof', ...argv, '--out', out);
+      expect([argv, code]).toEqual([argv, 0]);
+      expect(err).toContain('proven: ');
+      const verified = await run('proof', 'verify', out);
+      expect([verified.code, verified.out.includes('sound')]).toEqual([0, true]);
+    }
+    const { out } = await ask('proof', 'policy');
+    expect(out).toBe(readFileSync(file('proof-5.json'), 'utf8'));
+    const { out: json } = await run('proof', 'verify', file('proof-3.json'), '--json');
+    expect(JSON.parse(json)).toMatchObject({ ok: true, facts: [{ subject: 'balance', index: 2 }] });
+  });
+
+  it('says with exit code 7 where a file was changed, and of another community', async () => {
+    const sound = file('sound.json');
+    expect((await ask('proof', 'policy', '--out', sound)).code).toBe(0);
+    const text = readFileSync(sound, 'utf8');
+    const changed = file('changed.json');
+    const root = toHex(fixture.core.chain.rules.genesisRoot);
+    const digit = text.lastIndexOf('"branch": "') + '"branch": "'.length + 100;
+    const other = text[digit] === '0' ? '1' : '0';
+    writeFileSync(changed, `${text.slice(0, digit)}${other}${text.slice(digit + 1)}`);
+    const { code, err } = await run('proof', 'verify', changed);
+    expect([code, err.includes('proofs[0] does not lead to the hash of block')]).toEqual([7, true]);
+    expect(err).toContain('(PROOF_INVALID)');
+    expect((await run('proof', 'verify', sound, '--genesis', root)).code).toBe(0);
+    expect((await run('proof', 'verify', sound, '--genesis', 'f'.repeat(64))).code).toBe(7);
+    writeFileSync(file('genesis.json'), genesisToJson(fixture.community.document));
+    const trusted = await run('proof', 'verify', sound, '--genesis', file('genesis.json'));
+    expect([trusted.code, trusted.out.trimEnd().endsWith('sound')]).toEqual([0, true]);
+    expect((await run('proof', 'verify', file('none.json'))).code).toBe(4);
+    expect((await run('proof', 'verify', sound, '--genesis', 'x')).code).toBe(2);
+    expect((await run('proof', 'verify', sound, '--genesis', './genesis.jsn')).code).toBe(4);
+  });
+
+  it('explains itself with examples', async () => {
+    const kinds = ['trade', 'transaction', 'settlement', 'balance', 'action', 'policy', 'clearing', 'verify'];
+    for (const command of [...kinds.map((kind) => ['proof', kind]), ['prosumer', 'statement']]) {
+      const { code, out } = await run(...command, '--help');
+      expect([command, code, out.includes('Examples:')]).toEqual([command, 0, true]);
+    }
+  });
+
+  it('refuses what is not there, and what was not named', async () => {
+    expect((await ask('proof', 'trade', 'a'.repeat(64))).code).toBe(4);
+    expect((await ask('proof', 'action', '--kind', 'expel')).code).toBe(4);
+    expect((await run('proof', 'action')).err).toContain('name an action, or a kind by --kind');
+    expect((await run('proof')).err).toContain('name one of: trade, transaction');
+    const gone = await ask('proof', 'balance', '--member', '1', '--height', '0');
+    expect([gone.code, gone.err.includes('states are kept of the blocks')]).toEqual([2, true]);
+  });
+});
+
+describe('wattmesh prosumer statement', () => {
+  it("is the node's own member's by default, in every form", async () => {
+    const { out: text, code } = await ask('prosumer', 'statement');
+    expect([code, text.split('\n')[0]!.startsWith('Statement of p-0000 in simulation')]).toEqual([0, true]);
+    expect(text).toMatch(/residual\s+0 nanoEUR/);
+    const { out: json } = await ask('prosumer', 'statement', '--member', 'p-0001', '--format', 'json');
+    const statement = await fixture.call('prosumer_getStatement', { id: '1' });
+    expect(JSON.parse(json)).toEqual(statement);
+    expect((await ask('prosumer', 'statement', '--member', '1', '--json')).out).toBe(json);
+    const { out: csv } = await ask('prosumer', 'statement', '--member', '1', '--format', 'csv');
+    expect(csv.trimEnd().split('\n')).toHaveLength(statement.lines.length + 1);
+    const page = file('statement.html');
+    const written = await ask('prosumer', 'statement', '--format', 'html', '--out', page);
+    expect([written.code, written.out]).toEqual([0, '']);
+    expect(readFileSync(page, 'utf8')).toContain('<h1>Statement of p-0000');
+  });
+
+  it('writes the proofs of its lines beside it', async () => {
+    const proofs = file('proofs.json');
+    const range = ['--member', 'p-0003', '--from-step', '1', '--to-step', '2'];
+    const { code, err } = await ask('prosumer', 'statement', ...range, '--proofs', proofs);
+    expect(code).toBe(0);
+    const count = /(\d+) proofs written/.exec(err)![1]!;
+    const { out, code: verified } = await run('proof', 'verify', proofs, '--json');
+    expect(verified).toBe(0);
+    expect((JSON.parse(out) as { facts: unknown[] }).facts).toHaveLength(Number(count));
+    const early = file('early.json');
+    const none = ['--from-step', '9000', '--proofs', early];
+    expect((await ask('prosumer', 'statement', '--member', '3', ...none)).code).toBe(2);
+    expect(existsSync(early)).toBe(false);
+  });
+
+  it('refuses strangers and steps that run backwards', async () => {
+    expect((await ask('prosumer', 'statement', '--member', 'p-0099')).code).toBe(4);
+    const backwards = ['--from-step', '3', '--to-step', '2'];
+    expect((await ask('prosumer', 'statement', '--member', '1', ...backwards)).code).toBe(2);
+    expect((await run('prosumer')).err).toContain('name one of: statement, decisions');
+  });
+});

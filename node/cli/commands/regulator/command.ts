@@ -1,0 +1,181 @@
+/** `wattmesh regulator policy|registrations|actions|simulate-policy`; the acts of a regulator stand beside. */
+import type { Argv } from 'yargs';
+import type { Result } from '../../../rpc/schema/methods.ts';
+import { ACTION_NAMES } from '../../../rpc/schema/regulator.ts';
+import { withNodeOptions } from '../../options.ts';
+import { fieldLines, moneyText, priceText, printResult, tableLines } from '../../output.ts';
+import { simulatePolicyCommand } from './simulate.ts';
+import { actCommands } from './transactions.ts';
+
+type Policy = Result<'regulator_getPolicy'>;
+type Tariff = Policy['tariff'];
+
+const DAYS = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'];
+const percent = (bps: number): string => `${(bps / 100).toFixed(2)} %`;
+const timeOfDay = (minute: number): string =>
+  [Math.floor(minute / 60), minute % 60].map((part) => String(part).padStart(2, '0')).join(':');
+
+function tariffFields(tariff: Tariff): [string, string][] {
+  const { bands, vatBps } = tariff;
+  if (bands.length === 0) return [['tariff', 'the wholesale price and the margin']];
+  const perKwh = (microEur: number) => `${priceText(microEur)} EUR/kWh`;
+  return [
+    ...bands.map((band): [string, string] => [
+      'tariff',
+      `${band.weekdays.map((day) => DAYS[day]).join(' ')} ${timeOfDay(band.fromMinute)}-${timeOfDay(band.untilMinute)} ${perKwh(band.energyMicroEurPerKwh)}`,
+    ]),
+    ['network charge', perKwh(tariff.networkMicroEurPerKwh)],
+    ['levies', perKwh(tariff.leviesMicroEurPerKwh)],
+    ['VAT', percent(vatBps)],
+    ['feed-in', perKwh(tariff.feedInMicroEurPerKwh)],
+    ['shared energy', perKwh(tariff.sharedMicroEurPerKwh)],
+  ];
+}
+
+function tiersText(tiers: Policy['bonusTiers']): string | null {
+  const texts = tiers.map(
+    ({ threshold, factorBps }) => `${(factorBps / 10_000).toFixed(2)} from ${threshold}`,
+  );
+  return texts.length === 0 ? null : texts.join(', ');
+}
+
+function policyFields(policy: Policy['pending'][number]['policy']): [string, string | null][] {
+  return [
+    ['objective', policy.objective],
+    ['aggregator margin', percent(policy.aggregatorFeeBps)],
+    ['network fee', percent(policy.networkFeeBps)],
+    ['miner share of it', percent(policy.minerFeeShareBps)],
+    ['bonus', tiersText(policy.bonusTiers)],
+    ['penalty', tiersText(policy.penaltyTiers)],
+    ...tariffFields(policy.tariff),
+  ];
+}
+
+function policyCommand(y: Argv): Argv {
+  return y.command(
+    'policy',
+    'the policy in force, those that wait, and who may change it',
+    (options) =>
+      withNodeOptions(options)
+        .example('$0 regulator policy', 'for people')
+        .example('$0 regulator policy --json', 'with the names that "set-policy --file" takes'),
+    async (args) => {
+      const { findNode } = await import('../../target.ts');
+      const policy = await (await findNode(args)).client.call('regulator_getPolicy');
+      printResult(args.json, policy, () => [
+        ...fieldLines([
+          ...policyFields(policy),
+          ['fund', `${moneyText(policy.fundNanoEur)} EUR`],
+          ['signatures', `${policy.regulatorThreshold} of ${policy.regulators.length} regulators`],
+          ['next step', policy.nextStep],
+          ['time lock', `${policy.timeLockSteps} steps`],
+        ]),
+        ...policy.pending.flatMap((next) => [
+          `from step ${next.fromStep}:`,
+          ...fieldLines(policyFields(next.policy)).map((line) => `  ${line}`),
+        ]),
+      ]);
+    },
+  );
+}
+
+function registrationsCommand(y: Argv): Argv {
+  return y.command(
+    'registrations',
+    'households that wait to be admitted',
+    (options) =>
+      withNodeOptions(options).example(
+        '$0 regulator registrations',
+        'then: wattmesh regulator admit REGISTRATION',
+      ),
+    async (args) => {
+      const { findNode } = await import('../../target.ts');
+      const list = await (await findNode(args)).client.call('regulator_listRegistrations');
+      printResult(args.json, list, () =>
+        tableLines(
+          [
+            'REGISTRATION',
+            '>ZONE',
+            '>CONNECTION W',
+            '>PV Wp',
+            '>BATTERY Wh',
+            'HEATING',
+            '>RESIDENTS',
+            '>UNTIL STEP',
+          ],
+          list.items.map((household) => [
+            household.id,
+            String(household.neighbourhood),
+            String(household.connectionW),
+            String(household.pvWp),
+            String(household.batteryWh),
+            household.heating,
+            String(household.residents),
+            String(household.untilStep),
+          ]),
+        ),
+      );
+    },
+  );
+}
+
+function actionsCommand(y: Argv): Argv {
+  return y.command(
+    'actions',
+    'what the regulator and its policy did, newest first, and what waits',
+    (options) =>
+      withNodeOptions(options)
+        .option('member', { type: 'string', describe: 'about one member, such as p-0003' })
+        .option('kind', { choices: ACTION_NAMES, describe: 'of one kind' })
+        .option('limit', { type: 'number', default: 20, describe: 'rows, at most 500' })
+        .option('cursor', { type: 'string', describe: 'nextCursor of the page before' })
+        .example('$0 regulator actions --member p-0012', 'all about one member')
+        .example('$0 regulator actions --kind suspend --json', 'as JSON'),
+    async (args) => {
+      const { findNode } = await import('../../target.ts');
+      const { client } = await findNode(args);
+      const page = await client.call('regulator_listActions', {
+        limit: args.limit,
+        ...(args.member === undefined ? {} : { member: args.member }),
+        ...(args.kind === undefined ? {} : { kind: args.kind }),
+        ...(args.cursor === undefined ? {} : { cursor: args.cursor }),
+      });
+      printResult(args.json, page, () => [
+        ...page.pending.map(
+          ({ kind, member, fromStep, action }) =>
+            `waits for step ${fromStep}: ${kind}${member === null ? '' : ` of ${member}`}${action === null ? '' : ` (${action})`}`,
+        ),
+        ...tableLines(
+          ['ACTION', 'KIND', 'MEMBER', '>FROM', '>UNTIL', '>BLOCK', ''],
+          page.items.map((row) => [
+            row.action ?? '-',
+            row.kind,
+            row.member ?? '-',
+            String(row.fromStep),
+            row.untilStep === 0 ? '-' : String(row.untilStep),
+            String(row.blockHeight),
+            row.final ? 'final' : '',
+          ]),
+        ),
+        ...(page.nextCursor === null ? [] : [`more: --cursor ${page.nextCursor}`]),
+      ]);
+    },
+  );
+}
+
+export function regulatorCommand(y: Argv): Argv {
+  return y.command('regulator', 'the rules of the community: who is in, and what counts', (group) => {
+    const commands = [
+      policyCommand,
+      registrationsCommand,
+      actionsCommand,
+      simulatePolicyCommand,
+      ...actCommands,
+    ];
+    for (const register of commands) register(group);
+    return group.demandCommand(
+      1,
+      'name one of: policy, registrations, actions, simulate-policy, admit, suspend, lift, expel, rotate-key, set-policy, cosign',
+    );
+  });
+}

@@ -1,0 +1,22 @@
+/** `regulator simulate-policy` on a data folder whose node is down; loaded when it is needed. */
+import { simulatePolicy } from '../../../api/simulate-policy.ts';
+import { METHODS, type ParamsInput, type Result } from '../../../rpc/schema/methods.ts';
+import { withChainCopy } from '../../../services/chain/chain-copy.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+
+/** Reads a copy: the folder itself stays as it is. Throws USAGE, GENESIS_MISSING, and what the store throws. */
+export async function simulatePolicyInFolder(
+  dataDir: string,
+  asked: ParamsInput<'regulator_simulatePolicy'>,
+): Promise<Result<'regulator_simulatePolicy'>> {
+  const checked = METHODS.regulator_simulatePolicy.params().safeParse(asked);
+  if (!checked.success) {
+    const [issue] = checked.error.issues;
+    throw new WattmeshError({
+      code: 'USAGE',
+      message: `${issue?.path.join('.') ?? ''} ${issue?.message ?? 'the policy is not one'}`.trim(),
+      remedy: 'see its parts: wattmesh regulator policy --json',
+    });
+  }
+  return withChainCopy(dataDir, (chain) => simulatePolicy(chain, checked.data));
+}

@@ -1,0 +1,145 @@
+/** What `regulator simulate-policy` does; loaded when it is called. */
+import { resolve } from 'node:path';
+import { readRunningFile } from '../../../config/running-file.ts';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../files/read-file.ts';
+import type { ParamsInput, Result } from '../../../rpc/schema/methods.ts';
+import { OBJECTIVE_NAMES } from '../../../rpc/schema/regulator.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+import type { NodeOptions } from '../../options.ts';
+import { kwhText, moneyText, printResult, tableLines } from '../../output.ts';
+import { findNode } from '../../target.ts';
+
+type Change = ParamsInput<'regulator_simulatePolicy'>['change'];
+type Answer = Result<'regulator_simulatePolicy'>;
+type Pair = Answer['kpis'][number];
+type Value = string | number | null;
+
+export interface SimulatePolicyArguments extends NodeOptions {
+  policy: string;
+  from: number;
+  to: number | undefined;
+}
+
+/** Executing a long chain twice takes its time. */
+const LEAST_TIMEOUT_S = 600;
+/** Members in the table for people: those whose bill moves most. */
+const SHOWN_MEMBERS = 10;
+
+/** The change that an argument names: an objective, or a file with parts of a policy. Throws USAGE. */
+export function policyChangeOf(argument: string): Change {
+  const objective = OBJECTIVE_NAMES.find((name) => name === argument);
+  if (objective !== undefined) return { objective };
+  try {
+    return JSON.parse(readTextFile(argument, MAX_BYTES.settings)) as Change;
+  } catch (cause) {
+    rethrowTooLarge(cause, 'USAGE');
+    throw new WattmeshError({
+      code: 'USAGE',
+      message: `"${argument}" is neither an objective nor a JSON file that can be read: ${(cause as Error).message}`,
+      remedy: `name one of ${OBJECTIVE_NAMES.join(', ')}, or a file such as {"objective": "none", "tariff": {"vatBps": 1000}}`,
+      cause,
+    });
+  }
+}
+
+const textOf = (value: Value): string | null => (value === null ? null : String(value));
+
+function valueText(unit: string, value: Pair['actual']): string {
+  if (value === null) return '-';
+  if (unit === 'nanoEUR') return `${moneyText(value)} EUR`;
+  if (unit === 'Wh') return `${kwhText(Number(value))} kWh`;
+  return unit === 'share' || unit === 'ratio' ? Number(value).toFixed(4) : value;
+}
+
+function differenceText(unit: string, { actual, simulated }: Pick<Pair, 'actual' | 'simulated'>): string {
+  if (actual === null || simulated === null || actual === simulated) return '';
+  const isExact = unit === 'nanoEUR' || unit === 'Wh';
+  return valueText(
+    unit,
+    isExact ? String(BigInt(simulated) - BigInt(actual)) : String(Number(simulated) - Number(actual)),
+  );
+}
+
+function rowOf(name: string, unit: string, pair: { actual: Value; simulated: Value }): string[] {
+  const [actual, simulated] = [textOf(pair.actual), textOf(pair.simulated)];
+  return [
+    name,
+    valueText(unit, actual),
+    valueText(unit, simulated),
+    differenceText(unit, { actual, simulated }),
+  ];
+}
+
+function sumRows(answer: Answer): string[][] {
+  const { suspensions } = answer;
+  const suspended = { actual: suspensions.actual.length, simulated: suspensions.simulated.length };
+  return [
+    ['objective', answer.policy.actual.objective, answer.policy.simulated.objective, ''],
+    rowOf('fund', 'nanoEUR', answer.fundNanoEur),
+    rowOf('bonuses', 'nanoEUR', answer.bonusesNanoEur),
+    rowOf('penalties', 'nanoEUR', answer.penaltiesNanoEur),
+    rowOf('members with a bonus', 'count', answer.rewarded),
+    rowOf('members with a penalty', 'count', answer.penalised),
+    rowOf('suspensions', 'count', suspended),
+    ...answer.kpis.map((row) => rowOf(row.key.replace(/(Wh|NanoEur)$/, ''), row.unit, row)),
+  ];
+}
+
+const factor = (bps: number): string => (bps / 10_000).toFixed(2);
+const magnitude = (text: string): bigint => BigInt(text.replace('-', ''));
+
+function memberRows({ members }: Answer): string[][] {
+  return [...members]
+    .sort((a, b) => Number(magnitude(b.changeNanoEur) - magnitude(a.changeNanoEur)))
+    .slice(0, SHOWN_MEMBERS)
+    .map(({ member, changeNanoEur, actual, simulated }) => [
+      member,
+      moneyText(actual.billNanoEur),
+      moneyText(simulated.billNanoEur),
+      moneyText(changeNanoEur),
+      `${actual.rewardCount}/${actual.penaltyCount} ${factor(actual.bonusBps)}/${factor(actual.penaltyBps)}`,
+      `${simulated.rewardCount}/${simulated.penaltyCount} ${factor(simulated.bonusBps)}/${factor(simulated.penaltyBps)}`,
+      String(simulated.suspensions),
+    ]);
+}
+
+function linesOf(answer: Answer): string[] {
+  const { settledSteps, fromStep, toStep, blocks, exact, refused } = answer;
+  const steps = toStep === null ? 'no step is settled yet' : `steps ${fromStep} to ${toStep}`;
+  return [
+    `${steps}: ${settledSteps} settled steps, ${blocks} blocks replayed`,
+    exact
+      ? 'under its own policy the replay gives the state root of the chain'
+      : 'WARNING: under its own policy the replay does not give the state root of the chain',
+    'Orders, contracts and readings are those of the chain: nobody answers to the other policy.',
+    '',
+    ...tableLines(['', '>ACTUAL', '>SIMULATED', '>DIFFERENCE'], sumRows(answer)),
+    '',
+    ...tableLines(
+      ['MEMBER', '>BILL EUR', '>SIMULATED', '>DIFFERENCE', '>COUNTS, FACTORS', '>SIMULATED', '>SUSPENDED'],
+      memberRows(answer),
+    ),
+    ...(answer.members.length > SHOWN_MEMBERS ? [`all ${answer.members.length} members: --json`] : []),
+    ...refused.map(({ code, count }) => `refused under the other policy: ${count} transactions, ${code}`),
+  ];
+}
+
+/** Throws USAGE, NODE_NONE, GENESIS_MISSING, RPC_INVALID_PARAMS, POLICY_REPLAY_TOO_LARGE, POLICY_REPLAY_BUSY. */
+export async function simulatePolicy(args: SimulatePolicyArguments): Promise<void> {
+  const { policy, from, to, timeout, ...options } = args;
+  const asked = {
+    change: policyChangeOf(policy),
+    fromStep: from,
+    ...(to === undefined ? {} : { toStep: to }),
+  };
+  const dataDir = args['data-dir'];
+  const isDown =
+    args.rpc === undefined && dataDir !== undefined && readRunningFile(resolve(dataDir)) === null;
+  const answer = isDown
+    ? await (await import('./policy-folder.ts')).simulatePolicyInFolder(resolve(dataDir), asked)
+    : await (await findNode({ ...options, timeout: Math.max(timeout, LEAST_TIMEOUT_S) })).client.call(
+        'regulator_simulatePolicy',
+        asked,
+      );
+  printResult(args.json, answer, () => linesOf(answer));
+}

@@ -1,0 +1,22 @@
+/** Implements `wattmesh report`. */
+import { readFileSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { reportPage } from '../../../reports/html/page.ts';
+import { readReportInput } from '../../../reports/html/read.ts';
+import { makeOutFolder, writeOutFiles } from '../../../studies/market/files.ts';
+import { printLine } from '../../output.ts';
+import { nodeScriptPath } from '../../paths.ts';
+
+const bundledViewer = (): string =>
+  readFileSync(join(dirname(nodeScriptPath()), 'report-viewer.mjs'), 'utf8');
+
+/** Throws REPORT_NOT_FOUND, REPORT_INPUT, OUT_FOLDER, BUILD_MISSING. */
+export async function report(
+  args: { folder: string; out: string | undefined },
+  readViewer = bundledViewer,
+): Promise<void> {
+  const page = reportPage(readReportInput(args.folder), readViewer());
+  const path = resolve(args.out ?? join(args.folder, 'report.html'));
+  const [written] = writeOutFiles(makeOutFolder(dirname(path)), { [basename(path)]: page });
+  printLine(written!);
+}

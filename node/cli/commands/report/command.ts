@@ -1,0 +1,19 @@
+/** `wattmesh report`: declarations; the work is in report-actions. */
+import type { Argv } from 'yargs';
+
+export function reportCommand(y: Argv): Argv {
+  return y.command(
+    'report <folder>',
+    'Generate an offline HTML report from a finished run or comparison',
+    (options) =>
+      options
+        .positional('folder', {
+          type: 'string',
+          demandOption: true,
+          describe: 'Output folder of testnet run, simulate run or simulate compare',
+        })
+        .option('out', { type: 'string', describe: 'Output file (default: report.html in the folder)' })
+        .example('$0 report ./books', 'Write ./books/report.html'),
+    async (args) => (await import('./actions.ts')).report({ folder: String(args.folder), out: args.out }),
+  );
+}

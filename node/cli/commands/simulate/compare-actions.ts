@@ -1,0 +1,139 @@
+/** What `simulate compare` does; loaded when it is called. */
+
+import type { SizingName } from '../../../agent/sizing.ts';
+import { CONFIGURED_PRESET, presetOf, readConfig } from '../../../community/configured.ts';
+import { installHasher } from '../../../crypto/hasher.ts';
+import { notebookFigures } from '../../../reports/html/figures.ts';
+import { compareFigures } from '../../../studies/compare/figures.ts';
+import { loadRuleFile } from '../../../studies/compare/rule-file.ts';
+import { type CompareChoice, runComparison } from '../../../studies/compare/run.ts';
+import {
+  type CompareDocument,
+  compareCsv,
+  compareDocument,
+  compareMarkdown,
+  summaryText,
+} from '../../../studies/compare/table.ts';
+import {
+  type DispatcherName,
+  objectiveOf,
+  type PricingName,
+  ruleOf,
+} from '../../../studies/market/community.ts';
+import { jsonText, makeOutFolder, writeOutFiles } from '../../../studies/market/files.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+import { withInterrupt } from '../../interrupt.ts';
+import { checkSteps } from '../../options.ts';
+import { printJson, printLine, printNote, tableLines } from '../../output.ts';
+
+export interface CompareArguments {
+  preset: string | undefined;
+  config: string | undefined;
+  rules: readonly string[];
+  policies: readonly string[];
+  rule: string | undefined;
+  seeds: number;
+  firstSeed: string;
+  steps: number | undefined;
+  forecast: 'own' | 'perfect' | undefined;
+  pricing: PricingName | undefined;
+  sizing: SizingName | undefined;
+  battery: DispatcherName | undefined;
+  out: string;
+  json: boolean;
+}
+
+const DEFAULT_PRESET = 'turin-100';
+const MOST_SEEDS = 10_000;
+
+function seedsOf({ seeds, firstSeed }: CompareArguments): string[] {
+  if (!Number.isInteger(seeds) || seeds < 1 || seeds > MOST_SEEDS) {
+    throw new WattmeshError({
+      code: 'USAGE',
+      message: `--seeds ${seeds} is not a number of communities`,
+      remedy: `give a whole number from 1 to ${MOST_SEEDS}`,
+    });
+  }
+  return Array.from({ length: seeds }, (_, i) => String(BigInt(firstSeed) + BigInt(i)));
+}
+
+async function choiceOf(args: CompareArguments): Promise<CompareChoice> {
+  checkSteps(args.steps);
+  const config = readConfig(args.config);
+  const preset = args.preset ?? (config === null ? DEFAULT_PRESET : CONFIGURED_PRESET);
+  presetOf({ preset, config });
+  for (const policy of args.policies) objectiveOf(policy);
+  const rules = [...new Set(args.rules)].map(ruleOf);
+  const policies = [...new Set(args.policies)];
+  if ((rules.length === 0 && args.rule === undefined) || policies.length === 0) {
+    throw new WattmeshError({
+      code: 'USAGE',
+      message: 'there is nothing to compare',
+      remedy: 'name rules and policies, for example --rules kda --policies none',
+    });
+  }
+  return {
+    preset,
+    config,
+    seeds: seedsOf(args),
+    steps: args.steps,
+    rules,
+    policies,
+    file: args.rule === undefined ? null : await loadRuleFile(args.rule),
+    forecast: args.forecast,
+    pricing: args.pricing ?? null,
+    sizing: args.sizing,
+    battery: args.battery,
+  };
+}
+
+const SHOWN = [
+  ['communitySavingsNanoEur', '>saves EUR'],
+  ['localShare', '>local share'],
+  ['welfareEfficiencyShare', '>welfare'],
+  ['participationShare', '>not worse'],
+  ['tradesGoodForBothShare', '>good trades'],
+] as const;
+
+function tableOf({ schemes }: CompareDocument): string[] {
+  const rows = schemes.map(({ name, measures }) => [
+    name,
+    ...SHOWN.map(([key]) => {
+      const { summary, unit } = measures.find((measure) => measure.key === key)!;
+      return summaryText(summary, unit);
+    }),
+  ]);
+  return tableLines(['scheme', ...SHOWN.map(([, title]) => title)], rows);
+}
+
+/** Throws USAGE, PRESET_UNKNOWN, CONFIG_*, RULE_FILE, RULE_INVARIANT, RULE_FAILED, OUT_FOLDER. */
+export async function compare(args: CompareArguments): Promise<void> {
+  const choice = await choiceOf(args);
+  const folder = makeOutFolder(args.out);
+  await installHasher();
+  let done = 0;
+  const comparison = await withInterrupt((signal) =>
+    runComparison(choice, signal, (seed) => {
+      done++;
+      printNote(`seed ${seed}: ${done} of ${choice.seeds.length} communities`);
+    }),
+  );
+  const document = compareDocument(choice, comparison);
+  const figures = [...compareFigures(document), ...notebookFigures(comparison.figures)];
+  const paths = writeOutFiles(folder, {
+    'compare.csv': compareCsv(document),
+    'compare.json': jsonText(document),
+    'compare.md': compareMarkdown(document),
+    'figures.json': jsonText(comparison.figures),
+    ...Object.fromEntries(figures.map(({ name, svg }) => [`figures/${name}.svg`, svg])),
+  });
+  const print = args.json ? printNote : printLine;
+  for (const line of [
+    ...tableOf(document),
+    ...paths.slice(0, 4),
+    `${figures.length} figures in ${folder}/figures`,
+  ]) {
+    print(line);
+  }
+  if (args.json) printJson(document);
+}

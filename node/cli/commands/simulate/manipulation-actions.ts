@@ -1,0 +1,80 @@
+/** What `simulate manipulation` does; loaded when it is called. */
+import { type ManipulationRow, manipulationTable } from '../../../studies/manipulation/manipulation-table.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+import { printJson, printLine, printNote, tableLines } from '../../output.ts';
+
+export interface ManipulationArguments {
+  markets: number;
+  sizes: readonly number[];
+  seed: string;
+  unit: boolean;
+  json: boolean;
+}
+
+const MOST_MARKETS = 100_000;
+const LEAST_ORDERS = 2;
+const MOST_ORDERS = 1000;
+
+function checkArguments({ markets, sizes }: ManipulationArguments): void {
+  const isSize = (size: number) => Number.isInteger(size) && size >= LEAST_ORDERS && size <= MOST_ORDERS;
+  if (
+    Number.isInteger(markets) &&
+    markets >= 1 &&
+    markets <= MOST_MARKETS &&
+    sizes.length > 0 &&
+    sizes.every(isSize)
+  ) {
+    return;
+  }
+  throw new WattmeshError({
+    code: 'USAGE',
+    message: `${markets} markets of ${sizes.join(', ')} orders cannot be studied`,
+    remedy: `give 1 to ${MOST_MARKETS} markets and sizes of ${LEAST_ORDERS} to ${MOST_ORDERS} orders, as --sizes 10,50`,
+  });
+}
+
+const percent = (share: number | null): string => (share === null ? '-' : `${(100 * share).toFixed(2)} %`);
+const perKwh = (microEur: number): string => (microEur / 1e6).toFixed(5);
+
+function cellsOf(row: ManipulationRow): string[] {
+  return [
+    String(row.orders),
+    row.rule,
+    row.reports,
+    percent(row.gainersShare),
+    percent(row.meanGainShare),
+    percent(row.maxGainShare),
+    perKwh(row.meanGainMicroEurPerKwh),
+    perKwh(row.maxGainMicroEurPerKwh),
+  ];
+}
+
+const TITLES = [
+  '>ORDERS',
+  'RULE',
+  'MISREPORTED',
+  '>WHO GAINS',
+  '>MEAN GAIN',
+  '>GREATEST GAIN',
+  '>MEAN EUR/kWh',
+  '>GREATEST EUR/kWh',
+];
+
+/** `simulate manipulation`. Throws USAGE. */
+export function manipulation(args: ManipulationArguments): void {
+  checkArguments(args);
+  const { markets, sizes, unit, json } = args;
+  const rows: ManipulationRow[] = [];
+  for (const row of manipulationTable({ seed: BigInt(args.seed), markets, sizes, unitEnergy: unit })) {
+    rows.push(row);
+    printNote(`${row.orders} orders, ${row.rule}, ${row.reports}: ${row.members} best responses`);
+  }
+  if (json) {
+    printJson({ seed: args.seed, markets, unitEnergy: unit, rows });
+    return;
+  }
+  for (const line of tableLines(TITLES, rows.map(cellsOf))) printLine(line);
+  printLine(
+    'Gains are of one member while all others are truthful; mean: all gains over all honest surpluses.',
+  );
+}

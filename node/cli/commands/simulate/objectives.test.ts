@@ -1,0 +1,110 @@
+import { beforeAll, describe, expect, it } from 'vitest';
+import { installHasher } from '../../../crypto/hasher.ts';
+import { studyCommunity } from '../../../studies/market/community.ts';
+import {
+  modelCommunity,
+  type ObjectiveCommunity,
+  type ObjectiveRun,
+  presetCommunity,
+  runObjective,
+} from '../../../studies/objectives/run.ts';
+import { objectivesDocument, rowOf } from './objectives-actions.ts';
+
+const RUN: ObjectiveRun = {
+  localShare: 0.4,
+  selfConsumptionShare: 0.8,
+  communityCostNanoEur: 1e9,
+  participationShare: 1,
+  peakWh: 100,
+  suspensions: 0,
+  bonusesNanoEur: 0,
+  penaltiesNanoEur: 0,
+};
+
+describe('a row of the experiment', () => {
+  const none = [RUN, { ...RUN, localShare: 0.5 }, { ...RUN, localShare: 0.6 }];
+  const moved = (by: readonly number[]) =>
+    none.map((run, i) => ({ ...run, localShare: run.localShare + by[i]! }));
+
+  it('pairs the seeds: their own spread does not widen the interval', () => {
+    const row = rowOf('maximise-p2p', { runs: moved([0.1, 0.11, 0.09]), none });
+    expect(row).toMatchObject({ kpi: 'localShare', intended: 'higher', moved: true });
+    expect(row.none).toBeCloseTo(0.5);
+    expect(row.difference.mean).toBeCloseTo(0.1);
+    // t with 2 degrees of freedom: 4.303; s = 0.01.
+    expect(row.difference.ci95Low).toBeCloseTo(0.1 - (4.3027 * 0.01) / Math.sqrt(3), 4);
+  });
+
+  it('shows nothing where the interval holds 0, or lies on the other side', () => {
+    expect(rowOf('maximise-p2p', { runs: moved([0.1, -0.05, 0.02]), none }).moved).toBe(false);
+    expect(rowOf('maximise-p2p', { runs: moved([-0.1, -0.1, -0.1]), none }).moved).toBe(false);
+    expect(rowOf('maximum-chaos', { runs: moved([-0.1, -0.1, -0.1]), none }).moved).toBe(true);
+    const cheaper = none.map((run) => ({ ...run, communityCostNanoEur: 9e8 }));
+    expect(rowOf('maximise-community-profit', { runs: cheaper, none }).moved).toBe(true);
+  });
+});
+
+const studyOf = (steps: number) =>
+  studyCommunity({
+    preset: 'turin-100',
+    config: JSON.stringify({ community: { num_prosumers: 30 } }),
+    seed: '3',
+    steps,
+  });
+
+describe.each([
+  ['the model community', () => modelCommunity(studyOf(1))],
+  ['the homes of a preset', () => presetCommunity(studyOf(24))],
+])('%s', (_, make) => {
+  let community: ObjectiveCommunity;
+  const run = (objective: string, patience = 0.5) => runObjective(community, { objective, patience });
+  beforeAll(async () => {
+    await installHasher();
+    community = make();
+  });
+
+  it('is the same for the same seed, and moves the share of local energy as the objective means to', () => {
+    const none = run('none');
+    expect(run('none')).toEqual(none);
+    expect(none).toMatchObject({ suspensions: 0, bonusesNanoEur: 0, penaltiesNanoEur: 0 });
+    expect(none.localShare).toBeGreaterThan(0.05);
+    expect(none.selfConsumptionShare).toBeLessThan(1);
+    expect(run('maximise-p2p').localShare).toBeGreaterThan(none.localShare);
+    const chaos = run('maximum-chaos');
+    expect(chaos.localShare).toBeLessThan(none.localShare);
+    expect(chaos.suspensions).toBeGreaterThan(0);
+  });
+
+  it('pays bonuses out of penalties alone', () => {
+    const { bonusesNanoEur, penaltiesNanoEur } = run('maximise-p2p');
+    expect(bonusesNanoEur).toBeGreaterThan(0);
+    expect(bonusesNanoEur).toBeLessThanOrEqual(penaltiesNanoEur);
+  });
+});
+
+describe('the experiment', () => {
+  const args = {
+    preset: undefined,
+    config: undefined,
+    seeds: 2,
+    firstSeed: '1',
+    steps: undefined,
+    patience: 0.5,
+    json: true,
+  };
+  const signal = new AbortController().signal;
+
+  it.each([
+    [{ seeds: 1 }, '--seeds 1'],
+    [{ patience: 1.1 }, '--patience 1.1'],
+    [{ steps: 12 }, 'leave --steps out'],
+  ])('refuses %j', async (change, text) => {
+    const failed = await objectivesDocument({ ...args, ...change }, signal).catch((error) => error);
+    expect(`${failed.message} ${failed.remedy}`).toContain(text);
+    expect(failed.code).toBe('USAGE');
+  });
+
+  it('ends when it is interrupted', async () => {
+    await expect(objectivesDocument(args, AbortSignal.abort(new Error('enough')))).rejects.toThrow('enough');
+  });
+});

@@ -1,0 +1,51 @@
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { Result } from '../../../rpc/schema/methods.ts';
+import { type FileStrategy, loadSimulatedStrategy } from '../../../services/member/strategy-file.ts';
+import { bundleWorker } from '../../../services/member/testing/worker.ts';
+import { simulateCommunity } from './run-actions.ts';
+
+const EXAMPLE = fileURLToPath(new URL('../../../../docs/examples/strategy-patient.mjs', import.meta.url));
+const MEMBER = 3;
+
+let bundle: Awaited<ReturnType<typeof bundleWorker>>;
+let use: FileStrategy;
+beforeAll(async () => {
+  bundle = await bundleWorker('strategy-worker.ts');
+  use = loadSimulatedStrategy({
+    path: EXAMPLE,
+    onSwitchedOff: (reason) => expect.fail(reason),
+    workerUrl: bundle.workerUrl,
+  });
+});
+afterAll(() => {
+  use?.close();
+  bundle.remove();
+});
+
+const simulate = (member: number) =>
+  simulateCommunity(
+    { preset: 'demo', steps: 2, seed: '7', strategy: { use, member } },
+    new AbortController().signal,
+  );
+
+describe('a simulated community with an own strategy', () => {
+  it('decides by it for the one member, and gives the same books again', async () => {
+    const { files, summary } = await simulate(MEMBER);
+    expect(summary.checks.filter(({ ok }) => !ok)).toEqual([]);
+    const { steps, negotiations } = JSON.parse(files['decisions.json']!) as Pick<
+      Result<'prosumer_getDecisions'>,
+      'steps' | 'negotiations'
+    >;
+    expect(steps.length).toBeGreaterThan(1);
+    expect(negotiations.filter(({ kind }) => kind === 'fault')).toEqual([]);
+    expect(negotiations.map(({ reason }) => reason).join('\n')).toMatch(
+      /is wanted now|within reach|as good as|no partner is worth/,
+    );
+    expect((await simulate(MEMBER)).files).toEqual(files);
+  });
+
+  it('knows its members', async () => {
+    await expect(simulate(12)).rejects.toMatchObject({ code: 'USAGE' });
+  });
+});

@@ -1,0 +1,25 @@
+import { describe, expect, it } from 'vitest';
+import { checkNodes } from './swarm.ts';
+import { failureOf } from './swarm-actions.ts';
+
+describe('the end of a swarm', () => {
+  it('names the file of a plan that failed: a seed alone does not say how it was drawn', () => {
+    const kept = ['swarm-failures/liveness-4.json', 'swarm-failures/throws-7.json'];
+    const failure = failureOf({ seeds: 9, overdue: ['sleep'] }, kept);
+    expect(failure).toMatchObject({
+      code: 'CHECK_FAILED',
+      message: '2 of 9 seeds broke an invariant',
+      remedy: 'run one again: wattmesh simulate replay swarm-failures/liveness-4.json',
+    });
+  });
+
+  it('names faults that should have come to pass, and is good without either', () => {
+    expect(failureOf({ seeds: 9, overdue: ['sleep'] }, [])?.message).toContain('sleep');
+    expect(failureOf({ seeds: 9, overdue: [] }, [])).toBeNull();
+  });
+
+  it('is of communities from 3 to 200 nodes', () => {
+    expect([undefined, 3, 200].map(checkNodes)).toEqual([undefined, 3, 200]);
+    for (const nodes of [2, 201, 3.5, Number.NaN]) expect(() => checkNodes(nodes)).toThrow('--nodes');
+  });
+});

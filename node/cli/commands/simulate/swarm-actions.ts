@@ -1,0 +1,184 @@
+/** What `simulate swarm` and `simulate replay` do; loaded when one is called. */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
+import { installHasher } from '../../../crypto/hasher.ts';
+import { writeFileAtomic } from '../../../files/atomic-write.ts';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../files/read-file.ts';
+import type { Violation } from '../../../simulation/swarm/checkers.ts';
+import { drawPlan, type Pace } from '../../../simulation/swarm/draw-plan.ts';
+import { minimise } from '../../../simulation/swarm/minimise.ts';
+import { Plan } from '../../../simulation/swarm/plan.ts';
+import { type RunResult, runPlan } from '../../../simulation/swarm/run-plan.ts';
+import { runSwarm, type SeedResult, type SwarmReport } from '../../../simulation/swarm/swarm.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+import { withInterrupt } from '../../interrupt.ts';
+import { printJson, printLine, printNote } from '../../output.ts';
+
+export interface SwarmArguments {
+  from: bigint;
+  to: bigint;
+  nodes: number | undefined;
+  everything: boolean;
+  pace: Pace;
+  execute: 'shared' | 'all';
+  keep: string;
+  json: boolean;
+}
+
+function cpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
+/**
+ * V8 runs a function many times more than usual before it optimises it: every seed takes other paths through the code,
+ * and optimising for each of them took as much CPU time as the simulation. V8 12, of Node 22, counts calls, not bytes.
+ */
+const OPTIMISE_LATER =
+  Number.parseInt(process.versions.v8, 10) < 12
+    ? ['--interrupt-budget=2000000']
+    : [
+        '--invocation-count-for-maglev=2000',
+        '--invocation-count-for-turbofan=30000',
+        '--minimum-invocations-after-ic-update=3000',
+      ];
+
+export async function swarm(args: SwarmArguments): Promise<void> {
+  for (const flag of OPTIMISE_LATER) setFlagsFromString(flag);
+  await installHasher();
+  const failed: SeedResult[] = [];
+  const report = await withInterrupt((signal) =>
+    runSwarm({
+      from: args.from,
+      to: args.to,
+      nodes: args.nodes,
+      everything: args.everything,
+      pace: args.pace,
+      repeatOneIn: args.execute === 'all' ? 1 : 8,
+      signal,
+      cpuMs,
+      onSeed(result) {
+        const { plan, nodeHours, violations } = result;
+        if (!args.json)
+          printLine(`seed ${plan.seed}: ${plan.nodes} nodes, ${nodeHours.toFixed(1)} node-hours`);
+        if (violations.length === 0) return;
+        failed.push(result);
+        for (const violation of violations) printNote(`seed ${plan.seed}: ${violationLine(violation)}`);
+      },
+    }),
+  );
+  if (args.json) printJson(report);
+  else for (const line of reportLines(report)) printLine(line);
+  const kept: string[] = [];
+  for (const result of failed) kept.push(await keepPlan(result, args.keep));
+  const failure = failureOf(report, kept);
+  if (failure !== null) throw failure;
+}
+
+/** Null: every seed held, and met what it should. `kept` are the files of the plans that failed. */
+export function failureOf(
+  { seeds, overdue }: Pick<SwarmReport, 'seeds' | 'overdue'>,
+  kept: readonly string[],
+): WattmeshError | null {
+  if (kept.length > 0) {
+    return new WattmeshError({
+      code: 'CHECK_FAILED',
+      message: `${kept.length} of ${seeds} seeds broke an invariant`,
+      remedy: `run one again: wattmesh simulate replay ${kept[0]}`,
+      details: { plans: kept },
+    });
+  }
+  if (overdue.length === 0) return null;
+  return new WattmeshError({
+    code: 'CHECK_FAILED',
+    message: `faults that plans had and that never came to pass: ${overdue.join(', ')}`,
+    remedy: 'look at how node/simulation/swarm/faults.ts performs them',
+  });
+}
+
+function violationLine({ checker, atMs, node, detail }: Violation): string {
+  const where = node === null ? '' : ` on node ${node}`;
+  return `${checker} at ${(atMs / 1000).toFixed(1)} s${where}: ${detail}`;
+}
+
+function reportLines(report: SwarmReport): string[] {
+  const { healingSpacings: healing } = report;
+  const happened = Object.entries(report.faults).filter(([, count]) => count > 0);
+  return [
+    `${report.seeds} seeds, ${report.nodeHours} node-hours, ${report.nodeHoursPerCpuMinute} per CPU minute`,
+    `${report.blocks} blocks and their markets agree with the reference model; ${report.transactions} transactions`,
+    `deepest reorganisation ${report.deepestReorganisation}; violations ${report.violations.length}`,
+    ...(healing === null
+      ? []
+      : [`one chain after healing: p50 ${healing.p50}, p99 ${healing.p99}, max ${healing.max} spacings`]),
+    `faults: ${happened.map(([name, count]) => `${name} ${count}`).join(', ')}`,
+    ...(report.missing.length > 0 ? [`never: ${report.missing.join(', ')}`] : []),
+  ];
+}
+
+/** Writes the smallest plan that still fails, and how to run it; the path of its file. */
+async function keepPlan({ plan, violations }: SeedResult, folder: string): Promise<string> {
+  const [{ checker }] = violations as [Violation];
+  const smallest = checker === 'determinism' ? { plan, runs: 0 } : await minimise(plan, checker);
+  mkdirSync(folder, { recursive: true });
+  const path = join(folder, `${checker}-${plan.seed}.json`);
+  writeFileAtomic(path, `${JSON.stringify(smallest.plan)}\n`);
+  const { nodes, faults } = smallest.plan;
+  printNote(`${nodes} nodes and ${faults.length} faults are enough: wattmesh simulate replay ${path}`);
+  return path;
+}
+
+export interface ReplayArguments {
+  plan: string;
+  nodes: number | undefined;
+  everything: boolean;
+  pace: Pace;
+  minimise: boolean;
+  json: boolean;
+}
+
+export async function replay(args: ReplayArguments): Promise<void> {
+  await installHasher();
+  const plan = /^\d{1,18}$/.test(args.plan)
+    ? drawPlan(BigInt(args.plan), { nodes: args.nodes, everything: args.everything, pace: args.pace })
+    : readPlan(args.plan);
+  const result = await runPlan(plan);
+  if (args.json) printJson(result);
+  else for (const line of resultLines(result)) printLine(line);
+  const [first] = result.violations;
+  if (first === undefined) return;
+  if (args.minimise) {
+    const smallest = await minimise(plan, first.checker);
+    printNote(`after ${smallest.runs} runs:`);
+    printLine(JSON.stringify(smallest.plan));
+  }
+  throw new WattmeshError({
+    code: 'CHECK_FAILED',
+    message: violationLine(first),
+    remedy: 'the plan and this version fail every time: look at that node and that time',
+    details: { seed: plan.seed, traceHash: result.traceHash },
+  });
+}
+
+function readPlan(path: string): Plan {
+  try {
+    return Plan.parse(JSON.parse(readTextFile(path, MAX_BYTES.settings)));
+  } catch (cause) {
+    rethrowTooLarge(cause, 'PLAN_NOT_FOUND');
+    throw new WattmeshError({
+      code: 'PLAN_NOT_FOUND',
+      message: `${path} holds no plan of a simulation`,
+      remedy: 'give a file that `wattmesh simulate swarm` kept, or a seed',
+      cause,
+    });
+  }
+}
+
+function resultLines(result: RunResult): string[] {
+  return [
+    `seed ${result.seed}: ${result.nodeHours.toFixed(1)} node-hours, ${result.blocks} blocks, final ${result.finalHeight}`,
+    `deepest reorganisation ${result.deepestReorganisation}, trace ${result.traceHash}`,
+    ...result.violations.map(violationLine),
+  ];
+}

@@ -1,0 +1,63 @@
+/** `wattmesh top`: reads a node again and again and shows the community in place. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { createScreen } from '../../../../testnet/launcher/view.ts';
+import type { RpcClient } from '../../../rpc/client.ts';
+import { colorsOf } from '../../colors.ts';
+import { withInterrupt } from '../../interrupt.ts';
+import { printJson, printLine } from '../../output.ts';
+import { findNode } from '../../target.ts';
+import { type TopData, topLines } from './view.ts';
+
+const TRADES = 8;
+const BLOCKS = 12;
+/** Steps around the delivering one; the newest settled one is among them. */
+const BEFORE = 3;
+const AFTER = 2;
+
+/** Empty on a chain too young for one. */
+async function readForecast(client: RpcClient): Promise<TopData['forecast']> {
+  const [answer] = await client.batch([{ method: 'price_getForecast' }]);
+  if (answer.ok) return answer.result.points;
+  if (answer.error.code === 'PREDICTION_NOT_FOUND') return [];
+  throw answer.error;
+}
+
+export async function readTop(client: RpcClient): Promise<TopData> {
+  const chain = await client.call('chain_getInfo');
+  const first = Math.max(0, chain.step - BEFORE);
+  const wanted = Array.from({ length: Math.max(0, chain.step) + AFTER - first + 1 }, (_, i) => first + i);
+  const [kpis, { items: trades }, { items: blocks }, peers, forecast, ...steps] = await Promise.all([
+    client.call('community_getKpis'),
+    client.call('market_listTrades', { limit: TRADES }),
+    client.call('chain_getBlocks', { limit: BLOCKS }),
+    client.call('net_peers'),
+    readForecast(client),
+    ...wanted.map((step) => client.call('market_getStep', { step })),
+  ]);
+  return { chain, kpis, trades, blocks, peers: peers.length, forecast, steps };
+}
+
+interface TopOptions {
+  json: boolean;
+  once: boolean;
+  /** Seconds. */
+  interval: number;
+}
+
+/** Until the user interrupts; once where a frame is enough or nobody watches a terminal. */
+export async function top(args: TopOptions & Parameters<typeof findNode>[0]): Promise<void> {
+  const { client } = await findNode(args);
+  if (args.json) return printJson(await readTop(client));
+  const colors = colorsOf(process.stdout);
+  if (args.once || process.stdout.isTTY !== true) {
+    for (const line of topLines(await readTop(client), colors)) printLine(line);
+    return;
+  }
+  const screen = createScreen(process.stdout);
+  await withInterrupt(async (signal) => {
+    while (!signal.aborted) {
+      screen.draw(topLines(await readTop(client), colors));
+      await delay(1000 * args.interval, undefined, { signal }).catch(() => undefined);
+    }
+  });
+}

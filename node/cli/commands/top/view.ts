@@ -1,0 +1,125 @@
+/** The live picture of the dashboard as text: pure lines out of what a node answered. */
+import type pc from 'picocolors';
+import type { Result } from '../../../rpc/schema/methods.ts';
+import { kwhText, moneyText, priceText } from '../../output.ts';
+
+export type Colors = ReturnType<typeof pc.createColors>;
+
+/** One moment of a community, by the answers of one node. */
+export interface TopData {
+  readonly chain: Result<'chain_getInfo'>;
+  readonly kpis: Result<'community_getKpis'>;
+  /** Steps around the delivering one, oldest first. */
+  readonly steps: readonly Result<'market_getStep'>[];
+  readonly trades: Result<'market_listTrades'>['items'];
+  /** Newest first. */
+  readonly blocks: Result<'chain_getBlocks'>['items'];
+  readonly peers: number;
+  /** Predicted prices from the delivering step on; empty before the first step is settled. */
+  readonly forecast: Result<'price_getForecast'>['points'];
+}
+
+const BAR_CELLS = 30;
+const BLOCKS = 12;
+
+function bar(part: number, whole: number): string {
+  const cells = whole === 0 ? 0 : Math.round((BAR_CELLS * part) / whole);
+  return '█'.repeat(cells).padEnd(BAR_CELLS, '·');
+}
+
+/** Energy of a step by tier; sources and uses are equal, and the residual says so. */
+export function flowLines(step: Result<'market_getStep'>, colors: Colors): string[] {
+  const { p2pWh, auctionWh, gridBuyWh, gridSellWh } = step.energy;
+  const total = p2pWh + auctionWh + gridBuyWh + gridSellWh;
+  const row = (name: string, wh: number) =>
+    `  ${name.padEnd(24)} ${bar(wh, total)} ${kwhText(wh).padStart(9)} kWh`;
+  return [
+    colors.bold(`Energy of step ${step.step} (${step.phase})`),
+    row('contracts', p2pWh),
+    row('auction', auctionWh),
+    row('aggregator to members', gridBuyWh),
+    row('members to aggregator', gridSellWh),
+  ];
+}
+
+function stepLines(steps: TopData['steps'], delivering: number, colors: Colors): string[] {
+  return [
+    colors.bold('Steps'),
+    ...steps.map((step) => {
+      const mark = step.step === delivering ? '>' : ' ';
+      const prices = step.zonePrices.map(({ priceMicroEurPerKwh }) => priceMicroEurPerKwh);
+      const price = prices.length === 0 ? '-' : `${priceText(Math.min(...prices))} EUR/kWh`;
+      const counts = `${step.orders} orders, ${step.trades} trades`;
+      return `${mark} ${String(step.step).padStart(5)}  ${step.phase.padEnd(10)}  ${counts.padEnd(26)} ${price}`;
+    }),
+  ];
+}
+
+function blockStrip(blocks: TopData['blocks']): string {
+  return blocks
+    .slice(0, BLOCKS)
+    .map(({ height, author }) => `${height} ${author.replace(/^p-0*(?=\d)/, 'p')}`)
+    .join(' | ');
+}
+
+function minerLines({ kpis }: TopData, colors: Colors): string[] {
+  const all = kpis.blocksPerMiner.reduce((sum, { blocks }) => sum + blocks, 0);
+  return [
+    colors.bold('Blocks by miner'),
+    ...kpis.blocksPerMiner.map(
+      ({ member, blocks }) => `  ${member.padEnd(10)} ${bar(blocks, all)} ${String(blocks).padStart(6)}`,
+    ),
+  ];
+}
+
+function tradeLines(trades: TopData['trades'], colors: Colors): string[] {
+  const rows = trades.map((trade) => {
+    const parties = `${trade.seller} > ${trade.buyer}`;
+    const price = priceText(trade.priceMicroEurPerKwh);
+    return `  ${String(trade.step).padStart(5)}  ${trade.kind.padEnd(9)} ${parties.padEnd(26)} ${kwhText(trade.energyWh).padStart(8)} kWh  ${price} EUR/kWh`;
+  });
+  return [colors.bold('Newest trades'), ...(rows.length === 0 ? ['  none yet'] : rows)];
+}
+
+/** What a kWh costs in the delivering step and in the next, as the chain predicts. */
+function priceWords({ chain, forecast }: TopData): string {
+  const of = (step: number) => forecast.find((point) => point.step === step)?.priceMicroEurPerKwh;
+  const [now, next] = [of(chain.step), of(chain.step + 1)];
+  if (now === undefined || next === undefined) return 'price not predicted yet';
+  return `price now ${priceText(now)}, next ${priceText(next)} EUR/kWh`;
+}
+
+function headLines(data: TopData, colors: Colors): string[] {
+  const { chain, kpis, peers } = data;
+  const final = chain.finality.reached ? String(chain.finalHeight) : `${chain.finalHeight} (no quorum)`;
+  const share = kpis.localShareBps === null ? '-' : `${(kpis.localShareBps / 100).toFixed(1)} %`;
+  const sound = kpis.residualWh === 0 && kpis.balances.residualNanoEur === '0';
+  const residual = `${kpis.residualWh} Wh, ${kpis.balances.residualNanoEur} nanoEUR`;
+  return [
+    `${colors.bold(chain.chainName)}  step ${chain.step} ${chain.phase}  height ${chain.height}  final ${final}  peers ${peers}`,
+    `between members ${share}  ${priceWords(data)}  fund ${moneyText(kpis.balances.fundNanoEur)} EUR`,
+    `residual ${sound ? residual : colors.red(residual)}`,
+    ...(chain.safeMode === null ? [] : [colors.red(`safe mode: ${chain.safeMode}`)]),
+  ];
+}
+
+/** The whole picture, one string per line. */
+export function topLines(data: TopData, colors: Colors): string[] {
+  const { chain, steps } = data;
+  // The newest step whose meters are read shows all of its energy, the delivering one only what is agreed.
+  const current =
+    steps.findLast(({ settled }) => settled) ??
+    steps.find(({ step }) => step === Math.max(0, chain.step)) ??
+    steps[0];
+  return [
+    ...headLines(data, colors),
+    colors.dim(blockStrip(data.blocks)),
+    '',
+    ...(current === undefined ? [] : [...flowLines(current, colors), '']),
+    ...stepLines(steps, chain.step, colors),
+    '',
+    ...tradeLines(data.trades, colors),
+    '',
+    ...minerLines(data, colors),
+  ];
+}

@@ -1,0 +1,27 @@
+/** What a person at the command line is told of a mistake, beyond what its place knows: the next command. */
+import { WattmeshError } from '../util/errors.ts';
+import { commandWords } from './command-words.ts';
+
+/** Where the node's hint speaks of its interface, or of nothing at all. */
+const NEXT: Readonly<Record<string, string>> = {
+  BLOCK_NOT_FOUND: 'wattmesh chain info',
+  CONFIG_KEY_UNKNOWN: 'wattmesh config show --origin',
+  DATA_FOLDER_IN_USE: 'wattmesh start --data-dir DIR',
+  FILE_ACCESS: 'wattmesh doctor',
+  NODE_UNREACHABLE: 'wattmesh testnet status, or: wattmesh start',
+  PROSUMER_NOT_FOUND: 'wattmesh rpc prosumer_list',
+  RPC_METHOD_NOT_FOUND: 'wattmesh rpc rpc_methods',
+  RPC_UNAUTHORISED: 'the same with --data-dir DIR or --node NAME, whose folder holds the token',
+  TRADE_NOT_FOUND: 'wattmesh market trades',
+};
+
+/** The line after the remedy; null where the remedy says it all. */
+export function nextCommand(error: unknown, argv: readonly string[]): string | null {
+  if (!(error instanceof WattmeshError)) return null;
+  const words = commandWords(argv);
+  if (error.code === 'RPC_INVALID_PARAMS' && words[0] !== 'rpc') {
+    return `Next: ${['wattmesh', ...words].join(' ')} --help`;
+  }
+  const next = NEXT[error.code];
+  return next === undefined ? null : `Next: ${next}`;
+}

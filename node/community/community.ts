@@ -1,0 +1,115 @@
+/** The households of a testnet, drawn by seed out of a preset's ranges. */
+import { expectedLoadW } from '../forecast/load-profile.ts';
+import { householdPeakW } from '../household/home/thermal.ts';
+import { HEATING_TYPES } from '../protocol/households.ts';
+import type { CommunityRanges } from '../protocol/presets/interface.ts';
+import { createRng, deriveSeed, type Rng } from '../util/rng.ts';
+
+/** What a member registers about its home; locations are rounded to a thousandth of a degree. */
+export interface Home {
+  neighbourhood: number;
+  latitudeMicroDeg: number;
+  longitudeMicroDeg: number;
+  connectionW: number;
+  pvWp: number;
+  batteryWh: number;
+  /** Position in the list of heating types: electric, heat pump, natural gas, biomass, other. */
+  heating: number;
+  residents: number;
+  areaM2: number;
+  yearBuilt: number;
+}
+
+const LOCATION_GRID_MICRO_DEG = 1000;
+/** Shares of heating types, per hundred homes, in the order of their numbers: our estimate of a northern Italian city. */
+const HEATING_SHARES = [8, 12, 70, 6, 4];
+
+/** An integer in [min, max]. */
+function between(rng: Rng, min: number, max: number): number {
+  return min + rng.below(max - min + 1);
+}
+
+function pick<T>(rng: Rng, values: readonly T[]): T {
+  return values[rng.below(values.length)]!;
+}
+
+function drawHeating(rng: Rng): number {
+  let rest = rng.below(HEATING_SHARES.reduce((sum, share) => sum + share, 0));
+  return HEATING_SHARES.findIndex((share) => {
+    rest -= share;
+    return rest < 0;
+  });
+}
+
+/** `count` neighbourhoods out of a pool of `size`, by seed, ascending. */
+function drawNeighbourhoods(rng: Rng, size: number, count: number): number[] {
+  const all = Array.from({ length: size }, (_, i) => i);
+  const drawn = Array.from({ length: Math.min(count, all.length) }, () => {
+    return all.splice(rng.below(all.length), 1)[0]!;
+  });
+  return drawn.sort((a, b) => a - b);
+}
+
+function within(rng: Rng, [low, high]: readonly [number, number]): number {
+  const cells = Math.floor((high - low) / LOCATION_GRID_MICRO_DEG);
+  return low + LOCATION_GRID_MICRO_DEG * between(rng, 0, cells);
+}
+
+/** Sizes of Italian connections above 6 kW: whole kW up to 10, then fives (ARERA, resolution 782/2016). */
+const FINE_STEP_W = 1000;
+const FINE_UNTIL_W = 10_000;
+const COARSE_STEP_W = 5000;
+
+/** The smallest connection, W, that carries `neededW` and is not below what the community has as a rule. */
+export function connectionSizeW(neededW: number, leastW: number): number {
+  if (neededW <= leastW) return leastW;
+  const stepW = neededW <= FINE_UNTIL_W ? FINE_STEP_W : COARSE_STEP_W;
+  return Math.ceil(neededW / stepW) * stepW;
+}
+
+type Body = Omit<Home, 'neighbourhood' | 'latitudeMicroDeg' | 'longitudeMicroDeg' | 'connectionW'>;
+
+/** What may cross the meter: all that the home can draw at once, or its whole roof. */
+function neededW({ heating, pvWp, ...attributes }: Body): number {
+  return Math.max(householdPeakW({ ...attributes, heating: HEATING_TYPES[heating]! }, expectedLoadW), pvWp);
+}
+
+/**
+ * One home per prosumer; the same seed and ranges give the same homes. A home whose heating or roof needs more than the
+ * community's usual connection has a larger one.
+ */
+export function drawHomes(ranges: CommunityRanges, seed: bigint): Home[] {
+  const neighbourhoods = drawNeighbourhoods(
+    createRng(deriveSeed(seed, 'neighbourhoods')),
+    ranges.pool.length,
+    ranges.neighbourhoods,
+  );
+  return Array.from({ length: ranges.prosumers }, (_, i) => {
+    const rng = createRng(deriveSeed(seed, `home ${i}`));
+    const neighbourhood = pick(rng, neighbourhoods);
+    const box = ranges.pool[neighbourhood]!;
+    const place = {
+      neighbourhood,
+      latitudeMicroDeg: within(rng, box.latitude),
+      longitudeMicroDeg: within(rng, box.longitude),
+    };
+    const body = {
+      pvWp: between(rng, ranges.panels.min, ranges.panels.max) * ranges.panelWp,
+      batteryWh: pick(rng, ranges.batteryWh),
+      heating: drawHeating(rng),
+      residents: between(rng, 1, 5),
+      areaM2: between(rng, 45, 180),
+      yearBuilt: between(rng, 1920, 2020),
+    };
+    return { ...place, connectionW: connectionSizeW(neededW(body), ranges.connectionW), ...body };
+  });
+}
+
+/** Hash powers 0.1 to 1.0 in tenths, drawn again while their mean is below 0.4: a community of tiny miners is slow. */
+export function drawHashPowers(count: number, seed: bigint): number[] {
+  const rng = createRng(deriveSeed(seed, 'hash power'));
+  for (;;) {
+    const tenths = Array.from({ length: count }, () => between(rng, 1, 10));
+    if (tenths.reduce((sum, power) => sum + power, 0) >= 4 * count) return tenths.map((power) => power / 10);
+  }
+}

@@ -1,0 +1,94 @@
+/** A preset with a configuration file of the seed's shape laid over it. */
+import { parseSeedConfig, type SeedConfig } from '../config/seed-config.ts';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../files/read-file.ts';
+import { MAX_PRICE_ROWS } from '../protocol/prediction-params.ts';
+import type { Preset } from '../protocol/presets/interface.ts';
+import { findPreset, PRESETS } from '../protocol/presets/presets.ts';
+import { MAX_STEP_ENTRIES, type Params } from '../protocol/types.ts';
+import { WattmeshError } from '../util/errors.ts';
+
+const DAY_MS = 86_400_000;
+
+/** The preset under a configuration file when none is named. */
+export const CONFIGURED_PRESET = 'polito-2025';
+
+/** Finds a preset; throws PRESET_UNKNOWN with the list of those there are. */
+export function requirePreset(name: string): Preset {
+  const preset = findPreset(name);
+  if (preset !== null) return preset;
+  const names = PRESETS.map((known) => known.name).join(', ');
+  throw new WattmeshError({
+    code: 'PRESET_UNKNOWN',
+    message: `there is no preset "${name}"`,
+    remedy: `choose one of: ${names}`,
+    details: { preset: name, presets: PRESETS.map((known) => known.name) },
+  });
+}
+
+/** The text of a configuration file, null where none was named; throws CONFIG_INVALID where it cannot be read. */
+export function readConfig(path: string | undefined): string | null {
+  if (path === undefined) return null;
+  try {
+    return readTextFile(path, MAX_BYTES.settings);
+  } catch (cause) {
+    rethrowTooLarge(cause, 'CONFIG_INVALID');
+    throw new WattmeshError({
+      code: 'CONFIG_INVALID',
+      message: `${path} cannot be read: ${(cause as Error).message}`,
+      remedy: 'name the configuration file with --config, or leave the option out',
+      details: { path },
+      cause,
+    });
+  }
+}
+
+/** As many orders and contracts per member and step as the state has room for, at least one of each. */
+function quotasFor({ orderQuota, contractQuota }: Params, members: number) {
+  const room = Math.floor(MAX_STEP_ENTRIES / members);
+  const orders = Math.max(1, Math.min(orderQuota, Math.floor(room / 2)));
+  return { orderQuota: orders, contractQuota: Math.max(1, Math.min(contractQuota, room - orders)) };
+}
+
+/** As many days as the prediction looks back, or as the state holds of such short steps, with the day before them. */
+function windowDaysFor({ windowDays }: { windowDays: number }, stepNominalMs: number): number {
+  const stepsPerDay = DAY_MS / stepNominalMs;
+  return Math.min(windowDays, Math.floor(MAX_PRICE_ROWS / stepsPerDay) - 1);
+}
+
+function configured(preset: Preset, config: SeedConfig): Preset {
+  const { params, policy, community } = preset;
+  const { stepNominalMs, calendarStartMs, steps, neighbourhoodPool: pool } = config;
+  const { prosumers, panels, panelWp } = config.community;
+  const isRealTime = params.stepMs === params.stepNominalMs;
+  return {
+    ...preset,
+    params: {
+      ...params,
+      ...quotasFor(params, prosumers),
+      stepMs: isRealTime ? stepNominalMs : params.stepMs,
+      stepNominalMs,
+      prediction: { ...params.prediction, windowDays: windowDaysFor(params.prediction, stepNominalMs) },
+      calendarStartMs,
+    },
+    policy: { ...policy, ...config.policy },
+    // No roof is larger than its connection.
+    community: {
+      ...community,
+      ...config.community,
+      pool,
+      connectionW: Math.max(community.connectionW, panels.max * panelWp),
+    },
+    steps,
+  };
+}
+
+/**
+ * A preset with every setting that the text of a configuration has, null: as it is. Rules that the file knows nothing of
+ * stay: clearing rule, windows, tariff, the agents' choices, and of the time of a step what it takes on the chain, unless
+ * the preset runs in real time. Quotas shrink where so many members would not fit. Throws PRESET_UNKNOWN,
+ * CONFIG_KEY_UNKNOWN, CONFIG_INVALID.
+ */
+export function presetOf({ preset, config }: { preset: string; config: string | null }): Preset {
+  const named = requirePreset(preset);
+  return config === null ? named : configured(named, parseSeedConfig(config));
+}

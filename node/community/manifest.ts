@@ -1,0 +1,194 @@
+/** The plan of a testnet: which nodes there are and everything that their genesis and data folders follow from. */
+import * as z from 'zod';
+import { PRICE_READ_FIELDS } from '../config/feeds-config.ts';
+import { ROLES } from '../config/node-config.ts';
+import type { Preset } from '../protocol/presets/interface.ts';
+import { WattmeshError } from '../util/errors.ts';
+import { drawHashPowers, drawHomes } from './community.ts';
+import { presetOf } from './configured.ts';
+
+const port = z.int().min(1).max(65_535);
+const count = z.int().min(0);
+
+const ManifestNode = z.strictObject({
+  name: z.string(),
+  roles: z.array(z.enum(ROLES)),
+  /** Member number: position in the genesis; null: a node that joined later, without a household. */
+  member: count.nullable(),
+  oracle: count.nullable(),
+  hashPower: z.number().min(0.1).max(1),
+  p2pPort: port,
+  rpcPort: port,
+  /** Of the broker that the member's meter publishes to; null: the node reads no meter. */
+  mqttPort: port.nullable().default(null),
+  /** The user's own device; absent: the home is simulated. */
+  meter: z.strictObject({ id: z.string(), payload: z.string(), device: z.string().nullable() }).optional(),
+  home: z
+    .strictObject({
+      neighbourhood: count,
+      latitudeMicroDeg: z.int(),
+      longitudeMicroDeg: z.int(),
+      connectionW: count,
+      pvWp: count,
+      batteryWh: count,
+      heating: count,
+      residents: count,
+      areaM2: count,
+      yearBuilt: count,
+    })
+    .nullable(),
+});
+export type ManifestNode = z.infer<typeof ManifestNode>;
+
+/** Every TCP port that a node listens on. */
+export function portsOf({ rpcPort, p2pPort, mqttPort }: ManifestNode): number[] {
+  return mqttPort === null ? [rpcPort, p2pPort] : [rpcPort, p2pPort, mqttPort];
+}
+
+export const Manifest = z.strictObject({
+  version: z.literal(1),
+  preset: z.string(),
+  /** Text of the configuration file that lies over the preset. */
+  config: z.string().nullable().default(null),
+  /** Keys, homes, weather and hash powers follow from it. */
+  seed: z.string().regex(/^\d{1,19}$/),
+  /** Genesis time, UTC ms. */
+  timeMs: count,
+  prices: z
+    .strictObject({
+      file: z.string(),
+      date: z.string(),
+      fromMs: z.int(),
+      ...PRICE_READ_FIELDS,
+      price: z.string().default('pun'),
+    })
+    .nullable(),
+  /** Light nodes that share a process. */
+  nodesPerProcess: z.int().min(1).default(1),
+  nodes: z.array(ManifestNode).min(1),
+});
+export type Manifest = z.infer<typeof Manifest>;
+
+export interface ManifestOptions {
+  preset: string;
+  /** Text of a configuration file. */
+  config?: string | null;
+  seed: string;
+  timeMs: number;
+  /** First of 3 x nodes contiguous ports: those of RPC, those of peers, those of the meters' brokers. */
+  portBase: number;
+  prices?: Manifest['prices'];
+  /**
+   * Households are light nodes beside the miners; null: every node holds the chain, the first ones mine; left out: as a
+   * testnet of the preset has it.
+   */
+  light?: LightOptions | null;
+}
+
+export interface LightOptions {
+  nodesPerProcess: number;
+  /** Left out: as many as the preset has. */
+  prosumers?: number | undefined;
+}
+
+/**
+ * The light nodes of a testnet: those of its preset, but for what is asked otherwise. Null: every node holds the chain, as
+ * in every community of a configuration file.
+ */
+export function lightOf(
+  { preset, config }: { preset: Preset; config: string | null },
+  asked: { nodesPerProcess?: number | undefined; prosumers?: number | undefined } = {},
+): LightOptions | null {
+  const usual = config === null ? preset.nodesPerProcess : undefined;
+  const { nodesPerProcess = usual, prosumers } = asked;
+  if (nodesPerProcess === undefined && prosumers === undefined) return null;
+  return { nodesPerProcess: nodesPerProcess ?? 1, prosumers };
+}
+
+/** Nodes as they share processes: light ones so many together, every other alone. */
+export function processesOf(
+  { nodesPerProcess }: Pick<Manifest, 'nodesPerProcess'>,
+  nodes: readonly ManifestNode[],
+): ManifestNode[][] {
+  const isLight = (node: ManifestNode) => node.roles.includes('light');
+  const light = nodes.filter(isLight);
+  const groups = nodes.filter((node) => !isLight(node)).map((node) => [node]);
+  for (let i = 0; i < light.length; i += nodesPerProcess) groups.push(light.slice(i, i + nodesPerProcess));
+  return groups;
+}
+
+/** Names that sort as the nodes count: n01 .. n12, n001 .. n100. */
+function nodeName(index: number, total: number): string {
+  return `n${String(index + 1).padStart(Math.max(2, String(total).length), '0')}`;
+}
+
+/** The number of the oracle that node `index` is, null if none: they are spread, no two on one node. */
+function oracleAt(index: number, total: number, oracles: number): number | null {
+  for (let k = 0; k < oracles; k++) {
+    if (Math.floor(((k + 1) * total) / (oracles + 1)) === index) return k;
+  }
+  return null;
+}
+
+/**
+ * Plans a testnet; the same options give the same manifest. The first nodes mine, the last full one regulates, and the
+ * one before it reads the feeder's meter. Throws the codes of `presetOf`.
+ */
+export function createManifest(options: ManifestOptions): Manifest {
+  const config = options.config ?? null;
+  const preset = presetOf({ preset: options.preset, config });
+  const { community } = preset;
+  const { light = lightOf({ preset, config }) } = options;
+  const seed = BigInt(options.seed);
+  const prosumers = light?.prosumers ?? community.prosumers;
+  const homes = drawHomes({ ...community, prosumers: prosumers + (light ? community.miners : 0) }, seed);
+  const powers = drawHashPowers(community.miners, seed);
+  const total = homes.length;
+  // Oracles, the regulator and the network operator need the whole chain.
+  const full = light ? community.miners : total;
+  const nodes = homes.map((home, i): ManifestNode => {
+    const oracle = oracleAt(i, full, community.oracles);
+    const roles: ManifestNode['roles'] = ['prosumer'];
+    if (i < community.miners) roles.unshift('miner');
+    if (i >= full) roles.unshift('light');
+    if (i === full - 1) roles.push('regulator');
+    if (i === full - 2) roles.push('network-operator');
+    if (oracle !== null) roles.push('oracle');
+    return {
+      name: nodeName(i, total),
+      roles,
+      member: i,
+      oracle,
+      hashPower: powers[i] ?? 1,
+      p2pPort: options.portBase + total + i,
+      rpcPort: options.portBase + i,
+      mqttPort: options.portBase + 2 * total + i,
+      home,
+    };
+  });
+  return {
+    version: 1,
+    preset: options.preset,
+    config,
+    seed: options.seed,
+    timeMs: options.timeMs,
+    prices: options.prices ?? null,
+    nodesPerProcess: light?.nodesPerProcess ?? 1,
+    nodes,
+  };
+}
+
+/** Reads a stored manifest; throws MANIFEST_DAMAGED. */
+export function parseManifest(text: string, path: string): Manifest {
+  try {
+    return Manifest.parse(JSON.parse(text));
+  } catch (cause) {
+    throw new WattmeshError({
+      code: 'MANIFEST_DAMAGED',
+      message: `${path} is not the manifest of a testnet`,
+      remedy: 'remove the folder, or choose another one with --dir',
+      details: { path },
+      cause,
+    });
+  }
+}

@@ -1,0 +1,80 @@
+/** Real wholesale prices for a testnet or a simulation: checked before anything starts. */
+import { resolve } from 'node:path';
+import { localDateAt, localDayStartUtcMs } from '../feeds/local-time.ts';
+import { loadWholesaleFile } from '../feeds/wholesale/load.ts';
+import { type PriceReadOptions, pickReadOptions } from '../feeds/wholesale/options.ts';
+import { priceSeries } from '../feeds/wholesale/series.ts';
+import { MAX_WHOLESALE_MICRO_EUR_PER_KWH } from '../market/observations.ts';
+import type { Preset } from '../protocol/presets/interface.ts';
+import { DAY_MS, firstInstantAt, offsetMsAt } from '../tables/time-zone.ts';
+import { WattmeshError } from '../util/errors.ts';
+import type { Manifest } from './manifest.ts';
+
+const TIME_ZONE = 'Europe/Rome';
+
+interface ReplayOptions extends PriceReadOptions {
+  readonly file: string;
+  readonly date: string | undefined;
+  readonly steps: number;
+}
+
+interface PriceReplay {
+  /** What a testnet's manifest records. */
+  readonly source: NonNullable<Manifest['prices']>;
+  /** Mean price of the step that starts at a calendar instant, integer microEUR/kWh; null outside the file. */
+  stepPriceAt(calendarMs: number): number | null;
+}
+
+/**
+ * The local day `date` of the file, at the preset's local hour, stands for the calendar start. Throws PRICE_DATE_NEEDED,
+ * PRICE_FILE_MISSING, PRICE_FILE_FORMAT, PRICE_DATE_MISSING, DATE_INVALID.
+ */
+export async function loadPriceReplay(
+  { calendarStartMs, stepNominalMs }: Pick<Preset['params'], 'calendarStartMs' | 'stepNominalMs'>,
+  given: ReplayOptions,
+): Promise<PriceReplay> {
+  const { date, price = 'pun' } = given;
+  if (date === undefined) {
+    throw new WattmeshError({
+      code: 'PRICE_DATE_NEEDED',
+      message: 'real prices need the day to take them from',
+      remedy: 'add the day, for example --date 2024-08-15',
+    });
+  }
+  const file = resolve(given.file);
+  const prices = await loadWholesaleFile(file, given);
+  const series = priceSeries(prices);
+  const timeOfDayMs = (calendarStartMs + offsetMsAt(calendarStartMs, TIME_ZONE)) % DAY_MS;
+  const fromMs = firstInstantAt(localDayStartUtcMs(date, 'UTC') + timeOfDayMs, TIME_ZONE);
+  for (let step = 0; step < given.steps; step++) {
+    const utcMs = fromMs + step * stepNominalMs;
+    const mean = series.meanOver(utcMs, stepNominalMs);
+    if (mean !== null && Math.abs(mean) > MAX_WHOLESALE_MICRO_EUR_PER_KWH) {
+      throw new WattmeshError({
+        code: 'PRICE_FILE_FORMAT',
+        message: `${file} gives step ${step} a price of ${mean / 1000} EUR/MWh, beyond the chain's limit of ${MAX_WHOLESALE_MICRO_EUR_PER_KWH / 1000}`,
+        remedy: 'correct the price, or set its unit with --price-unit',
+        details: { path: file, line: 0, step },
+      });
+    }
+    if (mean !== null) continue;
+    const [first, last] = [prices[0]!, prices.at(-1)!].map(({ startUtcMs }) =>
+      localDateAt(startUtcMs, TIME_ZONE),
+    );
+    throw new WattmeshError({
+      code: 'PRICE_DATE_MISSING',
+      message: `${file} has no price for step ${step}, ${new Date(utcMs).toISOString()}; it runs from ${first} to ${last}`,
+      remedy: 'choose another --date, or fewer --steps',
+      details: { path: file, date, step, first, last },
+    });
+  }
+  return {
+    source: { ...pickReadOptions(given), file, date, fromMs, price },
+    stepPriceAt: (calendarMs) => series.meanOver(fromMs + calendarMs - calendarStartMs, stepNominalMs),
+  };
+}
+
+/** Checks the file as `loadPriceReplay` does, and returns its entry for the manifest. */
+export async function preparePrices(preset: Preset, given: ReplayOptions): Promise<PriceReplay['source']> {
+  return (await loadPriceReplay(preset.params, given)).source;
+}

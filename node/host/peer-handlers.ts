@@ -1,0 +1,118 @@
+/** What a node is to its peers: a full one and a light one hear, answer and ask different things. */
+import type { NodeConfig } from '../config/node-config.ts';
+import type { Logger } from '../log/logger.ts';
+import type { Network, NetworkHandlers, NetworkOptions } from '../p2p/interface.ts';
+import { encode } from '../protocol/codec.ts';
+import { LIGHT_PROTOCOLS, type LightProtocol } from '../protocol/follow-wire.ts';
+import { MAX_ANSWER_BYTES, PROTOCOLS, type Protocol, TOPICS, TransactionBatch } from '../protocol/wire.ts';
+import type { OpenChain } from '../services/chain/open-chain.ts';
+import { createFollowDesk, type FollowDesk } from '../services/light/light-server.ts';
+import { MAX_RESPONSE_BYTES, type Runtime } from './runtime.ts';
+
+/** Full nodes look for strangers, so that halves of a network find each other again; light ones need not. */
+const EXPLORE_MS = 30_000;
+
+/** Requests are small: a locator, a list of ids. */
+const MAX_REQUEST_BYTES = 16_384;
+
+export interface PeerSide {
+  /** Topics and protocols of the chain. */
+  readonly options: Required<Pick<NetworkOptions, 'topics' | 'protocols' | 'askedProtocols' | 'exploreMs'>>;
+  readonly handlers: Pick<NetworkHandlers, 'onPeerUp' | 'onPeerDown' | 'onPeerIntroduced' | 'onRequest'>;
+  /** The chain has moved. */
+  onTip(): void;
+  stop(): void;
+}
+
+const LIGHT_LIMITS = LIGHT_PROTOCOLS.map((name) => ({
+  name,
+  maxRequestBytes: name === 'submit' ? MAX_ANSWER_BYTES / 4 : MAX_REQUEST_BYTES,
+  maxResponseBytes: MAX_RESPONSE_BYTES,
+}));
+
+const isLight = (protocol: string): protocol is LightProtocol =>
+  LIGHT_PROTOCOLS.includes(protocol as LightProtocol);
+
+interface SideParts {
+  readonly config: NodeConfig;
+  readonly chain: OpenChain;
+  readonly log: Logger;
+  /** It exists once the node is assembled. */
+  readonly runtime: () => Runtime;
+  readonly network: () => Pick<Network, 'request'>;
+  /** How often a light node looks whether it has a full one to follow; left out: every 10 s. */
+  readonly lookMs?: number;
+}
+
+export function createPeerSide(parts: SideParts): PeerSide {
+  return parts.config.roles.includes('light') ? lightSide(parts) : fullSide(parts);
+}
+
+function fullSide({ chain, log, runtime }: SideParts): PeerSide {
+  const { core, store } = chain;
+  const desk: FollowDesk = createFollowDesk({
+    ...{ core, store, log },
+    submit: (transaction) => runtime().submit(transaction),
+  });
+  const limits = { maxRequestBytes: MAX_REQUEST_BYTES, maxResponseBytes: MAX_RESPONSE_BYTES };
+  return {
+    options: {
+      topics: [...TOPICS],
+      protocols: [...PROTOCOLS.map((name) => ({ name, ...limits })), ...LIGHT_LIMITS],
+      askedProtocols: [],
+      exploreMs: EXPLORE_MS,
+    },
+    handlers: {
+      onPeerUp: (peer) => runtime().dispatch({ type: 'peerUp', peer }),
+      onPeerDown: (peer) => runtime().dispatch({ type: 'peerDown', peer }),
+      onPeerIntroduced(peer, protocols) {
+        // A light node has nothing that sync could ask for.
+        if (!protocols.includes('headers')) runtime().dispatch({ type: 'peerDown', peer });
+      },
+      async onRequest({ protocol, from, bytes }) {
+        if (isLight(protocol)) return desk.answer({ protocol, from, bytes });
+        return runtime().answer({ from, protocol: protocol as Protocol, bytes });
+      },
+    },
+    onTip: desk.onTip,
+    stop: desk.stop,
+  };
+}
+
+const LOOK_MS = 10_000;
+const NOTHING = encode(TransactionBatch, []);
+
+function lightSide({ config, runtime, network, log, lookMs = LOOK_MS }: SideParts): PeerSide {
+  const full = new Set<string>();
+  /** Enough light neighbours keep the network from dialling anybody: a request reaches the seeds all the same. */
+  const look = (): void => {
+    if (full.size > 0) return;
+    for (const seed of config.p2p.seeds) {
+      const [, peerId] = seed.split('/p2p/');
+      if (peerId === undefined) continue;
+      const limits = { addresses: [seed], timeoutMs: LOOK_MS, maxResponseBytes: MAX_REQUEST_BYTES };
+      network()
+        .request(peerId, 'submit', NOTHING, limits)
+        .catch((error: unknown) => log.debug({ peerId, err: error }, 'a full node cannot be reached'));
+    }
+  };
+  const timer = setInterval(look, lookMs);
+  return {
+    options: { topics: [], protocols: [], askedProtocols: LIGHT_LIMITS, exploreMs: 10 * EXPLORE_MS },
+    handlers: {
+      onPeerUp: () => {},
+      onPeerDown(peer) {
+        full.delete(peer);
+        runtime().dispatch({ type: 'peerDown', peer });
+      },
+      onPeerIntroduced(peer, protocols) {
+        if (!protocols.includes('follow')) return;
+        full.add(peer);
+        runtime().dispatch({ type: 'peerUp', peer });
+      },
+      onRequest: async () => null,
+    },
+    onTip: () => {},
+    stop: () => clearInterval(timer),
+  };
+}

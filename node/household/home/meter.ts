@@ -1,0 +1,179 @@
+import { WattmeshError } from '../../util/errors.ts';
+import { type BatteryBounds, type BatteryLimits, batteryFlow, DEFAULT_EFFICIENCY_BPS } from '../battery.ts';
+import {
+  createPower,
+  type HouseholdOptions,
+  type HouseholdWorld,
+  integratePower,
+  SLOT_MS,
+} from '../power.ts';
+import { checkSnapshot, requireSnapshot } from '../snapshot.ts';
+import type { HouseholdAttributes } from './attributes.ts';
+
+/** What a home's devices show at an instant. Registers are cumulative since the meter was built and never fall. */
+export interface HomeReading {
+  readonly utcMs: number;
+  /** At the meter, above 0: from the grid, below: into it. */
+  readonly gridW: number;
+  readonly loadW: number;
+  readonly pvW: number;
+  /** Above 0: charging. */
+  readonly batteryW: number;
+  readonly importWh: number;
+  readonly exportWh: number;
+  readonly loadWh: number;
+  readonly pvWh: number;
+  readonly storedWh: number;
+  /** Lost by the battery. */
+  readonly lossWh: number;
+  readonly temperatureCentiC: number;
+}
+
+/** All that a home's meter remembers, fit for JSON; energies in W x ms. */
+export interface HomeMeterSnapshot {
+  readonly version: 2;
+  /** The seed, as decimal text: a snapshot fits one home only. */
+  readonly seed: string;
+  readonly untilMs: number;
+  readonly load: number;
+  readonly pv: number;
+  readonly import: number;
+  readonly export: number;
+  readonly loss: number;
+  readonly stored: number;
+  /** Bounds on the battery in the slot that was read last, and from the next one on. */
+  readonly floor: number;
+  readonly cap: number;
+  readonly nextFloor: number;
+  readonly nextCap: number;
+}
+
+export interface HomeMeter {
+  /**
+   * The meter at an instant, not before the slot of ten seconds that was read last: HOUSEHOLD_TIME_PASSED otherwise. Which
+   * instants are asked for changes nothing, so a lost reading loses no energy.
+   */
+  readAt(utcMs: number): HomeReading;
+  /** Holds from the next slot on. */
+  bound(bounds: BatteryBounds | null): void;
+  /** As of the start of the slot that was read last. */
+  snapshot(): HomeMeterSnapshot;
+  /** Takes up where a snapshot of the same home left off; throws HOUSEHOLD_SNAPSHOT_INVALID. */
+  restore(snapshot: HomeMeterSnapshot): void;
+}
+
+/** The battery is run by the meter itself: by `bound`, else as the seed's rule says. */
+export type HomeMeterWorld<Attributes> = Omit<HouseholdWorld<Attributes>, 'battery'>;
+
+const HOUR_MS = 3_600_000;
+
+function checkMeterSnapshot(snapshot: HomeMeterSnapshot, seed: bigint, capacity: number): void {
+  const { version: _version, seed: _seed, ...fields } = snapshot;
+  const counters = Object.values(fields);
+  checkSnapshot({ ...snapshot, counters }, { version: 2, seed, capacity });
+  requireSnapshot(counters.length === 11, `it has ${counters.length} counters, expected 11`);
+  requireSnapshot(snapshot.untilMs % SLOT_MS === 0, 'it does not end on a slot boundary');
+}
+
+function refuseTime(utcMs: number, untilMs: number): never {
+  throw new WattmeshError({
+    code: 'HOUSEHOLD_TIME_PASSED',
+    message: 'the meter has gone on: it cannot be read at an instant that lies behind it',
+    remedy: 'read the meter at whole milliseconds, in order',
+    details: { utcMs, untilMs },
+  });
+}
+
+/**
+ * A home whose meter runs continuously, in slots of ten seconds: the load and PV of `createHousehold` with the same seed,
+ * to the last W x ms. Import and export are what crosses the meter at each moment, so both may grow within an hour; the
+ * battery follows realised power, never what will come. Registers count from `startMs`, rounded down to a slot; a read long
+ * after the last one lives through the time between (about 0.1 ms per hour).
+ */
+export function createHomeMeter<Attributes extends HouseholdAttributes>(
+  options: HouseholdOptions<Attributes>,
+  world: HomeMeterWorld<Attributes>,
+  startMs: number,
+): HomeMeter {
+  const hourAt = createPower(options, world);
+  const capacity = options.batteryWh * HOUR_MS;
+  const throughput = options.batteryPowerW * SLOT_MS;
+  const efficiencyBps = options.batteryEfficiencyBps ?? DEFAULT_EFFICIENCY_BPS;
+  const unbounded: BatteryLimits = { throughput, floor: 0, cap: capacity, efficiencyBps };
+  let limits = unbounded;
+  let next = unbounded;
+  /** Energy flows of the current slot, W x ms. */
+  let slot = { load: 0, pv: 0, import: 0, export: 0, taken: 0, loss: 0 };
+  const total = { load: 0, pv: 0, import: 0, export: 0, loss: 0, stored: 0 };
+  let untilMs = startMs - (startMs % SLOT_MS);
+  /** Start of the slot that `slot` describes. */
+  let slotMs = Number.NaN;
+
+  const enter = (): void => {
+    if (slotMs === untilMs) return;
+    const { load, pv } = integratePower(hourAt, untilMs, untilMs + SLOT_MS);
+    const { taken, loss, grid } = batteryFlow(load - pv, total.stored, limits, Math.ceil);
+    slot = { load, pv, import: Math.max(0, grid), export: Math.max(0, -grid), taken, loss };
+    slotMs = untilMs;
+  };
+  const leave = (): void => {
+    enter();
+    total.load += slot.load;
+    total.pv += slot.pv;
+    total.import += slot.import;
+    total.export += slot.export;
+    total.loss += slot.loss;
+    total.stored += slot.taken - slot.loss;
+    untilMs += SLOT_MS;
+    limits = next;
+  };
+  return {
+    readAt(utcMs) {
+      if (!Number.isSafeInteger(utcMs) || utcMs < untilMs) refuseTime(utcMs, untilMs);
+      while (utcMs - untilMs >= SLOT_MS) leave();
+      enter();
+      const part = utcMs - untilMs;
+      const wh = (before: number, gain: number) => Math.floor((before + (gain / SLOT_MS) * part) / HOUR_MS);
+      return {
+        utcMs,
+        gridW: Math.round((slot.import - slot.export) / SLOT_MS),
+        loadW: slot.load / SLOT_MS,
+        pvW: slot.pv / SLOT_MS,
+        batteryW: Math.round(slot.taken / SLOT_MS),
+        importWh: wh(total.import, slot.import),
+        exportWh: wh(total.export, slot.export),
+        loadWh: wh(total.load, slot.load),
+        pvWh: wh(total.pv, slot.pv),
+        storedWh: wh(total.stored, slot.taken - slot.loss),
+        lossWh: wh(total.loss, slot.loss),
+        temperatureCentiC: hourAt(Math.floor(untilMs / HOUR_MS)).temperatureCentiC,
+      };
+    },
+    bound(bounds) {
+      const inside = (wh: number) => Math.max(0, Math.min(options.batteryWh, Math.floor(wh))) * HOUR_MS;
+      next =
+        bounds === null
+          ? unbounded
+          : { ...unbounded, floor: inside(bounds.floorWh), cap: inside(bounds.capWh) };
+    },
+    snapshot: () => ({
+      version: 2,
+      seed: options.seed.toString(),
+      untilMs,
+      ...total,
+      floor: limits.floor,
+      cap: limits.cap,
+      nextFloor: next.floor,
+      nextCap: next.cap,
+    }),
+    restore(snapshot) {
+      checkMeterSnapshot(snapshot, options.seed, capacity);
+      const { load, pv, loss, stored } = snapshot;
+      Object.assign(total, { load, pv, import: snapshot.import, export: snapshot.export, loss, stored });
+      limits = { ...unbounded, floor: snapshot.floor, cap: snapshot.cap };
+      next = { ...unbounded, floor: snapshot.nextFloor, cap: snapshot.nextCap };
+      untilMs = snapshot.untilMs;
+      slotMs = Number.NaN;
+    },
+  };
+}

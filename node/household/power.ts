@@ -1,0 +1,217 @@
+import { createRng, deriveSeed } from '../util/rng.ts';
+import type { BatteryInterval, BatteryResult } from './battery.ts';
+import { LONGEST_CYCLE_HOURS } from './home/appliances.ts';
+import type { HouseholdAttributes, LoadMoment } from './home/attributes.ts';
+import { createDrafts, type Draft } from './home/drafts.ts';
+import { fillNoise } from './home/random.ts';
+import { drawResident } from './home/resident.ts';
+import { runningAt, type Thermostat } from './home/thermal.ts';
+import type { Vehicle } from './home/vehicle.ts';
+
+/**
+ * The world a house stands in. Handed in by the host, so that this adapter knows neither the forecasts nor the feeds:
+ * all functions must be pure, or a restored house would not continue as it was.
+ */
+export interface HouseholdWorld<Attributes> {
+  /** Mean load of such a home, W (forecast/load-profile). */
+  expectedLoadW(home: Attributes, moment: LoadMoment): number;
+  /** Local civil time; `weekday` 1 Monday .. 7 (forecast/calendar). */
+  localTime(utcMs: number): {
+    readonly hour: number;
+    readonly weekday: number;
+    readonly month: number;
+    readonly offsetMs: number;
+  };
+  /** Cloudless PV power, W (forecast/solar). */
+  clearSkyPvW(
+    system: HouseholdLocation & {
+      readonly utcMs: number;
+      readonly pvWp: number;
+      readonly temperatureCentiC: number;
+    },
+  ): number;
+  /** Share of it that the community's sky lets through, seeded for the community (feeds/clearness). */
+  clearnessBpsAt(utcMs: number): number;
+  temperatureAt(utcMs: number): number;
+  /** Battery control for a realised interval. */
+  battery(interval: BatteryInterval): BatteryResult;
+}
+
+export interface HouseholdLocation {
+  readonly latitudeMicroDeg: number;
+  readonly longitudeMicroDeg: number;
+  readonly tiltDeg?: number;
+  readonly azimuthDeg?: number;
+}
+
+export interface HouseholdOptions<Attributes> {
+  readonly attributes: Attributes;
+  readonly location: HouseholdLocation;
+  readonly pvWp: number;
+  readonly batteryWh: number;
+  readonly batteryPowerW: number;
+  /** Round trip, default 9 000. */
+  readonly batteryEfficiencyBps?: number;
+  /** Charged at home; absent: none. */
+  readonly vehicle?: Vehicle | undefined;
+  /** The home's own seed: equal seeds live equal lives. */
+  readonly seed: bigint;
+}
+
+const HOUR_MS = 3_600_000;
+const MINUTE_MS = 60_000;
+const BPS_ONE = 10_000;
+
+/** Load is constant within a slot, PV within a tick; both lie fixed in time. */
+export const SLOT_MS = 10_000;
+export const SLOTS_PER_HOUR = HOUR_MS / SLOT_MS;
+const SLOTS_PER_MINUTE = MINUTE_MS / SLOT_MS;
+const TICK_MS = 300_000;
+const TICKS_PER_HOUR = HOUR_MS / TICK_MS;
+
+/** Gaussian noise of single minutes and slots, relative to the hour's rest. */
+const MINUTE_SIGMA = 0.08;
+const SLOT_SIGMA = 0.03;
+const MINUTES = HOUR_MS / MINUTE_MS;
+
+/** One hour of a home; it is overwritten when another hour is asked for. Energies are W x ms, exact integers. */
+export interface HourTrace {
+  index: number;
+  temperatureCentiC: number;
+  /** By slot, integer W >= 0. */
+  readonly loadW: Float64Array;
+  /** By tick, integer W >= 0. */
+  readonly pvW: Float64Array;
+  /** From the hour's start to the start of each slot or tick; the last is the whole hour's. */
+  readonly loadWattMs: Float64Array;
+  readonly pvWattMs: Float64Array;
+}
+
+/** Adds a power to the slots that begin in `[fromMs, untilMs)`, counted from the hour's start. */
+function add(into: Float64Array, fromMs: number, untilMs: number, watts: number): void {
+  const end = Math.min(SLOTS_PER_HOUR, Math.ceil(untilMs / SLOT_MS));
+  for (let slot = Math.max(0, Math.ceil(fromMs / SLOT_MS)); slot < end; slot++) into[slot]! += watts;
+}
+
+/** Adds a device that runs for `duty` of each of its periods. */
+function addPeriodic(
+  into: Float64Array,
+  startMs: number,
+  { phaseMs, periodMs }: Thermostat,
+  { watts, duty }: { watts: number; duty: number },
+): void {
+  if (watts === 0 || duty === 0) return;
+  const first = Math.floor((startMs - phaseMs) / periodMs) * periodMs + phaseMs - startMs;
+  for (let fromMs = first; fromMs < HOUR_MS; fromMs += periodMs) {
+    add(into, fromMs, fromMs + duty * periodMs, watts);
+  }
+}
+
+/** Rounds powers to whole watts and adds up their energy. */
+function sumUp(powers: Float64Array, lengthMs: number, into: Float64Array): void {
+  let wattMs = 0;
+  for (let i = 0; i < powers.length; i++) {
+    const watts = Math.round(powers[i]!);
+    powers[i] = watts;
+    wattMs += watts * lengthMs;
+    into[i + 1] = wattMs;
+  }
+}
+
+/**
+ * The hours of a home, by index since 1970, a pure function of seed and world: fridge and standby, appliance cycles and an
+ * autocorrelated rest around the mean of such homes, heating and cooling by thermostat, a car if there is one; PV under
+ * the community's sky. For the meters alone: whoever holds this function can look ahead.
+ */
+export function createPower<Attributes extends HouseholdAttributes>(
+  options: HouseholdOptions<Attributes>,
+  world: Omit<HouseholdWorld<Attributes>, 'battery'>,
+): (index: number) => HourTrace {
+  const house = createRng(deriveSeed(options.seed, 'house'));
+  const resident = drawResident(house, options.attributes, world.expectedLoadW);
+  const drafts = createDrafts(options, world, resident);
+  /** Of the minutes, then of the slots. */
+  const noise = new Float64Array(MINUTES + SLOTS_PER_HOUR);
+  const trace: HourTrace = {
+    index: Number.NaN,
+    temperatureCentiC: 0,
+    loadW: new Float64Array(SLOTS_PER_HOUR),
+    pvW: new Float64Array(TICKS_PER_HOUR),
+    loadWattMs: new Float64Array(SLOTS_PER_HOUR + 1),
+    pvWattMs: new Float64Array(TICKS_PER_HOUR + 1),
+  };
+
+  const drawLoad = (index: number, draft: Draft): void => {
+    const startMs = index * HOUR_MS;
+    const load = trace.loadW;
+    fillNoise(noise, draft.noiseSeed);
+    const { restW } = draft;
+    for (let minute = 0, slot = 0; minute < MINUTES; minute++) {
+      const watts = resident.standbyW + restW * (1 + MINUTE_SIGMA * noise[minute]!);
+      for (let k = 0; k < SLOTS_PER_MINUTE; k++, slot++) {
+        load[slot] = watts + SLOT_SIGMA * restW * noise[MINUTES + slot]!;
+      }
+    }
+    addPeriodic(load, startMs, resident.fridge, resident.fridge);
+    for (let k = 0; k <= LONGEST_CYCLE_HOURS; k++) {
+      for (const cycle of drafts.hourAt(index - k).cycles) {
+        add(load, cycle.startMs - startMs, cycle.endMs - startMs, cycle.watts);
+      }
+    }
+    for (let slot = 0; slot < SLOTS_PER_HOUR; slot++) {
+      if (load[slot]! > resident.limitW) load[slot] = resident.limitW;
+    }
+    const { rated, thermostat } = resident;
+    addPeriodic(load, startMs, thermostat, runningAt(draft.heatingW, rated.heatingW));
+    addPeriodic(load, startMs, thermostat, runningAt(draft.coolingW, rated.coolingW));
+    if (options.vehicle) {
+      for (const session of drafts.sessionsNear(startMs)) {
+        add(load, session.startMs - startMs, session.endMs - startMs, session.watts);
+      }
+    }
+    sumUp(load, SLOT_MS, trace.loadWattMs);
+  };
+  const drawPv = (index: number, { roof, temperatureCentiC }: Draft): void => {
+    const { pvWp, location } = options;
+    for (let tick = 0; tick < TICKS_PER_HOUR; tick++) {
+      const utcMs = index * HOUR_MS + tick * TICK_MS + TICK_MS / 2;
+      const clearW = world.clearSkyPvW({ ...location, utcMs, pvWp, temperatureCentiC });
+      const pvW = clearW === 0 ? 0 : (clearW * world.clearnessBpsAt(utcMs) * roof) / BPS_ONE;
+      trace.pvW[tick] = Math.max(0, Math.min(pvWp, pvW));
+    }
+    sumUp(trace.pvW, TICK_MS, trace.pvWattMs);
+  };
+  return (index) => {
+    if (trace.index === index) return trace;
+    const draft = drafts.hourAt(index);
+    drawLoad(index, draft);
+    if (options.pvWp > 0) drawPv(index, draft);
+    trace.index = index;
+    trace.temperatureCentiC = draft.temperatureCentiC;
+    return trace;
+  };
+}
+
+/** Energy of a piecewise constant power from the start of its hour to `atMs` (0..3 600 000), W x ms. */
+function energyUntil(watts: Float64Array, sums: Float64Array, atMs: number): number {
+  const lengthMs = HOUR_MS / watts.length;
+  const i = Math.min(watts.length - 1, Math.floor(atMs / lengthMs));
+  return sums[i]! + watts[i]! * (atMs - i * lengthMs);
+}
+
+/** Exact load and PV energy of a home over `[startMs, endMs)`, W x ms. */
+export function integratePower(
+  hourAt: (index: number) => HourTrace,
+  startMs: number,
+  endMs: number,
+): { load: number; pv: number } {
+  const energy = { load: 0, pv: 0 };
+  for (let index = Math.floor(startMs / HOUR_MS); index * HOUR_MS < endMs; index++) {
+    const { loadW, loadWattMs, pvW, pvWattMs } = hourAt(index);
+    const fromMs = Math.max(0, startMs - index * HOUR_MS);
+    const untilMs = Math.min(HOUR_MS, endMs - index * HOUR_MS);
+    energy.load += energyUntil(loadW, loadWattMs, untilMs) - energyUntil(loadW, loadWattMs, fromMs);
+    energy.pv += energyUntil(pvW, pvWattMs, untilMs) - energyUntil(pvW, pvWattMs, fromMs);
+  }
+  return energy;
+}

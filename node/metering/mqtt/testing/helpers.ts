@@ -1,0 +1,116 @@
+/** Stores, gateways and brokers for tests. */
+import { createPrivateKey, createPublicKey, sign, verify } from 'node:crypto';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Signer } from '../../../protocol/signing.ts';
+import { createGateway, type Gateway, type GatewayOptions } from '../gateway.ts';
+import type { Arrival } from '../intake.ts';
+import type { MeterSource } from '../meter-source.ts';
+import type { MeterFigures } from '../publisher.ts';
+import type { Reading } from '../reading.ts';
+import { openReadingStore, type ReadingStore } from '../reading-store.ts';
+
+export const silentLog = { info() {}, warn() {} };
+export const T0 = Date.UTC(2026, 0, 1);
+
+export async function withFolder(body: (dir: string) => Promise<void>): Promise<void> {
+  const dir = await mkdtemp(join(tmpdir(), 'wattmesh-mqtt-'));
+  try {
+    await body(dir);
+  } finally {
+    await rm(dir, { recursive: true, force: true });
+  }
+}
+
+export function openStore(dir: string, meters: readonly string[] = ['m1', 'm2']): Promise<ReadingStore> {
+  return openReadingStore({
+    dir: join(dir, 'readings'),
+    meters,
+    log: silentLog,
+    nowMs: Date.now,
+    monotonicMs: () => performance.now(),
+  });
+}
+
+/** A reading whose registers grow with its sequence: 2 Wh in and 1 Wh out each, every 2 s. */
+export function readingOf(sequence: number, given: Partial<Reading> = {}): Reading {
+  return {
+    meterId: 'm1',
+    sequence,
+    atMs: T0 + 2000 * sequence,
+    importWh: 2 * sequence,
+    exportWh: sequence,
+    powerW: 100,
+    pvW: null,
+    ...given,
+  };
+}
+
+export function figuresOf(sequence: number): MeterFigures {
+  const { meterId: _, sequence: __, ...figures } = readingOf(sequence);
+  return figures;
+}
+
+export const ARRIVAL: Arrival = { receivedMs: T0, attested: false, as: 'stored', maxPowerW: null };
+
+export function sourceOf(given: Partial<MeterSource> = {}): MeterSource {
+  return {
+    meterId: 'm1',
+    map: 'wattmesh',
+    device: null,
+    meterKey: null,
+    maxPowerW: null,
+    importOffsetWh: 0,
+    exportOffsetWh: 0,
+    ...given,
+  };
+}
+
+/** Of the brokers that are processes of their own. */
+export const CHILD_SECRET = new Uint8Array(32).fill(9);
+
+/** What the registers of a process's meter show at a sequence: anybody can tell whether a stored reading is right. */
+export function registersAt(sequence: number): { importWh: number; exportWh: number } {
+  return { importWh: 3 * sequence, exportWh: Math.floor(sequence / 2) };
+}
+
+const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
+const SPKI_PREFIX = Buffer.from('302a300506032b6570032100', 'hex');
+
+export function verifyEd25519(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
+  const key = createPublicKey({ key: Buffer.concat([SPKI_PREFIX, publicKey]), format: 'der', type: 'spki' });
+  return verify(null, message, key, signature);
+}
+
+export function signerOf(seedByte: number): Signer {
+  const der = Buffer.concat([PKCS8_PREFIX, Buffer.alloc(32, seedByte)]);
+  const key = createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
+  const spki = createPublicKey(key).export({ format: 'der', type: 'spki' });
+  return {
+    publicKey: new Uint8Array(spki.subarray(spki.length - 32)),
+    sign: (message) => new Uint8Array(sign(null, message, key)),
+  };
+}
+
+export function gatewayOf(store: ReadingStore, given: Partial<GatewayOptions> = {}): Gateway {
+  return createGateway({
+    store,
+    meters: [sourceOf(), sourceOf({ meterId: 'm2' })],
+    nowMs: () => T0,
+    verify: verifyEd25519,
+    ...given,
+  });
+}
+
+/** Resolves when the condition holds; checked often, ended by the test's own limit. */
+export async function until(condition: () => boolean): Promise<void> {
+  while (!condition()) await new Promise((resolve) => setTimeout(resolve, 5));
+}
+
+/** Sequences in the store, ascending. */
+export async function sequencesOf(store: ReadingStore, meterId = 'm1'): Promise<number[]> {
+  const found: number[] = [];
+  for await (const reading of store.readings(meterId, { after: -1 })) found.push(reading.sequence);
+  return found;
+}

@@ -1,0 +1,98 @@
+/** Kills what stands between a meter and its stored readings, again and again, and counts what became of them. */
+import { REFUSED, STORED } from '../reading.ts';
+import { openStore } from './helpers.ts';
+
+export type Target = 'broker' | 'node' | 'simulator';
+
+/** A program that is killed and started again. */
+export interface Victim {
+  /** Resolves when it is up. */
+  start(): Promise<void>;
+  /** Resolves when it has ended; at once when it does not run. */
+  end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void>;
+}
+
+export interface KillOptions {
+  /** In the order of their start; without a broker the node has its own. */
+  victims: Readonly<Partial<Record<Target, Victim>>>;
+  /** Resolves when another reading has been stored. */
+  flow(): Promise<void>;
+  /** Of each victim. */
+  kills: number;
+  /** Between 0 and 1. */
+  random: () => number;
+  onKill?(target: Target, number: number): void;
+  /** Ends it early, and all of its victims. */
+  signal?: AbortSignal;
+}
+
+export interface Audit {
+  stored: number;
+  lost: number;
+  countedTwice: number;
+  refused: number;
+  /** Sent again although they were stored. */
+  duplicates: number;
+}
+
+const MOST_PAUSE_MS = 400;
+const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+
+function shuffle<T>(list: T[], random: () => number): void {
+  for (let at = list.length - 1; at > 0; at--) {
+    const other = Math.floor(random() * (at + 1));
+    [list[at], list[other]] = [list[other]!, list[at]!];
+  }
+}
+
+/** Each victim dies `kills` times, in random order and at random moments, while readings flow; then all end in order. */
+export async function runKills(options: KillOptions): Promise<void> {
+  const { kills, flow, random } = options;
+  const victims = Object.entries(options.victims) as [Target, Victim][];
+  const deaths = victims.flatMap((victim) => Array.from({ length: kills }, () => victim));
+  shuffle(deaths, random);
+  const killed: Record<Target, number> = { broker: 0, node: 0, simulator: 0 };
+  try {
+    for (const [, victim] of victims) await victim.start();
+    await flow();
+    for (const [target, victim] of deaths) {
+      await pause(MOST_PAUSE_MS * random());
+      options.signal?.throwIfAborted();
+      await victim.end('SIGKILL');
+      await victim.start();
+      await flow();
+      killed[target] += 1;
+      options.onKill?.(target, killed[target]);
+    }
+    // The simulator first: what it still has must arrive.
+    for (const [, victim] of victims.toReversed()) await victim.end('SIGTERM');
+  } catch (error) {
+    await Promise.all(victims.map(([, victim]) => victim.end('SIGKILL')));
+    throw error;
+  }
+}
+
+/** Compares the store in `dir` with the last sequence that each meter made; none may lack since the first one stored. */
+export async function auditReadings(dir: string, last: Readonly<Record<string, number>>): Promise<Audit> {
+  const store = await openStore(dir, Object.keys(last));
+  const found: Audit = { stored: 0, lost: 0, countedTwice: 0, refused: 0, duplicates: 0 };
+  for (const [meterId, made] of Object.entries(last)) {
+    let first = 1;
+    let count = 0;
+    for await (const { sequence } of store.readings(meterId, { after: -1 })) {
+      if (count === 0) first = sequence;
+      count += 1;
+    }
+    found.stored += count;
+    found.lost += made - first + 1 - count;
+  }
+  const counters = store.counters();
+  const sum = (outcomes: readonly (keyof typeof counters)[]) =>
+    outcomes.reduce((total, outcome) => total + counters[outcome], 0);
+  // Counters go to disk with the readings: more of them are readings counted twice.
+  found.countedTwice = Math.abs(sum(STORED) - found.stored);
+  found.refused = sum(REFUSED);
+  found.duplicates = counters.duplicate;
+  await store.close();
+  return found;
+}

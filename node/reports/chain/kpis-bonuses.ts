@@ -1,0 +1,66 @@
+/** What a chain's bonuses should have been: its receipts hold what the fund paid, not what the factors had promised. */
+import { promisedBonus } from '../../market/policies/bonuses.ts';
+import { stepPrices } from '../../market/tariff.ts';
+import { deliveryStartMs, readingWindow } from '../../market/windows.ts';
+import type { Genesis } from '../../protocol/types.ts';
+import { BPS_ONE, valueNanoEur } from '../../protocol/units.ts';
+import type { ChainData, Clearing, TradeReceipt } from './collect.ts';
+import { groupByStep } from './csv.ts';
+
+/** Something that a block did when it was due. */
+interface Phase {
+  clockMs: number;
+  dueMs: number;
+  perform(): void;
+}
+
+type FactorOf = (member: string) => number;
+
+/** As the market promises it (`node/market/clear.ts`): no price above the aggregator's counts. */
+function dueOf(genesis: Genesis, clearing: Clearing, trade: TradeReceipt, factorOf: FactorOf): bigint {
+  const { energyWh, priceMicroEurPerKwh, seller, buyer } = trade;
+  const { buyMicroEurPerKwh } = stepPrices(genesis, genesis.policy, clearing);
+  const extras = Number((BigInt(trade.feeNanoEur) + BigInt(trade.penaltyNanoEur)) / BigInt(energyWh));
+  const { sellerNanoEur, buyerNanoEur } = promisedBonus({
+    energyWh,
+    sellerPriceMicroEurPerKwh: Math.min(priceMicroEurPerKwh, buyMicroEurPerKwh),
+    buyerPriceMicroEurPerKwh: Math.min(priceMicroEurPerKwh + extras, buyMicroEurPerKwh),
+    sellerBonusBps: factorOf(seller),
+    buyerBonusBps: factorOf(buyer),
+  });
+  return sellerNanoEur + buyerNanoEur + valueNanoEur(energyWh, genesis.policy.tariff.sharedMicroEurPerKwh);
+}
+
+/**
+ * Bonuses that the trades of each cleared step earned, nanoEUR, under the policy of the genesis. A member's factor is that
+ * of its last settlement before the clearing; blocks perform what is due in the order of its time.
+ */
+export function bonusesDueOf(data: ChainData, genesis: Genesis): Map<number, bigint> {
+  const clocks = new Map(data.blocks.map(({ height, marketClockMs }) => [height, marketClockMs]));
+  const factors = new Map<string, number>();
+  const factorOf: FactorOf = (member) => factors.get(member) ?? BPS_ONE;
+  const due = new Map<number, bigint>();
+  const settlements = Array.from(
+    groupByStep(data.settlements),
+    ([step, lines]): Phase => ({
+      clockMs: clocks.get(lines[0]!.height)!,
+      dueMs: readingWindow(genesis, step).untilMs,
+      perform: () => lines.forEach(({ member, bonusBps }) => void factors.set(member, bonusBps)),
+    }),
+  );
+  const trades = groupByStep(data.trades.filter(({ kind }) => kind === 'P2P' || kind === 'AUCTION'));
+  const clearings = data.clearings.map((clearing): Phase => {
+    const { step } = clearing;
+    const between = trades.get(step) ?? [];
+    const dueMs = deliveryStartMs(genesis, step);
+    const perform = () => {
+      const sum = between.reduce((total, trade) => total + dueOf(genesis, clearing, trade, factorOf), 0n);
+      due.set(step, sum);
+    };
+    return { clockMs: between[0]?.marketTimeMs ?? dueMs, dueMs, perform };
+  });
+  // Of two that are due at the same time, the settlement comes first.
+  const phases = [...settlements, ...clearings].sort((a, b) => a.clockMs - b.clockMs || a.dueMs - b.dueMs);
+  for (const { perform } of phases) perform();
+  return due;
+}

@@ -1,0 +1,104 @@
+/** Proofs of a finished chain, checked with nothing but their own text, whole and damaged. */
+
+import type { Check } from '../../../testnet/checks/verify.ts';
+import type { AuditOutcome } from '../../analytics/kpi/quality-kpis.ts';
+import { FLOOR_TARGET, isBelowTarget } from '../../consensus/target.ts';
+import { loadVerifier } from '../../crypto/ed25519.ts';
+import { installHasher } from '../../crypto/hasher.ts';
+import { checkProofText, type ProofRules, proofBytes } from '../../protocol/proof-check.ts';
+import { type ProofFile, proofFileFromText } from '../../protocol/proof-file.ts';
+import type { RpcCall } from '../../rpc/client-pool.ts';
+import { proofTextOf } from '../../rpc/proof-text.ts';
+import type { ParamsInput } from '../../rpc/schema/methods.ts';
+import { assert } from '../../util/errors.ts';
+import type { ChainData } from './collect.ts';
+
+/** Characters that are changed in each proof, one at a time, evenly spread. */
+const CHANGES = 32;
+const NODE_BYTES = 32;
+/** Checks that are timed: nodes that mine beside it interrupt one or the other. */
+const TIMED = 9;
+
+/** What the proofs of a chain came to: how many there are, and how many of them hold. */
+export type ProofAudit = AuditOutcome & { readonly proofs: number; readonly sound: number };
+
+/** The text with another character at `at`: the next hex digit, where it is one. */
+function changedAt(text: string, at: number): string {
+  const digit = Number.parseInt(text[at]!, 16);
+  const other = Number.isNaN(digit) ? '?' : ((digit + 1) % 16).toString(16);
+  return text.slice(0, at) + other + text.slice(at + 1);
+}
+
+/** All that is no header: the proofs, the keys of the authors with their branches, and the root that they lead to. */
+function bytesBeyondHeaders({ proofs, miners, genesisRoot }: ProofFile): number {
+  const keys = miners.map(({ encoded, branch }) => encoded.length + NODE_BYTES * branch.length);
+  return [...proofs.map(proofBytes), ...keys].reduce((sum, bytes) => sum + bytes, genesisRoot.length);
+}
+
+/** The median over some checks, ms. */
+function checkMsOf(text: string, rules: ProofRules, nowMs: () => number): number {
+  const times = Array.from({ length: TIMED }, () => {
+    const startedMs = nowMs();
+    checkProofText(text, rules);
+    return nowMs() - startedMs;
+  });
+  return times.sort((a, b) => a - b)[(TIMED - 1) / 2]!;
+}
+
+/** `nowMs` null: time is not real there, and the check is not timed. */
+function auditProofText(text: string, rules: ProofRules, nowMs: (() => number) | null): ProofAudit {
+  const { ok } = checkProofText(text, rules);
+  const checkMs = nowMs === null ? null : checkMsOf(text, rules, nowMs);
+  const places = Array.from({ length: CHANGES }, (_, i) => Math.floor(((i + 0.5) * text.length) / CHANGES));
+  const detected = places.filter((at) => !checkProofText(changedAt(text, at), rules).ok).length;
+  const file = proofFileFromText(text);
+  assert(!('ok' in file), 'the text was made from a file of proofs');
+  const outcome = { planted: CHANGES, detected, proofBytes: bytesBeyondHeaders(file), checkMs };
+  return { proofs: 1, sound: ok ? 1 : 0, ...outcome };
+}
+
+/**
+ * Asks for proofs of the newest trade and of a member's balance, and checks them as `wattmesh proof verify` does. Null: the
+ * chain has neither.
+ */
+export async function auditProofs(
+  call: RpcCall,
+  { trades, prosumers }: Pick<ChainData, 'trades' | 'prosumers'>,
+  nowMs: (() => number) | null,
+): Promise<ProofAudit | null> {
+  await installHasher();
+  const rules: ProofRules = {
+    verifier: loadVerifier().verifier,
+    hasWork: ({ body }, id) => body.target <= FLOOR_TARGET && isBelowTarget(id, body.target),
+  };
+  const [trade, member] = [trades.at(-1), prosumers[0]];
+  const asked: ParamsInput<'chain_getProof'>[] = [
+    ...(trade === undefined ? [] : [{ tradeId: trade.id }]),
+    ...(member === undefined ? [] : [{ balance: { account: member.id } }]),
+  ];
+  const audits: ProofAudit[] = [];
+  for (const subject of asked) {
+    audits.push(auditProofText(proofTextOf([await call('chain_getProof', subject)]), rules, nowMs));
+  }
+  if (audits.length === 0) return null;
+  const sum = (of: (audit: ProofAudit) => number) => audits.reduce((total, audit) => total + of(audit), 0);
+  return {
+    proofs: audits.length,
+    sound: sum(({ sound }) => sound),
+    planted: sum(({ planted }) => planted),
+    detected: sum(({ detected }) => detected),
+    proofBytes: Math.max(...audits.map((audit) => audit.proofBytes)),
+    checkMs: nowMs === null ? null : Math.max(...audits.map(({ checkMs }) => checkMs!)),
+  };
+}
+
+export function proofCheck(audit: ProofAudit | null): Check {
+  const name = 'proofs hold without a node, changed ones do not';
+  if (audit === null) return { name, ok: false, detail: 'the chain shows nothing to prove' };
+  const { proofs, sound, planted, detected } = audit;
+  return {
+    name,
+    ok: sound === proofs && detected === planted,
+    detail: `${sound} of ${proofs} sound; ${detected} of ${planted} changes found`,
+  };
+}

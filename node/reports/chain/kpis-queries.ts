@@ -1,0 +1,57 @@
+/** What the KPIs of a chain need beyond its blocks, asked of a node that holds it. */
+import type { KpiReferences } from '../../analytics/kpi/kpi-table.ts';
+import type { PricePair } from '../../analytics/kpi/quality-kpis.ts';
+import type { RpcCall } from '../../rpc/client-pool.ts';
+import type { Result } from '../../rpc/schema/methods.ts';
+import { WattmeshError } from '../../util/errors.ts';
+
+const DAY_MS = 24 * 3_600_000;
+
+/** What was predicted for every settled step one step before, beside what it came to. */
+async function askPriceForecasts(
+  call: RpcCall,
+  { steps, stepMs }: { steps: number; stepMs: number },
+): Promise<PricePair[]> {
+  const perDay = DAY_MS / stepMs;
+  const paid = new Map<number, number>();
+  const predicted = new Map<number, number>();
+  for (let toStep: number | null = steps - 1; toStep !== null; ) {
+    const page: Result<'price_getHistory'> = await call('price_getHistory', { toStep, limit: 500 });
+    for (const { step, priceMicroEurPerKwh, predictedMicroEurPerKwh } of page.items) {
+      if (priceMicroEurPerKwh !== null) paid.set(step, priceMicroEurPerKwh);
+      if (predictedMicroEurPerKwh !== null) predicted.set(step, predictedMicroEurPerKwh);
+    }
+    toStep = page.nextToStep;
+  }
+  return Array.from(paid).flatMap(([step, realisedMicroEurPerKwh]) => {
+    const forecastMicroEurPerKwh = predicted.get(step);
+    if (forecastMicroEurPerKwh === undefined) return [];
+    const naiveMicroEurPerKwh = paid.get(step - perDay) ?? null;
+    return { realisedMicroEurPerKwh, forecastMicroEurPerKwh, naiveMicroEurPerKwh, quantiles: [] };
+  });
+}
+
+/**
+ * What the community paid, beside what it would have paid had the same orders, contracts and readings met no policy; nothing
+ * where the chain is too long for a node to replay.
+ */
+async function askRegulation(call: RpcCall, steps: number): Promise<Pick<KpiReferences, 'regulation'>> {
+  const asked = { change: { objective: 'none' }, toStep: steps - 1 } as const;
+  const answer = await call('regulator_simulatePolicy', asked).catch((error: unknown) => {
+    if (error instanceof WattmeshError && error.code === 'POLICY_REPLAY_TOO_LARGE') return null;
+    throw error;
+  });
+  const cost = answer?.kpis.find(({ key }) => key === 'communityCostNanoEur');
+  if (cost == null || cost.actual === null || cost.simulated === null) return {};
+  const [withPolicyNanoEur, withoutPolicyNanoEur] = [-BigInt(cost.actual), -BigInt(cost.simulated)];
+  return { regulation: { withPolicyNanoEur, withoutPolicyNanoEur } };
+}
+
+/** `stepMs` is the length of a step in the calendar. */
+export async function askReferences(
+  call: RpcCall,
+  range: { steps: number; stepMs: number },
+): Promise<Pick<KpiReferences, 'priceForecasts' | 'regulation'>> {
+  const priceForecasts = await askPriceForecasts(call, range);
+  return { priceForecasts, ...(await askRegulation(call, range.steps)) };
+}

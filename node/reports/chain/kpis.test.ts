@@ -1,0 +1,112 @@
+/** What a finished chain lets one say of its market: the bonuses due, its proofs, and why a figure is missing. */
+import { beforeAll, describe, expect, it } from 'vitest';
+import { simulateCommunity } from '../../cli/commands/simulate/run-actions.ts';
+import { createTestGenesis } from '../../market/testing/helpers.ts';
+import { deliveryStartMs, readingWindow } from '../../market/windows.ts';
+import type { ChainData } from './collect.ts';
+import type { FlowsOf } from './csv.ts';
+import { kpisCsv, runKpis } from './kpis.ts';
+import { bonusesDueOf } from './kpis-bonuses.ts';
+import { type ProofAudit, proofCheck } from './kpis-proofs.ts';
+
+const STEPS = 6;
+const LIMIT_MS = 120_000;
+
+/** `kpis.csv` by key. */
+let rows: Map<string, { value: string; note: string }>;
+beforeAll(async () => {
+  const given = { preset: 'demo', steps: STEPS, seed: '42' };
+  const { files } = await simulateCommunity(given, new AbortController().signal);
+  const lines = files['kpis.csv']!.trimEnd().split('\n');
+  rows = new Map(
+    lines.map((line) => {
+      const [key = '', value = '', , ...note] = line.split(',');
+      return [key, { value, note: note.join(',') }];
+    }),
+  );
+}, LIMIT_MS);
+
+describe('the figures of a simulated chain', () => {
+  it('find the bonuses due that a fund with money has paid, to the last nanoEUR', () => {
+    expect(Number(rows.get('fundOutNanoEur')!.value)).toBeGreaterThan(0);
+    expect(rows.get('bonusCoverageShare')!.value).toBe('1');
+  });
+
+  it('price the regulator by a replay: factors move money inside the community alone', () => {
+    expect(rows.get('priceOfRegulationNanoEur')!.value).toBe('0');
+  });
+
+  it('prove something of it in less than 2 KB, and find every change', () => {
+    expect(rows.get('tamperDetectionShare')!.value).toBe('1');
+    expect(Number(rows.get('proofBytes')!.value)).toBeGreaterThan(500);
+    expect(Number(rows.get('proofBytes')!.value)).toBeLessThanOrEqual(2048);
+  });
+
+  it('say why a value is missing, and only then', () => {
+    for (const [key, { value, note }] of rows) {
+      if (key !== 'kpi') expect([key, value === '']).toEqual([key, note !== '']);
+    }
+    expect(rows.get('manipulationGainRatio')!.note).toContain('wattmesh simulate manipulation');
+  });
+});
+
+describe('what lies behind the meters', () => {
+  const line = { step: 0, height: 1, importWh: 500, exportWh: 0, boughtWh: 500, soldWh: 0, bonusBps: 10_000 };
+  const data = {
+    blocks: [{ height: 1, marketClockMs: 0 }],
+    settlements: ['p-0000', 'p-0001'].map((member) => ({ ...line, member })),
+    clearings: [{ step: 0, wholesaleMicroEurPerKwh: 110_000 }],
+    trades: [],
+    orders: [],
+  } as unknown as ChainData;
+  const flows = { loadWh: 700, pvWh: 100, storedWh: 40, chargedWh: -90 };
+  const measured = (flowsOf: FlowsOf) =>
+    runKpis(data, { genesis: createTestGenesis({ members: 2, miners: 1 }), flowsOf });
+
+  it('is measured where every home told it, the battery as the home says and not as the meter leaves', () => {
+    const { kpis } = measured(() => flows);
+    expect(kpis).toMatchObject({ loadWh: 1400n, pvWh: 200n, dischargedWh: 180n, storedWh: 80n });
+  });
+
+  it('is empty with a reason where one home did not', () => {
+    const run = measured((member) => (member === 'p-0000' ? flows : null));
+    expect(run.kpis).toMatchObject({ importWh: 1000n, loadWh: null, dischargedWh: null, storedWh: null });
+    expect(kpisCsv(run)).toMatch(/^loadWh,,Wh,"behind-the-meter data is missing/m);
+  });
+});
+
+describe('bonuses due', () => {
+  const genesis = createTestGenesis({ members: 2, miners: 1 });
+  const step = 3;
+  const clockMs = deliveryStartMs(genesis, step);
+
+  /** Step 0 gave member 0 a factor of 1.02 at `settledMs`; then it sold 1000 Wh at 100 000 in step 3. */
+  function chain(settledMs: number): ChainData {
+    const line = { step: 0, height: 7, member: 'p-0000', bonusBps: 10_200 };
+    const trade = { step, kind: 'AUCTION', seller: 'p-0000', buyer: 'p-0001', marketTimeMs: clockMs };
+    const terms = { energyWh: 1000, priceMicroEurPerKwh: 100_000, feeNanoEur: '0', penaltyNanoEur: '0' };
+    return {
+      blocks: [{ height: 7, marketClockMs: settledMs }],
+      settlements: [line],
+      clearings: [{ step, wholesaleMicroEurPerKwh: 110_000 }],
+      trades: [{ ...trade, ...terms }],
+    } as unknown as ChainData;
+  }
+
+  it('follow from the factors at the clearing, not from later ones', () => {
+    expect(readingWindow(genesis, 0).untilMs).toBeLessThanOrEqual(clockMs);
+    expect(bonusesDueOf(chain(clockMs), genesis)).toEqual(new Map([[step, 2_000_000n]]));
+    expect(bonusesDueOf(chain(clockMs + 1), genesis)).toEqual(new Map([[step, 0n]]));
+  });
+});
+
+describe('the check of the proofs', () => {
+  const audit: ProofAudit = { proofs: 2, sound: 2, planted: 64, detected: 64, proofBytes: 900, checkMs: 3 };
+
+  it('holds when all are sound and all changes are found', () => {
+    expect(proofCheck(audit).ok).toBe(true);
+    expect(proofCheck({ ...audit, sound: 1 }).ok).toBe(false);
+    expect(proofCheck({ ...audit, detected: 63 }).ok).toBe(false);
+    expect(proofCheck(null).ok).toBe(false);
+  });
+});

@@ -1,0 +1,199 @@
+/** The HTML report: one offline file with a summary, figures and metrics. Figures also display without script. */
+
+import { createHash } from 'node:crypto';
+import { whyEmpty } from '../../analytics/kpi/empty-kpis.ts';
+import { KPI_CATALOGUE, KPI_KEYS } from '../../analytics/kpi/kpi-table.ts';
+import type { Table } from '../../charts/spec.ts';
+import { chartTable, escapeText, numberText } from '../../charts/text.ts';
+import { kwhText, moneyText } from '../../cli/output.ts';
+import { compareFigures } from '../../studies/compare/figures.ts';
+import {
+  type CompareDocument,
+  emptyNotes,
+  readable,
+  type SchemeTable,
+  summaryText,
+} from '../../studies/compare/table.ts';
+import type { FigureData } from './data.ts';
+import { type Figure, notebookFigures } from './figures.ts';
+import type { KpiRow, ReportInput } from './read.ts';
+
+const STYLE = `body{font:16px/1.5 sans-serif;max-width:60rem;margin:2rem auto;padding:0 1rem;color:#222;overflow-wrap:break-word}
+figure{margin:2rem 0}figcaption{color:#555;font-size:.9rem}svg{max-width:100%;height:auto}
+table{border-collapse:collapse;font-size:.85rem}td,th{border:1px solid #ccc;padding:.2rem .5rem;text-align:right}
+td:first-child,th:first-child{text-align:left}.wide,.plot{overflow-x:auto}
+@media screen{.plot+svg{display:none}}@media print{.plot{display:none}}`;
+
+const eur = (nanoEur: number | bigint): string => `${moneyText(String(Math.round(Number(nanoEur))))} EUR`;
+const kwh = (wh: number): string => `${kwhText(wh)} kWh`;
+const percent = (part: number, whole: number): string =>
+  whole === 0 ? 'none' : `${((100 * part) / whole).toFixed(1)} %`;
+
+const HOMES_UNKNOWN =
+  'Load, PV and battery figures are unavailable: behind-the-meter data is not on the chain. Use wattmesh simulate run to include them.';
+
+/** Summary derived from the figure data. */
+function energySentences({ steps, members, blocks, areBlocksRaced }: FigureData): string[] {
+  const sum = (of: (step: FigureData['steps'][number]) => number) =>
+    steps.reduce((total, step) => total + of(step), 0);
+  const localWh = sum(({ localWh: wh }) => wh);
+  const gridWh = sum(({ gridBoughtWh }) => gridBoughtWh);
+  const soldWh = sum(({ gridSoldWh }) => gridSoldWh);
+  const value = sum(({ localValueNanoEur }) => localValueNanoEur);
+  const balances = members.map(({ balanceNanoEur }) => balanceNanoEur).sort((a, b) => a - b);
+  const total = balances.reduce((all, balance) => all + balance, 0);
+  const never = members.filter(({ localBoughtWh }) => localBoughtWh === 0).length;
+  const price = localWh === 0 ? '' : ` at ${(value / localWh / 1e6).toFixed(4)} EUR/kWh on average`;
+  const miners = new Set(blocks.map(({ winner }) => winner)).size;
+  const mined =
+    blocks.length === 0 || areBlocksRaced
+      ? []
+      : [`The settlement blocks of the ${blocks.length} steps were mined by ${miners} miners.`];
+  const isHomeKnown = steps.some(({ loadMeanWh }) => loadMeanWh !== null);
+  return [
+    `${members.length} members traded ${kwh(localWh)} with each other${price}, bought ${kwh(gridWh)} from the grid and sold ${kwh(soldWh)} to it.`,
+    `${percent(localWh, localWh + gridWh)} of purchased energy came from members; ${percent(localWh, localWh + soldWh)} of sold energy went to members.`,
+    `Member balances total ${eur(total)} and range from ${eur(balances[0] ?? 0)} to ${eur(balances.at(-1) ?? 0)}; ${never} members made no local purchases.`,
+    ...mined,
+    ...(isHomeKnown ? [] : [HOMES_UNKNOWN]),
+  ];
+}
+
+function runSentences(input: ReportInput): string[] {
+  if (input.kind === 'run') {
+    const { preset, seed, steps, ok, checks, blocks, blocksMined, blocksStale, meanBlockMs } = input.summary;
+    const failed = checks.filter((check) => !check.ok).map(({ name }) => name);
+    const spacing = meanBlockMs === null ? '' : `, one every ${(meanBlockMs / 1000).toFixed(2)} s`;
+    return [
+      `Preset ${preset}, seed ${seed}, ${steps} steps: ${ok ? `all ${checks.length} checks passed` : `failed: ${failed.join(', ')}`}.`,
+      `The chain has ${blocks} blocks${spacing}; ${blocksStale} of ${blocksMined} mined blocks became stale.`,
+    ];
+  }
+  if (input.kind === 'compare') return compareSentences(input.document);
+  const { summary } = input;
+  const { kpis, trades } = summary;
+  const again =
+    summary.replayedBlocks === 0 ? '' : `; replaying ${summary.replayedBlocks} blocks gave the same result`;
+  return [
+    `Preset ${summary.preset}, seed ${summary.seed}, ${summary.steps} steps: rule ${summary.rule}, policy ${summary.policy}, pricing ${summary.pricing}, forecast ${summary.forecast}, orders ${summary.sizing}; single node, without mining or networking.`,
+    `The community paid ${eur(Number(kpis.communityCostNanoEur))}, including its fund; the grid-only cost is ${eur(Number(kpis.gridOnlyCostNanoEur))}.`,
+    `${summary.membersNotWorse} of ${summary.members} members paid no more than their grid-only cost.`,
+    `${trades.goodForBoth} of ${trades.trades} trades between members were at least as good as the tariff for both sides.`,
+    `The state root after ${summary.blocks} blocks is ${summary.stateRoot}${again}.`,
+  ];
+}
+
+function measureOf({ measures }: SchemeTable, key: string) {
+  return measures.find((measure) => measure.key === key)!;
+}
+
+function schemeSentence(scheme: SchemeTable, { seeds, members }: CompareDocument): string {
+  const text = (key: string) => {
+    const { summary, unit } = measureOf(scheme, key);
+    return `${summaryText(summary, unit)} ${readable(unit).unit}`;
+  };
+  const worse = scheme.worseOff.length;
+  const reasons = (['forecast', 'penalties', 'prices'] as const)
+    .map((reason) => ({ reason, count: scheme.worseOff.filter((row) => row.reason === reason).length }))
+    .filter(({ count }) => count > 0)
+    .map(({ reason, count }) => `${count} due to ${reason}`);
+  const losers =
+    scheme.kind !== 'rule'
+      ? ''
+      : ` ${worse} of ${seeds.length * members} members paid more than their grid-only cost${reasons.length === 0 ? '' : ` (${reasons.join(', ')})`}.`;
+  return `${scheme.name}: the community saved ${text('communitySavingsNanoEur')} relative to the grid-only baseline (including the fund); costs exceeded the baseline in ${scheme.seedsDearerThanGrid} of ${seeds.length} communities.${losers}`;
+}
+
+function compareSentences(document: CompareDocument): string[] {
+  const { preset, seeds, steps, members, schemes, forecast, sizing, pricing } = document;
+  return [
+    `Preset ${preset}: ${schemes.length} schemes on ${seeds.length} communities of ${members} members over ${steps} steps; forecasts ${forecast}, orders ${sizing}, pricing ${pricing}, no grant to the fund. Intervals are 95 % confidence intervals of the mean.`,
+    ...schemes.map((scheme) => schemeSentence(scheme, document)),
+  ];
+}
+
+function compareTable(document: CompareDocument): string {
+  const { schemes } = document;
+  const columns = ['metric', ...schemes.map(({ name }) => name)];
+  const rows = schemes[0]!.measures.map(({ key, unit }) => [
+    `${key} (${readable(unit).unit})`,
+    ...schemes.map((scheme) => summaryText(measureOf(scheme, key).summary, unit)),
+  ]);
+  const notes = emptyNotes(document).map((note) => `<li>${escapeText(note)}</li>`);
+  return `<h2>All metrics</h2>${tableHtml({ columns, rows })}<p>Not available for some schemes:</p><ul>${notes.join('\n')}</ul>`;
+}
+
+function checksTable(input: ReportInput): string {
+  if (input.kind !== 'run') return '';
+  const rows = input.summary.checks.map(({ name, ok, detail }) => [name, ok ? 'ok' : 'failed', detail]);
+  return `<h2>Checks</h2>${tableHtml({ columns: ['check', 'result', 'detail'], rows })}`;
+}
+
+function kpiRows(input: ReportInput): KpiRow[] {
+  if (input.kind === 'compare') return [];
+  if (input.kind === 'run') return input.kpis;
+  const { kpis } = input.summary;
+  return KPI_KEYS.map((kpi) => ({ kpi, value: String(kpis[kpi] ?? ''), unit: KPI_CATALOGUE[kpi].unit }));
+}
+
+function kpisTable(input: ReportInput): string {
+  const kpis = kpiRows(input);
+  if (kpis.length === 0) return '';
+  const rows = kpis.map(({ kpi, value, unit }) => {
+    const { unit: shown, divisor } = readable(unit);
+    const text = value === '' ? whyEmpty(kpi) : numberText(Number(value) / divisor);
+    return [`${kpi} (${shown})`, text];
+  });
+  return `<h2>All metrics</h2>${tableHtml({ columns: ['metric', 'value'], rows })}`;
+}
+
+function tableHtml({ columns, rows }: Table): string {
+  const line = (tag: string, cells: readonly string[]) =>
+    `<tr>${cells.map((cell) => `<${tag}>${escapeText(cell)}</${tag}>`).join('')}</tr>`;
+  const lines = [line('th', columns), ...rows.map((row) => line('td', row))];
+  return `<div class="wide" tabindex="0"><table>${lines.join('\n')}</table></div>`;
+}
+
+function figureHtml({ title, caption, chart, svg }: Figure): string {
+  const table = tableHtml(chartTable(chart));
+  const inline = svg.replace(/ xmlns(:xlink)?="[^"]*"/g, '');
+  const plot = `<div data-chart="${escapeText(JSON.stringify({ title, chart }))}">${inline}</div>
+<details><summary>Show as a table</summary>${table}</details>`;
+  return `<figure>\n${chart.kind === 'table' ? table : plot}
+<figcaption>${escapeText(title)}. ${escapeText(caption)}</figcaption>\n</figure>`;
+}
+
+const paragraphs = (texts: string[]): string => texts.map((text) => `<p>${escapeText(text)}</p>`).join('\n');
+
+/** `viewer` is the bundled script that adds tooltips and zoom; the page's CSP allows no other. */
+export function reportPage(input: ReportInput, viewer: string): string {
+  const hash = createHash('sha256').update(viewer).digest('base64');
+  const { figures } = input;
+  const isComparison = input.kind === 'compare';
+  const compared = isComparison ? compareFigures(input.document) : [];
+  const sentences = [...runSentences(input), ...(isComparison ? [] : energySentences(figures))];
+  const heading = isComparison ? `Comparison: ${input.document.preset}` : `Run: ${figures.title}`;
+  return `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-${hash}'">
+<title>${escapeText(heading)}</title>
+<style>${STYLE}</style>
+</head>
+<body>
+<h1>${escapeText(heading)}</h1>
+${paragraphs(sentences)}
+${compared.map(figureHtml).join('\n')}
+<h2>${isComparison ? `Sample run: ${escapeText(figures.title)}` : 'Figures'}</h2>
+${isComparison ? paragraphs(energySentences(figures)) : ''}
+${notebookFigures(figures).map(figureHtml).join('\n')}
+${isComparison ? compareTable(input.document) : checksTable(input)}
+${kpisTable(input)}
+<!-- Includes Apache ECharts (Apache-2.0, The Apache Software Foundation), ZRender (BSD-3-Clause, Baidu Inc.) and @date-fns/tz (MIT). -->
+<script>${viewer}</script>
+</body>
+</html>
+`;
+}

@@ -1,0 +1,82 @@
+/** Reads what a finished testnet run, simulate run or simulate compare has written. */
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import type { MarketOnlySummary } from '../../cli/commands/simulate/market-only-actions.ts';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../files/read-file.ts';
+import type { CompareDocument } from '../../studies/compare/table.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import { chainFigures, parseCsv } from './chain.ts';
+import { damaged, type FigureData } from './data.ts';
+
+/** What a testnet's summary.json says, as far as the report tells it. */
+export interface RunSummary {
+  ok: boolean;
+  preset: string;
+  seed: string;
+  steps: number;
+  checks: { name: string; ok: boolean; detail: string }[];
+  tiers: Record<string, { trades: number; energyWh: number; valueNanoEur: string; feesNanoEur: string }>;
+  blocks: number;
+  blocksMined: number;
+  blocksStale: number;
+  meanBlockMs: number | null;
+}
+
+/** A line of kpis.csv; an empty value: undefined for the run, or not known to it. */
+export type KpiRow = Record<'kpi' | 'value' | 'unit', string>;
+
+export type ReportInput =
+  | { kind: 'run'; summary: RunSummary; figures: FigureData; kpis: KpiRow[] }
+  | { kind: 'market-only'; summary: MarketOnlySummary; figures: FigureData }
+  | { kind: 'compare'; document: CompareDocument; figures: FigureData };
+
+function readText(folder: string, name: string): string {
+  const path = join(folder, name);
+  try {
+    return readTextFile(path, MAX_BYTES.records);
+  } catch (cause) {
+    rethrowTooLarge(cause, 'REPORT_INPUT');
+    throw new WattmeshError({
+      code: 'REPORT_NOT_FOUND',
+      message: `cannot read ${path}: ${(cause as Error).message}`,
+      remedy: 'pass the output folder of testnet run, simulate run or simulate compare',
+      details: { path },
+      cause,
+    });
+  }
+}
+
+function readJson<T>(folder: string, name: string): T {
+  const text = readText(folder, name);
+  try {
+    return JSON.parse(text) as T;
+  } catch (cause) {
+    throw damaged(join(folder, name), (cause as Error).message, cause);
+  }
+}
+
+/** A run whose chain nobody showed whole has none. */
+function readKpis(folder: string): KpiRow[] {
+  const path = join(folder, 'kpis.csv');
+  if (!existsSync(path)) return [];
+  return parseCsv({ path, text: readText(folder, 'kpis.csv') }, ['kpi', 'value', 'unit']) as KpiRow[];
+}
+
+/** Throws REPORT_NOT_FOUND, REPORT_INPUT. */
+export function readReportInput(path: string): ReportInput {
+  const folder = resolve(path);
+  if (existsSync(join(folder, 'compare.json'))) {
+    const document = readJson<CompareDocument>(folder, 'compare.json');
+    return { kind: 'compare', document, figures: readJson(folder, 'figures.json') };
+  }
+  const summary = readJson<RunSummary | MarketOnlySummary>(folder, 'summary.json');
+  if ('kind' in summary) return { kind: 'market-only', summary, figures: readJson(folder, 'figures.json') };
+  if (!Array.isArray(summary.checks))
+    throw damaged(join(folder, 'summary.json'), 'expected a run summary with a checks list');
+  const figures = chainFigures({
+    title: `${summary.preset}, seed ${summary.seed}`,
+    prosumers: { path: join(folder, 'prosumer_stats.csv'), text: readText(folder, 'prosumer_stats.csv') },
+    blocks: { path: join(folder, 'blockchain_stats.csv'), text: readText(folder, 'blockchain_stats.csv') },
+  });
+  return { kind: 'run', summary, figures, kpis: readKpis(folder) };
+}

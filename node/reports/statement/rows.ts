@@ -1,0 +1,121 @@
+/** A statement as people read it: which rows it has and what stands in them. */
+
+import { kwhText, moneyText, priceText, timeText } from '../../cli/output.ts';
+import type { Result } from '../../rpc/schema/methods.ts';
+
+export type Statement = Result<'prosumer_getStatement'>;
+export type Line = Statement['lines'][number];
+export type Parts = NonNullable<Line['tariff']>;
+
+const KIND_TEXTS: Readonly<Record<Line['kind'], string>> = {
+  'contract-purchase': 'bought by contract',
+  'contract-sale': 'sold by contract',
+  'auction-purchase': 'bought in the auction',
+  'auction-sale': 'sold in the auction',
+  'aggregator-purchase': 'bought from the aggregator',
+  'aggregator-sale': 'sold to the aggregator',
+  correction: 'correction of a substitution',
+  'network-fee-share': 'share of network fees',
+  deposit: 'sealed order not revealed',
+};
+
+const PART_TEXTS: Readonly<Record<keyof Parts, string>> = {
+  energyNanoEur: 'energy',
+  networkNanoEur: 'network charge',
+  leviesNanoEur: 'levies',
+  vatNanoEur: 'VAT',
+  roundingNanoEur: 'rounding',
+  surchargeNanoEur: 'surcharge',
+};
+
+/** `2025-08-15 09:00` in UTC. */
+export const minuteText = (utcMs: number): string => timeText(utcMs).slice(0, 16);
+
+export const kindText = (kind: Line['kind']): string => KIND_TEXTS[kind];
+
+export const SIMULATED_TEXT = 'Simulated home: this statement includes energy that no meter measured.';
+
+/** Where the energy of a settled step comes from. */
+export function sourceText({ substituted, simulated }: Statement['readings'][number]): string {
+  if (substituted) return 'substituted';
+  return simulated ? 'simulated' : 'metered';
+}
+
+/** Name and amount of each part that is not zero, in nanoEUR. */
+export function partsOf(parts: Parts): [string, string][] {
+  return Object.entries(PART_TEXTS).flatMap(([part, name]): [string, string][] => {
+    const amount = parts[part as keyof Parts];
+    return amount === '0' ? [] : [[name, amount]];
+  });
+}
+
+/** What a reader should know of a line besides its amounts. */
+export function notesOf(line: Line): string {
+  const notes = [
+    line.substituted ? 'without a reading' : '',
+    line.corrected && line.kind !== 'correction' ? 'reading corrects earlier steps' : '',
+    line.final ? '' : 'not final yet',
+  ];
+  return notes.filter((note) => note !== '').join(', ');
+}
+
+/** The lines in print: shares of the network fees of one block and step are summed. */
+export function printedLines(lines: readonly Line[]): { line: Line; count: number }[] {
+  const printed: { line: Line; count: number }[] = [];
+  const plus = (a: string, b: string) => (BigInt(a) + BigInt(b)).toString();
+  for (const line of lines) {
+    const { kind, step, blockHash } = line;
+    const held =
+      kind === 'network-fee-share' &&
+      printed.find(
+        (row) => row.line.kind === kind && row.line.step === step && row.line.blockHash === blockHash,
+      );
+    if (!held) {
+      printed.push({ line, count: 1 });
+      continue;
+    }
+    held.count++;
+    held.line = {
+      ...held.line,
+      valueNanoEur: plus(held.line.valueNanoEur, line.valueNanoEur),
+      amountNanoEur: plus(held.line.amountNanoEur, line.amountNanoEur),
+    };
+  }
+  return printed;
+}
+
+/** Cells of a printed line: what, with whom, energy, price, value, fee, bonus, penalty, amount. */
+export function cellsOf({ line, count }: { line: Line; count: number }): string[] {
+  const amount = (nanoEur: string) => (nanoEur === '0' ? '-' : moneyText(nanoEur));
+  return [
+    count === 1 ? kindText(line.kind) : `${kindText(line.kind)} (${count} trades)`,
+    line.counterparty,
+    line.energyWh === 0 ? '-' : kwhText(line.energyWh),
+    priceText(line.priceMicroEurPerKwh),
+    amount(line.valueNanoEur),
+    amount(line.feeNanoEur),
+    amount(line.bonusNanoEur),
+    amount(line.penaltyNanoEur),
+    moneyText(line.amountNanoEur),
+  ];
+}
+
+/** The sums that a statement begins and ends with, as name and text. */
+export function balanceFields(statement: Statement): [string, string][] {
+  const eur = (nanoEur: string) => `${moneyText(nanoEur)} EUR`;
+  const { totals, laterNanoEur, residualNanoEur } = statement;
+  return [
+    ['opening balance', eur(statement.openingNanoEur)],
+    ...totals.kinds.map(({ kind, lines, energyWh, amountNanoEur }): [string, string] => [
+      kindText(kind),
+      `${eur(amountNanoEur)} (${lines} ${lines === 1 ? 'line' : 'lines'}${energyWh === 0 ? '' : `, ${kwhText(energyWh)} kWh`})`,
+    ]),
+    ['sum of the lines', eur(totals.amountNanoEur)],
+    ['closing balance', eur(statement.closingNanoEur)],
+    ['residual', `${residualNanoEur} nanoEUR`],
+    ...(laterNanoEur === '0'
+      ? []
+      : ([['posted for later steps', eur(laterNanoEur)]] satisfies [string, string][])),
+    [`on the account at block ${statement.asOf.height}`, eur(statement.balanceNanoEur)],
+  ];
+}

@@ -1,0 +1,127 @@
+/** A statement as text and as comma-separated values. */
+
+import { fieldLines, kwhText, moneyText, tableLines } from '../../cli/output.ts';
+import { csvText } from '../../files/csv-output.ts';
+import { TARIFF_PARTS } from '../../rpc/schema/statement.ts';
+import {
+  balanceFields,
+  cellsOf,
+  type Line,
+  minuteText,
+  notesOf,
+  type Parts,
+  partsOf,
+  printedLines,
+  SIMULATED_TEXT,
+  type Statement,
+  sourceText,
+} from './rows.ts';
+
+const TITLES = [
+  'STEP',
+  '>UTC',
+  'LINE',
+  'WITH',
+  '>kWh',
+  '>EUR/kWh',
+  '>VALUE',
+  '>FEE',
+  '>BONUS',
+  '>PENALTY',
+  '>EUR',
+];
+
+/** The statement for a terminal or a printer, in lines. */
+export function statementLines(statement: Statement): string[] {
+  const { member, community, fromStep, toStep, lines, readings, totals } = statement;
+  const printed = printedLines(lines);
+  const [titles, ...rows] = tableLines(
+    [...TITLES, '>BLOCK', ''],
+    printed.map((row) => [
+      String(row.line.step),
+      minuteText(row.line.calendarMs),
+      ...cellsOf(row),
+      String(row.line.blockHeight),
+      notesOf(row.line),
+    ]),
+  );
+  const withParts = rows.flatMap((row, i) => {
+    const { tariff } = printed[i]!.line;
+    return tariff === null ? [row] : [row, `      ${partsText(tariff)}`];
+  });
+  return [
+    `Statement of ${member} in ${community}, steps ${fromStep} to ${toStep}`,
+    ...(statement.simulated ? [SIMULATED_TEXT] : []),
+    '',
+    ...(rows.length === 0 ? ['no line in these steps'] : [titles!, ...withParts]),
+    '',
+    ...fieldLines(balanceFields(statement)),
+    ...(totals.tariff === null ? [] : ['', `aggregator: ${partsText(totals.tariff)}`]),
+    ...(readings.length === 0 ? [] : ['', ...readingLines(readings)]),
+  ];
+}
+
+function partsText(parts: Parts): string {
+  return partsOf(parts)
+    .map(([name, amount]) => `${name} ${moneyText(amount)}`)
+    .join(', ');
+}
+
+function readingLines(readings: Statement['readings']): string[] {
+  return tableLines(
+    ['>STEP', '>IMPORT', '>EXPORT', '>BOUGHT', '>SOLD', '>CORRECTED', 'READING', '>BLOCK', 'COUNTED BECAUSE'],
+    readings.map((reading) => [
+      String(reading.step),
+      kwhText(reading.importWh),
+      kwhText(reading.exportWh),
+      kwhText(reading.boughtWh),
+      kwhText(reading.soldWh),
+      reading.correctedWh === 0 ? '-' : kwhText(reading.correctedWh),
+      sourceText(reading),
+      String(reading.blockHeight),
+      reading.reasons.join(' '),
+    ]),
+  );
+}
+
+/** Columns of the values, in their order; amounts are nanoEUR, the instant is UTC. */
+const COLUMNS: readonly (readonly [string, (line: Line) => string | number | boolean | null])[] = [
+  ['step', (line) => line.step],
+  ['beginUtc', (line) => new Date(line.calendarMs).toISOString()],
+  ['kind', (line) => line.kind],
+  ['counterparty', (line) => line.counterparty],
+  ['energyWh', (line) => line.energyWh],
+  ['priceMicroEurPerKwh', (line) => line.priceMicroEurPerKwh],
+  ['valueNanoEur', (line) => line.valueNanoEur],
+  ['feeNanoEur', (line) => line.feeNanoEur],
+  ['bonusNanoEur', (line) => line.bonusNanoEur],
+  ['penaltyNanoEur', (line) => line.penaltyNanoEur],
+  ['amountNanoEur', (line) => line.amountNanoEur],
+  ...TARIFF_PARTS.map(
+    (part) =>
+      [
+        `tariff${part[0]!.toUpperCase()}${part.slice(1)}`,
+        (line: Line) => line.tariff?.[part] ?? null,
+      ] as const,
+  ),
+  ['substituted', (line) => line.substituted],
+  ['corrected', (line) => line.corrected],
+  ['receiptId', (line) => line.receiptId],
+  ['blockHeight', (line) => line.blockHeight],
+  ['blockHash', (line) => line.blockHash],
+  ['final', (line) => line.final],
+];
+
+/** One row per line. A step without an actual reading takes the `simulated` label of the whole statement. */
+export function statementCsv({ lines, readings, simulated }: Statement): string {
+  const byStep = new Map(
+    readings.filter(({ substituted }) => !substituted).map((reading) => [reading.step, reading.simulated]),
+  );
+  return csvText(
+    [...COLUMNS.map(([name]) => name), 'simulated'],
+    lines.map((line) => [
+      ...COLUMNS.map(([, value]) => value(line)),
+      byStep.get(line.step) ?? simulated ?? null,
+    ]),
+  );
+}

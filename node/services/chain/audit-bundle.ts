@@ -1,0 +1,63 @@
+/** The bundle of a step's predictions out of receipts and header: shared by the RPC and by lessons on a data folder. */
+import type { HeaderNode } from '../../consensus/header-chain.ts';
+import { bundleText } from '../../market/prediction/bundle.ts';
+import { NOBODY } from '../../protocol/accounts.ts';
+import { encode } from '../../protocol/codec.ts';
+import { proveMiner, proveReceipts, type ReceiptSubject } from '../../protocol/proof.ts';
+import { type ProofFile, proofFileToText } from '../../protocol/proof-file.ts';
+import { Prediction, PredictionInputs, type Receipts, SettlementLine } from '../../protocol/receipts.ts';
+import { type Genesis, Miner, SignedHeader } from '../../protocol/types.ts';
+
+/**
+ * Text of the bundle of the predictions after a settled step, and how many they are; with a member only the community's
+ * and its own. Null: the block has not settled that step.
+ */
+export function exportPredictions(
+  chain: { genesis: Genesis; genesisRoot: Uint8Array },
+  block: { node: HeaderNode; receipts: Receipts },
+  wanted: { issuedStep: number; member: number | null },
+): { text: string; predictions: number } | null {
+  const { node, receipts } = block;
+  const { issuedStep, member } = wanted;
+  const inputsIndex = receipts.predictionInputs.findIndex((inputs) => inputs.issuedStep === issuedStep);
+  if (inputsIndex < 0) return null;
+  const isWanted = (account: number) => member === null || account === NOBODY || account === member;
+  const places: { subject: ReceiptSubject; index: number; encoded: Uint8Array }[] = [
+    {
+      subject: 'prediction-inputs',
+      index: inputsIndex,
+      encoded: encode(PredictionInputs, receipts.predictionInputs[inputsIndex]!),
+    },
+  ];
+  for (const [index, prediction] of receipts.predictions.entries()) {
+    if (prediction.issuedStep !== issuedStep || !isWanted(prediction.member)) continue;
+    places.push({ subject: 'prediction', index, encoded: encode(Prediction, prediction) });
+  }
+  const predictions = places.length - 1;
+  for (const [index, line] of receipts.settlements.entries()) {
+    if (line.step !== issuedStep || !isWanted(line.member)) continue;
+    places.push({ subject: 'settlement', index, encoded: encode(SettlementLine, line) });
+  }
+  const proofs = proveReceipts(node.signed.header, receipts, places);
+  const author = chain.genesis.miners.findIndex((miner) => miner.member === node.author);
+  const file: ProofFile = {
+    genesisRoot: chain.genesisRoot,
+    miners: [
+      {
+        index: author,
+        encoded: encode(Miner, chain.genesis.miners[author]!),
+        branch: proveMiner(chain.genesis, author).branch,
+      },
+    ],
+    headers: [encode(SignedHeader, node.signed)],
+    tip: null,
+    proofs: proofs.map(({ gindex, branch }, i) => ({
+      subject: places[i]!.subject,
+      height: node.height,
+      gindex,
+      encoded: places[i]!.encoded,
+      branch,
+    })),
+  };
+  return { text: bundleText(chain.genesis, proofFileToText(file)), predictions };
+}

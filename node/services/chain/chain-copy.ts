@@ -1,0 +1,46 @@
+/** The chain of a data folder whose node is down, read from a copy: the folder itself stays as it is. */
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { dataFolder } from '../../config/data-folder.ts';
+import { genesisRoot } from '../../consensus/genesis.ts';
+import { loadVerifier } from '../../crypto/ed25519.ts';
+import { installHasher } from '../../crypto/hasher.ts';
+import type { GenesisDocument } from '../../protocol/genesis-file.ts';
+import { openLevelStore } from '../../storage/level-store.ts';
+import { readChain, readGenesis } from './open-chain.ts';
+import { beginningOf } from './restore.ts';
+
+const NO_LOG = { info: () => undefined, warn: () => undefined };
+
+export type CopiedChain = Awaited<ReturnType<typeof readChain>>;
+
+/** Runs `work` on the copy, which is gone afterwards. Throws GENESIS_MISSING and what the store throws. */
+export async function withChainCopy<T>(
+  dataDir: string,
+  work: (chain: CopiedChain, document: GenesisDocument) => Promise<T>,
+): Promise<T> {
+  await installHasher();
+  const folder = dataFolder(dataDir);
+  const document = readGenesis(folder.genesis, { development: true });
+  const { genesis } = document;
+  const copy = mkdtempSync(join(tmpdir(), 'wattmesh-chain-'));
+  try {
+    cpSync(folder.chain, join(copy, 'chain'), { recursive: true, dereference: true });
+    const raw = await openLevelStore(join(copy, 'chain'), { log: NO_LOG });
+    try {
+      const chain = await readChain(raw, {
+        rules: { genesis, genesisRoot: genesisRoot(genesis), verifier: loadVerifier().verifier },
+        beginning: beginningOf(document),
+        miner: null,
+        mining: false,
+        randomSeed: 0n,
+      });
+      return await work(chain, document);
+    } finally {
+      await raw.close();
+    }
+  } finally {
+    rmSync(copy, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,62 @@
+/** Why transactions were dropped, across restarts: their owners may ask later. */
+import { existsSync, readFileSync } from 'node:fs';
+import { appendFileAtomic, writeFileAtomic } from '../../files/atomic-write.ts';
+import type { Logger } from '../../log/logger.ts';
+import type { Violation } from '../../market/violation.ts';
+
+/** The newest are kept; the file holds up to twice as many before the oldest go. */
+const MAX_KEPT = 4096;
+
+interface Dropped {
+  readonly id: string;
+  readonly code: string;
+  readonly message: string;
+}
+
+export interface DroppedFile {
+  /** What the node knew when it last ended, oldest first. */
+  readonly before: readonly Dropped[];
+  add(idHex: string, violation: Violation): void;
+}
+
+/** A line that a crash has cut off is none. */
+function parse(line: string): Dropped | null {
+  try {
+    const { id, code, message } = JSON.parse(line) as Partial<Dropped>;
+    const isWhole = [id, code, message].every((text) => typeof text === 'string');
+    return isWhole ? { id: id!, code: code!, message: message! } : null;
+  } catch {
+    return null;
+  }
+}
+
+/** Opens the file, one JSON object a line. Where it cannot be written the node goes on, and forgets when it ends. */
+export function openDroppedFile(path: string, log: Pick<Logger, 'warn'>): DroppedFile {
+  const write = (act: () => void): void => {
+    try {
+      act();
+    } catch (error) {
+      log.warn({ err: error }, 'why transactions were dropped will be forgotten at the next start');
+    }
+  };
+  const lineOf = (dropped: Dropped): string => `${JSON.stringify(dropped)}\n`;
+  const trim = (): readonly Dropped[] => {
+    const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
+    const kept = text
+      .split('\n')
+      .flatMap((line) => parse(line) ?? [])
+      .slice(-MAX_KEPT);
+    const trimmed = kept.map(lineOf).join('');
+    if (trimmed !== text) write(() => writeFileAtomic(path, trimmed));
+    return kept;
+  };
+  const before = trim();
+  let lines = before.length;
+  return {
+    before,
+    add(id, { code, message }) {
+      write(() => appendFileAtomic(path, lineOf({ id, code, message })));
+      if (++lines >= 2 * MAX_KEPT) lines = trim().length;
+    },
+  };
+}

@@ -1,0 +1,73 @@
+import { describe, expect, it } from 'vitest';
+import { signerFromSeed } from '../../crypto/ed25519.ts';
+import type { GenesisDocument } from '../../protocol/genesis-file.ts';
+import { PROTOCOL_VERSION } from '../../protocol/types.ts';
+import { createSimCommunity } from '../../simulation/engine/community.ts';
+import { encodeOffer, readOffer } from './genesis-offer.ts';
+
+const { document } = createSimCommunity({ seed: 1n, members: 10, miners: 10, signerFromSeed });
+const STRICT = { development: false };
+
+const textOf = (given: GenesisDocument) => new TextDecoder().decode(encodeOffer(given)!);
+const read = (text: string, options = STRICT) => readOffer(new TextEncoder().encode(text), options);
+const failure = (text: string, options = STRICT) => {
+  try {
+    read(text, options);
+  } catch (error) {
+    return error;
+  }
+  throw new Error('it was taken');
+};
+
+describe('a genesis that is offered', () => {
+  it('is read as it was', () => {
+    expect(read(textOf(document))).toEqual(document);
+  });
+
+  it('is not offered where it is larger than peers take', () => {
+    const [member] = document.genesis.members;
+    const members = Array.from({ length: 5000 }, () => member!);
+    expect(encodeOffer({ ...document, genesis: { ...document.genesis, members } })).toBeNull();
+    expect(encodeOffer(document)!.length).toBeLessThan(20_000);
+  });
+
+  it.each([
+    '',
+    '{',
+    'null',
+    '[]',
+    '{}',
+    '{"protocolVersion": "3"}',
+    `{"protocolVersion": ${PROTOCOL_VERSION}}`,
+  ])('is no genesis: %s', (text) => {
+    expect(failure(text)).toMatchObject({ code: 'JOIN_GENESIS' });
+  });
+
+  it('is refused with any field missing', () => {
+    const { genesis, ...rest } = JSON.parse(textOf(document)) as { genesis: Record<string, unknown> };
+    for (const field of Object.keys(genesis)) {
+      const damaged = JSON.stringify({ ...rest, genesis: { ...genesis, [field]: undefined } });
+      expect([field, failure(damaged)]).toMatchObject([field, { code: 'JOIN_GENESIS' }]);
+    }
+  });
+
+  it('is of the own version of the protocol, or of no use', () => {
+    const old = { ...JSON.parse(textOf(document)), protocolVersion: PROTOCOL_VERSION - 1 };
+    expect(failure(JSON.stringify(old))).toMatchObject({
+      code: 'JOIN_VERSION',
+      message: expect.stringContaining(`speaks version ${PROTOCOL_VERSION - 1}`),
+    });
+  });
+
+  it('may start a chain, for development only if that is wanted', () => {
+    const { genesis } = document;
+    const few = textOf({ ...document, genesis: { ...genesis, miners: genesis.miners.slice(1) } });
+    expect(failure(few)).toMatchObject({ code: 'JOIN_GENESIS', remedy: expect.stringContaining('--dev') });
+    expect(read(few, { development: true }).genesis.miners).toHaveLength(9);
+    const none = textOf({ ...document, genesis: { ...genesis, miners: [] } });
+    for (const development of [false, true]) {
+      const error = failure(none, { development });
+      expect(error).toMatchObject({ code: 'JOIN_GENESIS', remedy: expect.not.stringContaining('--dev') });
+    }
+  });
+});

@@ -1,0 +1,67 @@
+/** The genesis document as a node gives it to who wants to join, and as that one reads it. */
+import { checkGenesis } from '../../consensus/genesis.ts';
+import { MAX_GENESIS_BYTES } from '../../p2p/genesis-protocol.ts';
+import { type GenesisDocument, genesisFromJson, genesisToJson } from '../../protocol/genesis-file.ts';
+import { PROTOCOL_VERSION } from '../../protocol/types.ts';
+import { WattmeshError } from '../../util/errors.ts';
+
+/** The document with the version of its protocol; null: larger than peers take. */
+export function encodeOffer(document: GenesisDocument): Uint8Array | null {
+  const text = JSON.stringify({
+    protocolVersion: PROTOCOL_VERSION,
+    ...(JSON.parse(genesisToJson(document)) as object),
+  });
+  const bytes = new TextEncoder().encode(text);
+  return bytes.length > MAX_GENESIS_BYTES ? null : bytes;
+}
+
+function versionOf(text: string): unknown {
+  try {
+    return (JSON.parse(text) as { protocolVersion?: unknown } | null)?.protocolVersion;
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * Reads what a stranger gave. Throws JOIN_GENESIS for anything that cannot start a chain, JOIN_VERSION for the genesis of
+ * another protocol version. The nonce is not checked.
+ */
+export function readOffer(bytes: Uint8Array, options: { development: boolean }): GenesisDocument {
+  const text = new TextDecoder().decode(bytes);
+  const version = versionOf(text);
+  if (typeof version !== 'number') throw noGenesis('it is not a genesis document');
+  if (version !== PROTOCOL_VERSION) {
+    throw new WattmeshError({
+      code: 'JOIN_VERSION',
+      message: `that community speaks version ${version} of the protocol, this program version ${PROTOCOL_VERSION}`,
+      remedy: 'install the release of wattmesh that the community runs',
+      details: { version },
+    });
+  }
+  let document: GenesisDocument;
+  try {
+    document = genesisFromJson(text);
+  } catch (cause) {
+    throw noGenesis((cause as Error).message, cause);
+  }
+  const refused = checkGenesis(document.genesis, options);
+  if (refused === null) return document;
+  const why = `${refused.message} (${refused.code})`;
+  if (options.development || checkGenesis(document.genesis, { development: true }) !== null)
+    throw noGenesis(why);
+  throw new WattmeshError({
+    code: 'JOIN_GENESIS',
+    message: `that community is one for development: ${why}`,
+    remedy: 'join it with --dev if it is for play; few miners can rewrite its chain',
+  });
+}
+
+function noGenesis(why: string, cause?: unknown): WattmeshError {
+  return new WattmeshError({
+    code: 'JOIN_GENESIS',
+    message: `what the peer gave cannot start a chain: ${why}`,
+    remedy: 'ask another node of the community',
+    cause,
+  });
+}

@@ -1,0 +1,89 @@
+/** What a running node remembers of its own chain's life: reorganisations and where transactions went. */
+
+import type { ArrivalRecord, ReorgRecord, TransactionStatus } from '../../api/access.ts';
+import type { Notice } from '../../core/events.ts';
+import type { Core } from '../../core/node.ts';
+import { transactionIdHex } from '../../protocol/codec.ts';
+import { createLru } from '../../util/lru.ts';
+import type { DroppedFile } from './dropped-file.ts';
+
+const MAX_REORGS = 256;
+const MAX_ARRIVALS = 64;
+const MAX_TRANSACTIONS = 50_000;
+
+export interface History {
+  onNotice(core: Core, notice: Notice, nowMs: number): void;
+  reorgs(): readonly ReorgRecord[];
+  /** Of tips, newest first; not of blocks that a node catches up with. */
+  arrivals(): readonly ArrivalRecord[];
+  status(core: Core, idHex: string): TransactionStatus;
+}
+
+/** Of what it tells, only why transactions were dropped outlives the node; without a file, nothing does. */
+export function createHistory(file: DroppedFile | null = null): History {
+  const reorgs: ReorgRecord[] = [];
+  const arrivals: ArrivalRecord[] = [];
+  const statuses = createLru<string, TransactionStatus>(MAX_TRANSACTIONS);
+
+  for (const { id, code, message } of file?.before ?? []) {
+    statuses.set(id, { status: 'dropped', violation: { code, message } });
+  }
+
+  const noteArrival = (core: Core, nowMs: number): void => {
+    const { height, idHex, author, timestampMs } = core.chain.tip();
+    if (core.chain.bestHeader().height > height) return;
+    arrivals.unshift({ height, hash: idHex, author, delayMs: Math.max(0, Math.round(nowMs - timestampMs)) });
+    arrivals.length = Math.min(arrivals.length, MAX_ARRIVALS);
+  };
+
+  const onTip = (core: Core, notice: Extract<Notice, { type: 'tip' }>, nowMs: number): void => {
+    noteArrival(core, nowMs);
+    const left = notice.disconnected.flatMap((node) =>
+      (core.chain.block(node.idHex)?.transactions ?? []).map(transactionIdHex),
+    );
+    // Of those that may not wait again the core has told already.
+    for (const idHex of left) {
+      if (statuses.get(idHex)?.status !== 'dropped') statuses.set(idHex, { status: 'pending' });
+    }
+    const included = new Set<string>();
+    for (const { node, block } of notice.connected) {
+      for (const transaction of block.transactions) {
+        const idHex = transactionIdHex(transaction);
+        included.add(idHex);
+        statuses.set(idHex, { status: 'included', height: node.height, blockHash: node.idHex });
+      }
+    }
+    const [oldTip] = notice.disconnected;
+    if (oldTip === undefined) return;
+    const tip = core.chain.tip();
+    const fork = notice.disconnected.at(-1)!.parent!;
+    reorgs.unshift({
+      atMs: nowMs,
+      depth: notice.disconnected.length,
+      oldTip: { height: oldTip.height, hash: oldTip.idHex },
+      newTip: { height: tip.height, hash: tip.idHex },
+      fork: { height: fork.height, hash: fork.idHex },
+      droppedTransactions: left,
+      includedAgain: left.filter((idHex) => included.has(idHex)),
+    });
+    reorgs.length = Math.min(reorgs.length, MAX_REORGS);
+  };
+
+  return {
+    onNotice(core, notice, nowMs) {
+      if (notice.type === 'tip') onTip(core, notice, nowMs);
+      if (notice.type === 'dropped') {
+        const { transaction, violation } = notice;
+        const idHex = transactionIdHex(transaction);
+        statuses.set(idHex, { status: 'dropped', violation });
+        file?.add(idHex, violation);
+      }
+    },
+    reorgs: () => reorgs,
+    arrivals: () => arrivals,
+    status(core, idHex) {
+      if (core.mempool.get(idHex) !== undefined) return { status: 'pending' };
+      return statuses.get(idHex) ?? { status: 'unknown' };
+    },
+  };
+}

@@ -1,0 +1,236 @@
+/** What a start makes of records that a crash or damage left in part. */
+import { beforeAll, describe, expect, it } from 'vitest';
+import { createGenesisBlock } from '../../consensus/genesis.ts';
+import { createTestChain, mineBlock } from '../../consensus/testing/helpers.ts';
+import { loadVerifier } from '../../crypto/ed25519.ts';
+import { installHasher } from '../../crypto/hasher.ts';
+import { type Life, recordLife, type WorldBlock } from '../../host/testing/crash-world.ts';
+import { emptyReceipts } from '../../market/context.ts';
+import type { Store } from '../../storage/interface.ts';
+import { authoredKey, blockKey, headerKey, parseKey } from '../../storage/layout.ts';
+import { createMemoryStore } from '../../storage/memory-store.ts';
+import { equalBytes, toHex } from '../../util/bytes.ts';
+import { createChainStore } from './chain-store.ts';
+import { loadChain, mayHaveLost } from './load-chain.ts';
+import { type ReadOptions, readChain } from './open-chain.ts';
+import type { Damage } from './stored-records.ts';
+
+let life: Life;
+beforeAll(async () => {
+  await installHasher();
+  life = await recordLife({ blocks: 20, seed: 4n });
+});
+
+const genesis = () => life.options.beginning.block.signedHeader;
+
+/** A store with the batches up to and including the one in which the chain was first reorganised. */
+async function reorganised(): Promise<{ store: Store; before: string; fork: number; after: string }> {
+  const store = createMemoryStore();
+  let tip = life.options.beginning.block.signedHeader.header.body.height;
+  let before = '';
+  for (const batch of life.batches) {
+    const added = batch
+      .map((op) => parseKey(op.key))
+      .flatMap((key) => (key?.family === 'block' ? [key] : []))
+      .sort((a, b) => a.height - b.height);
+    await store.write(batch, { sync: true });
+    if (added.length === 0) continue;
+    const last = added.at(-1)!;
+    if (added[0]!.height <= tip) return { store, before, fork: added[0]!.height - 1, after: toHex(last.id) };
+    before = toHex(last.id);
+    tip = last.height;
+  }
+  throw new Error('nothing was reorganised');
+}
+
+const del = (key: Uint8Array) => [{ type: 'del', key } as const];
+
+describe('a start', () => {
+  it('stands on the committed branch when all of it is here', async () => {
+    const { store, after } = await reorganised();
+    const { core, damage } = await readChain(store, life.options);
+    expect([core.chain.tip().idHex, damage]).toEqual([after, []]);
+  });
+
+  it('stands on the branch before, when the first body of the committed one is not here', async () => {
+    const { store, before, after, fork } = await reorganised();
+    let node = life.blocks.get(after)!.node;
+    while (node.height > fork + 1) node = node.parent!;
+    await store.write(del(blockKey(node.height, node.id)), { sync: true });
+    const { core, damage } = await readChain(store, life.options);
+    expect(core.chain.tip().idHex).toBe(before);
+    expect(core.chain.tip().height).toBeGreaterThan(fork);
+    expect(damage).toContainEqual(expect.objectContaining({ what: 'tip', hash: after }));
+  });
+
+  it('takes a block of its own for a guard that is gone', async () => {
+    const { store } = await reorganised();
+    const own = [...life.blocks.values()].find(({ node }) => node.author === 0)!.node;
+    const guards = async (member: number | null) =>
+      (await loadChain(store, genesis(), { minerCount: 3, member })).ownBlocks.map(({ id }) => toHex(id));
+    expect(await guards(0)).toContain(own.idHex);
+    await store.write(del(authoredKey(own.parent!.id)), { sync: true });
+    expect(await guards(null)).not.toContain(own.idHex);
+    expect(await guards(0)).toContain(own.idHex);
+    await store.write(del(headerKey(own.height, own.id)), { sync: true });
+    expect(await guards(0)).toContain(own.idHex);
+    await store.write(del(blockKey(own.height, own.id)), { sync: true });
+    expect(await guards(0)).not.toContain(own.idHex);
+  });
+});
+
+it('takes a block of its own for a guard that cannot be read', async () => {
+  const { store } = await reorganised();
+  const own = [...life.blocks.values()].find(({ node }) => node.author === 0)!.node;
+  const value = new Uint8Array(1);
+  await store.write([{ type: 'put', key: authoredKey(own.parent!.id), value }], { sync: true });
+  const { ownBlocks } = await loadChain(store, genesis(), { minerCount: 3, member: 0 });
+  const guards = ownBlocks.filter(({ parent }) => equalBytes(parent, own.parent!.id));
+  expect(guards.at(-1)).toMatchObject({ id: own.id, height: own.height });
+});
+
+describe('a miner may have lost blocks', () => {
+  const community = (miners: number) => ({
+    ...createTestChain({ members: 4, miners }).rules.genesis,
+    timeMs: 1000,
+  });
+  const damage: Damage[] = [{ what: 'tip', height: null, hash: null, reason: 'a test' }];
+  const stored = { headers: [], blocks: [], finalHeight: 0, snapshot: null, baseHeight: 0 };
+  it.each([
+    ['has none, and others have had a minute', 3, { damage: [], stored: null }, 61_001, true],
+    ['has none, and the community is young', 3, { damage: [], stored: null }, 61_000, false],
+    ['has none, and nobody else makes any', 1, { damage: [], stored: null }, 61_001, false],
+    ['has some', 3, { damage: [], stored }, 61_001, false],
+    ['finds damage', 1, { damage, stored }, 0, true],
+  ])('when it %s', (_, miners, loaded, nowMs, expected) => {
+    expect(mayHaveLost(loaded, { genesis: community(miners), nowMs })).toBe(expected);
+  });
+});
+
+/** A chain of three miners, all of whom are the quorum, on a disk of its own. */
+function createDisk() {
+  const { rules, genesisState, genesisNode } = createTestChain({ members: 4, miners: 3 });
+  const genesisBlock = createGenesisBlock(rules.genesis, genesisState);
+  const options: ReadOptions = {
+    rules: { ...rules, verifier: loadVerifier().verifier },
+    beginning: { block: genesisBlock, state: genesisState },
+    miner: null,
+    mining: false,
+    randomSeed: 1n,
+  };
+  const store = createMemoryStore();
+  const chain = createChainStore(store, 0n);
+  const first: WorldBlock = { node: genesisNode, block: genesisBlock, state: genesisState };
+  let batch = 0;
+
+  /** Blocks of these authors, oldest first; a second apart from others on the same parent. */
+  const branchOf = (on: WorldBlock, authors: readonly number[]): WorldBlock[] => {
+    const made = [on];
+    for (const author of authors) {
+      const { node, state } = made.at(-1)!;
+      const mined = mineBlock(options.rules, { parent: node, state, author });
+      made.push({ node: mined.node, block: mined.block, state: mined.execution.state });
+    }
+    return made.slice(1);
+  };
+  return {
+    store,
+    options,
+    first,
+    branchOf,
+    async commit(blocks: readonly WorldBlock[], finalHeight: number, finalId?: Uint8Array) {
+      const tip = blocks.at(-1)!.node;
+      await chain.persist({
+        batch: batch++,
+        blocks: blocks.map(({ node, block }) => ({ node, block, receipts: emptyReceipts() })),
+        snapshots: [],
+        dropSnapshots: [],
+        commit: {
+          ...{ tipId: tip.id, tipHeight: tip.height, finalHeight, snapshotHeight: 0 },
+          ...(finalId === undefined ? {} : { finalId }),
+        },
+        authored: null,
+        forgetAuthored: [],
+      });
+    },
+    async start() {
+      const { core } = await readChain(store, options);
+      return { tip: core.chain.tip().idHex, final: core.chain.final().height };
+    },
+  };
+}
+
+describe('a start among branches', () => {
+  /** Two blocks of all, on which one branch goes on with two blocks and the other with more. */
+  async function forked(authors: readonly number[], others: readonly number[]) {
+    const disk = createDisk();
+    const trunk = disk.branchOf(disk.first, [0, 1]);
+    const committed = disk.branchOf(trunk.at(-1)!, authors);
+    const left = disk.branchOf(trunk.at(-1)!, others);
+    await disk.commit([...trunk, ...left], 0);
+    await disk.commit(committed, 0);
+    return { disk, committed: committed.at(-1)!.node.idHex, left: left.at(-1)!.node.idHex };
+  }
+
+  it('stays with the branch that justifies a block of its own, whatever work another has', async () => {
+    // Authors 2, 0 and 1 speak for the first of the three; of 1 and 0 alone nobody is a quorum there.
+    const { disk, committed } = await forked([2, 0, 1, 2], [1, 0, 1, 0, 1, 0]);
+    expect((await disk.start()).tip).toBe(committed);
+  });
+
+  it('goes where more work is while that holds the highest justified block', async () => {
+    const { disk, left } = await forked([2, 0], [1, 0, 1, 0, 1, 0]);
+    expect((await disk.start()).tip).toBe(left);
+  });
+
+  it('keeps to the committed one among equals', async () => {
+    const { disk, committed } = await forked([2, 0], [1, 0]);
+    expect((await disk.start()).tip).toBe(committed);
+  });
+
+  it('justifies by the bodies that are here alone', async () => {
+    const { disk, left } = await forked([2, 0, 1, 2], [1, 0, 1, 0, 1, 0]);
+    const { core } = await readChain(disk.store, disk.options);
+    const { height, id } = core.chain.mainChainAt(5)!;
+    await disk.store.write(del(blockKey(height, id)), { sync: true });
+    expect((await disk.start()).tip).toBe(left);
+  });
+});
+
+describe('what was final', () => {
+  async function stored(finalHeight: number) {
+    const disk = createDisk();
+    // Without a quorum nothing would be final by this branch alone: another had settled it.
+    const blocks = disk.branchOf(disk.first, [0, 1, 0, 1]);
+    await disk.commit(blocks, finalHeight);
+    return { disk, blocks };
+  }
+
+  it('is final after the start', async () => {
+    for (const finalHeight of [0, 4]) {
+      expect((await (await stored(finalHeight)).disk.start()).final).toBe(finalHeight);
+    }
+  });
+
+  it('is final as far as the chain is still here', async () => {
+    const { disk, blocks } = await stored(3);
+    await disk.store.write(del(blockKey(2, blocks[1]!.node.id)), { sync: true });
+    expect(await disk.start()).toEqual({ tip: blocks[0]!.node.idHex, final: 1 });
+  });
+
+  it('is not said of a branch that the commit does not name', async () => {
+    const { disk, blocks } = await stored(3);
+    const { height, id } = blocks[3]!.node;
+    await disk.store.write([...del(blockKey(height, id)), ...del(headerKey(height, id))], { sync: true });
+    expect(await disk.start()).toEqual({ tip: blocks[2]!.node.idHex, final: 0 });
+  });
+
+  it('is still known by its id where the tip was torn off', async () => {
+    const disk = createDisk();
+    const blocks = disk.branchOf(disk.first, [0, 1, 0, 1]);
+    await disk.commit(blocks, 2, blocks[1]!.node.id);
+    const { height, id } = blocks[3]!.node;
+    await disk.store.write([...del(blockKey(height, id)), ...del(headerKey(height, id))], { sync: true });
+    expect(await disk.start()).toEqual({ tip: blocks[2]!.node.idHex, final: 2 });
+  });
+});

@@ -1,0 +1,349 @@
+/** Start-up: reads back what a node stands on, checks every record of it, and says what is damaged. */
+import { createFinality } from '../../consensus/finality.ts';
+import { ancestorAt, type HeaderNode, linkHeader } from '../../consensus/header-chain.ts';
+import { MAX_REORG_DEPTH } from '../../core/block-tree.ts';
+import type { OwnBlock } from '../../core/producer.ts';
+import { blockId, decode } from '../../protocol/codec.ts';
+import { Block, type Genesis, type SignedHeader } from '../../protocol/types.ts';
+import { decodeAuthored } from '../../storage/authored.ts';
+import { type CommitRecord, decodeCommit } from '../../storage/commit.ts';
+import type { Store } from '../../storage/interface.ts';
+import { familyRange, parseKey, tipKey } from '../../storage/layout.ts';
+import { fromHex, toHex } from '../../util/bytes.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import type { StoredChain } from './restore.ts';
+import { type Damage, noteMissing, type Records, readBodies, readHeaders } from './stored-records.ts';
+
+export interface LoadedChain {
+  /** Null: nothing is stored yet. */
+  stored: StoredChain | null;
+  snapshotHeights: number[];
+  ownBlocks: OwnBlock[];
+  /** A miner that finds less than it had signs nothing up to here again. */
+  signedUpTo: number;
+  damage: Damage[];
+  /** Heights below the restart's snapshot whose body must come again from peers. */
+  damagedHeights: number[];
+  /** Blocks up to here, and all receipts, have yet to be read: `checkRecords`, while the node runs. */
+  unreadTo: number;
+  /** Blocks up to here are not kept. */
+  baseHeight: number;
+  /** Sequence of the last commit record. */
+  sequence: bigint;
+}
+
+export interface LoadOptions {
+  /** Admitted miners: their quorum decides which branch is justified highest. */
+  minerCount: number;
+  /** Whose blocks are guarded against a second one on their parent; null: of nobody. */
+  member: number | null;
+  /** The store lost records, or made itself anew, as it was opened. */
+  hasLosses?: boolean;
+}
+
+/** So old, a community of several miners has blocks. */
+const FIRST_BLOCKS_MS = 60_000;
+
+/** Whether a miner may have signed blocks of which this start knows nothing: it has to hear of them from peers first. */
+export function mayHaveLost(
+  { damage, stored }: Pick<LoadedChain, 'damage' | 'stored'>,
+  { genesis, nowMs }: { genesis: Genesis; nowMs: number },
+): boolean {
+  const hasBlocks = genesis.miners.length > 1 && nowMs > genesis.timeMs + FIRST_BLOCKS_MS;
+  return damage.length > 0 || (stored === null && hasBlocks);
+}
+
+/**
+ * Reads all headers and the blocks above the snapshot that the commit record names: what a start stands on. Older
+ * blocks are left for later where nothing is missing so far: a batch brings a block together with its header, so what
+ * a torn or damaged log lost shows there. Throws only what the store throws for a folder it cannot use.
+ */
+export async function loadChain(
+  store: Store,
+  genesis: SignedHeader,
+  { minerCount, member, hasLosses = false }: LoadOptions,
+): Promise<LoadedChain> {
+  const records = await readHeaders(store);
+  const commit = await readCommit(store, records.damage);
+  const root = linkHeader(null, genesis);
+  let nodes = linkAll(root, records.headers);
+  const isSound = !hasLosses && records.damage.length === 0 && isLinked(commit, nodes);
+  const committedBase = commit?.baseHeight ?? 0;
+  let unreadTo = isSound ? commit.snapshotHeight : committedBase;
+  const { size } = records.headers;
+  await readBodies(store, records, { above: unreadTo });
+  // Blocks that are to go may still be here, and hold the only record of a header; nothing else in them matters.
+  const forHeaders = { ...records, bodies: new Map(), damage: [] };
+  if (!isSound) await readBodies(store, forHeaders, { above: 0, upTo: committedBase });
+  if (records.headers.size > size) nodes = linkAll(root, records.headers);
+  const guards = await authored(store, commit?.tipHeight ?? 0);
+  const ownBlocks = member === null ? guards : withOwn(guards, records, { member, commit });
+  const signedUpTo = commit?.finalHeight ?? highestFinal(ownBlocks);
+  const signed = { ownBlocks, signedUpTo };
+  const { tip, finalHeight } = chooseTip(nodes, records, { commit, minerCount });
+  if (commit !== null) noteGap(tip, records, commit);
+  const sequence = commit?.sequence ?? 0n;
+  const { damage } = records;
+  if (tip.height === 0) {
+    noteLostTip(records, commit, tip);
+    return { ...NOTHING, ...signed, damage, sequence };
+  }
+  const path = pathTo(tip);
+  const snapshots = await readSnapshots(store, path);
+  const start = startHeight(snapshots, { path, commit, damage });
+  // Without the state after the last block that went, nothing above it can be executed: all comes again from peers.
+  if (start < committedBase) return { ...NOTHING, ...signed, damage, sequence };
+  const baseHeight = committedBase === 0 || snapshots.has(committedBase) ? committedBase : start;
+  if (start < unreadTo) {
+    await readBodies(store, records, { above: baseHeight, upTo: unreadTo });
+    unreadTo = baseHeight;
+  }
+  unreadTo = Math.max(unreadTo, baseHeight);
+  const blocks = replayable(path.slice(start), records);
+  const reached = path[start + blocks.length - 1] ?? root;
+  noteLostTip(records, commit, reached);
+  noteMissing(damage, path, { header: records.headersAlone });
+  noteMissing(damage, path.slice(unreadTo), { block: records.bodies });
+  return {
+    stored: {
+      headers: path.slice(0, start).map((node) => node.signed),
+      blocks,
+      // Nothing below a snapshot is undone; more is only sure of a branch that holds the committed final block.
+      finalHeight: finalHeight ?? Math.min(commit?.finalHeight ?? 0, start),
+      snapshot: snapshots.get(start) ?? null,
+      baseHeight,
+    },
+    snapshotHeights: [...snapshots.keys()].filter((height) => height <= reached.height),
+    ...signed,
+    damage,
+    damagedHeights: path
+      .slice(unreadTo, start)
+      .filter((node) => !records.bodies.has(node.idHex))
+      .map((node) => node.height),
+    unreadTo,
+    baseHeight,
+    sequence,
+  };
+}
+
+const NOTHING = { stored: null, snapshotHeights: [], damagedHeights: [], unreadTo: 0, baseHeight: 0 };
+
+/** Guards are let go of 720 blocks below the final one: without a commit record, what the newest says of that height. */
+function highestFinal(ownBlocks: readonly OwnBlock[]): number {
+  return Math.max(0, ...ownBlocks.map(({ height }) => height - MAX_REORG_DEPTH));
+}
+
+/** The headers that lead to genesis, by id, parents first. */
+function linkAll(genesis: HeaderNode, headers: Records['headers']): Map<string, HeaderNode> {
+  const nodes = new Map([[genesis.idHex, genesis]]);
+  const byHeight = [...headers.values()].sort((a, b) => a.header.body.height - b.header.body.height);
+  for (const signed of byHeight) {
+    const parent = nodes.get(toHex(signed.header.body.parent));
+    if (parent === undefined) continue;
+    const node = linkHeader(parent, signed);
+    nodes.set(node.idHex, node);
+  }
+  return nodes;
+}
+
+function isLinked(
+  commit: CommitRecord | null,
+  nodes: ReadonlyMap<string, HeaderNode>,
+): commit is CommitRecord {
+  return commit !== null && nodes.get(toHex(commit.tipId))?.height === commit.tipHeight;
+}
+
+async function readCommit(store: Store, damage: Damage[]): Promise<CommitRecord | null> {
+  try {
+    const bytes = await store.get(tipKey());
+    const commit = bytes === null ? null : decodeCommit(bytes);
+    if (bytes !== null && commit === null) {
+      damage.push({ what: 'tip', height: null, hash: null, reason: 'the commit record does not decode' });
+    }
+    return commit;
+  } catch (error) {
+    if (!(error instanceof WattmeshError)) throw error;
+    damage.push({ what: 'tip', height: null, hash: null, reason: error.message });
+    return null;
+  }
+}
+
+/** Stands in a guard for the id that cannot be read. */
+const UNREADABLE = new Uint8Array(32);
+
+async function authored(store: Store, tipHeight: number): Promise<OwnBlock[]> {
+  const { from, to } = familyRange('authored');
+  const own: OwnBlock[] = [];
+  for await (const entry of store.range(from, to)) {
+    const parsed = parseKey(entry.key);
+    if (parsed?.family !== 'authored') continue;
+    // The key alone is the guard: a damaged value still says that this parent was signed on, at some height.
+    const signed = 'damaged' in entry ? null : decodeAuthored(entry.value);
+    own.push({ parent: parsed.id, ...(signed ?? { id: UNREADABLE, height: tipHeight }) });
+  }
+  return own;
+}
+
+/**
+ * A guard may be lost or damaged where its block is not: what is not final and signed by this member counts as well. It
+ * comes after a damaged guard of the same parent, for the last one of a parent is what the miner goes by.
+ */
+function withOwn(
+  guards: readonly OwnBlock[],
+  records: Records,
+  { member, commit }: { member: number; commit: CommitRecord | null },
+): OwnBlock[] {
+  const guarded = new Set(guards.filter(({ id }) => id !== UNREADABLE).map(({ parent }) => toHex(parent)));
+  const own = [...guards];
+  for (const [idHex, { header }] of records.headers) {
+    const { author, height, parent } = header.body;
+    if (author !== member || height <= (commit?.finalHeight ?? 0) || guarded.has(toHex(parent))) continue;
+    own.push({ parent, id: fromHex(idHex)!, height });
+  }
+  return own;
+}
+
+/**
+ * Where the next start stands: of all branches that hold the final block and the highest justified one, the one whose
+ * bodies reach furthest in work, as a running node chooses: its miner has perhaps signed there. The committed one among
+ * equals. A batch that a crash tore may have left headers, or the commit, without bodies. With it the height of the
+ * final block; null: no branch that is known here holds it.
+ */
+function chooseTip(
+  nodes: ReadonlyMap<string, HeaderNode>,
+  records: Records,
+  { commit, minerCount }: { commit: CommitRecord | null; minerCount: number },
+): { tip: HeaderNode; finalHeight: number | null } {
+  const nodeOf = (id: Uint8Array | undefined) => (id === undefined ? undefined : nodes.get(toHex(id)));
+  const committed = nodeOf(commit?.tipId);
+  // A record of before has no id: the committed tip says which block it is.
+  const final =
+    nodeOf(commit?.finalId) ?? (committed === undefined ? null : ancestorAt(committed, commit!.finalHeight));
+  const parents = new Set<HeaderNode | null>();
+  for (const { parent } of nodes.values()) parents.add(parent);
+  const leaves = [...nodes.values()].filter((node) => !parents.has(node) && node !== committed);
+  const reached = reachedWithBodies(nodes, records, commit?.snapshotHeight ?? 0);
+  // The committed one first: it wins ties.
+  const candidates = (committed === undefined ? leaves : [committed, ...leaves])
+    .filter((tip) => final === null || ancestorAt(tip, final.height) === final)
+    .map((tip) => ({ tip, reached: reached.get(tip) ?? tip }));
+  const anchor = highestJustified(candidates, minerCount);
+  let best: Candidate | null = null;
+  for (const candidate of candidates) {
+    if (ancestorAt(candidate.reached, anchor.height) !== anchor) continue;
+    if (best === null || isBetter(candidate, best, committed)) best = candidate;
+  }
+  return { tip: best!.tip, finalHeight: final?.height ?? null };
+}
+
+/**
+ * How far the bodies reach on the way from the snapshot to each block above it; older ones may come again from peers.
+ */
+function reachedWithBodies(
+  nodes: ReadonlyMap<string, HeaderNode>,
+  { bodies }: Records,
+  snapshotHeight: number,
+): Map<HeaderNode, HeaderNode> {
+  const reached = new Map<HeaderNode, HeaderNode>();
+  for (const node of nodes.values()) {
+    if (node.height <= snapshotHeight || node.parent === null) continue;
+    const before = reached.get(node.parent) ?? node.parent;
+    reached.set(node, before === node.parent && bodies.has(node.idHex) ? node : before);
+  }
+  return reached;
+}
+
+interface Candidate {
+  tip: HeaderNode;
+  /** The last block up to which every body that a start needs is here. */
+  reached: HeaderNode;
+}
+
+function isBetter(a: Candidate, b: Candidate, committed: HeaderNode | undefined): boolean {
+  if (a.reached.work !== b.reached.work) return a.reached.work > b.reached.work;
+  return b.tip !== committed && a.tip.work > b.tip.work;
+}
+
+/** The highest block that one of the branches justifies as far as its bodies reach; of a single one, its end. */
+function highestJustified(candidates: readonly Candidate[], minerCount: number): HeaderNode {
+  const [only] = candidates;
+  if (candidates.length === 1) return only!.reached;
+  const { justifiedHeight } = createFinality({ depth: 0, minerCount });
+  return candidates
+    .map(({ reached }) => ancestorAt(reached, justifiedHeight(reached))!)
+    .reduce((a, b) => (b.height > a.height ? b : a));
+}
+
+function pathTo(tip: HeaderNode): HeaderNode[] {
+  const path: HeaderNode[] = [];
+  for (let node = tip; node.parent !== null; node = node.parent) path.push(node);
+  return path.reverse();
+}
+
+/** The sound states of a branch, by height. */
+async function readSnapshots(store: Store, path: readonly HeaderNode[]): Promise<Map<number, Uint8Array>> {
+  const { from, to } = familyRange('snapshot');
+  const states = new Map<number, Uint8Array>();
+  for await (const entry of store.range(from, to)) {
+    const parsed = parseKey(entry.key);
+    if (parsed?.family !== 'snapshot' || 'damaged' in entry) continue;
+    if (path[parsed.height - 1]?.idHex === toHex(parsed.id)) states.set(parsed.height, entry.value);
+  }
+  return states;
+}
+
+/** Height of the state that a start begins from: the one that the commit record names, or that after the last block that went. */
+function startHeight(
+  states: ReadonlyMap<number, Uint8Array>,
+  { path, commit, damage }: { path: readonly HeaderNode[]; commit: CommitRecord | null; damage: Damage[] },
+): number {
+  const wanted = [commit?.snapshotHeight ?? 0, commit?.baseHeight ?? 0].filter(
+    (height) => height > 0 && height <= path.length,
+  );
+  for (const height of new Set(wanted)) {
+    if (states.has(height)) continue;
+    const hash = path[height - 1]!.idHex;
+    damage.push({ what: 'snapshot', height, hash, reason: 'it is missing or damaged' });
+  }
+  return wanted.find((height) => states.has(height)) ?? 0;
+}
+
+/** Bodies from the start upwards until one is missing: what lies above comes again from peers. */
+function replayable(path: readonly HeaderNode[], records: Records): Block[] {
+  const blocks: Block[] = [];
+  for (const node of path) {
+    const bytes = records.bodies.get(node.idHex);
+    const block = bytes === undefined ? null : decode(Block, bytes);
+    // A record can be sound in itself and yet another block's.
+    if (block === null || toHex(blockId(block.signedHeader.header)) !== node.idHex) break;
+    blocks.push(block);
+  }
+  return blocks;
+}
+
+/** Blocks between the branch that links to genesis and what is left of the committed one: only the last has a known id. */
+function noteGap(reached: HeaderNode, records: Records, commit: CommitRecord): void {
+  let hash = toHex(commit.tipId);
+  if (hash === reached.idHex) return;
+  let last = commit.tipHeight;
+  for (let header = records.headers.get(hash); header !== undefined; header = records.headers.get(hash)) {
+    hash = toHex(header.header.body.parent);
+    last = header.header.body.height - 1;
+  }
+  const noted = new Set(records.damage.map((damage) => damage.hash));
+  for (let height = reached.height + 1; height <= last; height++) {
+    const known = height === last ? hash : null;
+    if (known !== null && noted.has(known)) continue;
+    records.damage.push({ what: 'block', height, hash: known, reason: 'it is missing' });
+  }
+}
+
+function noteLostTip(records: Records, commit: CommitRecord | null, reached: HeaderNode): void {
+  if (commit === null || commit.tipHeight === reached.height) return;
+  records.damage.push({
+    what: 'tip',
+    height: commit.tipHeight,
+    hash: toHex(commit.tipId),
+    reason: `blocks above ${reached.height} must come again from peers`,
+  });
+}

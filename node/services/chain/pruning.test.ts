@@ -1,0 +1,70 @@
+import { beforeAll, describe, expect, it } from 'vitest';
+import { installHasher } from '../../crypto/hasher.ts';
+import { type Life, recordLife } from '../../host/testing/crash-world.ts';
+import type { Store } from '../../storage/interface.ts';
+import { blockKey, headerKey, parseKey, receiptsKey } from '../../storage/layout.ts';
+import { createMemoryStore } from '../../storage/memory-store.ts';
+import { folderDamagedError } from '../../storage/store-errors.ts';
+import { toHex } from '../../util/bytes.ts';
+import { createPruning } from './pruning.ts';
+
+let life: Life;
+beforeAll(async () => {
+  await installHasher();
+  life = await recordLife({ blocks: 20, seed: 4n });
+});
+
+const BASE = 12;
+
+/** How the header at height 5 is lost. */
+const LOSSES: [string, (records: Map<string, Uint8Array>, key: string) => unknown][] = [
+  ['missing', (records, key) => records.delete(key)],
+  ['damaged', (records, key) => records.get(key)!.fill(0)],
+];
+
+describe('pruning', () => {
+  it.each(LOSSES)(
+    'removes blocks and receipts up to the base, and writes a %s header again',
+    async (_, lose) => {
+      const records = new Map<string, Uint8Array>();
+      const store = createMemoryStore(records);
+      const ids = await fill(store);
+      const headers = await Promise.all(ids.map(({ height, id }) => store.get(headerKey(height, id))));
+      const lost = ids.find(({ height }) => height === 5)!;
+      lose(records, toHex(headerKey(lost.height, lost.id)));
+
+      createPruning(store)(BASE);
+      await expect.poll(() => store.get(blockKey(lost.height, lost.id))).toBeNull();
+      for (const [i, { height, id }] of ids.entries()) {
+        expect(await store.get(headerKey(height, id))).toEqual(headers[i]);
+        const left = [await store.get(blockKey(height, id)), await store.get(receiptsKey(id))];
+        expect(left.map((value) => value !== null)).toEqual([height > BASE, height > BASE]);
+      }
+    },
+  );
+
+  it('goes on where headers cannot be read', async () => {
+    const store = createMemoryStore();
+    const [{ height, id }] = (await fill(store)) as [{ height: number; id: Uint8Array }];
+    const unreadable: Store = {
+      ...store,
+      range(from, to, limit) {
+        if (from[0] === headerKey(height, id)[0]) throw folderDamagedError('chain', 'a piece of a table');
+        return store.range(from, to, limit);
+      },
+    };
+    createPruning(unreadable)(BASE);
+    await expect.poll(() => store.get(blockKey(height, id))).toBeNull();
+    expect(await store.get(headerKey(height, id))).not.toBeNull();
+  });
+});
+
+async function fill(store: Store): Promise<{ height: number; id: Uint8Array }[]> {
+  for (const batch of life.batches) await store.write(batch, { sync: true });
+  const ids = life.batches.flat().flatMap(({ key }) => {
+    const parsed = parseKey(key);
+    return parsed?.family === 'block' ? [parsed] : [];
+  });
+  expect(ids.length).toBeGreaterThan(BASE);
+  return ids;
+}

@@ -1,0 +1,84 @@
+/** Removes blocks and receipts that the commit record says are no longer kept. */
+import { decode, encode } from '../../protocol/codec.ts';
+import { Block, SignedHeader } from '../../protocol/types.ts';
+import type { Store, StoreOp } from '../../storage/interface.ts';
+import { headerKey, heightRange, parseKey, receiptsKey } from '../../storage/layout.ts';
+import { toHex } from '../../util/bytes.ts';
+import { WattmeshError } from '../../util/errors.ts';
+
+/** Blocks removed at once. */
+const BATCH = 64;
+
+/**
+ * Gives a function that removes all blocks up to a height, with their receipts, a batch at a time while other work goes
+ * on. It is told after the commit record that lets them go is on disk: a removal that a crash ends goes on with the
+ * first block after the start. One that fails throws at the next call. Headers stay.
+ */
+export function createPruning(store: Store): (baseHeight: number) => void {
+  let done = 0;
+  let isRunning = false;
+  let failure: { cause: unknown } | null = null;
+  const run = async (baseHeight: number): Promise<void> => {
+    try {
+      for (let removed = BATCH; removed === BATCH; ) removed = await removeSome(store, baseHeight);
+      done = baseHeight;
+    } catch (cause) {
+      failure = { cause };
+    }
+    isRunning = false;
+  };
+  return (baseHeight) => {
+    if (failure !== null) throw failure.cause;
+    if (isRunning || baseHeight <= done) return;
+    isRunning = true;
+    void run(baseHeight);
+  };
+}
+
+interface Removed {
+  height: number;
+  id: Uint8Array;
+  /** Null: the record is damaged. */
+  bytes: Uint8Array | null;
+}
+
+async function removeSome(store: Store, baseHeight: number): Promise<number> {
+  const { from, to } = heightRange('block', 0, baseHeight + 1);
+  const ops: StoreOp[] = [];
+  const removed: Removed[] = [];
+  for await (const entry of store.range(from, to, BATCH)) {
+    ops.push({ type: 'del', key: entry.key });
+    const parsed = parseKey(entry.key);
+    if (parsed?.family !== 'block') continue;
+    ops.push({ type: 'del', key: receiptsKey(parsed.id) });
+    removed.push({ ...parsed, bytes: 'damaged' in entry ? null : entry.value });
+  }
+  // Synced before the blocks go: a crash may take a part of a batch.
+  await store.write(await lostHeaders(store, removed), { sync: true });
+  await store.write(ops, { sync: true });
+  return removed.length;
+}
+
+/** Headers whose own record was lost in a crash, and that only their blocks still hold. */
+async function lostHeaders(store: Store, removed: readonly Removed[]): Promise<StoreOp[]> {
+  const [first, last] = [removed[0], removed.at(-1)];
+  if (first === undefined || last === undefined) return [];
+  const there = await headersBetween(store, first.height, last.height);
+  return removed.flatMap(({ height, id, bytes }): StoreOp[] => {
+    const key = headerKey(height, id);
+    const block = there.has(toHex(key)) || bytes === null ? null : decode(Block, bytes);
+    return block === null ? [] : [{ type: 'put', key, value: encode(SignedHeader, block.signedHeader) }];
+  });
+}
+
+/** Keys of the sound records of headers, as far as they can be read: the others are written anew. */
+async function headersBetween(store: Store, first: number, last: number): Promise<Set<string>> {
+  const { from, to } = heightRange('header', first, last + 1);
+  const keys = new Set<string>();
+  try {
+    for await (const entry of store.range(from, to)) if (!('damaged' in entry)) keys.add(toHex(entry.key));
+  } catch (error) {
+    if (!(error instanceof WattmeshError) || error.code !== 'STORE_DAMAGED') throw error;
+  }
+  return keys;
+}

@@ -1,0 +1,50 @@
+import { execFile } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { promisify } from 'node:util';
+import { describe, expect, it } from 'vitest';
+import { createGenesisState } from '../../consensus/genesis.ts';
+import { signerFromSeed } from '../../crypto/ed25519.ts';
+import { createSimCommunity } from '../../simulation/engine/community.ts';
+import { addressOf, holdKey, keyInForce } from './account-key.ts';
+
+const fresh = () => new Uint8Array(randomBytes(32));
+
+describe('a key that is held', () => {
+  // The second platform has only files as addresses; they work on the first one as well.
+  const platforms = process.platform === 'linux' ? (['linux', 'darwin'] as const) : [process.platform];
+
+  it.each(platforms)('is refused to a second one until it is released, as on %s', async (platform) => {
+    const [key, chain] = [fresh(), fresh()];
+    const release = await holdKey(key, chain, platform);
+    await expect(holdKey(key, chain, platform)).rejects.toMatchObject({ code: 'KEYS_IN_USE' });
+    const others = [await holdKey(key, fresh(), platform), await holdKey(fresh(), chain, platform)];
+    await release();
+    for (const end of [await holdKey(key, chain, platform), ...others]) await end();
+  });
+
+  it.each(platforms)('is free again once its process was killed, as on %s', async (platform) => {
+    const [key, chain] = [fresh(), fresh()];
+    const { address, isFile } = addressOf(key, chain, platform);
+    const script = `require('net').createServer().listen(${JSON.stringify(address)}, () => process.kill(process.pid, 'SIGKILL'))`;
+    const killed = promisify(execFile)(process.execPath, ['-e', script]);
+    await expect(killed).rejects.toMatchObject({ signal: 'SIGKILL' });
+    expect(isFile && existsSync(address)).toBe(isFile);
+    await (await holdKey(key, chain, platform))();
+  });
+});
+
+describe('the key in force', () => {
+  const { document } = createSimCommunity({ seed: 1n, members: 3, miners: 1, signerFromSeed });
+  const [old, next] = [signerFromSeed(fresh()), signerFromSeed(fresh())];
+
+  it('is the next one from when a member has it', () => {
+    const state = createGenesisState(document.genesis);
+    const member = document.genesis.members[1]!;
+    expect(keyInForce(state, old, null)).toBe(old);
+    expect(keyInForce(state, old, next)).toBe(old);
+    expect(keyInForce(state, null, null)).toBeNull();
+    state.setMember(1, { ...member, key: next.publicKey });
+    expect(keyInForce(state, old, next)).toBe(next);
+  });
+});

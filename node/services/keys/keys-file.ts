@@ -1,0 +1,131 @@
+/** `keys.json` of a data folder: plain JSON for this user alone, or the same under a password. */
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import * as z from 'zod';
+import type { DataFolder } from '../../config/data-folder.ts';
+import { readJsonFile } from '../../config/json-file.ts';
+import { decryptSecret, encryptSecret, type Kdf, Keystore } from '../../config/keystore.ts';
+import { type NodeConfig, NodeKeys } from '../../config/node-config.ts';
+import { signerFromSeed } from '../../crypto/ed25519.ts';
+import { removeTemporaryFiles, writeFileAtomic } from '../../files/atomic-write.ts';
+import { fromHex, toHex } from '../../util/bytes.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import { findPassword, type Password } from './password.ts';
+
+/** Asked only where the file is encrypted. */
+export type PasswordSource = () => Promise<Password>;
+
+/** Whether a key file is encrypted. Throws CONFIG_MISSING and CONFIG_INVALID. */
+export function isKeystoreFile(path: string): boolean {
+  return 'crypto' in readJsonFile(path, z.looseObject({}));
+}
+
+/**
+ * Others could have read the keys in the clear. The group of this process may: Kubernetes opens the files of a volume to
+ * it. Somebody else's file is a mounted one, whose modes say little.
+ */
+function requireClosed(path: string): void {
+  if (process.platform === 'win32') return;
+  const { mode, uid, gid } = statSync(path);
+  const foreign = gid === process.getgid?.() ? 0o007 : 0o077;
+  if ((mode & foreign) === 0 || uid !== process.getuid?.()) return;
+  throw new WattmeshError({
+    code: 'KEYS_OPEN',
+    message: `other users may read the keys in ${path} (mode ${(mode & 0o777).toString(8)})`,
+    remedy: `close it: chmod 600 ${path}; if others use this computer, take new keys`,
+    details: { path },
+  });
+}
+
+/** The secret of a keystore, and the form of the password that opened it. Throws KEYS_PASSWORD. */
+function openKeystore(
+  path: string,
+  keystore: Keystore,
+  given: Password,
+): { secret: Uint8Array; password: string } {
+  for (const password of new Set([given.text, given.undecoded ?? given.text])) {
+    const secret = decryptSecret(keystore, password);
+    if (secret !== null) return { secret, password };
+  }
+  throw new WattmeshError({
+    code: 'KEYS_PASSWORD',
+    message: `this password does not open ${path}`,
+    remedy: 'try again; if it is certainly right, the file is damaged: restore it from a backup',
+    details: { path },
+  });
+}
+
+export interface KeysFile {
+  keys: NodeKeys;
+  /** Null: the file is plain. */
+  password: string | null;
+  /** How the password became a key, or is to; a small computer keeps its choice. */
+  kdf: Kdf;
+}
+
+/** Throws CONFIG_MISSING, CONFIG_INVALID, KEYS_OPEN, KEYS_PASSWORD and what the source of the password throws. */
+export async function readKeysFile(path: string, password: PasswordSource): Promise<KeysFile> {
+  if (!isKeystoreFile(path)) {
+    const keys = readJsonFile(path, NodeKeys);
+    requireClosed(path);
+    return { keys, password: null, kdf: 'scrypt' };
+  }
+  const keystore = readJsonFile(path, Keystore);
+  const opened = openKeystore(path, keystore, await password());
+  const text = new TextDecoder().decode(opened.secret);
+  return {
+    keys: NodeKeys.parse(JSON.parse(text)),
+    password: opened.password,
+    kdf: keystore.crypto.kdf.function,
+  };
+}
+
+/** The keys a node starts with. Throws as `readKeysFile` and `findPassword`. */
+export async function readNodeKeys(folder: DataFolder, config: NodeConfig): Promise<NodeKeys> {
+  const file = config.keysPasswordFile === undefined ? null : resolve(folder.root, config.keysPasswordFile);
+  const { keys } = await readKeysFile(folder.keys, () => findPassword(file, `Password of ${folder.keys}: `));
+  return keys;
+}
+
+export const publicKeyHex = (seedHex: string): string => toHex(signerFromSeed(fromHex(seedHex)!).publicKey);
+
+/** Writes the keys, under the password where there is one; a crash leaves the old file or the new one. */
+export function writeKeysFile(path: string, { keys, password, kdf }: KeysFile): void {
+  // An interrupted write may have left the keys unencrypted.
+  removeTemporaryFiles(path);
+  const text = `${JSON.stringify(keys, null, 2)}\n`;
+  if (password === null) return writeFileAtomic(path, text, { mode: 0o600 });
+  const keystore = encryptSecret(new TextEncoder().encode(text), password, {
+    description: 'keys of a wattmesh node',
+    publicKey: publicKeyHex(keys.account ?? keys.peer),
+    kdf,
+  });
+  writeFileAtomic(path, `${JSON.stringify(keystore, null, 2)}\n`, { mode: 0o600 });
+}
+
+/** One key as others exchange it: a keystore whose secret is the 32-byte seed. */
+export function keystoreOfKey(name: string, seedHex: string, password: string, kdf: Kdf): string {
+  const keystore = encryptSecret(fromHex(seedHex)!, password, {
+    description: `${name} key of a wattmesh node, ed25519`,
+    publicKey: publicKeyHex(seedHex),
+    kdf,
+  });
+  return `${JSON.stringify(keystore, null, 2)}\n`;
+}
+
+/** The seed in a keystore of one key, hex. Throws KEYS_PASSWORD, CONFIG_MISSING and CONFIG_INVALID. */
+export async function readKeystoreOfKey(path: string, password: PasswordSource): Promise<string> {
+  const keystore = readJsonFile(path, Keystore);
+  const seed = toHex(openKeystore(path, keystore, await password()).secret);
+  const isKey = z
+    .string()
+    .regex(/^[0-9a-f]{64}$/)
+    .safeParse(seed).success;
+  if (isKey && (keystore.pubkey === undefined || keystore.pubkey === publicKeyHex(seed))) return seed;
+  throw new WattmeshError({
+    code: 'CONFIG_INVALID',
+    message: `${path} holds no ed25519 key`,
+    remedy: 'give a file that "wattmesh key export" or "wattmesh key new" wrote',
+    details: { path },
+  });
+}

@@ -1,0 +1,78 @@
+/** Where a password comes from: a file, an open descriptor, or a person at a terminal. Never from arguments. */
+import type { ReadStream } from 'node:tty';
+import { decodeText, MAX_BYTES, readFileLimited, rethrowTooLarge } from '../../files/read-file.ts';
+import { WattmeshError } from '../../util/errors.ts';
+
+export interface Password {
+  text: string;
+  /** The file read as UTF-8 whatever its encoding, byte order mark included: older keystores are encrypted under it. */
+  undecoded?: string;
+}
+
+/** Reads one line from a terminal without showing it. Throws INTERRUPTED at Ctrl-C. */
+function ask(question: string, input: ReadStream): Promise<string> {
+  process.stderr.write(question);
+  input.setRawMode(true);
+  input.setEncoding('utf8');
+  input.resume();
+  return new Promise((resolve, reject) => {
+    let typed = '';
+    const finish = (settle: () => void): void => {
+      input.off('data', onData);
+      input.setRawMode(false);
+      input.pause();
+      process.stderr.write('\n');
+      settle();
+    };
+    const onData = (text: string): void => {
+      for (const char of text) {
+        if (char === '\r' || char === '\n') return finish(() => resolve(typed));
+        if (char === '\u0003') return finish(() => reject(interrupted()));
+        typed = char === '\u007f' || char === '\b' ? typed.slice(0, -1) : typed + char;
+      }
+    };
+    input.on('data', onData);
+  });
+}
+
+function interrupted(): WattmeshError {
+  return new WattmeshError({ code: 'INTERRUPTED', message: 'no password was given', remedy: '' });
+}
+
+function readPassword(file: string): Password {
+  // Read as it is: what another program left open may be a socket, which has no path to open it by.
+  const descriptor = /^\/dev\/fd\/(\d+)$/.exec(file)?.[1];
+  try {
+    const bytes = readFileLimited(descriptor === undefined ? file : Number(descriptor), MAX_BYTES.document);
+    return { text: decodeText(bytes).text, undecoded: bytes.toString('utf8') };
+  } catch (cause) {
+    rethrowTooLarge(cause, 'KEYS_PASSWORD_MISSING');
+    throw new WattmeshError({
+      code: 'KEYS_PASSWORD_MISSING',
+      message: `the password file ${file} cannot be read (${(cause as NodeJS.ErrnoException).code})`,
+      remedy: 'name a file that this user may read with --password-file, or none to be asked',
+      cause,
+    });
+  }
+}
+
+/**
+ * The password in a file, else as typed at the terminal after the question. Throws KEYS_PASSWORD_MISSING where there is
+ * neither, and where it is empty.
+ */
+export async function findPassword(file: string | null, question: string): Promise<Password> {
+  if (file === null && !process.stdin.isTTY) {
+    throw new WattmeshError({
+      code: 'KEYS_PASSWORD_MISSING',
+      message: 'a password is needed, and nobody is here to type it',
+      remedy: 'give --password-file FILE, or set keysPasswordFile',
+    });
+  }
+  const password = file === null ? { text: await ask(question, process.stdin) } : readPassword(file);
+  if (password.text.trim() !== '') return password;
+  throw new WattmeshError({
+    code: 'KEYS_PASSWORD_MISSING',
+    message: file === null ? 'the password is empty' : `the password file ${file} is empty`,
+    remedy: 'give a password of some length; one line of any characters',
+  });
+}

@@ -1,0 +1,167 @@
+/** A full node's service for light ones: what they ask waits here for the next block, and is answered with proofs. */
+import type { HeaderNode } from '../../consensus/header-chain.ts';
+import { blocksAfter, ownTransactions, type ToldBlock, toldBlock } from '../../core/light/answer.ts';
+import { followWaitMs } from '../../core/light/following.ts';
+import { scopeAfter } from '../../core/light/scope.ts';
+import type { Core } from '../../core/node.ts';
+import type { Logger } from '../../log/logger.ts';
+import type { Violation } from '../../market/violation.ts';
+import { decode, encode } from '../../protocol/codec.ts';
+import { FollowAnswer, FollowRequest, type LightProtocol, SubmitAnswer } from '../../protocol/follow-wire.ts';
+import { tellState } from '../../protocol/state-parts.ts';
+import type { Transaction } from '../../protocol/types.ts';
+import { MAX_ANSWER_BYTES, TransactionBatch } from '../../protocol/wire.ts';
+import { equalBytes, toHex } from '../../util/bytes.ts';
+import { createLru } from '../../util/lru.ts';
+import type { ChainStore } from '../chain/chain-store.ts';
+
+/** Requests that wait at once, over all peers, and of one peer. */
+const MAX_WAITING = 1024;
+const MAX_WAITING_OF_PEER = 2;
+/** Blocks whose proofs are at hand. */
+const MAX_TOLD = 128;
+/** A block goes to the other full nodes first; then one light node after the other hears of it. */
+const FIRST_MS = 50;
+const NEXT_MS = 10;
+
+export interface FollowDesk {
+  /** Null: the request is malformed, or there is no room for it. */
+  answer(request: { protocol: LightProtocol; from: string; bytes: Uint8Array }): Promise<Uint8Array | null>;
+  /** The chain has moved. */
+  onTip(): void;
+  stop(): void;
+}
+
+interface Waiting {
+  readonly from: string;
+  readonly release: () => void;
+  readonly timer: NodeJS.Timeout;
+}
+
+export interface FollowDeskParts {
+  readonly core: Core;
+  readonly store: ChainStore;
+  readonly log: Logger;
+  submit(transaction: Transaction): Promise<{ violation: Violation | null }>;
+}
+
+export function createFollowDesk(parts: FollowDeskParts): FollowDesk {
+  const { chain } = parts.core;
+  const waitMs = followWaitMs(chain.rules);
+  const waiting = new Set<Waiting>();
+  const told = createLru<string, ToldBlock>(MAX_TOLD);
+  let round: NodeJS.Timeout | null = null;
+
+  const end = (entry: Waiting): void => {
+    clearTimeout(entry.timer);
+    waiting.delete(entry);
+    entry.release();
+  };
+  const releaseNext = (): void => {
+    round = null;
+    const [next] = waiting;
+    if (next === undefined) return;
+    end(next);
+    round = setTimeout(releaseNext, NEXT_MS);
+  };
+  const waitForTip = (from: string): Promise<void> =>
+    new Promise((release) => {
+      const entry: Waiting = { from, release, timer: setTimeout(() => end(entry), waitMs) };
+      waiting.add(entry);
+    });
+  const toldOf = async (node: HeaderNode): Promise<ToldBlock | null> => {
+    const known = told.get(node.idHex) ?? (await readTold(parts, node));
+    // A block beside the main chain has no receipts yet: it may join it.
+    if (known !== null) told.set(node.idHex, known);
+    return known;
+  };
+
+  return {
+    async answer({ protocol, from, bytes }) {
+      if (protocol === 'submit') return submitAll(parts, bytes);
+      const asked = decode(FollowRequest, bytes);
+      if (asked === null) return null;
+      const tip = chain.tip();
+      const isNews = !equalBytes(tip.id, asked.told) && !asked.locator.some((id) => equalBytes(id, tip.id));
+      if (!isNews && asked.wantsState === 0) {
+        const ofPeer = [...waiting].filter((entry) => entry.from === from).length;
+        if (waiting.size >= MAX_WAITING || ofPeer >= MAX_WAITING_OF_PEER) return null;
+        await waitForTip(from);
+      }
+      return answerFollow(parts, asked, toldOf);
+    },
+    onTip() {
+      round ??= setTimeout(releaseNext, FIRST_MS);
+    },
+    stop() {
+      if (round !== null) clearTimeout(round);
+      for (const entry of [...waiting]) end(entry);
+    },
+  };
+}
+
+async function readTold({ core, store }: FollowDeskParts, node: HeaderNode): Promise<ToldBlock | null> {
+  const block = core.chain.block(node.idHex) ?? (await store.block(node.height, node.id));
+  const receipts = await store.receipts(node.id);
+  return block === null || receipts === null
+    ? null
+    : toldBlock({ receipts, transactions: block.transactions });
+}
+
+async function answerFollow(
+  { core: { chain }, log }: FollowDeskParts,
+  asked: FollowRequest,
+  toldOf: (node: HeaderNode) => Promise<ToldBlock | null>,
+): Promise<Uint8Array | null> {
+  const { account } = asked;
+  // Tip, blocks and state are taken together: awaiting what is on disk does not mix two branches.
+  const tip = chain.tip();
+  const { state: after } = chain.execution(tip);
+  const nodes = blocksAfter(chain, asked.locator);
+  const rechecked = asked.again.map((id) => chain.node(toHex(id)));
+  const blocks = cutToSize(await Promise.all(nodes.map(toldOf)));
+  const reaches = blocks.length === nodes.length && (nodes.length === 0 || nodes.at(-1) === tip);
+  const given = { block: tip.id, membersRoot: asked.membersRoot };
+  const scope = scopeAfter(chain.rules.genesis, tip, account);
+  const state = reaches && tip !== chain.genesis ? [tellState(after.tree(), scope, given)] : [];
+  const again = await Promise.all(
+    rechecked.map(async (node) => (node === undefined || node === chain.genesis ? null : toldOf(node))),
+  );
+  if (blocks.some((block) => block === null)) {
+    log.warn({ height: tip.height }, 'a light node is not answered: receipts are missing');
+    return null;
+  }
+  return encode(FollowAnswer, {
+    tip: tip.id,
+    headers: nodes.slice(0, blocks.length).map(({ signed }) => signed),
+    facts: blocks.map((block) => ({ receipts: block!.receipts, own: ownTransactions(block!, account) })),
+    state,
+    again: again.map((block) =>
+      block === null ? { isKnown: 0, own: [] } : { isKnown: 1, own: ownTransactions(block, account) },
+    ),
+  });
+}
+
+/** As many as fit one answer, at least one. */
+function cutToSize(blocks: (ToldBlock | null)[]): (ToldBlock | null)[] {
+  let bytes = 0;
+  const end = blocks.findIndex((block, i) => {
+    bytes += block?.bytes ?? 0;
+    return i > 0 && bytes > MAX_ANSWER_BYTES / 2;
+  });
+  return end < 0 ? blocks : blocks.slice(0, end);
+}
+
+async function submitAll({ submit }: FollowDeskParts, bytes: Uint8Array): Promise<Uint8Array | null> {
+  const batch = decode(TransactionBatch, bytes);
+  if (batch === null) return null;
+  const text = new TextEncoder();
+  const results = await Promise.all(batch.map(submit));
+  return encode(
+    SubmitAnswer,
+    results.map(({ violation }) => ({
+      code: text.encode(violation?.code ?? '').slice(0, 64),
+      message: text.encode(violation?.message ?? '').slice(0, 512),
+    })),
+  );
+}

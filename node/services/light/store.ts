@@ -1,0 +1,112 @@
+/** A light node's chain on disk: headers, what was proven of each block, and the commit record; one synced batch each. */
+
+import type { PersistBatch } from '../../core/events.ts';
+import { emptyReceipts } from '../../market/context.ts';
+import { blockId, decode, encode, encodeOnce } from '../../protocol/codec.ts';
+import { BlockFacts } from '../../protocol/follow-wire.ts';
+import type { SignedHeader as SignedHeaderType } from '../../protocol/types.ts';
+import { SignedHeader } from '../../protocol/types.ts';
+import { SnapshotAnswer } from '../../protocol/wire.ts';
+import { type CommitRecord, decodeCommit, encodeCommit } from '../../storage/commit.ts';
+import type { Store, StoreOp } from '../../storage/interface.ts';
+import { headerKey, receiptsKey, tipKey } from '../../storage/layout.ts';
+import type { Patience } from '../../storage/retrying-store.ts';
+import { equalBytes, toHex } from '../../util/bytes.ts';
+import type { ChainStore } from '../chain/chain-store.ts';
+
+/** Facts of a block, on disk; null: absent or damaged, and a full node is asked again at the next start. */
+export async function readFacts(store: Store, id: Uint8Array): Promise<BlockFacts | null> {
+  const bytes = await store.get(receiptsKey(id)).catch(() => null);
+  return bytes === null ? null : decode(BlockFacts, bytes);
+}
+
+/** `recent` gives the facts of blocks that are being written, or were lately. */
+export function createLightStore(
+  store: Store & Partial<Patience>,
+  given: { sequence: bigint; recent: (idHex: string) => BlockFacts | undefined },
+): ChainStore {
+  let next = given.sequence + 1n;
+  const factsOf = async (id: Uint8Array) => given.recent(toHex(id)) ?? (await readFacts(store, id));
+  return {
+    raw: store,
+    waiting: store.waiting ?? (() => null),
+    onWaiting: store.onWaiting ?? (() => {}),
+    giveUp: store.giveUp ?? (() => {}),
+    persist: (batch) =>
+      store.write(operationsOf(batch, { sequence: next++, recent: given.recent }), { sync: true }),
+    // Nothing is repaired here: a start that finds a gap begins below it.
+    rewrite: async () => {},
+    discard: async () => {},
+    // There are no states here to give to peers or to start from.
+    snapshot: async () => null,
+    snapshotPart: async () => encode(SnapshotAnswer, SnapshotAnswer.defaultValue()),
+    async block(height, id) {
+      const facts = await factsOf(id);
+      const header = await readHeader(store, { height, id });
+      if (facts === null || header === null) return null;
+      return { signedHeader: header, transactions: facts.own.map(({ transaction }) => transaction) };
+    },
+    async receipts(id) {
+      const facts = await factsOf(id);
+      if (facts === null) return null;
+      const { predictionsRoot: _, predictionInputsRoot: __, ...receipts } = facts.receipts;
+      return { ...emptyReceipts(), ...receipts };
+    },
+  };
+}
+
+function operationsOf(
+  { blocks, commit }: PersistBatch,
+  { sequence, recent }: { sequence: bigint; recent: (idHex: string) => BlockFacts | undefined },
+): StoreOp[] {
+  const ops: StoreOp[] = [];
+  for (const { node } of blocks) {
+    const facts = recent(node.idHex)!;
+    ops.push({
+      type: 'put',
+      key: headerKey(node.height, node.id),
+      value: encodeOnce(SignedHeader, node.signed),
+    });
+    ops.push({ type: 'put', key: receiptsKey(node.id), value: encode(BlockFacts, facts) });
+  }
+  ops.push({ type: 'put', key: tipKey(), value: encodeCommit({ sequence, ...commit }) });
+  return ops;
+}
+
+export async function readHeader(
+  store: Store,
+  { height, id }: { height: number; id: Uint8Array },
+): Promise<SignedHeaderType | null> {
+  const bytes = await store.get(headerKey(height, id)).catch(() => null);
+  const header = bytes === null ? null : decode(SignedHeader, bytes);
+  return header !== null && equalBytes(blockId(header.header), id) ? header : null;
+}
+
+export interface StoredHeaders {
+  headers: SignedHeaderType[];
+  finalHeight: number;
+  sequence: bigint;
+}
+
+/**
+ * The main chain as far as it is whole: from genesis up to the first header or fact that is missing or damaged. Full nodes
+ * tell the rest again.
+ */
+export async function loadHeaders(store: Store): Promise<StoredHeaders> {
+  const bytes = await store.get(tipKey()).catch(() => null);
+  const commit: CommitRecord | null = bytes === null ? null : decodeCommit(bytes);
+  if (commit === null) return { headers: [], finalHeight: 0, sequence: 0n };
+  const down: (SignedHeaderType | null)[] = [];
+  let id = commit.tipId;
+  for (let height = commit.tipHeight; height > 0; height--) {
+    const header = await readHeader(store, { height, id });
+    // Below a gap nothing says which branch it was.
+    if (header === null) return { headers: [], finalHeight: 0, sequence: commit.sequence };
+    down.push((await readFacts(store, id)) === null ? null : header);
+    id = header.header.body.parent;
+  }
+  const all = down.reverse();
+  const gap = all.indexOf(null);
+  const headers = all.slice(0, gap < 0 ? undefined : gap) as SignedHeaderType[];
+  return { headers, finalHeight: commit.finalHeight, sequence: commit.sequence };
+}

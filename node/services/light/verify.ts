@@ -1,0 +1,57 @@
+/** A light node's own check of its chain: what it holds is read back and proven again; nothing is executed. */
+import { createFinality } from '../../consensus/finality.ts';
+import { checkHeader } from '../../consensus/header.ts';
+import { checkFacts } from '../../core/light/check.ts';
+import { NO_ACCOUNT } from '../../core/light/scope.ts';
+import type { Core } from '../../core/node.ts';
+import { type Violation, violation } from '../../market/violation.ts';
+import { toHex } from '../../util/bytes.ts';
+import type { ChainStore } from '../chain/chain-store.ts';
+import type { ChainVerification } from '../chain/verify-chain.ts';
+import { readFacts, readHeader } from './store.ts';
+
+/** Blocks checked before other work gets a turn. */
+const BLOCKS_PER_TURN = 16;
+
+/**
+ * Every header from genesis up to a height: link, target, work, author, signature; the receipts and this member's
+ * transactions against its roots; and that the headers make final what this node holds for final.
+ */
+export async function verifyHeaders(
+  { core: { chain }, store }: { core: Core; store: ChainStore },
+  { to, account }: { to: number; account: number | null },
+): Promise<ChainVerification> {
+  const { rules } = chain;
+  const { params, miners } = rules.genesis;
+  let last = chain.genesis;
+  const result = (refused: Violation | null, at = last): ChainVerification => ({
+    ok: refused === null,
+    checked: last.height,
+    hash: last.idHex,
+    stateRoot: toHex(last.signed.header.body.stateRoot),
+    firstFailure:
+      refused === null
+        ? null
+        : { height: at.height, hash: at.idHex, rule: refused.code, message: refused.message },
+  });
+  for (let height = 1; height <= to; height++) {
+    const node = chain.mainChainAt(height);
+    if (node === null) break;
+    const signed = await readHeader(store.raw, node);
+    const facts = await readFacts(store.raw, node.id);
+    if (signed === null || facts === null) {
+      return result(violation('BLOCK_RECORD_MISSING', 'its header or its receipts are not on disk'), node);
+    }
+    const refused =
+      checkHeader(rules, node.parent!, miners, signed) ?? checkFacts(signed, facts, account ?? NO_ACCOUNT);
+    if (refused !== null) return result(refused, node);
+    last = node;
+    if (height % BLOCKS_PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
+  }
+  const finality = createFinality({ depth: params.finalityDepth, minerCount: miners.length });
+  const tip = chain.tip();
+  if (finality.finalHeight(tip) < chain.final().height) {
+    return result(violation('LIGHT_FINALITY', 'the headers do not make final what was held for final'), tip);
+  }
+  return result(null);
+}

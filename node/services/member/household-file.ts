@@ -1,0 +1,47 @@
+/** The meter's memory across restarts. */
+import { existsSync, readFileSync } from 'node:fs';
+import type { DeliveredStep } from '../../agent/interface.ts';
+import { removeTemporaryFiles, writeFileAtomic } from '../../files/atomic-write.ts';
+import type { HouseholdSnapshot } from '../../household/household.ts';
+import { WattmeshError } from '../../util/errors.ts';
+
+export interface SavedHousehold {
+  /** The last step that was read. */
+  step: number;
+  snapshot: HouseholdSnapshot;
+}
+
+export interface HouseholdFile {
+  load(): SavedHousehold | null;
+  save(saved: SavedHousehold): void;
+  /** Told what lay behind the meter in a step; absent: nobody keeps books of that. */
+  noteDelivery?(delivered: DeliveredStep): void;
+}
+
+function isObject(value: unknown): boolean {
+  return typeof value === 'object' && value !== null;
+}
+
+export function createHouseholdFile(path: string): HouseholdFile {
+  return {
+    load() {
+      removeTemporaryFiles(path);
+      if (!existsSync(path)) return null;
+      try {
+        const saved = JSON.parse(readFileSync(path, 'utf8')) as SavedHousehold | null;
+        const isWhole = Number.isSafeInteger(saved?.step) && saved!.step >= 0 && isObject(saved!.snapshot);
+        if (!isWhole) throw new TypeError('it holds no step and no state of a meter');
+        return saved;
+      } catch (cause) {
+        throw new WattmeshError({
+          code: 'HOUSEHOLD_FILE',
+          message: `${path} is damaged: ${(cause as Error).message}`,
+          remedy:
+            'move the file away: the meter starts anew and the community settles it as a replaced meter',
+          cause,
+        });
+      }
+    },
+    save: (saved) => writeFileAtomic(path, `${JSON.stringify(saved)}\n`),
+  };
+}

@@ -1,0 +1,111 @@
+/** The simulated household of a member and its meter. */
+
+import type { Agent, BatteryGuide, Home } from '../../agent/interface.ts';
+import type { NodeConfig } from '../../config/node-config.ts';
+import type { Core } from '../../core/node.ts';
+import { createClearness } from '../../feeds/clearness.ts';
+import { createClimate } from '../../feeds/climate.ts';
+import { expectedLoadW } from '../../forecast/load-profile.ts';
+import { clearSkyPvW } from '../../forecast/solar.ts';
+import { greedyBattery } from '../../household/battery.ts';
+import { createHousehold } from '../../household/household.ts';
+import { calendarMs, readingWindow, stepAt } from '../../market/windows.ts';
+import { createBody } from '../../protocol/codec.ts';
+import { batteryPowerW, HEATING_TYPES } from '../../protocol/households.ts';
+import type { Genesis, Member, TransactionBody } from '../../protocol/types.ts';
+import { centralEuropeanTime } from '../../util/calendar.ts';
+import type { HouseholdFile } from './household-file.ts';
+
+/** What a member knows of its own home, from its registration. */
+export function homeOf(member: Member): Home {
+  return {
+    attributes: {
+      residents: member.residents,
+      areaM2: member.areaM2,
+      heating: HEATING_TYPES[member.heating] ?? 'other',
+      yearBuilt: member.yearBuilt,
+    },
+    latitudeMicroDeg: member.latitudeMicroDeg,
+    longitudeMicroDeg: member.longitudeMicroDeg,
+    pvWp: member.pvWp,
+    batteryWh: member.batteryWh,
+    batteryPowerW: batteryPowerW(member.batteryWh),
+    connectionW: member.connectionW,
+  };
+}
+
+/** `guide` is asked at every interval that the house lives through. */
+export function buildHousehold(config: NodeConfig, member: Member, guide: () => BatteryGuide | null) {
+  const community = BigInt(config.feeds.seed);
+  const { attributes, latitudeMicroDeg, longitudeMicroDeg, pvWp, batteryWh, ...home } = homeOf(member);
+  const location = { latitudeMicroDeg, longitudeMicroDeg };
+  const seed = BigInt(config.household!.seed);
+  return createHousehold(
+    { attributes, location, pvWp, batteryWh, batteryPowerW: home.batteryPowerW, seed },
+    {
+      expectedLoadW,
+      clearSkyPvW,
+      localTime: centralEuropeanTime,
+      battery: (interval) => greedyBattery(interval, guide()),
+      clearnessBpsAt: createClearness(community).clearnessBpsAt,
+      temperatureAt: createClimate(community).temperatureAt,
+    },
+  );
+}
+
+export interface Meter {
+  /** Reads the household's meter for every step that the market clock has left behind. */
+  onTip(core: Core): TransactionBody[];
+  /** Ends what listens to readings; absent: nothing does. */
+  stop?(): void;
+}
+
+export function createMeter(given: {
+  config: NodeConfig;
+  genesis: Genesis;
+  account: number;
+  member: Member;
+  agent: Agent;
+  file: HouseholdFile;
+  /** A member that joined later is metered from this step on; its registers are 0 until then. */
+  firstStep: number;
+}): Meter {
+  const { config, genesis, account, member, agent, file, firstStep } = given;
+  let guide: BatteryGuide | null = null;
+  const household = buildHousehold(config, member, () => guide);
+  const saved = file.load();
+  if (saved !== null) household.restore(saved.snapshot);
+  let readUntil = saved === null ? firstStep : saved.step + 1;
+  let unsent = saved;
+
+  const reading = (step: number, registers: { importRegisterWh: number; exportRegisterWh: number }) => {
+    const payload = { ...registers, telemetryRoot: new Uint8Array(32), attested: true };
+    return createBody({ kind: 'reading', step, account, sequence: 0, payload });
+  };
+
+  return {
+    onTip(core) {
+      const clockMs = core.clockMs();
+      const delivered = stepAt(genesis, clockMs);
+      const bodies: TransactionBody[] = [];
+      // A node that was killed may have read its meter without telling anybody.
+      if (unsent !== null && clockMs < readingWindow(genesis, unsent.step).untilMs) {
+        bodies.push(reading(unsent.step, unsent.snapshot));
+      }
+      unsent = null;
+      if (delivered <= readUntil) return bodies;
+      // After an outage the house lives through the gap by itself; its registers hold what nobody read.
+      const step = delivered - 1;
+      guide = readUntil === step ? agent.guide(step) : null;
+      const startMs = calendarMs(genesis, step);
+      const delivery = household.deliver({ startMs, durationMs: genesis.params.stepNominalMs });
+      readUntil = delivered;
+      file.save({ step, snapshot: household.snapshot() });
+      agent.step({ type: 'delivered', delivered: { step, ...delivery } });
+      const { loadWh, pvWh, storedWh } = delivery;
+      file.noteDelivery?.({ step, loadWh, pvWh, storedWh });
+      bodies.push(reading(step, delivery));
+      return bodies;
+    },
+  };
+}

@@ -1,0 +1,215 @@
+/** A member's services in the daemon: their own time, their words to other members, their transactions. */
+
+import type { NodeAccess } from '../../api/access.ts';
+import type { NodeConfig } from '../../config/node-config.ts';
+import type { Core } from '../../core/node.ts';
+import type { Logger } from '../../log/logger.ts';
+import type { Violation } from '../../market/violation.ts';
+import type { Network } from '../../p2p/interface.ts';
+import { NETWORK_OPERATOR } from '../../protocol/accounts.ts';
+import { kindOf, payloadOf } from '../../protocol/codec.ts';
+import { MAX_FRAME_BYTES, NEGOTIATE_PROTOCOL } from '../../protocol/negotiation-wire.ts';
+import type { Verifier } from '../../protocol/signing.ts';
+import type { Genesis, Transaction } from '../../protocol/types.ts';
+import type { ObservationSource } from '../oracle/oracle.ts';
+import type { SubmittedReading } from '../warnings/readings.ts';
+import type { HouseholdFile } from './household-file.ts';
+import type { TipNotice } from './market-events.ts';
+import {
+  createMemberServices,
+  intentTopics,
+  type MemberKeys,
+  type MemberServices,
+} from './member-services.ts';
+import type { Metering } from './metering.ts';
+import { configuredPrices } from './price-fitting.ts';
+import type { SealedOrders } from './sealed-orders.ts';
+import { configuredStrategy } from './strategy-file.ts';
+
+/** A word to another member that is not taken by then has failed. */
+const TALK_TIMEOUT_MS = 2000;
+const MAX_ACKNOWLEDGEMENT_BYTES = 16;
+
+/** The protocol of direct dialogues, for the network's options. */
+export const NEGOTIATION = {
+  name: NEGOTIATE_PROTOCOL,
+  maxRequestBytes: MAX_FRAME_BYTES,
+  maxResponseBytes: MAX_ACKNOWLEDGEMENT_BYTES,
+} as const;
+
+/** Topics on which a node hears what members would like to trade; a node without a household hears the first. */
+export function topicsOf(genesis: Genesis, { member, household }: NodeConfig): string[] {
+  const known = member === null ? undefined : genesis.members[member]?.neighbourhood;
+  return intentTopics(genesis, known ?? household?.home?.neighbourhood ?? 0);
+}
+
+export interface LiveMember {
+  readonly services: MemberServices;
+  readonly shown: Pick<NodeAccess, 'sealed' | 'agentFailures' | 'lastReading' | 'priceProblems'>;
+  onTip(notice: TipNotice): void;
+  onIntent(message: { topic: string; messageId: string; from: string; bytes: Uint8Array }): void;
+  /** The answer to a peer's frame: empty, for what is to be said comes as a frame of its own; null: refused. */
+  onFrame(peerId: string, bytes: Uint8Array): Uint8Array | null;
+  stop(): void;
+}
+
+export interface LiveMemberOptions {
+  readonly config: NodeConfig;
+  readonly keys: MemberKeys;
+  readonly verifier: Verifier;
+  readonly file: HouseholdFile;
+  /** Absent: the community takes open orders. */
+  readonly sealed?: SealedOrders | undefined;
+  readonly core: Core;
+  /** They exist once the node is assembled. */
+  readonly network: () => Network;
+  readonly submit: (transaction: Transaction) => Promise<{ violation: Violation | null }>;
+  readonly nowMs: () => number;
+  readonly log: Logger;
+  /** Null: the configuration has no metering. */
+  readonly metering: Metering | null;
+  /** Null: this node is no oracle. */
+  readonly observations: ObservationSource | null;
+}
+
+function reportRefusal(log: Logger, violation: Violation, step: number): void {
+  // After a restart the member does again what the chain may hold already.
+  const level = violation.code === 'TX_DUPLICATE' ? 'debug' : 'warn';
+  log[level]({ violation, step }, 'own transaction refused');
+}
+
+function submitAll({ submit, log }: LiveMemberOptions, transactions: readonly Transaction[]): void {
+  for (const transaction of transactions) {
+    submit(transaction).then(
+      ({ violation }) => {
+        if (violation !== null) reportRefusal(log, violation, transaction.body.step);
+      },
+      (error: unknown) => log.error({ err: error }, 'own transaction failed'),
+    );
+  }
+}
+
+/** Submits transactions, and keeps what the warning monitor needs of them. */
+function createSubmitter(options: LiveMemberOptions) {
+  let lastReading: SubmittedReading | null = null;
+  return {
+    lastReading: () => lastReading,
+    submit(transactions: readonly Transaction[]): void {
+      for (const { body } of transactions) {
+        if (kindOf(body) !== 'reading' || body.account === NETWORK_OPERATOR) continue;
+        lastReading = { step: body.step, ...payloadOf(body, 'reading') };
+      }
+      submitAll(options, transactions);
+    },
+  };
+}
+
+/** What works for the agent in threads of its own. Throws STRATEGY_FILE. */
+function openThreads({ config, core, log }: LiveMemberOptions) {
+  const strategy = configuredStrategy(config, {
+    onSwitchedOff: (reason) =>
+      log.error({ file: config.household?.strategyFile, reason }, 'the own strategy is switched off'),
+  });
+  const prices = configuredPrices(config, {
+    genesis: core.chain.rules.genesis,
+    onError: (error) => log.error({ err: error }, 'prices are forecast with the shipped weights'),
+  });
+  return {
+    strategy: strategy ?? undefined,
+    forecastPrices: prices?.create,
+    close() {
+      strategy?.close();
+      prices?.close();
+    },
+  };
+}
+
+/** Throws STRATEGY_FILE, and the price file's errors. */
+export function createLiveMember(options: LiveMemberOptions): LiveMember {
+  const { config, keys, verifier, file, core, network, nowMs, log } = options;
+  let timer: NodeJS.Timeout | undefined;
+  let isStopped = false;
+  const { close: closeThreads, ...threads } = openThreads(options);
+  const unheard = (error: unknown) => log.debug({ err: error }, 'a word to another member was not heard');
+
+  const { genesis } = core.chain.rules;
+  const { submit, lastReading } = createSubmitter(options);
+  const priceProblems = () => options.observations?.priceProblems?.() ?? [];
+  let agentFailures = 0;
+  const services = createMemberServices({
+    config,
+    genesis,
+    keys,
+    verifier,
+    file,
+    sealed: options.sealed,
+    core: () => core,
+    startHeight: core.chain.tip().height,
+    submit,
+    ...threads,
+    metering: options.metering ?? undefined,
+    observations: options.observations ?? undefined,
+    onError: (error) => log.error({ err: error }, 'a step could not be read from the meter'),
+    onRefused: (violation, step) => reportRefusal(log, violation, step),
+    onAgentFailure(error) {
+      agentFailures++;
+      log.error({ code: error.code, remedy: error.remedy, err: error }, 'the agent failed');
+    },
+    ports: {
+      self: () => ({ peerId: network().peerId, addresses: network().addresses() }),
+      publish: (topic, bytes) => void network().publish(topic, bytes).catch(unheard),
+      send({ peerId, addresses }, bytes, failed) {
+        const limits = { timeoutMs: TALK_TIMEOUT_MS, maxResponseBytes: MAX_ACKNOWLEDGEMENT_BYTES };
+        network()
+          .request(peerId, NEGOTIATE_PROTOCOL, bytes, { ...limits, addresses })
+          .catch((error: unknown) => {
+            unheard(error);
+            if (!isStopped) failed();
+            schedule();
+          });
+      },
+      nowMs,
+    },
+  });
+  /** Asked for again after whatever may have changed it. */
+  const schedule = (): void => {
+    clearTimeout(timer);
+    const nextMs = isStopped ? null : services.nextTickMs();
+    if (nextMs === null) return;
+    timer = setTimeout(
+      () => {
+        submit(services.tick());
+        schedule();
+      },
+      Math.max(0, nextMs - nowMs()),
+    );
+  };
+
+  return {
+    services,
+    shown: { sealed: options.sealed, agentFailures: () => agentFailures, lastReading, priceProblems },
+    onTip(notice) {
+      // Effects of this event are still being performed: what the member does now is the next event.
+      setImmediate(() => {
+        if (isStopped) return;
+        submit(services.onTip(notice));
+        schedule();
+      });
+    },
+    onIntent({ topic, messageId, from, bytes }) {
+      network().report(messageId, from, services.onIntent(topic, bytes));
+      schedule();
+    },
+    onFrame(peerId, bytes) {
+      const outcome = services.onFrame(peerId, bytes);
+      if (outcome === 'dishonest') network().penalise(peerId, 20, 'a frame that no member signed');
+      schedule();
+      return outcome === 'taken' ? new Uint8Array() : null;
+    },
+    stop() {
+      isStopped = true;
+      clearTimeout(timer);
+      closeThreads();
+    },
+  };
+}

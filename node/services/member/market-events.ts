@@ -1,0 +1,72 @@
+/** What an agent is told of the chain: the market as it stands, and what blocks have said of it since. */
+import { contractTermsOf } from '../../agent/bargaining.ts';
+import type { ChainNews, MarketView } from '../../agent/interface.ts';
+import type { ContractTerms } from '../../agent/negotiation/messages.ts';
+import type { Notice } from '../../core/events.ts';
+import type { Core } from '../../core/node.ts';
+import { forecastReference, lowerMedian, MIN_REPORTS } from '../../market/observations.ts';
+import { openSteps } from '../../market/windows.ts';
+import { kindOf } from '../../protocol/codec.ts';
+import type { StateStore } from '../../protocol/state-store.ts';
+import type { Block } from '../../protocol/types.ts';
+
+export type TipNotice = Extract<Notice, { type: 'tip' }>;
+
+/** Blocks whose receipts are read at once: a node that catches up needs the latest only. */
+const MAX_BLOCKS = 64;
+
+/** What the chain shows of the market to a member. */
+export function viewOf(core: Core, account: number): MarketView {
+  const tip = core.chain.tip();
+  const { state } = core.chain.execution(tip);
+  const { wholesaleMicroEurPerKwh, temperatureCentiC } = state.market();
+  const { bonusBps, penaltyBps } = state.account(account);
+  return {
+    clockMs: core.clockMs(),
+    height: tip.height,
+    wholesaleMicroEurPerKwh,
+    temperatureCentiC,
+    references: referencesOf(core, state),
+    policy: state.policy(),
+    bonusBps,
+    penaltyBps,
+    suspendedUntilStep: state.member(account).suspendedUntilStep,
+  };
+}
+
+/** Of the steps whose orders are open: the chain's forecast where that counts, else the median of enough reports. */
+function referencesOf(core: Core, state: StateStore): Map<number, number> {
+  const references = new Map<number, number>();
+  const { first, end } = openSteps(core.chain.rules.genesis, core.clockMs());
+  for (let step = first; step < end; step++) {
+    const forecast = forecastReference({ state, genesis: core.chain.rules.genesis }, step);
+    if (forecast !== null) references.set(step, forecast);
+    const reports = forecast === null ? state.observations(step) : [];
+    if (reports.length < MIN_REPORTS) continue;
+    references.set(step, lowerMedian(reports.map((report) => report.wholesaleMicroEurPerKwh)));
+  }
+  return references;
+}
+
+/** Contracts in a block that concern an account. */
+function contractsOf(block: Block | undefined, account: number): ContractTerms[] {
+  if (block === undefined) return [];
+  return block.transactions
+    .filter(({ body }) => kindOf(body) === 'contract')
+    .map(({ body }) => contractTermsOf(body))
+    .filter(({ seller, buyer }) => seller === account || buyer === account);
+}
+
+/** What a move of the tip means for a member. It may be told late: the chain may have let go of those states since. */
+export function newsOf(core: Core, notice: TipNotice, account: number): ChainNews {
+  const latest = notice.connected.slice(-MAX_BLOCKS);
+  const receipts = latest.map(({ execution }) => execution.receipts);
+  return {
+    cleared: receipts.flatMap(({ clearings }) =>
+      clearings.map(({ step, zonePrices }) => ({ step, zonePrices })),
+    ),
+    settled: receipts.flatMap(({ settlements }) => settlements),
+    included: latest.flatMap(({ block }) => contractsOf(block, account)),
+    excluded: notice.disconnected.flatMap(({ idHex }) => contractsOf(core.chain.block(idHex), account)),
+  };
+}

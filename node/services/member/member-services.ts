@@ -1,0 +1,302 @@
+/** What runs beside the core on a member's node: the agent and its dialogues, the meters, the oracle. */
+import { contractBody } from '../../agent/bargaining.ts';
+import type { Surroundings } from '../../agent/beliefs.ts';
+import type { Agent, AgentEffect } from '../../agent/interface.ts';
+import type { ContractSigner, NegotiationStrategy } from '../../agent/negotiation/interface.ts';
+import { NEGOTIATION_STRATEGIES } from '../../agent/negotiation/strategies.ts';
+import { PRICING } from '../../agent/pricing.ts';
+import { createProsumer } from '../../agent/prosumer.ts';
+import type { NodeConfig } from '../../config/node-config.ts';
+import { genesisRoot } from '../../consensus/genesis.ts';
+import type { Core } from '../../core/node.ts';
+import type { Violation } from '../../market/violation.ts';
+import { stepAt } from '../../market/windows.ts';
+import { intentTopic } from '../../protocol/negotiation-wire.ts';
+import { type Signer, transactionMessage, type Verifier, verifySignature } from '../../protocol/signing.ts';
+import type { StateStore } from '../../protocol/state-store.ts';
+import type { Genesis, Transaction, TransactionBody } from '../../protocol/types.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import { createRng, deriveSeed } from '../../util/rng.ts';
+import { createOracle, type ObservationSource } from '../oracle/oracle.ts';
+import { guardAgent } from './agent-guard.ts';
+import { createFeederMeter } from './feeder-meter.ts';
+import type { HouseholdFile } from './household-file.ts';
+import { pastOf } from './household-history.ts';
+import { createMeter, homeOf, type Meter } from './household-meter.ts';
+import { newsOf, type TipNotice, viewOf } from './market-events.ts';
+import type { Metering } from './metering.ts';
+import { createMqttMeter } from './mqtt-meter.ts';
+import { createTalks, type FrameOutcome, type TalkPorts, type Talks } from './negotiation-transport.ts';
+import { createMemberFinder } from './own-member.ts';
+import { USUAL_COURSE } from './priors.ts';
+import { foreseeReveal, type SealedOrders } from './sealed-orders.ts';
+
+export interface MemberServices {
+  /** Null: no household, or nobody has admitted it yet. */
+  readonly agent: Agent | null;
+  /** This node's member number as of the tip; null: none, or none yet. */
+  readonly member: number | null;
+  /** What the member's node submits now that the tip has moved. */
+  onTip(notice: TipNotice): Transaction[];
+  /** The agent's own time has come; what it submits. */
+  tick(): Transaction[];
+  /** When that is next, on the ports' clock; null: not before the next tip or message. */
+  nextTickMs(): number | null;
+  /** Verdict on a gossiped intent. */
+  onIntent(topic: string, bytes: Uint8Array): 'accept' | 'ignore' | 'reject';
+  onFrame(peerId: string, bytes: Uint8Array): FrameOutcome;
+}
+
+export interface MemberKeys {
+  account: Signer | null;
+  meter: Signer | null;
+  oracle: Signer | null;
+  /** Absent: this node does not act for the network operator. */
+  feeder?: Signer | null;
+}
+
+export interface MemberServicesOptions {
+  config: NodeConfig;
+  genesis: Genesis;
+  keys: MemberKeys;
+  verifier: Verifier;
+  file: HouseholdFile;
+  /** Absent: the community takes open orders. */
+  sealed?: SealedOrders | undefined;
+  core: () => Core;
+  ports: TalkPorts;
+  /** Negotiates instead of the strategy that the configuration names; absent: none. */
+  strategy?: NegotiationStrategy | undefined;
+  /** How its agent forecasts wholesale prices; absent: with the shipped weights. */
+  forecastPrices?: Surroundings['forecastPrices'];
+  /** Of the tip when this node started: what it signed before, it has forgotten. Absent: it starts for the first time. */
+  startHeight?: number;
+  /** Takes what did not follow from a tip: answers to peers, readings that arrived. */
+  submit: (transactions: Transaction[]) => void;
+  /** What this node's oracle looks at; absent: the price file and the seeded feeds of the configuration. */
+  observations?: ObservationSource | undefined;
+  /** Readings come by MQTT; absent: from the simulated household of the configuration. */
+  metering?: Metering | undefined;
+  /** Told what went wrong outside a call; absent: nobody is. */
+  onError?: ((error: unknown) => void) | undefined;
+  /** Told what the agent would have ordered against the rules; absent: nobody is. */
+  onRefused?: (violation: Violation, step: number) => void;
+  /** Told when the agent throws, or its order cannot be sealed: its turn ends with that. Absent: it throws on. */
+  onAgentFailure?: (error: WattmeshError) => void;
+}
+
+/** A member's agent with all that serves it. */
+interface Household {
+  readonly account: number;
+  readonly agent: Agent;
+  readonly meter: Meter;
+  readonly talks: Talks;
+}
+
+/** A node's configuration with the member number that the chain has given it since. */
+export function withMember(config: NodeConfig, services: Pick<MemberServices, 'member'>): NodeConfig {
+  return Object.defineProperty({ ...config }, 'member', { get: () => services.member, enumerable: true });
+}
+
+/** Throws the price file's errors before anything runs. */
+export function createMemberServices(options: MemberServicesOptions): MemberServices {
+  const { config, genesis, keys, ports } = options;
+  const root = genesisRoot(genesis);
+  const sign = (signer: Signer, body: TransactionBody): Transaction => ({
+    body,
+    signatures: [signer.sign(transactionMessage(root, body))],
+  });
+  const observe =
+    config.oracle !== null && keys.oracle !== null
+      ? createOracle(config, genesis, config.oracle, options.observations)
+      : null;
+  const feeder = keys.feeder
+    ? createFeederMeter(options, (body) => options.submit([sign(keys.feeder!, body)]))
+    : null;
+  let household: Household | null = null;
+  let bornAt = options.startHeight ?? 0;
+
+  const signOwn = (body: TransactionBody) => sign(keys.account!, body);
+  const signAll = (effects: readonly AgentEffect[]): Transaction[] =>
+    (household?.talks.perform(effects) ?? []).flatMap((effect) => {
+      if (effect.type === 'order') return sealWhereAsked(options, effect.body).map(signOwn);
+      return effect.type === 'contract' ? [{ body: effect.body, signatures: effect.signatures }] : [];
+    });
+  const findMember = createMemberFinder(config.member, keys.account?.publicKey ?? null);
+  const ownMember = (): number | null => findMember(stateOf(options.core()));
+  const settleIn = (): Household | null => {
+    const account = ownMember();
+    // Whose admission left the chain, or whose key was replaced, is not that member any more.
+    if (household !== null && household.account !== account) {
+      household.meter.stop?.();
+      household = null;
+      // Another agent in its place would not know what this one has signed.
+      bornAt = options.core().chain.tip().height;
+    }
+    if (account === null) return null;
+    if (household !== null) return household;
+    household = openHousehold(options, {
+      ...{ root, account, bornAt },
+      onEffects(effects) {
+        const transactions = signAll(effects);
+        if (transactions.length > 0) options.submit(transactions);
+      },
+      onReading: (body) => options.submit([sign(keys.meter!, body)]),
+    });
+    return household;
+  };
+
+  return {
+    get agent() {
+      return settleIn()?.agent ?? null;
+    },
+    get member() {
+      return ownMember();
+    },
+    onTip(notice) {
+      const core = options.core();
+      const out: Transaction[] = [];
+      feeder?.onTip();
+      const home = settleIn();
+      if (home !== null) {
+        const { account, agent, meter } = home;
+        for (const body of meter.onTip(core)) out.push(sign(keys.meter!, body));
+        const view = viewOf(core, account);
+        const news = newsOf(core, notice, account);
+        out.push(...signAll(agent.step({ type: 'tip', nowMs: ports.nowMs(), view, news })));
+      }
+      // Also of orders by hand, on a node without a household.
+      const account = ownMember();
+      if (account !== null) out.push(...(options.sealed?.reveals(core, account) ?? []).map(signOwn));
+      for (const body of observe?.(core) ?? []) out.push(sign(keys.oracle!, body));
+      return out;
+    },
+    tick: () => signAll(household?.agent.step({ type: 'tick', nowMs: ports.nowMs() }) ?? []),
+    nextTickMs: () => household?.agent.nextTickMs() ?? null,
+    onIntent: (topic, bytes) => household?.talks.onIntent(topic, bytes) ?? 'ignore',
+    onFrame: (peerId, bytes) => household?.talks.onFrame(peerId, bytes) ?? 'busy',
+  };
+}
+
+/** The commitment to an agent's order, where orders are sealed; nothing where it could not be shown, or not be kept. */
+function sealWhereAsked(options: MemberServicesOptions, order: TransactionBody): TransactionBody[] {
+  const { config, core, sealed, onRefused, onAgentFailure } = options;
+  if (sealed === undefined) return [order];
+  // A light node does not know all that the rules ask for.
+  const foreseen = config.roles.includes('light') ? null : foreseeReveal(core(), sealed, order);
+  if (foreseen !== null) {
+    onRefused?.(foreseen, order.step);
+    return [];
+  }
+  try {
+    return [sealed.seal(order)];
+  } catch (error) {
+    if (onAgentFailure === undefined || !(error instanceof WattmeshError)) throw error;
+    onAgentFailure(error);
+    return [];
+  }
+}
+
+/** The neighbourhoods whose intents a member hears: its own and the next one, so that all of them hang together. */
+export function intentTopics(genesis: Genesis, neighbourhood: number): string[] {
+  const zones = genesis.members.reduce((most, member) => Math.max(most, member.neighbourhood), 0) + 1;
+  return [...new Set([neighbourhood, (neighbourhood + 1) % zones])].map(intentTopic);
+}
+
+interface Opening {
+  readonly root: Uint8Array;
+  readonly account: number;
+  readonly bornAt: number;
+  readonly onEffects: (effects: AgentEffect[]) => void;
+  readonly onReading: (body: TransactionBody) => void;
+}
+
+function openMeter(options: MemberServicesOptions, agent: Agent, opening: Opening): Meter {
+  const { config, genesis, core, file, metering, onError = () => {} } = options;
+  const { account } = opening;
+  const state = stateOf(core());
+  const firstStep = state.account(account).nextMeteredStep;
+  const member = state.member(account);
+  if (metering === undefined) {
+    return createMeter({ config, genesis, account, member, agent, file, firstStep });
+  }
+  const report = opening.onReading;
+  const home = homeOf(member);
+  return createMqttMeter({ genesis, account, home, agent, metering, core, firstStep, report, onError });
+}
+
+function openHousehold(options: MemberServicesOptions, opening: Opening): Household | null {
+  const { root, account, bornAt, onEffects } = opening;
+  const { config, genesis, keys, verifier, core, ports } = options;
+  const { household } = config;
+  if (household === null || keys.account === null || keys.meter === null) return null;
+  const state = () => stateOf(core());
+  const member = state().member(account);
+  const prosumer = createProsumer({
+    genesis,
+    account,
+    neighbourhood: member.neighbourhood,
+    home: homeOf(member),
+    pricing: PRICING[household.pricing],
+    dispatcher: household.battery,
+    sizing: household.sizing,
+    usual: USUAL_COURSE,
+    forecastPrices: options.forecastPrices,
+    past: household.knowsPast
+      ? pastOf({ config, genesis, member }, Math.max(0, stepAt(genesis, core().clockMs()) - 1))
+      : [],
+    negotiation:
+      household.negotiation === 'off'
+        ? null
+        : {
+            strategy: options.strategy ?? NEGOTIATION_STRATEGIES[household.negotiation],
+            signer: contractSigner(options, root, keys.account),
+            neighbourhoodOf(other) {
+              const held = state();
+              if (other >= held.memberCount()) return null;
+              const { status, neighbourhood } = held.member(other);
+              return status === 0 ? neighbourhood : null;
+            },
+            quietUntilHeight: bornAt === 0 ? 0 : bornAt + QUIET_BLOCKS,
+          },
+    rng: createRng(deriveSeed(BigInt(household.seed), 'agent')),
+  });
+  const agent =
+    options.onAgentFailure === undefined ? prosumer : guardAgent(prosumer, options.onAgentFailure);
+  const meter = openMeter(options, agent, opening);
+  const signer = keys.account;
+  const talks = createTalks({
+    genesisRoot: root,
+    account,
+    signer,
+    verifier,
+    agent,
+    state,
+    ports,
+    onEffects,
+  });
+  return { account, agent, meter, talks };
+}
+
+function stateOf({ chain }: Core): StateStore {
+  return chain.execution(chain.tip()).state;
+}
+
+/** Blocks within which whatever was signed before a restart is on the chain or void. */
+const QUIET_BLOCKS = 7;
+
+function contractSigner(
+  { verifier, core }: MemberServicesOptions,
+  root: Uint8Array,
+  signer: Signer,
+): ContractSigner {
+  return {
+    sign: (terms) => signer.sign(transactionMessage(root, contractBody(terms))),
+    verify(terms, account, signature) {
+      const state = stateOf(core());
+      if (account >= state.memberCount()) return false;
+      const message = transactionMessage(root, contractBody(terms));
+      return verifySignature(verifier, { publicKey: state.member(account).key, message, signature });
+    },
+  };
+}

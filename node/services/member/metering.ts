@@ -1,0 +1,302 @@
+/** The node's meters by MQTT: store, gateway and broker put together from the configuration. */
+
+import { resolve } from 'node:path';
+import type { MeteringConfig } from '../../config/metering-config.ts';
+import type { NodeConfig, NodeKeys } from '../../config/node-config.ts';
+import { MAX_BYTES, readTextFile } from '../../files/read-file.ts';
+import type { Broker } from '../../metering/mqtt/broker.ts';
+import { brokerPassword, brokerSecret } from '../../metering/mqtt/credentials.ts';
+import { connectGateway, type External } from '../../metering/mqtt/external.ts';
+import { createGateway, type Gateway } from '../../metering/mqtt/gateway.ts';
+import {
+  availabilityTopic,
+  discoveryMessages,
+  figuresMessage,
+  type MemberFigures,
+} from '../../metering/mqtt/home-assistant.ts';
+import {
+  type BatteryBounds,
+  batteryTopic,
+  type HomeFigures,
+  readHomeFigures,
+} from '../../metering/mqtt/home-link.ts';
+import type { MeterSource } from '../../metering/mqtt/meter-source.ts';
+import type { MeteringLog } from '../../metering/mqtt/open-readings.ts';
+import type { StoredReading } from '../../metering/mqtt/reading.ts';
+import { openReadingStore, type ReadingStore } from '../../metering/mqtt/reading-store.ts';
+import { type BrokerTls, readBrokerTls } from '../../metering/mqtt/tls.ts';
+import { accountName } from '../../protocol/accounts.ts';
+import { type Verifier, verifySignature } from '../../protocol/signing.ts';
+import type { Genesis } from '../../protocol/types.ts';
+import { fromHex } from '../../util/bytes.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import { FEEDER_METER } from './feeder-meter.ts';
+
+export interface Metering {
+  readonly store: ReadingStore;
+  readonly gateway: Gateway;
+  /** The member's own meter. */
+  readonly meterId: string;
+  /** Where meters connect to; of another broker, where this node does. */
+  readonly url: string;
+  isConnected(): boolean;
+  /** By meter: why its latest step got no reading. */
+  readonly stepProblems: Map<string, WattmeshError>;
+  /** Called once the chain knows the member. A joiner's default meter then also answers to the member's name. */
+  admit(account: number, connectionW: number): void;
+  /** The password of a meter at the embedded broker. */
+  passwordOf(meterId: string): string;
+  onReading(listener: (reading: StoredReading) => void): () => void;
+  /** Told what the member's home shows beside its meter; returns what ends that. */
+  onHome(listener: (figures: HomeFigures) => void): () => void;
+  /** Bounds for the battery of the member's home; null: none. */
+  guideBattery(bounds: BatteryBounds | null): void;
+  /** Shows the member's figures to Home Assistant, where the configuration names its prefix. */
+  show(figures: MemberFigures): void;
+  stop(): Promise<void>;
+}
+
+export interface MeteringOptions {
+  config: NodeConfig;
+  keys: NodeKeys;
+  dataDir: string;
+  /** Folder of the readings. */
+  readingsDir: string;
+  version: string;
+  verifier: Verifier;
+  /** Public key of the node's own meter; null: none. */
+  meterKey: Uint8Array | null;
+  /** The calendar of the community (`calendarNow`). */
+  nowMs: () => number;
+  /** Calendar ms in a ms of the wall clock. */
+  speed: number;
+  log: MeteringLog;
+}
+
+const MAX_AHEAD_MS = 120_000;
+const DELAYED_MS = 60_000;
+/** Scales the spike filter of the feeder's meter: a large distribution transformer. */
+const FEEDER_CONNECTION_W = 2_500_000;
+const DAY_MS = 86_400_000;
+const PRUNE_EVERY_MS = 600_000;
+
+/** The calendar instant at a wall clock: steps last shorter on the wall than in the calendar where a testnet hurries. */
+export function calendarNow(genesis: Genesis, wallMs: number): number {
+  const { params, timeMs } = genesis;
+  const sinceMs = wallMs - timeMs - params.firstStepDelayMs;
+  const instant = params.calendarStartMs + Math.floor((sinceMs * params.stepNominalMs) / params.stepMs);
+  return Math.max(0, instant);
+}
+
+/** From which the passwords of the embedded broker follow. */
+export function meteringSecret(keys: Pick<NodeKeys, 'meter' | 'peer'>): Uint8Array {
+  return brokerSecret(fromHex(keys.meter ?? keys.peer)!);
+}
+
+const PLAIN = {
+  map: 'wattmesh',
+  device: null,
+  maxPowerW: null,
+  importOffsetWh: 0,
+  exportOffsetWh: 0,
+} as const;
+
+/**
+ * The meters of a configuration; without any, one that is called like the member, or like the node. The network operator's
+ * node reads the feeder's besides.
+ */
+export function meterSources(
+  config: Pick<NodeConfig, 'name' | 'member' | 'roles'>,
+  { meters }: Pick<MeteringConfig, 'meters'>,
+  ownKey: Uint8Array | null,
+): MeterSource[] {
+  const own = config.member === null ? config.name : accountName(config.member);
+  const named = meters.map(({ id, payload, key, ...rest }) => ({
+    ...rest,
+    meterId: id,
+    map: rest.mapping === null ? payload : ('custom' as const),
+    hasOwnKey: key !== null,
+    isFeeder: id === FEEDER_METER && config.roles.includes('network-operator'),
+    meterKey: key === null ? ownKey : fromHex(key),
+  }));
+  const sources = named.length > 0 ? named : [{ ...PLAIN, meterId: own, meterKey: ownKey }];
+  const isFed = sources.some(({ meterId }) => meterId === FEEDER_METER);
+  if (isFed || !config.roles.includes('network-operator')) return sources;
+  return [...sources, { ...PLAIN, meterId: FEEDER_METER, meterKey: null, isFeeder: true }];
+}
+
+function passwordFrom(path: string): string {
+  try {
+    return readTextFile(path, MAX_BYTES.secret).trim();
+  } catch (cause) {
+    throw new WattmeshError({
+      code: 'METER_PASSWORD_FILE',
+      message: `the password of the broker cannot be read from ${path}: ${(cause as Error).message}`,
+      remedy: 'write the password into this file, or set metering.passwordFile to null',
+      cause,
+    });
+  }
+}
+
+interface Transport {
+  tls: BrokerTls;
+  gateway: Gateway;
+  onHome: (meterId: string, payload: Uint8Array) => void;
+}
+
+function connectOutside(
+  options: MeteringOptions,
+  metering: MeteringConfig,
+  { gateway, onHome, tls }: Transport,
+): Promise<External> {
+  const { config, dataDir, log } = options;
+  const { username, passwordFile } = metering;
+  return connectGateway({
+    url: metering.broker,
+    clientId: `wattmesh-${config.name}`,
+    protocolVersion: metering.protocolVersion,
+    ...(username === null ? {} : { username }),
+    ...(passwordFile === null ? {} : { password: passwordFrom(resolve(dataDir, passwordFile)) }),
+    tls,
+    gateway,
+    availabilityTopic: availabilityTopic(gateway.meters[0]!.meterId),
+    onHome,
+    log,
+  });
+}
+
+async function startInside(
+  options: MeteringOptions,
+  metering: MeteringConfig,
+  { gateway, onHome }: Transport,
+): Promise<Broker> {
+  // A node that uses another broker does not load this one.
+  const { startBroker } = await import('../../metering/mqtt/broker.ts');
+  const { meters, meterOf, receive } = gateway;
+  const broker = await startBroker({
+    host: metering.host,
+    port: metering.port,
+    meters,
+    meterOf,
+    receive,
+    onHome,
+    secret: meteringSecret(options.keys),
+    log: options.log,
+  });
+  broker.publish(availabilityTopic(meters[0]!.meterId), 'online', { retain: true });
+  return broker;
+}
+
+function createShow(
+  options: MeteringOptions,
+  metering: MeteringConfig,
+  given: { member: string; publish: Broker['publish'] },
+): (figures: MemberFigures) => void {
+  const { homeAssistant: prefix } = metering;
+  if (prefix === null) return () => {};
+  const { member, publish } = given;
+  const discovery = discoveryMessages(member, { prefix, version: options.version });
+  return (figures) => {
+    // Repeated: another broker may have been emptied since.
+    for (const { topic, payload } of discovery) publish(topic, payload, { retain: true });
+    const { topic, payload } = figuresMessage(member, figures);
+    publish(topic, payload, { retain: true });
+  };
+}
+
+/** Figures of the member's own home; what is malformed or of another is dropped. */
+function createHomes(names: ReadonlySet<string>) {
+  const listeners = new Set<(figures: HomeFigures) => void>();
+  return {
+    take(from: string, payload: Uint8Array): void {
+      const figures = names.has(from) ? readHomeFigures(payload) : undefined;
+      if (figures !== undefined) for (const listener of listeners) listener(figures);
+    },
+    listen(listener: (figures: HomeFigures) => void): () => void {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+  };
+}
+
+/**
+ * Starts to take readings; null: the configuration has no metering. A broker elsewhere may be down, it is tried until it
+ * answers. Fails with METER_STORE_LOCKED, METER_STORE_FAILED, METER_BROKER_PORT, METER_PASSWORD_FILE.
+ */
+export async function startMetering(options: MeteringOptions): Promise<Metering | null> {
+  const { config, nowMs, speed, log } = options;
+  const { metering } = config;
+  if (metering === null) return null;
+  const meters = meterSources(config, metering, options.meterKey);
+  const ids = meters.map(({ meterId }) => meterId);
+  const tls = readBrokerTls(metering, options.dataDir);
+  const store = await openReadingStore({
+    dir: options.readingsDir,
+    meters: ids,
+    log,
+    nowMs: Date.now,
+    monotonicMs: () => performance.now(),
+  });
+  const gateway = createGateway({
+    store,
+    meters,
+    nowMs,
+    wallMs: Date.now,
+    verify: (publicKey, message, signature) =>
+      verifySignature(options.verifier, { publicKey, message, signature }),
+    maxAheadMs: MAX_AHEAD_MS * speed,
+    delayedMs: DELAYED_MS * speed,
+  });
+  gateway.setConnection(FEEDER_METER, FEEDER_CONNECTION_W);
+  const ownNames = new Set([ids[0]!]);
+  const homes = createHomes(ownNames);
+  let transport: Broker | External;
+  try {
+    const given = { gateway, tls, onHome: homes.take };
+    transport =
+      metering.broker === 'embedded'
+        ? await startInside(options, metering, given)
+        : await connectOutside(options, metering, given);
+  } catch (error) {
+    await store.close();
+    throw error;
+  }
+  const prune = async (): Promise<void> => {
+    for (const id of ids) await store.prune(id, nowMs() - metering.keepDays * DAY_MS);
+  };
+  const timer = setInterval(() => {
+    prune().catch((error: unknown) => log.warn({ err: error }, 'old readings cannot be forgotten'));
+  }, PRUNE_EVERY_MS);
+  timer.unref();
+  const secret = meteringSecret(options.keys);
+  log.info({ url: transport.url, meters: ids }, 'meters are read');
+  return {
+    store,
+    gateway,
+    meterId: ids[0]!,
+    url: transport.url,
+    isConnected: () => ('isUp' in transport ? transport.isUp() : true),
+    passwordOf: (meterId) => brokerPassword(secret, meterId),
+    onReading: gateway.onReading,
+    onHome: homes.listen,
+    stepProblems: new Map(),
+    admit(account, connectionW) {
+      gateway.setConnection(ids[0]!, connectionW);
+      const name = accountName(account);
+      if (metering.meters.length > 0 || ownNames.has(name)) return;
+      ownNames.add(name);
+      gateway.addAlias(meters[0]!, name);
+      if ('addAlias' in transport) transport.addAlias(name);
+    },
+    guideBattery(bounds) {
+      for (const name of ownNames)
+        transport.publish(batteryTopic(name), JSON.stringify(bounds), { retain: true });
+    },
+    show: createShow(options, metering, { member: ids[0]!, publish: transport.publish }),
+    async stop() {
+      clearInterval(timer);
+      await transport.close();
+      await store.close();
+    },
+  };
+}

@@ -1,0 +1,219 @@
+/** A member's negotiations on the wire: intents by gossip, dialogues over direct streams, all signed by account keys. */
+import type { Agent, AgentEffect, AgentEvent } from '../../agent/interface.ts';
+import {
+  type Intent,
+  intentFault,
+  messageFault,
+  type NegotiationMessage,
+  REJECT_REASONS,
+} from '../../agent/negotiation/messages.ts';
+import { decode, encode } from '../../protocol/codec.ts';
+import {
+  type FrameBody,
+  intentTopic,
+  MAX_FRAME_BYTES,
+  MAX_INTENT_BYTES,
+  SignedFrame,
+  SignedIntent,
+  signFrame,
+  signIntent,
+  verifyFrame,
+  verifyIntent,
+} from '../../protocol/negotiation-wire.ts';
+import type { Signer, Verifier } from '../../protocol/signing.ts';
+import type { StateStore } from '../../protocol/state-store.ts';
+
+/** How to reach another member's node. */
+export interface Route {
+  readonly peerId: string;
+  readonly addresses: readonly string[];
+}
+
+/** What the host does for a member's dialogues. */
+export interface TalkPorts {
+  readonly self: () => Route;
+  publish(topic: string, bytes: Uint8Array): void;
+  /** Calls `failed` when the frame did not arrive, as far as can be told. */
+  send(route: Route, bytes: Uint8Array, failed: () => void): void;
+  nowMs(): number;
+}
+
+export type FrameOutcome = 'taken' | 'busy' | 'dishonest';
+
+export interface Talks {
+  /** What gossip brought on an intent's topic; the verdict for its relay. */
+  onIntent(topic: string, bytes: Uint8Array): 'accept' | 'ignore' | 'reject';
+  /** A frame of a peer: taken, refused because there is no room for it or its sender is unknown here, or no honest one's. */
+  onFrame(peerId: string, bytes: Uint8Array): FrameOutcome;
+  /** Performs what of an agent's effects belongs on the wire; the rest is the caller's. */
+  perform(effects: readonly AgentEffect[]): AgentEffect[];
+}
+
+/** Members whose node is remembered. */
+const MAX_ROUTES = 4096;
+/** A member says once per step what it would like to trade, and once more after a restart: further intents go no further. */
+const MAX_INTENTS_PER_STEP = 2;
+/** Steps from the next one to clear on about which anybody may speak. */
+const MAX_STEPS_AHEAD = 64;
+const MAX_COUNTS = 8192;
+const NO_SIGNATURE = new Uint8Array(64);
+
+export interface TalksOptions {
+  readonly genesisRoot: Uint8Array;
+  readonly account: number;
+  readonly signer: Signer;
+  readonly verifier: Verifier;
+  readonly agent: Agent;
+  readonly state: () => StateStore;
+  readonly ports: TalkPorts;
+  /** Effects of an event that came from the wire. */
+  readonly onEffects: (effects: AgentEffect[]) => void;
+}
+
+/** Whether a member may still be heard on a step; each time counts. */
+function createIntentCounts(): (member: number, step: number) => boolean {
+  const counts = new Map<string, number>();
+  return (member, step) => {
+    const key = `${step}/${member}`;
+    const heard = counts.get(key) ?? 0;
+    if (heard >= MAX_INTENTS_PER_STEP) return false;
+    counts.set(key, heard + 1);
+    if (counts.size > MAX_COUNTS) counts.delete(counts.keys().next().value!);
+    return true;
+  };
+}
+
+export function createTalks(options: TalksOptions): Talks {
+  const { genesisRoot, account, signer, verifier, agent, state, ports, onEffects } = options;
+  const routes = new Map<number, Route>();
+  const text = new TextDecoder();
+
+  const keyOf = (member: number): Uint8Array | null => {
+    const held = state();
+    return member < held.memberCount() && held.member(member).status === 0 ? held.member(member).key : null;
+  };
+  const remember = (member: number, route: Route): void => {
+    routes.delete(member);
+    routes.set(member, route);
+    if (routes.size > MAX_ROUTES) routes.delete(routes.keys().next().value!);
+  };
+  const isNew = createIntentCounts();
+  const step = (event: AgentEvent): void => onEffects(agent.step(event));
+
+  const publishIntent = (intent: Intent): void => {
+    const { peerId, addresses } = ports.self();
+    const encoder = new TextEncoder();
+    const body = {
+      ...intent,
+      peerId: encoder.encode(peerId),
+      addresses: addresses.slice(0, 4).map((address) => encoder.encode(address)),
+    };
+    const zone = state().member(account).neighbourhood;
+    ports.publish(intentTopic(zone), encode(SignedIntent, signIntent(genesisRoot, signer, body)));
+  };
+  const send = (to: number, message: NegotiationMessage): void => {
+    const route = routes.get(to);
+    const failed = () => step({ type: 'failed', nowMs: ports.nowMs(), step: message.step, account: to });
+    if (route === undefined) return failed();
+    const body = frameOf(account, to, message);
+    ports.send(route, encode(SignedFrame, signFrame(genesisRoot, signer, body)), failed);
+  };
+
+  return {
+    onIntent(topic, bytes) {
+      if (bytes.length > MAX_INTENT_BYTES) return 'reject';
+      const intent = decode(SignedIntent, bytes);
+      if (intent === null) return 'reject';
+      const { peerId, addresses, ...body } = intent.body;
+      if (intentFault(body) !== null) return 'reject';
+      // A chain that is behind may not know the member yet.
+      const publicKey = keyOf(body.account);
+      if (publicKey === null) return 'ignore';
+      if (!verifyIntent(verifier, { genesisRoot, publicKey, intent })) return 'reject';
+      if (topic !== intentTopic(state().member(body.account).neighbourhood)) return 'reject';
+      if (body.account === account) return 'ignore';
+      // What was said of another time is no longer news: old messages must not travel for ever.
+      const { nextToClear } = state().market();
+      const isTimely = body.step >= nextToClear && body.step < nextToClear + MAX_STEPS_AHEAD;
+      if (!isTimely || body.expiryMs <= ports.nowMs() || !isNew(body.account, body.step)) return 'ignore';
+      remember(body.account, {
+        peerId: text.decode(peerId),
+        addresses: addresses.map((address) => text.decode(address)),
+      });
+      // What is beyond the budget is relayed unread.
+      if (agent.hasRoomFor(body.step, 'intent')) step({ type: 'intent', nowMs: ports.nowMs(), intent: body });
+      return 'accept';
+    },
+    onFrame(peerId, bytes) {
+      if (bytes.length > MAX_FRAME_BYTES) return 'dishonest';
+      const frame = decode(SignedFrame, bytes);
+      if (frame === null || frame.body.to !== account) return 'dishonest';
+      const publicKey = keyOf(frame.body.from);
+      // A chain that is behind may not know the member yet.
+      if (publicKey === null) return 'busy';
+      if (!verifyFrame(verifier, { genesisRoot, publicKey, frame })) return 'dishonest';
+      const message = messageOf(frame.body);
+      if (message === null || messageFault(message) !== null) return 'dishonest';
+      const { from } = frame.body;
+      if (!routes.has(from)) remember(from, { peerId, addresses: [] });
+      if (message.type === 'propose' && !agent.hasRoomFor(message.step, 'proposal')) return 'busy';
+      step({ type: 'message', nowMs: ports.nowMs(), from, message });
+      return 'taken';
+    },
+    perform(effects) {
+      return effects.filter((effect) => {
+        if (effect.type === 'intent') publishIntent(effect.intent);
+        else if (effect.type === 'send') send(effect.to, effect.message);
+        else return true;
+        return false;
+      });
+    },
+  };
+}
+
+const TYPES = ['propose', 'counter', 'accept', 'reject'] as const;
+
+function frameOf(from: number, to: number, message: NegotiationMessage): FrameBody {
+  const { step, opener, number, round, type } = message;
+  const empty = {
+    seller: 0,
+    buyer: 0,
+    energyWh: 0,
+    priceMicroEurPerKwh: 0,
+    expiryHeight: 0,
+    sequence: 0,
+    reason: 0,
+    contractSignature: NO_SIGNATURE,
+  };
+  const base = { ...empty, from, to, step, opener, number, round, type: TYPES.indexOf(type) };
+  switch (message.type) {
+    case 'accept':
+      return { ...base, sequence: message.sequence, contractSignature: message.signature };
+    case 'reject':
+      return { ...base, reason: REJECT_REASONS.indexOf(message.reason) };
+    default: {
+      const { seller, buyer, energyWh, priceMicroEurPerKwh, expiryHeight, sequence } = message;
+      return { ...base, seller, buyer, energyWh, priceMicroEurPerKwh, expiryHeight, sequence };
+    }
+  }
+}
+
+function messageOf(body: FrameBody): NegotiationMessage | null {
+  const { step, opener, number, round, sequence } = body;
+  const id = { step, opener, number, round };
+  const type = TYPES[body.type];
+  switch (type) {
+    case 'accept':
+      return { ...id, type, sequence, signature: body.contractSignature };
+    case 'reject': {
+      const reason = REJECT_REASONS[body.reason];
+      return reason === undefined ? null : { ...id, type, reason };
+    }
+    case undefined:
+      return null;
+    default: {
+      const { seller, buyer, energyWh, priceMicroEurPerKwh, expiryHeight } = body;
+      return { ...id, type, seller, buyer, energyWh, priceMicroEurPerKwh, expiryHeight, sequence };
+    }
+  }
+}

@@ -1,0 +1,208 @@
+/** Reports the registers of a member's own meter to the chain, once for every step that has been delivered. */
+import type { Core } from '../../core/node.ts';
+import { calendarMs, connectionLimitWh, readingWindow, stepAt } from '../../market/windows.ts';
+import { eachRegister, type StoredReading } from '../../metering/mqtt/reading.ts';
+import type { Anchor, StepClose } from '../../metering/mqtt/records.ts';
+import type { Boundary } from '../../metering/mqtt/step-boundary.ts';
+import { createBody } from '../../protocol/codec.ts';
+import type { Genesis, TransactionBody } from '../../protocol/types.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import {
+  currentAnchor,
+  isWithin,
+  newAnchor,
+  type SettledMeter,
+  type StepContext,
+  signedAnchor,
+  startOfStep,
+  toleranceMs,
+} from './meter-anchor.ts';
+import type { Metering } from './metering.ts';
+
+export interface StepReader {
+  /** The tip moved: a step may be over. */
+  onTip(): void;
+  /** Resolves when no step is being closed. */
+  idle(): Promise<void>;
+  /** Ends it; what is under way ends by itself. */
+  stop(): void;
+}
+
+export interface StepReaderOptions {
+  readonly genesis: Genesis;
+  readonly account: number;
+  readonly meterId: string;
+  readonly metering: Pick<Metering, 'store' | 'gateway' | 'stepProblems'>;
+  /** As of the tip. */
+  readonly settled: () => SettledMeter;
+  readonly core: Pick<Core, 'clockMs'>;
+  /** A member that joined later is metered from this step on. */
+  readonly firstStep: number;
+  /** Takes the body of the reading, to be signed by the meter's certified key. */
+  readonly report: (body: TransactionBody, close: StepClose) => void;
+  /** Receives store failures, and the reason when a step gets no reading although the meter publishes. */
+  readonly onError: (error: unknown) => void;
+}
+
+function unreported(meterId: string, step: number, latest: StoredReading | null): WattmeshError {
+  const iso = (ms: number) => new Date(ms).toISOString();
+  const cause =
+    latest === null
+      ? 'none has been stored yet'
+      : `the newest was measured at ${iso(latest.atMs)} and arrived at ${iso(latest.receivedMs)}`;
+  return new WattmeshError({
+    code: 'METER_STEP_UNREPORTED',
+    message: `meter ${meterId} has no reading for the end of step ${step}: ${cause}`,
+    remedy: "check the meter's connection and clock, and let it publish at least twice per step",
+    details: { meterId, step, ...(latest && { atMs: latest.atMs, receivedMs: latest.receivedMs }) },
+  });
+}
+
+function overConnection({ meter: { meterId }, settled, step }: StepContext): WattmeshError {
+  return new WattmeshError({
+    code: 'METER_OVER_CONNECTION',
+    message: `by step ${step}, meter ${meterId} counted more energy than the registered connection of ${settled.connectionW} W carries; it is reported once enough steps have passed`,
+    remedy: "check the unit in the meter's mapping, and that it measures this connection only",
+    details: { meterId, step, connectionW: settled.connectionW },
+  });
+}
+
+/** A stale reading is used if it lies within the step; one from its very start only to end a run of substitutes. */
+function isUsable({ genesis, store, meter, step }: StepContext, end: Boundary): boolean {
+  if (end.basis !== 'stale') return true;
+  const isUpToDate = store.lastClose(meter.meterId)?.step === step - 1;
+  return end.before.atMs > calendarMs(genesis, step) + (isUpToDate ? toleranceMs(genesis) : 0);
+}
+
+/** The registers for the chain, which never fall; METER_OVER_CONNECTION if the chain would refuse them. */
+function reportOf(context: StepContext, end: Boundary, anchor: Anchor) {
+  const { genesis, store, meter, settled, step } = context;
+  const lastClose = store.lastClose(meter.meterId);
+  const isPending = lastClose?.anchor === anchor && lastClose.step >= settled.nextStep;
+  const last = isPending ? { ...lastClose, nextStep: lastClose.step + 1 } : settled;
+  const registers = eachRegister((name) => Math.max(last[name], end[name] + anchor[name]));
+  const limitWh = connectionLimitWh(genesis, settled.connectionW) * (step + 1 - last.nextStep);
+  if (!isWithin(last, registers, limitWh)) return overConnection(context);
+  return { ...registers, anchor, attested: end.before.attested && isWithin(end.before, registers, 0) };
+}
+
+/** Closes a step, or says why not. `wait`: try again later; null: nothing to report. */
+async function tryClose(
+  options: StepReaderOptions,
+  step: number,
+): Promise<StepClose | WattmeshError | 'wait' | null> {
+  const { genesis, meterId } = options;
+  const { store, gateway } = options.metering;
+  const clockMs = options.core.clockMs();
+  const settled = options.settled();
+  const meter = gateway.meters.find((source) => source.meterId === meterId)!;
+  const context = { genesis, store, meter, settled, step, limits: gateway.limitsOf(meter) };
+  if (step < settled.nextStep) return null;
+  if (step <= (store.lastClose(meterId)?.step ?? -1)) {
+    const known = await store.closeOf(meterId, step);
+    // A close without an anchor may hold a lifetime total.
+    return known?.anchor === undefined ? null : known;
+  }
+  const { fromMs } = readingWindow(genesis, step);
+  const { readingWindowMs } = genesis.params;
+  const end = await startOfStep(context, step + 1);
+  if (end === null || !isUsable(context, end)) return unreported(meterId, step, store.latest(meterId));
+  const canWait = clockMs < fromMs + readingWindowMs / 2;
+  // Only the next message shows whether a device's newest value is a small spike.
+  const isNewest = meter.map !== 'wattmesh' && end.before.sequence === store.latest(meterId)?.sequence;
+  if ((end.basis === 'unconfirmed' || isNewest) && canWait) return 'wait';
+  const current = await currentAnchor(context, end.before.attested);
+  // Until the previous step is settled, a reading from the member's former meter may still move the registers.
+  const mayMove = settled.nextStep < step && clockMs < readingWindow(genesis, step - 1).untilMs;
+  if (current === null && mayMove && canWait) return 'wait';
+  const anchor = end.before.attested
+    ? await signedAnchor(context, current, end)
+    : (current ?? (await newAnchor(context)));
+  if (anchor instanceof WattmeshError) return anchor;
+  const report = reportOf(context, end, anchor);
+  if (report instanceof WattmeshError) return report;
+  const interval = { step, fromMs: calendarMs(genesis, step), untilMs: calendarMs(genesis, step + 1) };
+  return store.closeStep(meterId, { ...interval, report });
+}
+
+/** The READING transaction of a closed step; `attested`: the meter itself signed the registers. */
+export function readingBody(account: number, close: StepClose): TransactionBody {
+  const { step, telemetryRoot, attested } = close;
+  const payload = {
+    importRegisterWh: close.importWh,
+    exportRegisterWh: close.exportWh,
+    telemetryRoot,
+    attested,
+  };
+  return createBody({ kind: 'reading', step, account, sequence: 0, payload });
+}
+
+/**
+ * A step is closed as soon as a reading from its end or later is on disk, at the latest in the middle of its reading
+ * window. That is mostly before the window opens, for the market clock follows some blocks behind: the reading then waits
+ * with every miner, and one block in the window is enough. Without a usable reading nothing is
+ * reported: the chain substitutes, and corrects it by a later reading. After an outage only the newest step is reported:
+ * its registers hold the others' energy.
+ */
+export function createStepReader(options: StepReaderOptions): StepReader {
+  const { genesis, account, meterId, core, firstStep } = options;
+  const { store, stepProblems } = options.metering;
+  const { orderWindowMs, readingWindowMs } = genesis.params;
+  let reported = firstStep - 1;
+  let closing: Promise<void> | null = null;
+  let isStopped = false;
+
+  async function close(step: number): Promise<void> {
+    const result = await tryClose(options, step);
+    if (result === 'wait' || isStopped) return;
+    reported = Math.max(reported, step);
+    if (result instanceof WattmeshError) {
+      stepProblems.set(meterId, result);
+      if ((store.latest(meterId)?.receivedMs ?? -1) >= calendarMs(genesis, step)) options.onError(result);
+    } else if (result !== null) {
+      stepProblems.delete(meterId);
+      options.report(readingBody(account, result), result);
+    }
+  }
+
+  /** The step to close now; null: none yet. */
+  function due(): number | null {
+    const clockMs = core.clockMs();
+    const latest = store.latest(meterId);
+    const isCovered = (step: number) => latest !== null && latest.atMs >= calendarMs(genesis, step + 1);
+    const delivered = stepAt(genesis, clockMs) - 1;
+    const { fromMs, untilMs } = readingWindow(genesis, delivered);
+    if (delivered > reported && clockMs < untilMs) {
+      return isCovered(delivered) || clockMs >= fromMs + readingWindowMs / 2 ? delivered : null;
+    }
+    const next = Math.max(delivered, reported) + 1;
+    const isTaken = readingWindow(genesis, next).fromMs - clockMs <= orderWindowMs;
+    return isTaken && isCovered(next) ? next : null;
+  }
+
+  function look(): void {
+    if (closing !== null || isStopped) return;
+    const step = due();
+    if (step === null) return;
+    closing = close(step)
+      .catch((error: unknown) => {
+        // Stopping closes the store under a read that is in progress.
+        if (!isStopped) options.onError(error);
+      })
+      .finally(() => {
+        closing = null;
+      });
+  }
+
+  const end = store.onStored((reading) => {
+    if (reading.meterId === meterId) look();
+  });
+  return {
+    onTip: look,
+    idle: () => closing ?? Promise.resolve(),
+    stop() {
+      isStopped = true;
+      end();
+    },
+  };
+}

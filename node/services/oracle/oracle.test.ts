@@ -1,0 +1,181 @@
+import { describe, expect, it } from 'vitest';
+import { createClimate } from '../../feeds/climate.ts';
+import { createSyntheticYear } from '../../feeds/synthetic-year.ts';
+import { createMemoryCache } from '../../feeds/weather/cache.ts';
+import { createWeatherClient } from '../../feeds/weather/client.ts';
+import {
+  createTestService,
+  hourlyAnswer,
+  NO_BACKOFF,
+  type TestAnswer,
+} from '../../feeds/weather/testing/service.ts';
+import { createTestGenesis, TEST_PARAMS } from '../../market/testing/helpers.ts';
+import { deliveryStartMs } from '../../market/windows.ts';
+import { payloadOf } from '../../protocol/codec.ts';
+import type { TransactionBody } from '../../protocol/types.ts';
+import { createOracle, type ObservationSource } from './oracle.ts';
+import { createWeatherObservations } from './weather.ts';
+
+const genesis = createTestGenesis({ members: 2, miners: 2, oracles: 3 });
+const { calendarStartMs, stepNominalMs } = TEST_PARAMS;
+const FEEDS = { prices: null, pricesFromMs: null, seed: '7', weather: 'climate' };
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
+
+/** A core whose clock stands just before a step delivers: that step and the next are open. */
+const justBefore = (step: number) => ({ clockMs: () => deliveryStartMs(genesis, step) - 1 });
+
+const values = (bodies: readonly TransactionBody[]) =>
+  bodies.map((body) => {
+    const { temperatureCentiC, wholesaleMicroEurPerKwh } = payloadOf(body, 'observation');
+    return [body.step, temperatureCentiC, wholesaleMicroEurPerKwh];
+  });
+
+describe('createOracle', () => {
+  it('reports the open steps once each, from the seeded climate and year, when nothing else is configured', () => {
+    const observe = createOracle({ feeds: FEEDS }, genesis, 2);
+    const climate = createClimate(7n);
+    const year = createSyntheticYear(7n);
+    const expected = (step: number) => {
+      const atMs = calendarStartMs + step * stepNominalMs;
+      return [step, climate.temperatureAt(atMs), year.at(atMs)];
+    };
+    const first = observe(justBefore(5));
+    expect(values(first)).toEqual([expected(5), expected(6)]);
+    expect(first.map((body) => [body.account, body.sequence])).toEqual([
+      [2, 0],
+      [2, 0],
+    ]);
+    expect(observe(justBefore(5))).toEqual([]);
+    expect(values(observe(justBefore(6)))).toEqual([expected(7)]);
+    expect(observe(justBefore(4))).toEqual([]);
+  });
+
+  it('takes any source, looks again at what it did not know, and reports nothing the chain would refuse', () => {
+    const prices: (number | null)[] = [null, 10_000_000];
+    const source = (price: () => number | null, centiC: number | null = 10_000): ObservationSource => ({
+      temperatureCentiCAt: () => centiC,
+      wholesaleMicroEurPerKwhAt: price,
+    });
+    const observe = createOracle(
+      { feeds: FEEDS },
+      genesis,
+      0,
+      source(() => prices[0]!),
+    );
+    expect(observe(justBefore(3))).toEqual([]);
+    prices.shift();
+    expect(values(observe(justBefore(3)))).toEqual([
+      [3, 10_000, 10_000_000],
+      [4, 10_000, 10_000_000],
+    ]);
+    for (const [price, centiC] of [
+      [10_000_001, 0],
+      [-10_000_001, 0],
+      [0.5, 0],
+      [Number.NaN, 0],
+      [0, 10_001],
+      [0, -10_001],
+      [0, null],
+    ] as const) {
+      expect(
+        createOracle(
+          { feeds: FEEDS },
+          genesis,
+          0,
+          source(() => price, centiC),
+        )(justBefore(3)),
+      ).toEqual([]);
+    }
+  });
+});
+
+describe('createWeatherObservations', () => {
+  const usual: ObservationSource = { temperatureCentiCAt: () => 111, wholesaleMicroEurPerKwhAt: () => 222 };
+  const START_MS = Date.UTC(2024, 5, 1);
+  const NOW_MS = START_MS + 9 * HOUR_MS;
+
+  function start(answers: readonly TestAnswer[]) {
+    const service = createTestService(answers, NOW_MS);
+    const client = createWeatherClient({
+      place: { latitudeMicroDeg: 45_073_900, longitudeMicroDeg: 7_676_900 },
+      ports: service.ports,
+      limits: NO_BACKOFF,
+      cache: createMemoryCache(),
+    });
+    const problems: string[] = [];
+    const source = createWeatherObservations({
+      client,
+      usual,
+      nowMs: service.ports.nowMs,
+      onProblem: ({ problem }) => problems.push(problem!.code),
+    });
+    return { ...service, source, problems };
+  }
+  const hours = Array.from({ length: 72 }, (_, hour) => 10 + hour / 10);
+  const forecast = hourlyAnswer(START_MS, { temperature_2m: hours });
+
+  it('asks for nothing until it is looked at; then reports the usual at once and the service’s word from then on', async () => {
+    const { source, asked } = start([forecast]);
+    expect(asked).toEqual([]);
+    expect(source.temperatureCentiCAt(NOW_MS)).toBe(111);
+    await source.settled();
+    expect(asked).toHaveLength(1);
+    expect(asked[0]).toContain('/v1/forecast?');
+    expect(source.temperatureCentiCAt(NOW_MS)).toBe(1090);
+    expect(source.temperatureCentiCAt(NOW_MS + HOUR_MS / 2)).toBe(1095);
+    expect(source.wholesaleMicroEurPerKwhAt(NOW_MS)).toBe(222);
+    await source.settled();
+    expect(asked).toHaveLength(1);
+  });
+
+  it('looks again when the forecast has aged', async () => {
+    const { source, asked, advance } = start([
+      forecast,
+      hourlyAnswer(START_MS, { temperature_2m: hours.map(() => 5) }),
+    ]);
+    source.temperatureCentiCAt(NOW_MS);
+    await source.settled();
+    advance(HOUR_MS + 1);
+    expect(source.temperatureCentiCAt(NOW_MS + HOUR_MS)).toBe(1100);
+    await source.settled();
+    expect(asked).toHaveLength(2);
+    expect(source.temperatureCentiCAt(NOW_MS + HOUR_MS)).toBe(500);
+  });
+
+  it('asks the archive where the calendar lies in the past, and nobody where it lies in the future', async () => {
+    const { source, asked } = start([hourlyAnswer(Date.UTC(2023, 0, 10), { temperature_2m: [-3, -4] })]);
+    source.temperatureCentiCAt(Date.UTC(2023, 0, 10, 1));
+    await source.settled();
+    expect(asked[0]).toContain('start_date=2023-01-10&end_date=2023-01-17');
+    expect(source.temperatureCentiCAt(Date.UTC(2023, 0, 10, 1))).toBe(-400);
+    expect(source.temperatureCentiCAt(NOW_MS + 2 * DAY_MS)).toBe(111);
+    await source.settled();
+    expect(asked).toHaveLength(1);
+    expect(source.temperatureCentiCAt(NOW_MS + 2 * DAY_MS - 1)).toBe(111);
+    await source.settled();
+    expect(asked).toHaveLength(2);
+  });
+
+  it('reports the usual without a network, and says why', async () => {
+    const { source, problems } = start([new TypeError('fetch failed')]);
+    source.temperatureCentiCAt(NOW_MS);
+    await source.settled();
+    expect(problems).toEqual(['WEATHER_UNREACHABLE']);
+    expect(source.temperatureCentiCAt(NOW_MS)).toBe(111);
+    const observe = createOracle({ feeds: FEEDS }, genesis, 0, source);
+    expect(values(observe(justBefore(3)))).toEqual([
+      [3, 111, 222],
+      [4, 111, 222],
+    ]);
+  });
+
+  it('skips hours for which the service has no value', async () => {
+    const { source } = start([hourlyAnswer(START_MS + 8 * HOUR_MS, { temperature_2m: [1, null, 3] })]);
+    source.temperatureCentiCAt(NOW_MS);
+    await source.settled();
+    expect(source.temperatureCentiCAt(NOW_MS)).toBe(111);
+    expect(source.temperatureCentiCAt(NOW_MS - HOUR_MS / 2)).toBe(100);
+    expect(source.temperatureCentiCAt(NOW_MS + HOUR_MS)).toBe(300);
+  });
+});

@@ -1,0 +1,74 @@
+/** The oracle of a node: observes temperature and wholesale price of every step whose order window is open. */
+import type { NodeConfig } from '../../config/node-config.ts';
+import type { Core } from '../../core/node.ts';
+import { createClimate } from '../../feeds/climate.ts';
+import { createSyntheticYear } from '../../feeds/synthetic-year.ts';
+import { MAX_TEMPERATURE_CENTI_C, MAX_WHOLESALE_MICRO_EUR_PER_KWH } from '../../market/observations.ts';
+import { calendarMs, openSteps } from '../../market/windows.ts';
+import { createBody } from '../../protocol/codec.ts';
+import type { Genesis, TransactionBody } from '../../protocol/types.ts';
+
+/** Why an oracle has no price for a step, or soon will have none. */
+export interface PriceProblem {
+  readonly code: 'PRICE_FILE_GAP' | 'PRICE_FILE_ENDED' | 'PRICE_FILE_ENDS_SOON' | 'PRICE_FILE_UNREADABLE';
+  readonly message: string;
+  readonly remedy: string;
+}
+
+/** What an oracle looks at, by instants of the community's calendar (UTC ms); null: nothing is known of it. */
+export interface ObservationSource {
+  temperatureCentiCAt(utcMs: number): number | null;
+  /** Price of the step that contains the instant. */
+  wholesaleMicroEurPerKwhAt(utcMs: number): number | null;
+  /** Problems with the steps requested last. Absent from sources that always have a price. */
+  priceProblems?(): PriceProblem[];
+}
+
+/** What an oracle looks at when nothing else is configured: the seeded climate and year, without file or network. */
+export function createSyntheticObservations(seed: bigint): ObservationSource {
+  const climate = createClimate(seed);
+  const year = createSyntheticYear(seed);
+  return {
+    temperatureCentiCAt: (utcMs) => climate.temperatureAt(utcMs),
+    wholesaleMicroEurPerKwhAt: (utcMs) => year.at(utcMs),
+  };
+}
+
+/** Whether the chain would take a value; a source gone mad is a silent one. */
+const isReportable = (value: number | null, most: number): value is number =>
+  value !== null && Number.isInteger(value) && Math.abs(value) <= most;
+
+/**
+ * Observations of every step whose order window is open, each once. A step of which the source does not know both values
+ * is not reported and is looked at again while its window is open; after that the chain falls back to the last accepted
+ * values. An observation carries both and has no word for an unknown one, and a made-up price would hide from the chain
+ * that nobody knows it.
+ */
+export function createOracle(
+  config: Pick<NodeConfig, 'feeds'>,
+  genesis: Genesis,
+  oracle: number,
+  source: ObservationSource = createSyntheticObservations(BigInt(config.feeds.seed)),
+): (core: Pick<Core, 'clockMs'>) => TransactionBody[] {
+  const observed = new Set<number>();
+  let closedUntil = 0;
+  return (core) => {
+    const { first, end } = openSteps(genesis, core.clockMs());
+    // Another branch may set the clock back; what was reported once is on its way.
+    closedUntil = Math.max(closedUntil, first);
+    for (const step of observed) if (step < closedUntil) observed.delete(step);
+    const bodies: TransactionBody[] = [];
+    for (let step = closedUntil; step < end; step++) {
+      if (observed.has(step)) continue;
+      const atMs = calendarMs(genesis, step);
+      const wholesaleMicroEurPerKwh = source.wholesaleMicroEurPerKwhAt(atMs);
+      const temperatureCentiC = source.temperatureCentiCAt(atMs);
+      if (!isReportable(wholesaleMicroEurPerKwh, MAX_WHOLESALE_MICRO_EUR_PER_KWH)) continue;
+      if (!isReportable(temperatureCentiC, MAX_TEMPERATURE_CENTI_C)) continue;
+      observed.add(step);
+      const payload = { temperatureCentiC, wholesaleMicroEurPerKwh };
+      bodies.push(createBody({ kind: 'observation', step, account: oracle, sequence: 0, payload }));
+    }
+    return bodies;
+  };
+}

@@ -1,0 +1,127 @@
+/** The single source of warnings for RPC, metrics and the log. They are derived from current state, never stored. */
+
+import type { NodeAccess } from '../../api/access.ts';
+import { genesisOf, tipState } from '../../api/queries.ts';
+import { isProven } from '../../core/light/proven-state.ts';
+import type { Logger } from '../../log/logger.ts';
+import type { StateStore } from '../../protocol/state-store.ts';
+import type { RpcHandlers } from '../../rpc/schema/methods.ts';
+import type { Warning, WarningReport } from '../../rpc/schema/warnings.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import { calendarNow } from '../member/metering.ts';
+import { type MeterWarning, meteringWarnings, trackRefusals } from './gateway.ts';
+import { priceNotices, priceWarnings } from './prices.ts';
+import { readingWarnings, type SubmittedReading } from './readings.ts';
+import { homeNotices, type Periods, trackSimulatedPeriods } from './simulated-home.ts';
+
+const CHECK_EVERY_MS = 2000;
+
+/** After a restart, the reading store still knows what was submitted last. */
+function lastSubmitted({ lastReading, metering }: NodeAccess): SubmittedReading | null {
+  const close = metering?.store.lastClose(metering.meterId);
+  const stored = close && {
+    step: close.step,
+    importRegisterWh: close.importWh,
+    exportRegisterWh: close.exportWh,
+  };
+  return lastReading?.() ?? stored ?? null;
+}
+
+function memberWarnings(access: NodeAccess, state: StateStore, problem: Warning | undefined): Warning[] {
+  const { config, metering } = access;
+  if (config.member === null) return [];
+  const latestMs = metering?.store.latest(metering.meterId)?.atMs ?? null;
+  try {
+    return readingWarnings({
+      genesis: genesisOf(access),
+      state,
+      account: config.member,
+      meterKey: config.household === null ? null : (access.meterKey ?? null),
+      submitted: lastSubmitted(access),
+      meter: metering === undefined ? null : { id: metering.meterId, latestMs, problem },
+    });
+  } catch (error) {
+    // A light node that was just admitted has no proof of its account yet.
+    if (error instanceof WattmeshError && error.code === 'LIGHT_DISABLED') return [];
+    throw error;
+  }
+}
+
+function currentReport(access: NodeAccess, periods: Periods, refused: MeterWarning[]): WarningReport {
+  const { config, metering } = access;
+  const genesis = genesisOf(access);
+  const state = tipState(access);
+  const gateway = metering === undefined ? [] : [...meteringWarnings(metering), ...refused];
+  const own = gateway.find(({ meterId }) => meterId === metering?.meterId);
+  const warnings = [
+    ...gateway,
+    ...(isProven(state) ? memberWarnings(access, state, own) : []),
+    ...(access.priceProblems?.() ?? []),
+    ...priceWarnings(config, genesis, isProven(state) ? state.market() : null),
+  ];
+  return {
+    warnings: warnings.map(({ code, message, remedy }) => ({ code, message, remedy })),
+    notices: [...homeNotices(config, periods), ...priceNotices(config, genesis)],
+  };
+}
+
+/** Logs a condition when it appears, when its remedy changes and when it clears; messages change with every step. */
+export function createTransitionLog(log: Pick<Logger, 'info' | 'warn'>): (report: WarningReport) => void {
+  let before: Warning[] = [];
+  return ({ warnings, notices }) => {
+    const now = [...warnings, ...notices];
+    for (const entry of now) {
+      const { code, message, remedy } = entry;
+      if (before.some((old) => old.code === code && old.remedy === remedy)) continue;
+      log[notices.includes(entry) ? 'info' : 'warn']({ code, remedy }, message);
+    }
+    for (const code of new Set(before.map((old) => old.code))) {
+      if (!now.some((entry) => entry.code === code)) log.info({ cleared: code }, 'warning cleared');
+    }
+    before = now;
+  };
+}
+
+export async function startWarningMonitor(
+  access: NodeAccess,
+  log: Logger,
+): Promise<{ report(): WarningReport; stop(): void }> {
+  const { config, dataDir, metering } = access;
+  const genesis = genesisOf(access);
+  const nowMs = () => calendarNow(genesis, access.nowMs() + (access.dev?.clockSkewMs() ?? 0));
+  const refusals = metering && (await trackRefusals(metering.gateway, () => check()));
+  const tracker = metering && trackSimulatedPeriods({ config, dataDir, genesis, metering, nowMs, log });
+  const logTransitions = createTransitionLog(log);
+  // Every report passes through the log, so that the log has whatever a client was shown.
+  const report = (): WarningReport => {
+    const current = currentReport(access, tracker?.periods() ?? [], refusals?.warnings() ?? []);
+    logTransitions(current);
+    return current;
+  };
+  const check = (): void => {
+    try {
+      report();
+    } catch (err) {
+      log.error({ err }, 'cannot check for warnings');
+    }
+  };
+  check();
+  const timer = setInterval(check, CHECK_EVERY_MS).unref();
+  return {
+    report,
+    stop() {
+      clearInterval(timer);
+      tracker?.stop();
+      refusals?.stop();
+    },
+  };
+}
+
+/** Adds the report to the results that carry it. */
+export function withWarnings(handlers: RpcHandlers, report: () => WarningReport): RpcHandlers {
+  return {
+    ...handlers,
+    node_health: async (...call) => ({ ...(await handlers.node_health(...call)), ...report() }),
+    meters_list: async (...call) => ({ ...(await handlers.meters_list(...call)), ...report() }),
+  };
+}

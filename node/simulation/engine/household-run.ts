@@ -1,0 +1,163 @@
+/**
+ * The community of a testnet in one process: the daemon's households and oracles on every node, real signatures, real
+ * work, a virtual clock. What is known of a node afterwards comes from its own RPC handlers.
+ */
+import type { DeliveredStep } from '../../agent/interface.ts';
+import type { NegotiationStrategy } from '../../agent/negotiation/interface.ts';
+import type { NegotiationEffort } from '../../analytics/kpi/welfare-kpis.ts';
+import type { NodeConfig } from '../../config/node-config.ts';
+import { loadVerifier } from '../../crypto/ed25519.ts';
+import { installHasher } from '../../crypto/hasher.ts';
+import type { GenesisDocument } from '../../protocol/genesis-file.ts';
+import type { RpcClient } from '../../rpc/client.ts';
+import type { MemberKeys, MemberServices } from '../../services/member/member-services.ts';
+import type { ObservationSource } from '../../services/oracle/oracle.ts';
+import type { Rng } from '../../util/rng.ts';
+import { createAccess, createCall } from './household-access.ts';
+import { recognisingVerifier } from './household-keys.ts';
+import { rememberingVerifier } from './keys.ts';
+import { createSimMembers } from './members.ts';
+import { GOOD_LINKS } from './network.ts';
+import { createSimulation, type Simulation } from './simulation.ts';
+import { realWork, type WorkPort } from './work.ts';
+
+/** One node as the daemon would find it in its data folder. */
+export interface HouseholdNode {
+  config: NodeConfig;
+  keys: MemberKeys;
+  peerId: string;
+  /** Negotiates for this member; absent: what its configuration names. */
+  strategy?: NegotiationStrategy | undefined;
+  /** Source of this node's oracle reports. Default: the seeded climate and prices. */
+  observations?: ObservationSource;
+}
+
+export interface HouseholdRunOptions {
+  /** Links, delays and the times at which work succeeds follow from it. */
+  seed: bigint;
+  document: GenesisDocument;
+  nodes: readonly HouseholdNode[];
+  /** Hashes per second of all miners together; each has the share that its hash power gives it. */
+  hashesPerSecond: number;
+}
+
+export interface HouseholdRun {
+  readonly simulation: Simulation;
+  /** Asks a node as its RPC would be asked. Throws the node's own errors. */
+  readonly nodes: readonly { name: string; call: RpcClient['call'] }[];
+  /** What lay behind the meters of the nodes, in their order: the chain does not know it. */
+  readonly deliveries: readonly (readonly DeliveredStep[])[];
+  /** What negotiation took so far, over all members. */
+  negotiation(): NegotiationEffort;
+  /** Hashes really performed so far, over all miners. */
+  hashes(): number;
+}
+
+/** Links per node, at least. */
+const DEGREE = 3;
+/** Nothing is lost on these links, so peers ask each other how far they are less often than over a network, ms. */
+const STATUS_MS = 15_000;
+/** Of the nodes to which a block comes, one in so many executes it again instead of taking the result of another. */
+const REPEAT_ONE_IN = 16;
+
+/** The same options give the same events, blocks and answers. */
+export async function createHouseholdRun(options: HouseholdRunOptions): Promise<HouseholdRun> {
+  await installHasher();
+  const { seed, document, nodes } = options;
+  const verifier = recognisingVerifier(rememberingVerifier(loadVerifier().verifier));
+  const machineOf = attach(nodes);
+  const { genesis } = document;
+  const members = createSimMembers({ genesis, nodes, machineOf, verifier, simulation: () => simulation });
+  const work = createCountingWork();
+  const simulation: Simulation = await createSimulation({
+    seed,
+    document,
+    verifier,
+    nodes: minersOf(options),
+    conditions: GOOD_LINKS,
+    degree: DEGREE,
+    work: work.port,
+    repeatOneIn: REPEAT_ONE_IN,
+    limits: { statusMs: STATUS_MS },
+    traffic: members.onTip,
+    onGossip: members.onGossip,
+    observer: { onNotice: members.onNotice },
+  });
+  return {
+    simulation,
+    nodes: nodes.map((node, index) =>
+      callerOf(
+        { machine: simulation.machines[machineOf[index]!]!, services: members.services[index]!, work },
+        node,
+      ),
+    ),
+    deliveries: members.deliveries,
+    negotiation: members.negotiation,
+    hashes: work.total,
+  };
+}
+
+/**
+ * The machine of each node: miners are full nodes of their own, every other member's device is attached to one of them,
+ * as light nodes are. Without miners every node is full.
+ */
+function attach(nodes: readonly HouseholdNode[]): number[] {
+  const full = nodes.flatMap((node, index) => (isMiner(node) ? [index] : []));
+  if (full.length === 0) return nodes.map((_, index) => index);
+  let guests = 0;
+  return nodes.map((_, index) => {
+    const own = full.indexOf(index);
+    return own >= 0 ? own : guests++ % full.length;
+  });
+}
+
+const isMiner = ({ config }: HouseholdNode) => config.roles.includes('miner');
+
+/** What the full nodes are; `attach` numbers them in the same order. */
+function minersOf({ nodes, document, hashesPerSecond }: HouseholdRunOptions) {
+  const power = nodes.filter(isMiner).reduce((sum, { config }) => sum + config.mining.hashPower, 0);
+  const full = nodes.filter(isMiner);
+  return (full.length === 0 ? nodes : full).map((node) => {
+    const { config, keys } = node;
+    const { member } = config;
+    if (!isMiner(node) || member === null || keys.account === null)
+      return { miner: null, hashesPerSecond: 0 };
+    const isAdmitted = document.genesis.miners.some((miner) => miner.member === member);
+    return {
+      miner: isAdmitted ? { member, signer: keys.account } : null,
+      hashesPerSecond: (hashesPerSecond * config.mining.hashPower) / power,
+    };
+  });
+}
+
+/** Real work that is counted: the search of a node begins at 0 and stands in the last bytes of the nonce. */
+function createCountingWork(): { port: WorkPort; of(rng: Rng): number; total(): number } {
+  const hashes = new Map<Rng, number>();
+  return {
+    port: {
+      find(body, rng) {
+        const nonce = realWork.find(body, rng);
+        const tried = new DataView(nonce.buffer).getUint32(28) + 1;
+        hashes.set(rng, (hashes.get(rng) ?? 0) + tried);
+        return nonce;
+      },
+    },
+    of: (rng) => hashes.get(rng) ?? 0,
+    total: () => [...hashes.values()].reduce((sum, count) => sum + count, 0),
+  };
+}
+
+function callerOf(
+  parts: {
+    machine: Simulation['machines'][number];
+    services: MemberServices;
+    work: ReturnType<typeof createCountingWork>;
+  },
+  node: HouseholdNode,
+): HouseholdRun['nodes'][number] {
+  const { machine, services, work } = parts;
+  // A guest has no miner of its own, whatever the machine does.
+  const hashesTotal = () => (isMiner(node) ? work.of(machine.rng) : 0);
+  const access = createAccess({ machine, node, services, hashesTotal });
+  return { name: node.config.name, call: createCall(access) };
+}

@@ -1,0 +1,198 @@
+/** The members' services of a simulated community: the daemon's own, over simulated links and time. */
+import type { DeliveredStep } from '../../agent/interface.ts';
+import type { NegotiationEffort } from '../../analytics/kpi/welfare-kpis.ts';
+import type { NodeConfig } from '../../config/node-config.ts';
+import type { Notice } from '../../core/events.ts';
+import { intentTopic } from '../../protocol/negotiation-wire.ts';
+import type { Verifier } from '../../protocol/signing.ts';
+import type { Genesis, Transaction } from '../../protocol/types.ts';
+import type { HouseholdFile, SavedHousehold } from '../../services/member/household-file.ts';
+import type { TipNotice } from '../../services/member/market-events.ts';
+import {
+  createMemberServices,
+  intentTopics,
+  type MemberServices,
+} from '../../services/member/member-services.ts';
+import { createSealedOrders, type SealedOrders } from '../../services/member/sealed-orders.ts';
+import { getOrInsert } from '../../util/maps.ts';
+import { createRng, deriveSeed } from '../../util/rng.ts';
+import type { HouseholdNode } from './household-run.ts';
+import { createNegotiationMeter } from './negotiation-meter.ts';
+import type { Simulation } from './simulation.ts';
+import { type Machine, wallMs } from './world.ts';
+
+export interface SimMembers {
+  /** By the order of the given nodes. */
+  readonly services: readonly MemberServices[];
+  /** By the same order: what lay behind each meter, step by step. */
+  readonly deliveries: readonly (readonly DeliveredStep[])[];
+  /** What negotiation took so far, over all members. */
+  negotiation(): NegotiationEffort;
+  /** What the members on a machine submit after its tip has moved. */
+  onTip(machine: number): Transaction[];
+  onNotice(machine: Machine, notice: Notice): void;
+  onGossip(machine: number, topic: string, bytes: Uint8Array): 'accept' | 'ignore' | 'reject';
+}
+
+interface SimMember {
+  readonly services: MemberServices;
+  /** Topics that the member hears; others it only relays. */
+  readonly topics: readonly string[];
+  /** The simulated full node that serves this member: its own, or the one to which its device is attached. */
+  readonly machine: number;
+  tickId: number;
+}
+
+/** A meter's memory that lasts as long as the simulation; `deliveries` keeps what lay behind it. */
+function createMemoryFile(deliveries: DeliveredStep[]): HouseholdFile {
+  let saved: SavedHousehold | null = null;
+  return {
+    load: () => saved,
+    save(next) {
+      saved = next;
+    },
+    noteDelivery: (delivered) => void deliveries.push(delivered),
+  };
+}
+
+/** Sealed orders whose memory and salts last as long as the simulation; undefined: the community takes open ones. */
+function createMemorySealed(genesis: Genesis, node: number): SealedOrders | undefined {
+  if (!genesis.params.sealedOrders) return undefined;
+  const rng = createRng(deriveSeed(BigInt(node), 'salts'));
+  const salt = (length: number) => Uint8Array.from({ length }, () => rng.below(256));
+  return createSealedOrders({ genesis, file: { load: () => [], save: () => {} }, salt });
+}
+
+/** The nodes that each machine serves. */
+function servedBy(machineOf: readonly number[]): Map<number, number[]> {
+  const served = new Map<number, number[]>();
+  for (const [node, machine] of machineOf.entries()) getOrInsert(served, machine, () => []).push(node);
+  return served;
+}
+
+/** Moves of each machine's tip that its members have not heard of yet. */
+function createMoves() {
+  const moves = new Map<number, TipNotice[]>();
+  return {
+    note(machine: number, notice: Notice): void {
+      if (notice.type === 'tip') getOrInsert(moves, machine, () => []).push(notice);
+    },
+    take(machine: number): TipNotice[] {
+      const taken = moves.get(machine) ?? [];
+      moves.delete(machine);
+      return taken;
+    },
+  };
+}
+
+function submitAll(simulation: Simulation, machine: number, transactions: readonly Transaction[]): void {
+  for (const transaction of transactions) simulation.submit(machine, transaction);
+}
+
+function topicsOf(genesis: Genesis, { member }: NodeConfig): string[] {
+  return intentTopics(genesis, member === null ? 0 : genesis.members[member]!.neighbourhood);
+}
+
+export interface SimMembersOptions {
+  genesis: Genesis;
+  nodes: readonly HouseholdNode[];
+  /** Machine of each node. */
+  machineOf: readonly number[];
+  verifier: Verifier;
+  simulation: () => Simulation;
+}
+
+export function createSimMembers(given: SimMembersOptions): SimMembers {
+  const { nodes, machineOf, verifier, simulation, genesis } = given;
+  const deliveries = nodes.map((): DeliveredStep[] => []);
+  const meter = createNegotiationMeter(() => simulation().nowMs());
+  const members = nodes.map(({ peerId: _, ...household }, node): SimMember => {
+    const machine = () => simulation().machines[machineOf[node]!]!;
+    const services = createMemberServices({
+      ...household,
+      genesis,
+      verifier,
+      file: createMemoryFile(deliveries[node]!),
+      sealed: createMemorySealed(genesis, node),
+      core: () => machine().core!,
+      submit: (transactions) => submitAll(simulation(), machineOf[node]!, transactions),
+      ports: meter.watch({
+        self: () => ({ peerId: String(node), addresses: [] }),
+        publish(topic, bytes) {
+          const id = `${topic}/${node}/${machine().boots}/${machine().messages++}`;
+          simulation().network.publish(machineOf[node]!, topic, id, bytes);
+          hear(machineOf[node]!, topic, bytes);
+        },
+        send({ peerId }, bytes, failed) {
+          const to = Number(peerId);
+          // What is lost on the way is noticed by the dialogue's own patience.
+          between(node, to, bytes.length, () => {
+            const outcome = members[to]!.services.onFrame(String(node), bytes);
+            scheduleTick(to);
+            if (outcome === 'taken') return;
+            between(to, node, 0, () => {
+              failed();
+              scheduleTick(node);
+            });
+          });
+        },
+        nowMs: () => wallMs(machine()),
+      }),
+    });
+    return { services, topics: topicsOf(genesis, household.config), machine: machineOf[node]!, tickId: 0 };
+  });
+
+  const served = servedBy(machineOf);
+  const moves = createMoves();
+
+  /** From one member's node to another's; within a machine it takes a millisecond. */
+  function between(from: number, to: number, bytes: number, deliver: () => void): void {
+    const { network, world } = simulation();
+    if (machineOf[from] === machineOf[to]) world.scheduler.after(1, deliver);
+    else network.send(machineOf[from]!, machineOf[to]!, bytes, deliver);
+  }
+
+  /** The members of a machine that hear a topic are given an intent; the verdict of all. */
+  function hear(machine: number, topic: string, bytes: Uint8Array): 'accept' | 'ignore' | 'reject' {
+    let verdict: 'accept' | 'ignore' | 'reject' = 'accept';
+    for (const node of served.get(machine) ?? []) {
+      const { services, topics } = members[node]!;
+      if (!topics.includes(topic)) continue;
+      if (services.onIntent(topic, bytes) === 'reject') verdict = 'reject';
+      scheduleTick(node);
+    }
+    return verdict;
+  }
+
+  /** The agent's next tick is asked for after whatever may have changed it. */
+  function scheduleTick(node: number): void {
+    const member = members[node]!;
+    const { scheduler } = simulation().world;
+    scheduler.cancel(member.tickId);
+    const nextMs = member.services.nextTickMs();
+    if (nextMs === null) return;
+    const delayMs = Math.max(1, nextMs - wallMs(simulation().machines[member.machine]!));
+    member.tickId = scheduler.after(delayMs, () => {
+      const isUp = simulation().machines[member.machine]!.core !== null;
+      if (isUp) submitAll(simulation(), machineOf[node]!, member.services.tick());
+      scheduleTick(node);
+    });
+  }
+
+  return {
+    services: members.map(({ services }) => services),
+    deliveries,
+    negotiation: meter.effort,
+    onNotice: ({ index }, notice) => moves.note(index, notice),
+    onTip(machine) {
+      const missed = moves.take(machine);
+      return (served.get(machine) ?? []).flatMap((node) => {
+        const transactions = missed.flatMap((notice) => members[node]!.services.onTip(notice));
+        scheduleTick(node);
+        return transactions;
+      });
+    },
+    onGossip: (machine, topic, bytes) =>
+      topic.startsWith(intentTopic(0).slice(0, -1)) ? hear(machine, topic, bytes) : 'ignore',
+  };
+}

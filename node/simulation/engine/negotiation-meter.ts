@@ -1,0 +1,52 @@
+/** Counts what members say to each other, as it goes over the network. */
+import type { NegotiationEffort } from '../../analytics/kpi/welfare-kpis.ts';
+import { decode } from '../../protocol/codec.ts';
+import { SignedFrame } from '../../protocol/negotiation-wire.ts';
+import type { TalkPorts } from '../../services/member/negotiation-transport.ts';
+import { assert } from '../../util/errors.ts';
+import { getOrInsert } from '../../util/maps.ts';
+
+/** Types of a frame: an offer opens a round, an acceptance ends a dialogue. */
+const COUNTER = 1;
+const ACCEPT = 2;
+
+export interface NegotiationMeter {
+  /** The same ports, heard. */
+  watch(ports: TalkPorts): TalkPorts;
+  effort(): NegotiationEffort;
+}
+
+export function createNegotiationMeter(nowMs: () => number): NegotiationMeter {
+  const sums = { messages: 0, bytes: 0, rounds: 0 };
+  const steps = new Map<number, { firstMs: number; acceptedMs: number }>();
+  const count = (bytes: Uint8Array): void => {
+    sums.messages++;
+    sums.bytes += bytes.length;
+  };
+  const countFrame = (bytes: Uint8Array): void => {
+    count(bytes);
+    const frame = decode(SignedFrame, bytes);
+    assert(frame !== null, 'members send sound frames');
+    const { step, type } = frame.body;
+    const span = getOrInsert(steps, step, () => ({ firstMs: nowMs(), acceptedMs: nowMs() }));
+    if (type <= COUNTER) sums.rounds++;
+    if (type === ACCEPT) span.acceptedMs = nowMs();
+  };
+  return {
+    watch: (ports) => ({
+      ...ports,
+      publish(topic, bytes) {
+        count(bytes);
+        ports.publish(topic, bytes);
+      },
+      send(to, bytes, failed) {
+        countFrame(bytes);
+        ports.send(to, bytes, failed);
+      },
+    }),
+    effort: () => ({
+      ...sums,
+      elapsedMs: [...steps.values()].reduce((sum, { firstMs, acceptedMs }) => sum + acceptedMs - firstMs, 0),
+    }),
+  };
+}

@@ -1,0 +1,84 @@
+/** Simulated homes with their meters: those that a testnet of the same preset and seed has. */
+import { drawHomes } from '../../community/community.ts';
+import { presetOf, readConfig } from '../../community/configured.ts';
+import { createManifest } from '../../community/manifest.ts';
+import { createClearness } from '../../feeds/clearness.ts';
+import { createClimate } from '../../feeds/climate.ts';
+import { expectedLoadW } from '../../forecast/load-profile.ts';
+import { clearSkyPvW } from '../../forecast/solar.ts';
+import { createHomeMeter, type HomeMeter } from '../../household/home/meter.ts';
+import { accountName } from '../../protocol/accounts.ts';
+import { batteryPowerW, HEATING_TYPES } from '../../protocol/households.ts';
+import { centralEuropeanTime } from '../../util/calendar.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import { createRng, deriveSeed } from '../../util/rng.ts';
+
+export interface SimulatedMeter {
+  /** The member's name. */
+  readonly meterId: string;
+  readonly meter: HomeMeter;
+}
+
+export interface HomesChoice {
+  readonly preset: string;
+  /** Path of a configuration file. */
+  readonly config: string | undefined;
+  /** The first so many of the preset's homes, or more than it has from its ranges; undefined: as it has. */
+  readonly meters: number | undefined;
+  readonly seed: string;
+  /** Homes in a hundred with a car, 0..100. */
+  readonly cars: number;
+}
+
+/** Nothing listens. */
+const NO_PORTS = 1;
+const MOST_METERS = 10_000;
+/** 10 000 km a year at 18 kWh per 100 km; a charger of 16 A. */
+const CAR = { kwhPerYear: 1800, powerW: 3700 };
+
+function usage(message: string, remedy: string): WattmeshError {
+  return new WattmeshError({ code: 'USAGE', message, remedy });
+}
+
+function checkChoice({ meters, cars }: HomesChoice): void {
+  if (meters !== undefined && !(Number.isInteger(meters) && meters >= 1 && meters <= MOST_METERS)) {
+    throw usage(
+      `--meters ${meters} is not a number of meters`,
+      `give a whole number from 1 to ${MOST_METERS}`,
+    );
+  }
+  if (!(cars >= 0 && cars <= 100))
+    throw usage(`--cars ${cars} is no percentage`, 'give a number from 0 to 100');
+}
+
+/** Registers count from `startMs`. Throws USAGE, PRESET_UNKNOWN, CONFIG_KEY_UNKNOWN, CONFIG_INVALID. */
+export function simulatedMeters(choice: HomesChoice, startMs: number): SimulatedMeter[] {
+  checkChoice(choice);
+  const { preset, seed } = choice;
+  const config = readConfig(choice.config);
+  const { community } = presetOf({ preset, config });
+  const seedOf = (label: string) => deriveSeed(BigInt(seed), label);
+  const { nodes } = createManifest({ preset, config, seed, timeMs: startMs, portBase: NO_PORTS });
+  const wanted = choice.meters ?? nodes.length;
+  const homes = drawHomes({ ...community, prosumers: wanted }, BigInt(seed));
+  const feeds = seedOf('weather');
+  const world = {
+    expectedLoadW,
+    clearSkyPvW,
+    localTime: centralEuropeanTime,
+    clearnessBpsAt: createClearness(feeds).clearnessBpsAt,
+    temperatureAt: createClimate(feeds).temperatureAt,
+  };
+  return homes.map((home, i): SimulatedMeter => {
+    const { residents, areaM2, yearBuilt, latitudeMicroDeg, longitudeMicroDeg, pvWp, batteryWh } = home;
+    const homeSeed = seedOf(`household ${nodes[i]?.name ?? `beyond ${i}`}`);
+    const hasCar = createRng(deriveSeed(homeSeed, 'car')).below(100) < choice.cars;
+    const options = {
+      attributes: { residents, areaM2, yearBuilt, heating: HEATING_TYPES[home.heating]! },
+      location: { latitudeMicroDeg, longitudeMicroDeg },
+      ...{ pvWp, batteryWh, batteryPowerW: batteryPowerW(batteryWh), seed: homeSeed },
+      vehicle: hasCar ? CAR : undefined,
+    };
+    return { meterId: accountName(i), meter: createHomeMeter(options, world, startMs) };
+  });
+}

@@ -1,0 +1,69 @@
+/** What simulated meters remember across restarts: their clock and their registers. */
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { writeFileAtomic } from '../../files/atomic-write.ts';
+import type { HomeMeterSnapshot } from '../../household/home/meter.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import type { SimulatedMeter } from './homes.ts';
+
+export interface MetersState {
+  readonly version: 1;
+  /** Which homes these are: registers of others would be nonsense. */
+  readonly homes: string;
+  /** Simulated instant from which registers count. */
+  readonly originMs: number;
+  /** An instant of the computer's clock and the simulated one that it was. */
+  readonly wallMs: number;
+  readonly simulatedMs: number;
+  readonly snapshots: Readonly<Record<string, HomeMeterSnapshot>>;
+}
+
+const FILE = 'meters.json';
+
+/** A name for what the homes follow from. */
+export function homesKey(parts: readonly (string | number | null)[]): string {
+  return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
+}
+
+function refuse(path: string, problem: string, cause?: unknown): never {
+  throw new WattmeshError({
+    code: 'METERS_STATE',
+    message: `${path} cannot be used: ${problem}`,
+    remedy: 'name another folder with --state, or remove this one: the meters then start at 0 as new ones',
+    details: { path, problem },
+    cause,
+  });
+}
+
+const isTime = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
+
+/** Null: the folder holds none. Throws METERS_STATE for a damaged file or other homes. */
+export function loadMetersState(folder: string, homes: string): MetersState | null {
+  const path = join(folder, FILE);
+  if (!existsSync(path)) return null;
+  let state: MetersState | null;
+  try {
+    state = JSON.parse(readFileSync(path, 'utf8')) as MetersState | null;
+  } catch (cause) {
+    refuse(path, `it is no JSON: ${(cause as Error).message}`, cause);
+  }
+  const isWhole =
+    state?.version === 1 &&
+    [state.originMs, state.wallMs, state.simulatedMs].every(isTime) &&
+    typeof state.snapshots === 'object' &&
+    state.snapshots !== null;
+  if (!isWhole) refuse(path, 'it holds no state of meters');
+  if (state!.homes !== homes) refuse(path, 'it belongs to other homes');
+  return state;
+}
+
+export function saveMetersState(
+  folder: string,
+  state: Omit<MetersState, 'version' | 'snapshots'>,
+  meters: readonly SimulatedMeter[],
+): void {
+  mkdirSync(folder, { recursive: true });
+  const snapshots = Object.fromEntries(meters.map(({ meterId, meter }) => [meterId, meter.snapshot()]));
+  writeFileAtomic(join(folder, FILE), `${JSON.stringify({ version: 1, ...state, snapshots })}\n`);
+}

@@ -1,0 +1,111 @@
+/** What the homes of a testnet are noted to have done, beside the registers that their meters send to the chain. */
+import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { METERS, processFolder } from '../../../testnet/launcher/state.ts';
+import { writeDataFolders } from '../../../testnet/setup/folders.ts';
+import { simulateMeters } from '../../cli/commands/meters/simulate.ts';
+import type { SimulateMetersArguments } from '../../cli/commands/meters/simulate-options.ts';
+import { createManifest } from '../../community/manifest.ts';
+import type { MeterFigures } from '../../metering/mqtt/publisher.ts';
+import { homesPath, readHomes } from '../../reports/chain/homes.ts';
+import { createStepNotes, MOST_STEPS } from './steps.ts';
+import { testnetHomes } from './testnet.ts';
+
+const GENESIS_MS = Date.UTC(2026, 0, 5);
+const HOUR_MS = 3_600_000;
+/** Of the counters, which are rounded down at both ends of a step. */
+const ROUNDING_WH = 4;
+
+let dir: string;
+/** Where the meters of a testnet keep their state. */
+let state: string;
+beforeEach(async () => {
+  dir = mkdtempSync(join(tmpdir(), 'wattmesh-steps-'));
+  state = processFolder(dir, METERS);
+  const manifest = createManifest({ preset: 'demo', seed: '42', timeMs: GENESIS_MS, portBase: 20_000 });
+  await writeDataFolders(dir, manifest);
+});
+afterEach(() => rmSync(dir, { recursive: true }));
+
+/** Simulates the meters of the testnet from a wall clock on; registers by meter and calendar instant. */
+async function run(wallMs: number, time: string): Promise<Map<string, MeterFigures>> {
+  const sent = new Map<string, MeterFigures>();
+  let nowMs = wallMs;
+  const args = {
+    broker: 'mqtt://127.0.0.1:1',
+    interval: '2s',
+    for: time,
+    testnet: dir,
+    state,
+  };
+  await simulateMeters(args as SimulateMetersArguments, {
+    nowMs: () => nowMs,
+    async sleep(ms) {
+      nowMs += Math.ceil(ms);
+    },
+    connect: async ({ meterId }) => ({
+      publish: (figures) => sent.set(`${meterId} ${figures.atMs}`, figures),
+      waiting: () => 0,
+      settled: async () => true,
+      close: async () => {},
+    }),
+    note: () => {},
+  });
+  return sent;
+}
+
+it('load + charge - PV of every home and step is what its meter showed, but for rounding', async () => {
+  const sent = await run(GENESIS_MS, '12h');
+  const { homes, anchor } = testnetHomes(dir);
+  const flowsOf = readHomes(dir);
+  let [charged, discharged] = [0, 0];
+  for (const { meterId } of homes) {
+    for (let step = 0; step < 12; step++) {
+      const [before, after] = [step, step + 1].map((k) =>
+        sent.get(`${meterId} ${anchor.simulatedMs + k * HOUR_MS}`),
+      );
+      const { loadWh, pvWh, chargedWh } = flowsOf(meterId, step)!;
+      const importWh = after!.importWh - before!.importWh;
+      const exportWh = after!.exportWh - before!.exportWh;
+      expect(Math.abs(loadWh + chargedWh! - pvWh - (importWh - exportWh))).toBeLessThanOrEqual(ROUNDING_WH);
+      if (chargedWh! > 0) charged++;
+      if (chargedWh! < 0) discharged++;
+    }
+    expect(flowsOf(meterId, 12)).toBeNull();
+  }
+  expect(Math.min(charged, discharged)).toBeGreaterThan(10);
+});
+
+it('a restart notes the steps that passed without the process, and mends a line that was cut off', async () => {
+  await run(GENESIS_MS, '6h');
+  const whole = readFileSync(homesPath(state), 'utf8');
+  rmSync(state, { recursive: true });
+
+  await run(GENESIS_MS, '90m');
+  appendFileSync(homesPath(state), '{"step":1,"ho');
+  // Order window of 24 s, then 12 s for a step.
+  await run(GENESIS_MS + 24_000 + 5 * 12_000, '1h');
+  expect(readFileSync(homesPath(state), 'utf8')).toBe(whole);
+});
+
+it('a process that was killed before it saved its meters notes the same again', () => {
+  const [first, again] = [testnetHomes(dir), testnetHomes(dir)];
+  const untilMs = first.anchor.simulatedMs + 2 * HOUR_MS;
+  createStepNotes(state, first)(untilMs);
+  const text = readFileSync(homesPath(state), 'utf8');
+  createStepNotes(state, again)(untilMs);
+  expect(readFileSync(homesPath(state), 'utf8')).toBe(text + text);
+});
+
+it('the file ends with the last step that is noted', () => {
+  const { homes, ...calendar } = testnetHomes(dir);
+  const note = createStepNotes(state, { ...calendar, homes: homes.slice(0, 1) });
+  const endMs = calendar.anchor.simulatedMs + MOST_STEPS * HOUR_MS;
+  const count = () => readFileSync(homesPath(state), 'utf8').trimEnd().split('\n').length;
+  note(endMs - 1);
+  expect(count()).toBe(MOST_STEPS - 1);
+  note(endMs + HOUR_MS);
+  expect(count()).toBe(MOST_STEPS);
+});

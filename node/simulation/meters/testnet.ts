@@ -1,0 +1,145 @@
+/** The homes of nodes: each meter with the broker of its own node, its key, and the calendar of the chain. */
+
+import { nodeFolder, readManifest } from '../../../testnet/setup/folders.ts';
+import { dataFolder } from '../../config/data-folder.ts';
+import { readJsonFile } from '../../config/json-file.ts';
+import type { MeteringConfig } from '../../config/metering-config.ts';
+import { NodeConfig, NodeKeys } from '../../config/node-config.ts';
+import { signerFromSeed } from '../../crypto/ed25519.ts';
+import { createClearness } from '../../feeds/clearness.ts';
+import { createClimate } from '../../feeds/climate.ts';
+import { expectedLoadW } from '../../forecast/load-profile.ts';
+import { clearSkyPvW } from '../../forecast/solar.ts';
+import { createHomeMeter } from '../../household/home/meter.ts';
+import { brokerPassword } from '../../metering/mqtt/credentials.ts';
+import { accountName } from '../../protocol/accounts.ts';
+import type { Signer } from '../../protocol/signing.ts';
+import type { Genesis } from '../../protocol/types.ts';
+import { readGenesis } from '../../services/chain/open-chain.ts';
+import { FEEDER_METER } from '../../services/member/feeder-meter.ts';
+import { homeOf } from '../../services/member/household-meter.ts';
+import { meteringSecret } from '../../services/member/metering.ts';
+import { fromHex } from '../../util/bytes.ts';
+import { centralEuropeanTime } from '../../util/calendar.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import { listenerUrl } from '../../util/hosts.ts';
+import type { SimulatedMeter } from './homes.ts';
+
+/** Where the readings of a home go, and how the meter signs them. */
+export interface HomeBroker {
+  readonly url: string;
+  readonly password: string;
+  /** Null: the meter does not sign. */
+  readonly signer: Signer | null;
+}
+
+export interface NodeHome extends SimulatedMeter {
+  readonly broker: HomeBroker;
+}
+
+export interface NodeHomes {
+  readonly homes: readonly NodeHome[];
+  /** Of the feeder that serves them; null: nobody reads its meter. */
+  readonly feeder: HomeBroker | null;
+  /** A wall clock and the calendar's instant that it is. */
+  readonly anchor: { readonly wallMs: number; readonly simulatedMs: number };
+  /** Calendar seconds in a second. */
+  readonly speed: number;
+  /** Length of a step in the calendar. */
+  readonly stepMs: number;
+}
+
+function openHome(root: string, genesis: Genesis): NodeHome | null {
+  const folder = dataFolder(root);
+  const config = readJsonFile(folder.config, NodeConfig);
+  const keys = readJsonFile(folder.keys, NodeKeys);
+  const { member: index, household, metering, feeds } = config;
+  const member = index === null ? undefined : genesis.members[index];
+  if (
+    index === null ||
+    member === undefined ||
+    household === null ||
+    metering === null ||
+    keys.meter === null
+  )
+    return null;
+  const { latitudeMicroDeg, longitudeMicroDeg, ...home } = homeOf(member);
+  const community = BigInt(feeds.seed);
+  const meter = createHomeMeter(
+    { ...home, location: { latitudeMicroDeg, longitudeMicroDeg }, seed: BigInt(household.seed) },
+    {
+      expectedLoadW,
+      clearSkyPvW,
+      localTime: centralEuropeanTime,
+      clearnessBpsAt: createClearness(community).clearnessBpsAt,
+      temperatureAt: createClimate(community).temperatureAt,
+    },
+    genesis.params.calendarStartMs,
+  );
+  const meterId = accountName(index);
+  const signer = signerFromSeed(fromHex(keys.meter)!);
+  return { meterId, meter, broker: { ...brokerOf(metering, keys, meterId), signer } };
+}
+
+function brokerOf({ broker, host, port }: MeteringConfig, keys: NodeKeys, meterId: string) {
+  return {
+    url: broker === 'embedded' ? listenerUrl('mqtt', host, port) : broker,
+    password: brokerPassword(meteringSecret(keys), meterId),
+  };
+}
+
+/** Null: this node does not read the feeder's meter. */
+function openFeeder(root: string): HomeBroker | null {
+  const folder = dataFolder(root);
+  const { metering, roles } = readJsonFile(folder.config, NodeConfig);
+  if (metering === null || !roles.includes('network-operator')) return null;
+  return { ...brokerOf(metering, readJsonFile(folder.keys, NodeKeys), FEEDER_METER), signer: null };
+}
+
+function calendarOf({ timeMs, params }: Genesis): Pick<NodeHomes, 'anchor' | 'speed' | 'stepMs'> {
+  const { calendarStartMs, firstStepDelayMs, stepMs, stepNominalMs } = params;
+  return {
+    anchor: { wallMs: timeMs + firstStepDelayMs, simulatedMs: calendarStartMs },
+    speed: stepNominalMs / stepMs,
+    stepMs: stepNominalMs,
+  };
+}
+
+/** The home of one node; its readings go to `url`, as the port of its broker may be any free one. Throws USAGE. */
+export function nodeHome(dataDir: string, url: string): NodeHomes {
+  const { genesis } = readGenesis(dataFolder(dataDir).genesis, { development: true });
+  const home = openHome(dataDir, genesis);
+  if (home === null) {
+    throw new WattmeshError({
+      code: 'USAGE',
+      message: `the node of ${dataDir} reads no simulated home by MQTT`,
+      remedy: 'set member, household and metering in its node.json',
+    });
+  }
+  return { homes: [{ ...home, broker: { ...home.broker, url } }], feeder: null, ...calendarOf(genesis) };
+}
+
+/** Throws TESTNET_MISSING. */
+export function testnetHomes(dir: string): NodeHomes {
+  const manifest = readManifest(dir);
+  const first = manifest?.nodes[0];
+  if (manifest === null || first === undefined) {
+    throw new WattmeshError({
+      code: 'TESTNET_MISSING',
+      message: `there is no testnet in ${dir}`,
+      remedy: 'name the folder that wattmesh testnet up printed',
+      details: { dir },
+    });
+  }
+  const path = dataFolder(nodeFolder(dir, first.name)).genesis;
+  const { genesis } = readGenesis(path, { development: true });
+  const simulated = manifest.nodes.filter(({ meter }) => meter === undefined);
+  const roots = simulated.map(({ name }) => nodeFolder(dir, name));
+  // A simulated feeder cannot include the energy of a real meter and would flag every step.
+  const hasFeeder = simulated.length === manifest.nodes.length;
+  return {
+    homes: roots.flatMap((root) => openHome(root, genesis) ?? []),
+    feeder: hasFeeder ? (roots.flatMap((root) => openFeeder(root) ?? [])[0] ?? null) : null,
+    ...calendarOf(genesis),
+  };
+}

@@ -1,0 +1,239 @@
+/** The regulator's transactions, appeals and evidence in the reference model. */
+import { NOBODY } from '../../protocol/accounts.ts';
+import { payloadOf } from '../../protocol/codec.ts';
+import type { PendingChange } from '../../protocol/state.ts';
+import { type Policy, TransactionBody } from '../../protocol/types.ts';
+import { equalBytes } from '../../util/bytes.ts';
+import { waitingOf } from './joining-rules.ts';
+import { isAcceptable } from './keys.ts';
+import { grossPrice } from './prices.ts';
+import { type Progress, type ReferenceState, withAction, withMember } from './state.ts';
+import { type Check, orderTiming } from './timing.ts';
+
+const EXPULSION = 0;
+const KEY_CHANGE = 1;
+const APPEALED = 2;
+const MOST_PENDING = 64;
+const LONGEST_SUSPENSION = 672;
+const MOST_OFFENCES = 8;
+const SEQUENCES = 65_536;
+const MOST_PART = 10_000_000;
+const NONE = new Uint8Array(32);
+
+/** Window, account and running number of everything that the regulator sends. */
+export function adminChecks(progress: Progress, body: TransactionBody): Check[] {
+  const ahead = (body.sequence - progress.state.adminSequence + SEQUENCES) % SEQUENCES;
+  return [
+    ...orderTiming(progress, body.step),
+    ['TX_UNKNOWN_ACCOUNT', body.account !== 0],
+    ['ADMIN_SEQUENCE_AHEAD', ahead > 0 && ahead < SEQUENCES / 2],
+    ['ADMIN_SEQUENCE', ahead >= SEQUENCES / 2],
+  ];
+}
+
+export function withNextAdminSequence(progress: Progress): Progress {
+  const { state } = progress;
+  return { ...progress, state: { ...state, adminSequence: (state.adminSequence + 1) % SEQUENCES } };
+}
+
+function activeChecks(state: ReferenceState, member: number): Check[] {
+  const found = state.members[member];
+  return [
+    ['TX_UNKNOWN_ACCOUNT', found === undefined],
+    ['TX_EXPELLED', found !== undefined && found.status !== 0],
+  ];
+}
+
+function fullCheck({ pendingPolicies, pendingChanges }: ReferenceState): Check {
+  return ['ADMIN_FULL', pendingPolicies.length >= MOST_PENDING || pendingChanges.length >= MOST_PENDING];
+}
+
+function isExpulsionOf(member: number): (change: PendingChange) => boolean {
+  return (change) => change.member === member && (change.kind === EXPULSION || change.kind === APPEALED);
+}
+
+const isZero = (bytes: Uint8Array): boolean => bytes.every((byte) => byte === 0);
+
+export function suspendChecks({ state }: Progress, body: TransactionBody): Check[] {
+  const { member, untilStep, evidence } = payloadOf(body, 'suspend');
+  return [
+    ...activeChecks(state, member),
+    ['SUSPEND_LONG', untilStep > state.nextToClear + LONGEST_SUSPENSION],
+    ['SUSPEND_OVER', untilStep > 0 && untilStep <= state.nextToClear],
+    ['SANCTION_EVIDENCE', untilStep > 0 && isZero(evidence)],
+  ];
+}
+
+export function applySuspend(progress: Progress, body: TransactionBody): Progress {
+  const { member, untilStep } = payloadOf(body, 'suspend');
+  const { state } = progress;
+  const { nextToClear: fromStep, pendingChanges } = state;
+  const action = { member, fromStep, untilStep, transaction: TransactionBody.hashTreeRoot(body) };
+  if (untilStep > 0) {
+    const suspended = withMember(state, member, { suspendedUntilStep: untilStep });
+    return withAction({ ...progress, state: suspended }, 'suspend', action);
+  }
+  const lifted = withMember(state, member, { suspendedUntilStep: 0 });
+  const kept = pendingChanges.filter((change) => !isExpulsionOf(member)(change));
+  return withAction({ ...progress, state: { ...lifted, pendingChanges: kept } }, 'lift', action);
+}
+
+/** Enters a change that comes into force after the time lock. */
+function withPending(
+  progress: Progress,
+  body: TransactionBody,
+  change: Pick<PendingChange, 'kind' | 'member' | 'key'>,
+) {
+  const { state, genesis } = progress;
+  const fromStep = state.nextToClear + genesis.params.timeLockSteps;
+  const transaction = TransactionBody.hashTreeRoot(body);
+  const pendingChanges = [...state.pendingChanges, { ...change, fromStep, transaction }];
+  const kind = change.kind === KEY_CHANGE ? 'rotate-key' : 'expel';
+  return withAction({ ...progress, state: { ...state, pendingChanges } }, kind, {
+    member: change.member,
+    fromStep,
+    untilStep: 0,
+    transaction,
+  });
+}
+
+export function expelChecks({ state }: Progress, body: TransactionBody): Check[] {
+  const { member, evidence } = payloadOf(body, 'expel');
+  return [
+    ...activeChecks(state, member),
+    fullCheck(state),
+    ['SANCTION_EVIDENCE', isZero(evidence)],
+    ['TX_DUPLICATE', state.pendingChanges.some(isExpulsionOf(member))],
+  ];
+}
+
+export function applyExpel(progress: Progress, body: TransactionBody): Progress {
+  const { member } = payloadOf(body, 'expel');
+  return withPending(progress, body, { kind: EXPULSION, member, key: NONE });
+}
+
+export function rotateChecks({ state, genesis }: Progress, body: TransactionBody): Check[] {
+  const { member, key } = payloadOf(body, 'rotateKey');
+  const asking = waitingOf(state).map((entry) => entry.member);
+  const holders = [...state.members, ...state.pendingChanges, ...asking];
+  return [
+    ...activeChecks(state, member),
+    fullCheck(state),
+    ['REGISTER_KEY', !isAcceptable(key)],
+    ['ROTATE_MINER', genesis.miners.some((miner) => miner.member === member)],
+    ['TX_DUPLICATE', holders.some((holder) => equalBytes(holder.key, key))],
+  ];
+}
+
+export function applyRotate(progress: Progress, body: TransactionBody): Progress {
+  const { member, key } = payloadOf(body, 'rotateKey');
+  return withPending(progress, body, { kind: KEY_CHANGE, member, key });
+}
+
+function isPolicyInRange(policy: Policy): boolean {
+  const { tariff } = policy;
+  const shares = [policy.aggregatorFeeBps, policy.networkFeeBps, policy.minerFeeShareBps, tariff.vatBps];
+  const tiers = [...policy.bonusTiers, ...policy.penaltyTiers];
+  const parts = [
+    ...policy.zoneFeeMicroEurPerKwh,
+    ...tariff.bands.map((band) => band.energyMicroEurPerKwh),
+    tariff.networkMicroEurPerKwh,
+    tariff.leviesMicroEurPerKwh,
+    tariff.feedInMicroEurPerKwh,
+    tariff.sharedMicroEurPerKwh,
+  ];
+  const bandsHold = tariff.bands.every(
+    (band) =>
+      band.weekdays >= 1 &&
+      band.weekdays <= 127 &&
+      band.fromMinute < band.untilMinute &&
+      band.untilMinute <= 1440 &&
+      BigInt(tariff.feedInMicroEurPerKwh) <= grossPrice(tariff, band.energyMicroEurPerKwh),
+  );
+  return (
+    policy.objective <= 4 &&
+    shares.every((share) => share <= 10_000) &&
+    tiers.every((tier) => tier.factorBps >= 10_000) &&
+    parts.every((part) => part <= MOST_PART) &&
+    bandsHold
+  );
+}
+
+export function policyChecks({ state, genesis }: Progress, body: TransactionBody): Check[] {
+  const { policy, fromStep } = payloadOf(body, 'policy');
+  return [
+    ['POLICY_TIME_LOCK', fromStep < state.nextToClear + genesis.params.timeLockSteps],
+    fullCheck(state),
+    ['POLICY_RANGE', !isPolicyInRange(policy)],
+  ];
+}
+
+export function applyPolicy(progress: Progress, body: TransactionBody): Progress {
+  const { policy, fromStep } = payloadOf(body, 'policy');
+  const { state } = progress;
+  const pendingPolicies = [...state.pendingPolicies, { fromStep, policy }];
+  const transaction = TransactionBody.hashTreeRoot(body);
+  const action = { member: NOBODY, fromStep, untilStep: 0, transaction };
+  return withAction({ ...progress, state: { ...state, pendingPolicies } }, 'policy', action);
+}
+
+/** Window, member and sequence of what a member of any status may send once a step. */
+export function complaintChecks(progress: Progress, body: TransactionBody): Check[] {
+  return [
+    ...orderTiming(progress, body.step),
+    ['TX_UNKNOWN_ACCOUNT', progress.state.members[body.account] === undefined],
+    ['TX_OVER_QUOTA', body.sequence !== 0],
+  ];
+}
+
+export function applyAppeal(progress: Progress, body: TransactionBody): Progress {
+  const { account: member } = body;
+  const { action: transaction } = payloadOf(body, 'appeal');
+  const { state, genesis } = progress;
+  const { nextToClear } = state;
+  const pendingChanges = state.pendingChanges.map((change) =>
+    change.kind === EXPULSION && change.member === member && equalBytes(change.transaction, transaction)
+      ? {
+          ...change,
+          kind: APPEALED,
+          fromStep: Math.max(change.fromStep, nextToClear + genesis.params.timeLockSteps),
+        }
+      : change,
+  );
+  const action = { member, fromStep: nextToClear, untilStep: 0, transaction };
+  return withAction({ ...progress, state: { ...state, pendingChanges } }, 'appeal', action);
+}
+
+/** What the headers alone show; work and signatures are not this model's business. */
+export function evidenceChecks(progress: Progress, body: TransactionBody): Check[] {
+  const [first, second] = [
+    payloadOf(body, 'evidence').first.header,
+    payloadOf(body, 'evidence').second.header,
+  ];
+  const differ =
+    !equalBytes(first.nonce, second.nonce) ||
+    first.body.timestampMs !== second.body.timestampMs ||
+    !equalBytes(first.body.conflicts, second.body.conflicts) ||
+    !equalBytes(first.body.transactionsRoot, second.body.transactionsRoot);
+  const alike = first.body.author === second.body.author && equalBytes(first.body.parent, second.body.parent);
+  const { author, parent } = first.body;
+  const recorded = progress.state.offences.filter((offence) => offence.author === author);
+  return [
+    ...complaintChecks(progress, body),
+    ['EVIDENCE_NONE', !(alike && differ)],
+    ['TX_DUPLICATE', recorded.some((offence) => equalBytes(offence.parent, parent))],
+    ['EVIDENCE_ENOUGH', recorded.length >= MOST_OFFENCES],
+  ];
+}
+
+export function applyEvidence(progress: Progress, body: TransactionBody): Progress {
+  const { author, height, parent } = payloadOf(body, 'evidence').first.header.body;
+  const { state } = progress;
+  const recorded = { ...state, offences: [...state.offences, { author, parent }] };
+  return withAction({ ...progress, state: recorded }, 'equivocation', {
+    member: author,
+    fromStep: state.nextToClear,
+    untilStep: height,
+    transaction: TransactionBody.hashTreeRoot(body),
+  });
+}

@@ -1,0 +1,287 @@
+/** Gate closure of a step in the reference model: docs/protocol.md, section 10. */
+import { FUND, NETWORK_OPERATOR } from '../../protocol/accounts.ts';
+import type { Trade } from '../../protocol/receipts.ts';
+import { type Match, matchBook, type Row } from './matching.ts';
+import { balanceNanoEur, pay } from './money.ts';
+import { least, quotientDown, quotientUp, sumOf } from './numbers.ts';
+import { applyPending } from './pending.ts';
+import { feeBetween, legFee, stepPrices } from './prices.ts';
+import {
+  bookOf,
+  contractReserves,
+  isHidden,
+  type Progress,
+  type ReferenceOrder,
+  type ReferenceState,
+  withBook,
+  withReserve,
+  worstCaseNanoEur,
+} from './state.ts';
+
+const ONE_BPS = 10_000n;
+const MIN_REPORTS = 3;
+
+interface Observed {
+  readonly wholesaleMicroEurPerKwh: bigint;
+  readonly temperatureCentiC: bigint;
+  readonly staleFlags: number;
+}
+
+/** A trade between two members before its money moves. */
+interface MemberTrade {
+  /** 0 contract, 1 auction. */
+  readonly kind: number;
+  readonly seller: number;
+  readonly buyer: number;
+  readonly energyWh: bigint;
+  readonly sellerPrice: bigint;
+  /** What the buyer pays per kWh on top: to the network operator, and to the fund. */
+  readonly networkFee: bigint;
+  readonly rest: bigint;
+}
+
+function lowerMedian(values: readonly bigint[]): bigint {
+  const ascending = [...values].sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
+  return ascending[Math.floor((ascending.length - 1) / 2)]!;
+}
+
+/** Section 10, number 1, without the price in the book. */
+function closeObservations(progress: Progress, step: number): { state: ReferenceState; observed: Observed } {
+  const { state } = progress;
+  const { params } = progress.genesis;
+  const reports = bookOf(state, step).observations;
+  if (reports.length >= MIN_REPORTS) {
+    const values = {
+      wholesaleMicroEurPerKwh: lowerMedian(reports.map((report) => report.wholesaleMicroEurPerKwh)),
+      temperatureCentiC: lowerMedian(reports.map((report) => report.temperatureCentiC)),
+    };
+    const accepted = { wholesaleStepPlus1: step + 1, temperatureStepPlus1: step + 1 };
+    return { state: { ...state, ...values, ...accepted }, observed: { ...values, staleFlags: 0 } };
+  }
+  const usable = (stepPlus1: number) =>
+    stepPlus1 !== 0 && step + 1 - stepPlus1 <= params.observationMaxAgeSteps;
+  return {
+    state,
+    observed: {
+      wholesaleMicroEurPerKwh: usable(state.wholesaleStepPlus1)
+        ? state.wholesaleMicroEurPerKwh
+        : BigInt(params.defaultWholesaleMicroEurPerKwh),
+      temperatureCentiC: usable(state.temperatureStepPlus1)
+        ? state.temperatureCentiC
+        : BigInt(params.defaultTemperatureCentiC),
+      staleFlags: 3,
+    },
+  };
+}
+
+/** Where the genesis says so, the forecast of the step's reference price; null without one. */
+function forecastReference({ state, genesis }: Progress, step: number): bigint | null {
+  if (genesis.params.referencePrice !== 1) return null;
+  const forecast = state.referenceForecast;
+  return forecast?.prices[step - forecast.first] ?? null;
+}
+
+/** 32-bit FNV-1a over step, account and sequence, each as four bytes, little-endian. */
+function rankHash(step: number, order: ReferenceOrder): bigint {
+  const bytes = new DataView(new ArrayBuffer(12));
+  for (const [place, value] of [step, order.account, order.sequence].entries()) {
+    bytes.setUint32(4 * place, value, true);
+  }
+  let hash = 0x811c9dc5n;
+  for (let i = 0; i < 12; i++) hash = ((hash ^ BigInt(bytes.getUint8(i))) * 0x01000193n) % 2n ** 32n;
+  return hash;
+}
+
+/** Orders that take part, ranked as section 10.1 says. */
+function openRows(state: ReferenceState, step: number): Row[] {
+  const orders = bookOf(state, step).orders.filter((order) => {
+    const member = state.members[order.account]!;
+    return order.energyWh > 0n && member.status === 0 && member.suspendedUntilStep <= step;
+  });
+  orders.sort((a, b) => a.account - b.account || a.sequence - b.sequence);
+  const ranked = orders.map((order) => ({ order, hash: rankHash(step, order) }));
+  ranked.sort((a, b) => {
+    if (a.hash !== b.hash) return a.hash < b.hash ? -1 : 1;
+    return a.order.account - b.order.account || a.order.sequence - b.order.sequence;
+  });
+  return orders.map((order) => ({
+    ...order,
+    zone: state.members[order.account]!.neighbourhood,
+    rank: ranked.findIndex((entry) => entry.order === order),
+  }));
+}
+
+/** Deposits of sealed orders that nobody revealed go to the fund. */
+function forfeitDeposits(progress: Progress, step: number): { state: ReferenceState; unrevealed: number } {
+  const { depositNanoEur } = progress.genesis.params;
+  let { state } = progress;
+  const hidden = bookOf(state, step).sealed.filter(isHidden);
+  for (const { account } of hidden) {
+    state = withReserve(state, account, -depositNanoEur);
+    state = pay(state, account, FUND, depositNanoEur);
+  }
+  return { state, unrevealed: hidden.length };
+}
+
+function releaseReserves(before: ReferenceState, step: number): ReferenceState {
+  let state = before;
+  for (const contract of bookOf(before, step).contracts) {
+    const reserves = contractReserves(contract);
+    state = withReserve(state, contract.buyer, -reserves.buyer);
+    state = withReserve(state, contract.seller, -reserves.seller);
+  }
+  for (const order of bookOf(before, step).orders) {
+    state = withReserve(state, order.account, -worstCaseNanoEur(order));
+  }
+  return state;
+}
+
+function contractTrades(state: ReferenceState, step: number): MemberTrade[] {
+  return bookOf(state, step).contracts.map((contract) => ({
+    kind: 0,
+    seller: contract.seller,
+    buyer: contract.buyer,
+    energyWh: contract.energyWh,
+    sellerPrice: contract.priceMicroEurPerKwh,
+    networkFee: contract.feeMicroEurPerKwh,
+    rest: 0n,
+  }));
+}
+
+function auctionTrades(state: ReferenceState, matches: readonly Match[], reference: bigint): MemberTrade[] {
+  return matches.map(({ ask, bid, energyWh, sellerPrice, buyerPrice }) => {
+    const networkFee = feeBetween(state, ask.zone, bid.zone, reference);
+    const rest = buyerPrice - sellerPrice - networkFee;
+    return { kind: 1, seller: ask.account, buyer: bid.account, energyWh, sellerPrice, networkFee, rest };
+  });
+}
+
+/** What tariff and factors promise both parties, before the fund is asked; `most` is the highest price that counts. */
+function promised(
+  state: ReferenceState,
+  trade: MemberTrade,
+  most: bigint,
+): { seller: bigint; buyer: bigint } {
+  const revenue = trade.energyWh * least(trade.sellerPrice, most);
+  const cost = trade.energyWh * least(trade.sellerPrice + trade.networkFee + trade.rest, most);
+  const sellerBps = state.accounts[trade.seller]!.bonusBps;
+  const buyerBps = state.accounts[trade.buyer]!.bonusBps;
+  const shared = trade.energyWh * BigInt(state.policy.tariff.sharedMicroEurPerKwh);
+  return {
+    seller: revenue > 0n ? quotientDown(revenue * (sellerBps - ONE_BPS), ONE_BPS) : 0n,
+    buyer: shared + (cost > 0n ? cost - quotientUp(cost * ONE_BPS, buyerBps) : 0n),
+  };
+}
+
+/** Moves the money of all trades of the step, in order. */
+function settleTrades(progress: Progress, step: number, trades: readonly MemberTrade[]): Progress {
+  const { wholesaleMicroEurPerKwh } = bookOf(progress.state, step);
+  const { buy } = stepPrices(progress, step, wholesaleMicroEurPerKwh);
+  const promises = trades.map((trade) => promised(progress.state, trade, buy));
+  const due = sumOf(promises.flatMap(({ seller, buyer }) => [seller, buyer]));
+  const fund = balanceNanoEur(progress.state, FUND);
+  const paid = (bonus: bigint) => (due > fund ? quotientDown(bonus * fund, due) : bonus);
+  const shareBps = BigInt(progress.state.policy.minerFeeShareBps);
+  let { state } = progress;
+  const receipts = trades.map((trade, i) => {
+    const { kind, seller, buyer, energyWh } = trade;
+    const feeNanoEur = energyWh * trade.networkFee;
+    const penaltyNanoEur = energyWh * trade.rest;
+    const sellerBonusNanoEur = paid(promises[i]!.seller);
+    const buyerBonusNanoEur = paid(promises[i]!.buyer);
+    state = pay(state, buyer, seller, energyWh * trade.sellerPrice);
+    state = pay(state, buyer, NETWORK_OPERATOR, feeNanoEur);
+    state = pay(state, NETWORK_OPERATOR, progress.author, quotientDown(feeNanoEur * shareBps, ONE_BPS));
+    state = pay(state, buyer, FUND, penaltyNanoEur);
+    state = pay(state, FUND, seller, sellerBonusNanoEur);
+    state = pay(state, FUND, buyer, buyerBonusNanoEur);
+    return {
+      step,
+      sequence: i,
+      kind,
+      seller,
+      buyer,
+      energyWh: Number(energyWh),
+      priceMicroEurPerKwh: Number(trade.sellerPrice),
+      feeNanoEur,
+      sellerBonusNanoEur,
+      buyerBonusNanoEur,
+      penaltyNanoEur,
+      marketTimeMs: progress.clockMs,
+    };
+  });
+  return {
+    ...progress,
+    state,
+    receipts: { ...progress.receipts, trades: [...progress.receipts.trades, ...receipts] },
+  };
+}
+
+function positionsOf(trades: readonly MemberTrade[], receipts: readonly Trade[]) {
+  const accounts = [...new Set(trades.flatMap(({ seller, buyer }) => [seller, buyer]))];
+  accounts.sort((a, b) => a - b);
+  return accounts.map((account) => ({
+    account,
+    boughtWh: sumOf(trades.filter((trade) => trade.buyer === account).map((trade) => trade.energyWh)),
+    soldWh: sumOf(trades.filter((trade) => trade.seller === account).map((trade) => trade.energyWh)),
+    paidNanoEur: sumOf(
+      receipts
+        .filter((trade) => trade.buyer === account)
+        .map(
+          (trade) =>
+            BigInt(trade.energyWh) * BigInt(trade.priceMicroEurPerKwh) +
+            trade.feeNanoEur +
+            trade.penaltyNanoEur -
+            trade.buyerBonusNanoEur,
+        ),
+    ),
+  }));
+}
+
+/** Clears one step; docs/protocol.md, section 10. */
+export function clearStep(begun: Progress, step: number): Progress {
+  const progress = applyPending(begun, step);
+  const { state: observing, observed } = closeObservations(progress, step);
+  const { wholesaleMicroEurPerKwh: seen, temperatureCentiC } = observed;
+  const reference = forecastReference(progress, step) ?? seen;
+  const noted = withBook(observing, {
+    ...bookOf(observing, step),
+    wholesaleMicroEurPerKwh: reference,
+    observedMicroEurPerKwh: seen,
+    temperatureCentiC,
+  });
+  const { state: forfeited, unrevealed } = forfeitDeposits({ ...progress, state: noted }, step);
+  const state = releaseReserves(forfeited, step);
+  const rows = openRows(state, step);
+  const zones = 1 + Math.max(...state.members.map((member) => member.neighbourhood));
+  const terms = {
+    fees: Array.from({ length: zones }, (_, zone) => legFee(state, zone, reference)),
+    grid: stepPrices({ ...progress, state }, step, reference),
+  };
+  const { matches, zonePrices, rule } = matchBook(rows, terms, progress.genesis.params);
+  const trades = [...contractTrades(state, step), ...auctionTrades(state, matches, reference)];
+  const traded = settleTrades({ ...progress, state }, step, trades);
+  const receipts = traded.receipts.trades.slice(progress.receipts.trades.length);
+  const positions = positionsOf(trades, receipts);
+  const book = { ...bookOf(traded.state, step), trades: trades.length, positions };
+  const clearing = {
+    step,
+    wholesaleMicroEurPerKwh: Number(reference),
+    observedMicroEurPerKwh: Number(seen),
+    temperatureCentiC: Number(observed.temperatureCentiC),
+    staleFlags: observed.staleFlags,
+    tradedWh: Number(sumOf(trades.map((trade) => trade.energyWh))),
+    orders: rows.length,
+    contracts: book.contracts.length,
+    rule,
+    unrevealed,
+    zonePrices: zonePrices.flatMap((price, zone) =>
+      price === null ? [] : [{ zone, priceMicroEurPerKwh: Number(price) }],
+    ),
+  };
+  return {
+    ...traded,
+    state: withBook(traded.state, book),
+    receipts: { ...traded.receipts, clearings: [...traded.receipts.clearings, clearing] },
+  };
+}

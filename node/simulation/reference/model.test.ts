@@ -1,0 +1,314 @@
+import { beforeAll, describe, expect, it } from 'vitest';
+import {
+  buildBody,
+  checkExecution,
+  checkSignatures,
+  executeBody,
+  isViolation,
+} from '../../consensus/apply-block.ts';
+import {
+  checkGenesis,
+  createGenesisBlock,
+  createGenesisState,
+  genesisRoot,
+} from '../../consensus/genesis.ts';
+import type { ChainRules } from '../../consensus/header.ts';
+import { linkHeader, marketClockMs } from '../../consensus/header-chain.ts';
+import { fakeNode, mineBlock, mineHeader } from '../../consensus/testing/helpers.ts';
+import { installHasher } from '../../crypto/hasher.ts';
+import { createTestGenesis, testVerifier } from '../../market/testing/helpers.ts';
+import { compareTransactions, createBody, kindOf } from '../../protocol/codec.ts';
+import { Receipts } from '../../protocol/receipts.ts';
+import { State } from '../../protocol/state.ts';
+import type { StateStore } from '../../protocol/state-store.ts';
+import {
+  type Genesis,
+  type Block as MinedBlock,
+  type SignedHeader,
+  TRANSACTION_KINDS,
+  type Transaction,
+} from '../../protocol/types.ts';
+import { toHex } from '../../util/bytes.ts';
+import { createRng, type Rng } from '../../util/rng.ts';
+import {
+  type ReferenceResult,
+  type ReferenceState,
+  ReferenceViolation,
+  referenceBlock,
+  referenceClockMs,
+  referenceGenesis,
+  referenceInvariants,
+} from './model.ts';
+import { duePhases } from './phases.ts';
+import { referenceStateRoot, stateValue } from './roots.ts';
+import { noteRevealAuthor } from './sealed-rules.ts';
+import type { Progress } from './state.ts';
+import { randomGenesis, randomTimestamps, withAuthorities } from './testing/genesis.ts';
+import { signedTransaction } from './testing/signing.ts';
+import { randomTraffic } from './testing/traffic.ts';
+import { applied, brokenRules } from './transactions.ts';
+
+const IS_FULL = process.env.WATTMESH_MODEL === 'full';
+/** The quickest in which nearly every kind of happening comes twice; WATTMESH_MODEL=full: 40. */
+const SEEDS = IS_FULL
+  ? Array.from({ length: 40 }, (_, i) => i + 1)
+  : [1, 2, 4, 6, 7, 8, 9, 18, 19, 20, 21, 22];
+const BLOCKS = 240;
+
+beforeAll(() => installHasher());
+
+/** What happened over all seeds, so that a comparison of nothing is seen. */
+const seen = new Map<string, number>();
+function note(what: string, times = 1): void {
+  if (times > 0) seen.set(what, (seen.get(what) ?? 0) + times);
+}
+
+function notePredictions({ predictions, predictionInputs }: Receipts): void {
+  for (const { member, pricesMicroEurPerKwh, factorsBps } of predictions) {
+    note(member === 0xffff_ffff ? 'community prediction' : 'household prediction');
+    if (pricesMicroEurPerKwh.some((price) => price < 0)) note('negative prediction');
+    if (member !== 0xffff_ffff && factorsBps[6] !== 10_000) note('own factor');
+  }
+  for (const {
+    reportedTargets,
+    recentShareBps,
+    levelMicroEurPerKwh,
+    newestStep,
+    issuedStep,
+  } of predictionInputs) {
+    if (reportedTargets > 0) note('reported target');
+    if (recentShareBps !== 0) note('recent share');
+    if (levelMicroEurPerKwh !== 0) note('level');
+    if (newestStep > issuedStep) note('observed since');
+  }
+  const errors = predictionInputs.at(-1)?.errorsBps;
+  if (errors !== undefined && new Set(errors).size > 1) note('measured errors');
+}
+
+function noteReceipts(receipts: Receipts): void {
+  notePredictions(receipts);
+  for (const trade of receipts.trades) {
+    note(`trade of kind ${trade.kind}`);
+    if (trade.feeNanoEur > 0n) note('trade across zones');
+    if (trade.sellerBonusNanoEur + trade.buyerBonusNanoEur > 0n) note('bonus');
+    if (trade.penaltyNanoEur > 0n) note(trade.kind === 1 ? 'rest for the fund' : 'penalty');
+    if (trade.priceMicroEurPerKwh < 0) note('negative price');
+  }
+  for (const clearing of receipts.clearings) {
+    note(clearing.staleFlags === 0 ? 'observed' : 'stale');
+    note(`${clearing.tradedWh > 0 ? 'trade' : 'no trade'} under rule ${clearing.rule}`);
+    note('unrevealed', clearing.unrevealed);
+    if (clearing.wholesaleMicroEurPerKwh !== clearing.observedMicroEurPerKwh) note('forecast reference');
+  }
+  for (const action of receipts.actions) note(`action of kind ${action.kind}`);
+  for (const check of receipts.feederChecks) note(check.isOutside === 1 ? 'feeder outside' : 'feeder inside');
+  for (const line of receipts.settlements) {
+    if (line.flags === 1 && line.importWh > 0) note('substituted');
+    if (line.correctedWh > 0) note('corrected');
+    for (let bit = 0; 2 ** bit <= line.reasons; bit++) {
+      if (Math.floor(line.reasons / 2 ** bit) % 2 === 1) note(`reason ${bit}`);
+    }
+  }
+  note('outage', receipts.emptyRanges.length);
+  if (receipts.clearings.length + receipts.settlements.length > 0) note('phase');
+}
+
+function noteStates({ receipts, parent, state }: ReferenceResult): void {
+  if (receipts.settlements.length > 0) note(`objective ${state.policy.objective}`);
+  for (const line of receipts.settlements) {
+    if (line.member >= 14) note('late member');
+    const before = parent.accounts[line.member]!.substitutedWh;
+    if (line.flags === 0 && line.correctedWh === 0 && before > 0n) note('true-up over');
+  }
+}
+
+/** The rules that the reference model finds broken; none when it accepts. */
+function verdict(run: () => unknown): readonly string[] {
+  try {
+    run();
+    return [];
+  } catch (error) {
+    if (error instanceof ReferenceViolation) return error.codes;
+    throw error;
+  }
+}
+
+interface Block {
+  rules: ChainRules;
+  node: StateStore;
+  reference: ReferenceState;
+  clockMs: number;
+  height: number;
+  author: number;
+}
+
+function nodeVerdict(block: Block, transactions: readonly Transaction[]): string | null {
+  const { rules, node: parentState } = block;
+  const result = executeBody(rules, { ...block, parentState }, { transactions, isKnown: () => true });
+  return isViolation(result) ? result.code : null;
+}
+
+/** The node's own verdict on a mined block, signatures included. */
+function nodeExecutes(rules: ChainRules, parentState: StateStore, block: MinedBlock, clockMs: number) {
+  const { author, height } = block.signedHeader.header.body;
+  const { transactions } = block;
+  const input = { parentState, clockMs, height, author };
+  const result = executeBody(rules, input, { transactions, isKnown: () => false });
+  return isViolation(result) ? result : checkExecution(block, result);
+}
+
+/** Both must refuse, and the node must name a rule that the reference finds broken too. */
+function expectRefused(block: Block, transactions: readonly Transaction[], code: string): void {
+  const { genesis } = block.rules;
+  expect(verdict(() => referenceBlock(genesis, block.reference, { ...block, transactions }))).toContain(code);
+  note(code);
+}
+
+/** What the reference makes of a block before each of its transactions, and after the last. */
+function progressOf(block: Block, transactions: readonly Transaction[]): Progress[] {
+  const { rules, reference: state, clockMs, height, author } = block;
+  const receipts = Receipts.defaultValue();
+  const begun = duePhases({ genesis: rules.genesis, clockMs, height, author, state, receipts });
+  const all = [noteRevealAuthor(begun)];
+  for (const { body } of transactions) all.push(applied(all.at(-1)!, body));
+  return all;
+}
+
+/** Bodies that break a rule of the block as a whole. */
+function compareBlockRules(block: Block, candidates: readonly Transaction[]): void {
+  const swapped = [candidates[1]!, candidates[0]!, ...candidates.slice(2)];
+  for (const transactions of [candidates, swapped, [...candidates, candidates.at(-1)!]]) {
+    const code = nodeVerdict(block, transactions);
+    if (code !== null) expectRefused(block, transactions, code);
+    else {
+      const accepted = () => referenceBlock(block.rules.genesis, block.reference, { ...block, transactions });
+      expect(verdict(accepted)).toEqual([]);
+    }
+  }
+}
+
+function compareBlock(block: Block, candidates: readonly Transaction[], rng: Rng) {
+  const { rules, node: parentState } = block;
+  const built = buildBody(rules, { ...block, parentState }, candidates);
+  const { transactions, execution, refused } = built;
+  const result = referenceBlock(rules.genesis, block.reference, { ...block, transactions });
+  expect(result.receipts).toEqual(execution.receipts);
+  expect(toHex(result.receiptsRoot)).toBe(toHex(execution.receiptsRoot));
+  expect(toHex(result.stateRoot)).toBe(toHex(execution.stateRoot));
+  expect(referenceInvariants(rules.genesis, result)).toEqual([]);
+  const progress = refused.length > 0 ? progressOf(block, transactions) : [];
+  for (const { transaction, violation } of refused) {
+    const before = transactions.filter((other) => compareTransactions(other, transaction) < 0);
+    if (violation.code.startsWith('BLOCK_')) {
+      expectRefused(block, [...before, transaction], violation.code);
+    } else {
+      expect(brokenRules(progress[before.length]!, transaction.body)).toContain(violation.code);
+      note(violation.code);
+    }
+  }
+  if (candidates.length > 1 && rng.below(4) === 0) compareBlockRules(block, candidates);
+  note('transaction', transactions.length);
+  noteReceipts(result.receipts);
+  noteStates(result);
+  return { node: execution.state, reference: result.state };
+}
+
+function compareChain(seed: number): void {
+  const rng = createRng(BigInt(seed));
+  const genesis = randomGenesis(rng);
+  expect(checkGenesis(genesis, { development: true })).toBeNull();
+  const rules = { genesis, genesisRoot: genesisRoot(genesis), verifier: testVerifier };
+  const timestamps = randomTimestamps(rng, genesis, BLOCKS);
+  const traffic = randomTraffic(rng, genesis);
+  let tip = fakeNode(null, { timestampMs: timestamps[0]! });
+  let node = createGenesisState(genesis);
+  let reference = referenceGenesis(genesis);
+  for (let height = 1; height <= BLOCKS; height++) {
+    const clockMs = referenceClockMs(timestamps.slice(0, height));
+    expect(clockMs).toBe(marketClockMs(tip));
+    const author = genesis.miners[rng.below(genesis.miners.length)]!.member;
+    const before = height % 40 === 0 ? structuredClone(reference) : null;
+    const block = { rules, node, reference, clockMs, height, author };
+    const after = compareBlock(block, traffic({ clockMs, height, state: reference }), rng);
+    if (before !== null) {
+      expect(reference).toEqual(before);
+      expect(toHex(State.hashTreeRoot(stateValue(after.reference)))).toBe(toHex(after.node.root()));
+      expect(toHex(State.serialize(stateValue(after.reference)))).toBe(toHex(after.node.serialize()));
+    }
+    ({ node, reference } = after);
+    tip = fakeNode(tip, { timestampMs: timestamps[height]! });
+  }
+}
+
+/** A member says that an author signed two blocks on one parent. */
+function accusationOf(first: SignedHeader, second: SignedHeader, clockMs: number, genesis: Genesis) {
+  const { firstStepDelayMs, stepMs } = genesis.params;
+  const step = Math.max(0, Math.floor((clockMs - genesis.timeMs - firstStepDelayMs) / stepMs) + 1);
+  return createBody({ kind: 'evidence', step, account: 11, sequence: 0, payload: { first, second } });
+}
+
+describe('the reference model and the node', () => {
+  it.each(SEEDS)(`agree on every block of seed %i`, (seed) => compareChain(seed));
+
+  const mined = [31, 32, 33, 34].map((seed) => ({ seed, sealedOrders: seed % 2 === 0 }));
+  it.each(mined)(
+    'agree on mined and signed blocks: $seed, sealed $sealedOrders',
+    ({ seed, sealedOrders }) => {
+      const params = { sealedOrders, revealWindowMs: 12_000, depositNanoEur: 1000n };
+      const genesis = withAuthorities(createTestGenesis({ zones: 3, params }));
+      const rules = { genesis, genesisRoot: genesisRoot(genesis), verifier: testVerifier };
+      let state = createGenesisState(genesis);
+      let parent = linkHeader(null, createGenesisBlock(genesis, state).signedHeader);
+      let reference = referenceGenesis(genesis);
+      const traffic = randomTraffic(createRng(BigInt(seed)), genesis, 15);
+      const timestamps = [genesis.timeMs];
+      expect(toHex(referenceStateRoot(reference))).toBe(toHex(parent.signed.header.body.stateRoot));
+      let last: SignedHeader | null = null;
+      for (let height = 1; height <= 40; height++) {
+        const author = height % 10;
+        const clockMs = referenceClockMs(timestamps);
+        const bodies = traffic({ clockMs, height, state: reference }).map(({ body }) => body);
+        const rival = last === null ? null : mineHeader(rules, parent.parent!, { author: (height - 1) % 10 });
+        if (last !== null) bodies.push(accusationOf(last, rival!, clockMs, genesis));
+        const candidates = bodies.flatMap((body) => signedTransaction(genesis, reference, body) ?? []);
+        const sound = candidates.filter((tx) => checkSignatures(rules, state, tx) === null);
+        const mined = mineBlock(rules, { parent, state, author }, sound);
+        const { transactions, signedHeader } = mined.block;
+        const { timestampMs, stateRoot, receiptsRoot } = signedHeader.header.body;
+        expect(nodeExecutes(rules, state, mined.block, clockMs)).toBeNull();
+        const result = referenceBlock(genesis, reference, { clockMs, height, author, transactions });
+        expect(toHex(result.stateRoot)).toBe(toHex(stateRoot));
+        expect(toHex(result.receiptsRoot)).toBe(toHex(receiptsRoot));
+        timestamps.push(timestampMs);
+        [parent, state, reference, last] = [mined.node, mined.execution.state, result.state, signedHeader];
+        for (const { body } of transactions) note(`mined ${kindOf(body)}`);
+      }
+    },
+  );
+
+  it('were compared over everything that the rules know', () => {
+    const numbered = (what: string, count: number) => Array.from({ length: count }, (_, i) => `${what} ${i}`);
+    // Supply in a dear shortage without a round trip is too rare for chance: `rules.prop.test.ts` compares it.
+    const reasons = numbered('reason', 13).filter((name) => name !== 'reason 8');
+    const expected = [
+      ...['transaction', 'phase', 'outage', 'observed', 'stale', 'substituted', 'corrected', 'unrevealed'],
+      ...['bonus', 'penalty', 'negative price', 'trade across zones', 'rest for the fund'],
+      ...['community prediction', 'household prediction', 'negative prediction', 'own factor', 'level'],
+      ...['reported target', 'recent share', 'observed since', 'measured errors', 'forecast reference'],
+      ...['feeder inside', 'feeder outside', 'late member', 'true-up over'],
+      ...[...numbered('trade of kind', 4), ...numbered('action of kind', 12), ...reasons],
+      ...[...numbered('trade under rule', 4), 'trade under rule 255', ...numbered('objective', 5)],
+      ...TRANSACTION_KINDS.map((kind) => `mined ${kind}`),
+      ...['TX_WINDOW_CLOSED', 'TX_STEP_TOO_FAR', 'TX_UNKNOWN_ACCOUNT', 'TX_EXPELLED', 'TX_OVER_QUOTA'],
+      ...['TX_DUPLICATE', 'TX_SUSPENDED', 'ORDER_SIDE', 'ORDER_BOTH_SIDES', 'ORDER_NOT_SEALED'],
+      ...['ORDER_ENERGY', 'ORDER_CREDIT', 'CANCEL_SEQUENCE', 'ORDER_NOT_OPEN', 'OBSERVATION_RANGE'],
+      ...['READING_BACKWARDS', 'READING_IMPLAUSIBLE', 'BLOCK_TOO_MANY', 'BLOCK_BYTES', 'BLOCK_ORDER'],
+      ...['ORDER_NOT_OPEN_RULE', 'SEALED_COMMITMENT', 'REVEAL_UNKNOWN', 'REVEAL_MISMATCH', 'REVEAL_LATE'],
+      ...['CONTRACT_ONESELF', 'CONTRACT_EXPIRED', 'CONTRACT_PRICE', 'EVIDENCE_NONE'],
+      ...['REGISTER_ACCOUNT', 'REGISTER_KEY', 'REGISTER_MEMBER', 'REGISTER_FULL', 'ADMIT_MINER'],
+      ...['ADMIT_UNKNOWN', 'ADMIN_SEQUENCE', 'ADMIN_SEQUENCE_AHEAD', 'SUSPEND_LONG', 'SANCTION_EVIDENCE'],
+      ...['ROTATE_MINER', 'POLICY_TIME_LOCK', 'POLICY_RANGE'],
+    ];
+    expect(expected.filter((what) => !seen.has(what))).toEqual([]);
+  });
+});

@@ -1,0 +1,43 @@
+/** Changes that waited for their step in the reference model. */
+import { NOBODY } from '../../protocol/accounts.ts';
+import type { PendingChange } from '../../protocol/state.ts';
+import type { Policy } from '../../protocol/types.ts';
+import { type Progress, type ReferenceState, withAction, withMember } from './state.ts';
+
+const KEY_CHANGE = 1;
+
+function applyChange(progress: Progress, change: PendingChange): Progress {
+  const { member, fromStep, transaction } = change;
+  const isKey = change.kind === KEY_CHANGE;
+  const changed = withMember(progress.state, member, isKey ? { key: change.key } : { status: 1 });
+  const action = { member, fromStep, untilStep: 0, transaction };
+  return withAction({ ...progress, state: changed }, isKey ? 'key-rotated' : 'expelled', action);
+}
+
+/** Another objective counts from nothing. */
+function withFreshCounts(state: ReferenceState, policy: Policy): ReferenceState {
+  if (state.policy.objective === policy.objective) return state;
+  const nothing = { p2pSteps: 0, gridSteps: 0, bonusBps: 10_000n, penaltyBps: 10_000n, brokenSteps: 0 };
+  return { ...state, accounts: state.accounts.map((account) => ({ ...account, ...nothing })) };
+}
+
+/** Brings into force what is due at the clearing of a step: policies first, then expulsions and keys. */
+export function applyPending(begun: Progress, step: number): Progress {
+  const { pendingPolicies, pendingChanges } = begun.state;
+  const isDue = ({ fromStep }: { fromStep: number }) => fromStep <= step;
+  let progress = begun;
+  for (const { policy, fromStep } of pendingPolicies.filter(isDue)) {
+    const action = { member: NOBODY, fromStep, untilStep: 0 };
+    const state = { ...withFreshCounts(progress.state, policy), policy };
+    progress = withAction({ ...progress, state }, 'policy-in-force', action);
+  }
+  for (const change of pendingChanges.filter(isDue)) progress = applyChange(progress, change);
+  return {
+    ...progress,
+    state: {
+      ...progress.state,
+      pendingPolicies: pendingPolicies.filter((entry) => !isDue(entry)),
+      pendingChanges: pendingChanges.filter((entry) => !isDue(entry)),
+    },
+  };
+}

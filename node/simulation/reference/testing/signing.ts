@@ -1,0 +1,53 @@
+/** Signatures of random traffic by the keys that the state names. */
+import { accountSigner, meterSigner, oracleSigner } from '../../../market/testing/helpers.ts';
+import { NETWORK_OPERATOR } from '../../../protocol/accounts.ts';
+import { kindOf, payloadOf } from '../../../protocol/codec.ts';
+import { type Signer, transactionMessage } from '../../../protocol/signing.ts';
+import type { Genesis, Transaction, TransactionBody } from '../../../protocol/types.ts';
+import { toHex } from '../../../util/bytes.ts';
+import type { ReferenceState } from '../state.ts';
+import { latecomerMeters, latecomerSigners } from './admin-traffic.ts';
+import { feederSigner, regulatorSigners } from './genesis.ts';
+
+const first = <V>(make: (i: number) => V) => Array.from({ length: 16 }, (_, i) => make(i));
+const signers = new Map<string, Signer>(
+  [
+    ...[...first(accountSigner), ...first(meterSigner), ...first(oracleSigner)],
+    ...[...latecomerSigners, ...latecomerMeters, ...regulatorSigners, feederSigner],
+  ].map((signer) => [toHex(signer.publicKey), signer]),
+);
+
+/** Keys that must sign, in order; of the regulators the last ones. */
+function keysOf(genesis: Genesis, state: ReferenceState, body: TransactionBody): (Uint8Array | undefined)[] {
+  const { account } = body;
+  switch (kindOf(body)) {
+    case 'register':
+      return [payloadOf(body, 'register').member.key];
+    case 'observation':
+      return [genesis.oracles[account]];
+    case 'reading':
+      return [account === NETWORK_OPERATOR ? genesis.feederKey : state.members[account]?.meterKey];
+    case 'contract':
+      return [state.members[account]?.key, state.members[payloadOf(body, 'contract').buyer]?.key];
+    case 'admit':
+    case 'suspend':
+    case 'expel':
+    case 'policy':
+    case 'rotateKey':
+      return genesis.regulators.slice(-genesis.regulatorThreshold);
+    default:
+      return [state.members[account]?.key];
+  }
+}
+
+/** Null where a key is unknown or nobody's. */
+export function signedTransaction(
+  genesis: Genesis,
+  state: ReferenceState,
+  body: TransactionBody,
+): Transaction | null {
+  const found = keysOf(genesis, state, body).map((key) => signers.get(toHex(key ?? new Uint8Array(0))));
+  if (found.includes(undefined)) return null;
+  const message = transactionMessage(state.genesisRoot, body);
+  return { body, signatures: found.map((signer) => signer!.sign(message)) };
+}

@@ -1,0 +1,339 @@
+/** What must hold in every run, watched after every event. */
+import { ancestorAt, type HeaderNode } from '../../consensus/header-chain.ts';
+import type { Chain } from '../../core/chain.ts';
+import type { Notice, PersistBatch } from '../../core/events.ts';
+import { DEFAULT_LIMITS } from '../../core/limits.ts';
+import { BlockAnnouncement } from '../../protocol/announcement.ts';
+import { blockId, decode } from '../../protocol/codec.ts';
+import type { LoadedChain } from '../../services/chain/load-chain.ts';
+import { decodeCommit } from '../../storage/commit.ts';
+import { authoredKey, blockKey, tipKey } from '../../storage/layout.ts';
+import { decodeRecord } from '../../storage/record.ts';
+import { equalBytes, toHex } from '../../util/bytes.ts';
+import type { Machine, Observer, World } from '../engine/world.ts';
+import { isAgainst } from './finality-checker.ts';
+import { createLedgerChecker, type LedgerChecker } from './ledger-checker.ts';
+
+export interface Violation {
+  checker: string;
+  atMs: number;
+  /** Null: no node in particular. */
+  node: number | null;
+  detail: string;
+}
+
+export interface Checkers {
+  readonly observer: Observer;
+  readonly violations: readonly Violation[];
+  /** Virtual time at which honest miners first published their blocks, by id. */
+  readonly publishedMs: ReadonlyMap<string, number>;
+  report(checker: string, machine: Machine, detail: string): void;
+  /** Distinct blocks that the reference model executed. */
+  blocksChecked(): number;
+  /** The disk of this node loses what it promised. */
+  damage(node: number): void;
+}
+
+/** Violations kept: the first ones say what happened. */
+const MAX_VIOLATIONS = 20;
+
+interface Watch {
+  /** Nodes that follow the rules; what the others report counts for nothing. */
+  readonly isHonest: (node: number) => boolean;
+  readonly report: Checkers['report'];
+  /** Final blocks by height, as any honest node reported them. */
+  readonly finals: Map<number, string>;
+  /** What each node told others to be final. */
+  readonly finalOf: Map<number, HeaderNode>;
+  /** Height that each node itself held to be final, on disk or not. */
+  readonly heldFinal: Map<number, number>;
+  /** Own blocks of honest miners by author and parent. */
+  readonly signed: Map<string, string>;
+  /** What each node was told is on its disk, and the work of that branch; null: it was let go of by then. */
+  readonly synced: Map<number, PersistBatch['commit'] & { work: bigint | null }>;
+  readonly publishedMs: Map<string, number>;
+  readonly published: Map<number, { height: number; id: Uint8Array }[]>;
+  readonly damaged: Set<number>;
+  /** Sequence of the commit record that each node started from. */
+  readonly sequences: Map<number, bigint>;
+  caps: [name: string, cap: number][] | null;
+}
+
+export function createCheckers(isHonest: (node: number) => boolean): Checkers {
+  const violations: Violation[] = [];
+  const report = (checker: string, machine: Machine, detail: string): void => {
+    if (violations.length >= MAX_VIOLATIONS) return;
+    violations.push({ checker, atMs: machine.world.scheduler.nowMs(), node: machine.index, detail });
+  };
+  const watch: Watch = {
+    isHonest,
+    report,
+    finals: new Map(),
+    finalOf: new Map(),
+    heldFinal: new Map(),
+    signed: new Map(),
+    synced: new Map(),
+    publishedMs: new Map(),
+    published: new Map(),
+    damaged: new Set(),
+    sequences: new Map(),
+    caps: null,
+  };
+  let events = 0;
+  const ledger = createLedgerChecker(report);
+  const honest = (machine: Machine) => watch.isHonest(machine.index);
+  return {
+    violations,
+    publishedMs: watch.publishedMs,
+    report,
+    blocksChecked: ledger.blocks,
+    damage: (node) => void watch.damaged.add(node),
+    observer: {
+      onThrow: (machine, where, error) =>
+        report('throws', machine, `${where}: ${(error as Error).stack ?? String(error)}`),
+      onEvent: (machine) => {
+        // What outgrows its bound stays there: looking at every eighth event finds it a little later.
+        events++;
+        if (events % 8 === 0) checkBounds(watch, machine);
+      },
+      onNotice(machine, notice) {
+        if (!honest(machine) || notice.type !== 'tip') return;
+        for (const { node, block } of notice.connected) ledger.check(machine, node, block);
+        checkStanding(watch, machine, ledger);
+        checkFinal(watch, machine);
+        checkTip(watch, machine, notice);
+      },
+      onPersisted(machine, batch) {
+        const work = machine.core!.chain.node(toHex(batch.commit.tipId))?.work ?? null;
+        watch.synced.set(machine.index, { ...batch.commit, work });
+        if (honest(machine)) checkCommit(watch, machine, batch);
+      },
+      onPenalty(machine, peer, reason) {
+        if (honest(machine) && watch.isHonest(peer))
+          report('honest-penalty', machine, `blames ${peer}: ${reason}`);
+      },
+      onPublish: (machine, bytes) => (honest(machine) ? checkPublished(watch, machine, bytes) : undefined),
+      onBan: (machine, peer, reason) => {
+        if (honest(machine) && watch.isHonest(peer)) report('honest-ban', machine, `bans ${peer}: ${reason}`);
+      },
+      onBoot(machine, loaded) {
+        watch.sequences.set(machine.index, loaded.sequence);
+        checkDurable(watch, machine, loaded);
+        checkPromises(watch, machine, ledger);
+        if (!honest(machine)) return;
+        checkStanding(watch, machine, ledger);
+        checkRestored(watch, machine);
+      },
+    },
+  };
+}
+
+/** No two honest nodes ever call different blocks final, and none takes its word back. */
+function checkFinal(watch: Watch, machine: Machine): void {
+  const { chain } = machine.core!;
+  const final = chain.finalOnDisk();
+  const before = watch.finalOf.get(machine.index);
+  if (before === final) return;
+  const there = before === undefined ? null : chain.mainChainAt(before.height);
+  // A node that lost records knows less, never otherwise.
+  const isShort = there === null && watch.damaged.has(machine.index);
+  if (before !== undefined && there?.idHex !== before.idHex && !isShort) {
+    watch.report('final-revoked', machine, `left its final block ${before.height} ${before.idHex}`);
+  }
+  const from = before === undefined || before.height > final.height ? 0 : before.height;
+  for (let height = from; height <= final.height; height++) {
+    const { idHex } = chain.mainChainAt(height)!;
+    const known = watch.finals.get(height);
+    if (known === undefined) watch.finals.set(height, idHex);
+    else if (known !== idHex) {
+      watch.report('final-conflict', machine, `final at ${height}: ${idHex}, elsewhere ${known}`);
+      break;
+    }
+  }
+  watch.finalOf.set(machine.index, final);
+}
+
+/**
+ * What a start finds final agrees with what is final elsewhere. It may be more than the node had told, for the disk may
+ * hold a branch that it had left.
+ */
+function checkRestored(watch: Watch, machine: Machine): void {
+  const before = watch.finalOf.get(machine.index);
+  const final = machine.core!.chain.final();
+  if (before === undefined || final.height > before.height) checkFinal(watch, machine);
+}
+
+/** Justified and final heights are those that the specification gives for the branch. */
+function checkStanding(watch: Watch, machine: Machine, ledger: LedgerChecker): void {
+  const { chain } = machine.core!;
+  const tip = chain.tip();
+  const standing = ledger.standing(tip.idHex);
+  if (standing === null) return;
+  const { finalityDepth } = machine.world.document.genesis.params;
+  const justified = chain.justifiedHeight(tip);
+  if (justified !== standing.justified) {
+    watch.report('finality', machine, `justified ${justified}, by the specification ${standing.justified}`);
+  }
+  // A node that moved to a branch with less settled keeps the final block that it had.
+  const known = watch.heldFinal.get(machine.index) ?? 0;
+  const allowed = Math.max(known, Math.min(standing.settled, tip.height - finalityDepth), 0);
+  const final = chain.final().height;
+  if (final > allowed) watch.report('finality', machine, `final ${final}, by the specification ${allowed}`);
+  watch.heldFinal.set(machine.index, Math.max(known, final));
+}
+
+/** The commit record on disk is that of the batch that its owner was told of, or of a later one. */
+function checkCommit(watch: Watch, machine: Machine, { batch, commit }: PersistBatch): void {
+  const record = machine.disk.stored(tipKey());
+  const payload = record === undefined ? null : decodeRecord(tipKey(), record.slice());
+  const stored = payload === null ? null : decodeCommit(payload);
+  const expected = watch.sequences.get(machine.index)! + BigInt(batch);
+  const isSame = stored?.sequence === expected && equalBytes(stored.tipId, commit.tipId);
+  if (stored === null || (!isSame && stored.sequence <= expected)) {
+    watch.report('durability', machine, `the commit record is not that of the block at ${commit.tipHeight}`);
+  }
+}
+
+/** The tip moves to less or equal work only for a higher justified block. */
+function checkTip(watch: Watch, machine: Machine, notice: Extract<Notice, { type: 'tip' }>): void {
+  const { chain } = machine.core!;
+  const tip = chain.tip();
+  const left = notice.disconnected[0];
+  if (left === undefined || tip.work > left.work) return;
+  const before = chain.justifiedHeight(left);
+  // The blocks that justify it may stand on another branch above it.
+  const holdsHigher = [tip, ...chain.sideBlocks()].some((node) => {
+    const height = chain.justifiedHeight(node);
+    return height > before && height <= tip.height && ancestorAt(tip, height) === ancestorAt(node, height);
+  });
+  if (holdsHigher) return;
+  const detail = `left work ${left.work} for ${tip.work}, justified up to ${before}`;
+  watch.report('fork-choice', machine, detail);
+}
+
+/** An own block is on disk before anybody sees it, and is the only one of its author on its parent. */
+function checkPublished(watch: Watch, machine: Machine, bytes: Uint8Array): void {
+  const { header } = decode(BlockAnnouncement, bytes)!.signedHeader;
+  const { height, parent, author } = header.body;
+  const id = blockId(header);
+  if (machine.disk.stored(blockKey(height, id)) === undefined)
+    watch.report('durability', machine, `published block ${height} before it was synced`);
+  if (machine.disk.stored(authoredKey(parent)) === undefined) {
+    watch.report('durability', machine, `published block ${height} without a guard on its parent`);
+  }
+  const { chain } = machine.core!;
+  if (!watch.damaged.has(machine.index) && chain.tip().idHex === toHex(id)) {
+    const hidden = hiddenConflict(chain, header.body, watch.published.get(machine.index) ?? []);
+    if (hidden !== null) {
+      watch.report('conflicts', machine, `block ${height} hides what its author signed against ${hidden}`);
+    }
+  }
+  const key = `${author} ${toHex(parent)}`;
+  const other = watch.signed.get(key);
+  if (other !== undefined && other !== toHex(id)) {
+    watch.report('equivocation', machine, `signed two blocks on ${toHex(parent)}`);
+  }
+  watch.signed.set(key, toHex(id));
+  if (!watch.publishedMs.has(toHex(id))) watch.publishedMs.set(toHex(id), machine.world.scheduler.nowMs());
+  const mine = watch.published.get(machine.index) ?? [];
+  mine.push({ height, id });
+  watch.published.set(machine.index, mine);
+}
+
+/** Height of a block below the tip that its author has signed against without saying so; null: none. */
+function hiddenConflict(
+  chain: Chain,
+  tip: { height: number; conflicts: Uint8Array },
+  published: readonly { height: number; id: Uint8Array }[],
+): number | null {
+  for (const own of published) {
+    const block = chain.node(toHex(own.id));
+    const holds = (height: number): boolean => {
+      const held = chain.mainChainAt(height)!;
+      // Of a branch that is gone, the block alone is known.
+      if (block === undefined) return height !== own.height || equalBytes(held.id, own.id);
+      return ancestorAt(block, height) === held;
+    };
+    const lowest = Math.max(1, tip.height - 720);
+    for (let height = Math.min(own.height, tip.height - 1); height >= lowest && !holds(height); height--) {
+      if (!isAgainst(tip, height)) return height;
+    }
+  }
+  return null;
+}
+
+/** What was on disk before a crash is there afterwards. */
+function checkDurable(watch: Watch, machine: Machine, loaded: LoadedChain): void {
+  const commit = watch.synced.get(machine.index);
+  // A flipped bit may cost records; what it must not cost is checked by the final blocks.
+  if (commit === undefined || watch.damaged.has(machine.index)) return;
+  const { chain } = machine.core!;
+  const tip = chain.tip();
+  // It may choose a branch with more work that it had left for a justified block: what justified it stood beside.
+  const isLess = commit.work === null ? tip.height < commit.tipHeight : tip.work < commit.work;
+  if (chain.node(toHex(commit.tipId)) === undefined && isLess) {
+    const [has, had] = [`${tip.height} (work ${tip.work})`, `${commit.tipHeight} (work ${commit.work})`];
+    watch.report('durability', machine, `starts at ${has}, had synced ${had}`);
+  }
+  const guards = new Set(loaded.ownBlocks.map((own) => toHex(own.id)));
+  for (const { height, id } of watch.published.get(machine.index) ?? []) {
+    if (height > chain.final().height && !guards.has(toHex(id))) {
+      watch.report('durability', machine, `starts without the guard of its block ${height}`);
+    }
+    // Up to its base a node lets them go.
+    if (height > chain.baseHeight() && machine.disk.stored(blockKey(height, id)) === undefined) {
+      watch.report('durability', machine, `its published block ${height} is gone`);
+    }
+  }
+}
+
+/** A start stands on no less than its disk had promised: on the final block, and on the justified one. */
+function checkPromises(watch: Watch, machine: Machine, ledger: LedgerChecker): void {
+  const commit = watch.synced.get(machine.index);
+  if (commit === undefined || watch.damaged.has(machine.index)) return;
+  const { chain } = machine.core!;
+  if (chain.final().height < commit.finalHeight) {
+    watch.report(
+      'final-revoked',
+      machine,
+      `starts with ${chain.final().height} final, ${commit.finalHeight} was`,
+    );
+  }
+  const before = ledger.justified(toHex(commit.tipId));
+  if (before === null || chain.justifiedHeight(chain.tip()) > before.height) return;
+  if (chain.mainChainAt(before.height)?.idHex !== before.idHex) {
+    watch.report('fork-choice', machine, `starts beside ${before.idHex}, justified at ${before.height}`);
+  }
+}
+
+/** Every collection is bounded. */
+function checkBounds(watch: Watch, machine: Machine): void {
+  const { core, world } = machine;
+  if (core === null) return;
+  watch.caps ??= capsOf(world);
+  const sizes = core.sizes();
+  for (const [name, cap] of watch.caps) {
+    if (sizes[name]! > cap) watch.report('bounds', machine, `${name} holds ${sizes[name]}, at most ${cap}`);
+  }
+}
+
+/** What each collection of a node holds at most. */
+function capsOf(world: World): [name: string, cap: number][] {
+  const limits = { ...DEFAULT_LIMITS, ...world.limits };
+  return Object.entries({
+    mempool: limits.mempoolCount,
+    mempoolBytes: limits.mempoolBytes,
+    later: limits.laterBlocks,
+    incompletes: limits.incompleteBlocks,
+    // One branch may be as long as it is: it may be the one that wins.
+    sideHeaders: limits.sideHeaders + MAX_BRANCH,
+    outbox: 2000,
+    unpublished: 64,
+    sealed: 720,
+    states: 2000,
+    bodies: limits.sideHeaders + 2000,
+    pendingRequests: 4 * world.machines.length + 8,
+  });
+}
+
+const MAX_BRANCH = 3000;

@@ -1,0 +1,140 @@
+/** The liveness phase: a core of nodes is healed, the rest stays dead, and the core must come to one chain. */
+import type { HeaderNode } from '../../consensus/header-chain.ts';
+import { createRng, deriveSeed } from '../../util/rng.ts';
+import { drawLinks } from '../engine/network.ts';
+import type { Simulation } from '../engine/simulation.ts';
+import type { Checkers } from './checkers.ts';
+import { hashRate } from './faults.ts';
+import type { Plan } from './plan.ts';
+
+/** Blocks that the core makes before it must agree, and spacings that it then has. */
+const HEALING_SPACINGS = 4;
+const LOOKS_PER_SPACING = 20;
+/** Time for requests that were lost to time out and be made again, whatever the spacing. */
+const SETTLE_MS = 40_000;
+/** Looks at whether all agree, a block apart, before it counts as a failure. */
+const TIE_ROUNDS = 3;
+/** So long may the core be without a block while the target falls to what is left of the hash rate. */
+const PATIENCE_SPACINGS = 4000;
+
+/** From healing until the core shared a chain that grew since, in spacings; null: it did not while it mined. */
+export async function checkLiveness(
+  simulation: Simulation,
+  plan: Plan,
+  checkers: Checkers,
+): Promise<number | null> {
+  const { machines } = simulation;
+  const core = new Set(plan.core);
+  for (const machine of machines) if (!core.has(machine.index)) simulation.crash(machine.index);
+  for (const node of plan.core) {
+    await simulation.restart(node);
+    simulation.setHashRate(node, hashRate(plan, node));
+  }
+  simulation.network.setLinks(linksAmong(plan, machines.length));
+  const heights = () => plan.core.map((node) => machines[node]!.core?.chain.tip().height ?? -1);
+  const begin = Math.max(...heights());
+  const endMs = simulation.nowMs() + PATIENCE_SPACINGS * plan.spacingMs;
+  const healingSpacings = await joinChains(simulation, plan, { checkers, endMs });
+  while (Math.max(...heights()) < begin + HEALING_SPACINGS && simulation.nowMs() < endMs) {
+    await simulation.run(plan.spacingMs);
+  }
+  const goesOn = Math.max(...heights()) >= begin + HEALING_SPACINGS;
+  // Blocks found at the same time may stand side by side until the next one: a single miner makes it.
+  for (let round = 0; round < TIE_ROUNDS; round++) {
+    await stopMining(simulation, plan);
+    if (isAgreed(simulation, plan)) break;
+    if (round === TIE_ROUNDS - 1) break;
+    const height = Math.max(...heights());
+    const [one] = plan.core;
+    simulation.setHashRate(one!, hashRate(plan, one!));
+    while (Math.max(...heights()) === height && simulation.nowMs() < endMs) {
+      await simulation.run(plan.spacingMs / 4);
+    }
+  }
+  const first = machines[plan.core[0]!]!;
+  // The best branch may have fewer blocks than one that was left.
+  if (!goesOn) {
+    checkers.report('liveness', first, `no ${HEALING_SPACINGS} blocks after healing, tip ${begin}`);
+  }
+  checkAgreement(simulation, plan, checkers);
+  return healingSpacings;
+}
+
+/**
+ * Mines until all tips of the core stand on one block made since healing. Once a branch has four such blocks, the others
+ * have four spacings to come to it, and the time that lost requests take. The clock starts no sooner because finding
+ * blocks is luck, and a core may be left with a small part of the hash rate.
+ */
+async function joinChains(
+  simulation: Simulation,
+  plan: Plan,
+  { checkers, endMs }: { checkers: Checkers; endMs: number },
+): Promise<number | null> {
+  const { machines, nowMs } = simulation;
+  const healedMs = nowMs();
+  const isNew = ({ idHex }: HeaderNode) => (checkers.publishedMs.get(idHex) ?? -1) >= healedMs;
+  let lateMs = Number.POSITIVE_INFINITY;
+  while (nowMs() < Math.min(lateMs, endMs)) {
+    await simulation.run(plan.spacingMs / LOOKS_PER_SPACING);
+    const branches = plan.core.map((node) => newBlocks(machines[node]!.core?.chain.tip(), isNew));
+    const [first, ...others] = branches.map(([oldest]) => oldest?.idHex);
+    if (first !== undefined && others.every((other) => other === first)) {
+      return (nowMs() - healedMs) / plan.spacingMs;
+    }
+    const hasGrown = branches.some(({ length }) => length >= HEALING_SPACINGS);
+    if (hasGrown) lateMs = Math.min(lateMs, nowMs() + HEALING_SPACINGS * plan.spacingMs + SETTLE_MS);
+  }
+  if (nowMs() < lateMs) return null;
+  const detail = `no common chain ${((nowMs() - healedMs) / 1000).toFixed(1)} s after healing, though blocks are made`;
+  checkers.report('liveness', machines[plan.core[0]!]!, detail);
+  return null;
+}
+
+/** What a tip stands on that was made since healing, itself included, the oldest first. */
+function newBlocks(tip: HeaderNode | undefined, isNew: (node: HeaderNode) => boolean): HeaderNode[] {
+  const blocks: HeaderNode[] = [];
+  for (let node = tip ?? null; node !== null && isNew(node); node = node.parent) blocks.push(node);
+  return blocks.reverse();
+}
+
+/** The living find each other: what they were linked to may be dead. */
+function linksAmong(plan: Plan, size: number): number[][] {
+  const { core, degree } = plan;
+  const links = Array.from({ length: size }, (): number[] => []);
+  const rng = createRng(deriveSeed(BigInt(plan.seed), 'links of the core'));
+  for (const [i, neighbours] of drawLinks(core.length, 'random', degree, rng).entries()) {
+    links[core[i]!] = neighbours.map((k) => core[k]!);
+  }
+  return links;
+}
+
+/** Nobody mines until the last block has reached everybody. */
+async function stopMining(simulation: Simulation, plan: Plan): Promise<void> {
+  for (const node of plan.core) simulation.setHashRate(node, 0);
+  await simulation.run(2 * SETTLE_MS);
+}
+
+function isAgreed({ machines }: Simulation, plan: Plan): boolean {
+  return new Set(plan.core.map((node) => machines[node]!.core?.chain.tip().idHex)).size === 1;
+}
+
+function checkAgreement({ machines }: Simulation, plan: Plan, checkers: Checkers): void {
+  const tips = plan.core.map((node) => machines[node]!.core?.chain.tip());
+  const best = tips.reduce((a, b) => (a !== undefined && (b === undefined || a.work >= b.work) ? a : b));
+  for (const [i, tip] of tips.entries()) {
+    const machine = machines[plan.core[i]!]!;
+    if (tip === undefined) {
+      checkers.report('liveness', machine, 'is down after healing');
+      continue;
+    }
+    if (tip.idHex !== best!.idHex) {
+      checkers.report(
+        'liveness',
+        machine,
+        `at ${tip.height} ${tip.idHex}, another node at ${best!.height} ${best!.idHex}`,
+      );
+    }
+    const { safeMode } = machine.core!.chain;
+    if (safeMode() !== null) checkers.report('liveness', machine, `safe mode: ${safeMode()}`);
+  }
+}

@@ -1,0 +1,163 @@
+/** Runs a plan: a safety phase in which anything may fail, then a liveness phase in which a core of nodes must agree. */
+import type { CoreLimits } from '../../core/limits.ts';
+import { loadVerifier, signerFromSeed } from '../../crypto/ed25519.ts';
+import type { Verifier } from '../../protocol/signing.ts';
+import { createRng, deriveSeed } from '../../util/rng.ts';
+import { createSimCommunity } from '../engine/community.ts';
+import { rememberingVerifier, simulatedSigner, simulatedVerifier } from '../engine/keys.ts';
+import { drawLinks } from '../engine/network.ts';
+import { createSimulation, type Simulation } from '../engine/simulation.ts';
+import { claimedWork, realWork } from '../engine/work.ts';
+import type { SimNodeOptions } from '../engine/world.ts';
+import { createAdversary } from './adversaries.ts';
+import { type Checkers, createCheckers, type Violation } from './checkers.ts';
+import { type FaultCounts, hashRate, noFaults, playFaults } from './faults.ts';
+import { checkLiveness } from './liveness.ts';
+import type { Plan } from './plan.ts';
+
+export interface RunResult {
+  seed: string;
+  /** Virtual hours summed over the nodes. */
+  nodeHours: number;
+  faults: FaultCounts;
+  violations: readonly Violation[];
+  /** Distinct blocks that the reference model executed. */
+  blocks: number;
+  transactions: number;
+  deepestReorganisation: number;
+  finalHeight: number;
+  traceHash: string;
+  /** From healing until the core shared a chain that grew since; null: it never did, or the run ended before. */
+  healingSpacings: number | null;
+}
+
+const TINY: Partial<CoreLimits> = {
+  mempoolCount: 12,
+  mempoolBytes: 4000,
+  knownTransactions: 20,
+  laterBlocks: 2,
+  sideHeaders: 200,
+  statusMs: 1000,
+  bodyRequests: 1,
+};
+
+let sodium: Verifier | null = null;
+
+/** The same plan gives the same result, trace hash included. What throws is a violation, and ends the run. */
+export async function runPlan(plan: Plan): Promise<RunResult> {
+  const run: Run = { simulation: null, counts: noFaults(), transactions: 0, healingSpacings: null };
+  const bad = new Set(plan.adversaries.map(({ node }) => node));
+  const checkers = createCheckers((node) => node < plan.nodes && !bad.has(node));
+  const violations: Violation[] = [];
+  try {
+    await play(plan, checkers, run);
+  } catch (error) {
+    const atMs = run.simulation?.nowMs() ?? 0;
+    violations.push({ checker: 'throws', atMs, node: null, detail: (error as Error).stack ?? String(error) });
+  }
+  const machines = run.simulation?.machines ?? [];
+  return {
+    seed: plan.seed,
+    nodeHours: ((run.simulation?.nowMs() ?? 0) * machines.length) / 3_600_000,
+    faults: run.counts,
+    violations: [...checkers.violations, ...violations],
+    healingSpacings: run.healingSpacings,
+    blocks: checkers.blocksChecked(),
+    transactions: run.transactions,
+    deepestReorganisation: Math.max(
+      0,
+      ...machines.map(({ core }) => core?.stats().deepestReorganisation ?? 0),
+    ),
+    finalHeight: Math.max(0, ...machines.map(({ core }) => core?.chain.final().height ?? 0)),
+    traceHash: run.simulation?.traceHash() ?? '',
+  };
+}
+
+/** What has come of a run so far. */
+interface Run {
+  simulation: Simulation | null;
+  counts: FaultCounts;
+  transactions: number;
+  healingSpacings: number | null;
+}
+
+async function play(plan: Plan, checkers: Checkers, run: Run): Promise<void> {
+  const seed = BigInt(plan.seed);
+  const twins = plan.adversaries.filter(({ kind }) => kind === 'twin').map(({ node }) => node);
+  const community = createSimCommunity({
+    seed,
+    members: plan.nodes,
+    miners: plan.miners,
+    params: marketParams(plan),
+    signerFromSeed: plan.realKeys ? signerFromSeed : simulatedSigner,
+  });
+  if (plan.realKeys) sodium ??= loadVerifier().verifier;
+  const linksRng = createRng(deriveSeed(seed, 'links'));
+  const simulation = await createSimulation({
+    seed,
+    document: community.document,
+    verifier: plan.realKeys ? rememberingVerifier(sodium!) : simulatedVerifier,
+    nodes: nodesOf(plan, community, twins),
+    links: drawLinks(plan.nodes + twins.length, plan.topology, plan.degree, linksRng),
+    conditions: plan.links,
+    work: plan.realWork ? realWork : claimedWork,
+    repeatOneIn: plan.repeatOneIn,
+    eager: plan.eager,
+    ...(plan.tinyLimits ? { limits: TINY } : {}),
+    traffic: (node, core) => {
+      const made = node < plan.nodes ? community.traffic(node, core) : [];
+      run.transactions += made.length;
+      return made;
+    },
+    observer: checkers.observer,
+  });
+  run.simulation = simulation;
+  for (const machine of simulation.machines) machine.diskMs = plan.diskMs;
+  for (const fault of plan.faults) if (fault.kind === 'flip') checkers.damage(fault.node);
+  const player = playFaults(simulation, plan);
+  run.counts = player.counts;
+  await simulation.run(plan.safetyMs);
+  player.end();
+  run.healingSpacings = await checkLiveness(simulation, plan, checkers);
+}
+
+/** In every second run one node lets go of blocks as soon as it may. */
+const PRUNING_NODE = 1;
+const KEPT_BLOCKS = 1;
+
+/** Short enough that every run sees many steps whole. */
+function marketParams({ spacingMs, stepSpacings, finalityDepth, authorSpacing }: Plan) {
+  const stepMs = stepSpacings * spacingMs;
+  return {
+    spacingMs,
+    finalityDepth,
+    authorSpacing: authorSpacing ? 1 : 0,
+    stepMs,
+    orderWindowMs: 2 * stepMs,
+    readingWindowMs: stepMs,
+    firstStepDelayMs: 2 * stepMs,
+  };
+}
+
+function nodesOf(
+  plan: Plan,
+  community: ReturnType<typeof createSimCommunity>,
+  twins: readonly number[],
+): SimNodeOptions[] {
+  const kinds = new Map(plan.adversaries.map(({ node, kind }) => [node, kind]));
+  const nodeAt = (member: number, clock: number): SimNodeOptions => {
+    const kind = kinds.get(member);
+    const isMiner = member < plan.miners;
+    return {
+      miner: isMiner ? { member, signer: community.members[member]!.account } : null,
+      hashesPerSecond: hashRate(plan, member),
+      clock: plan.clocks[clock] ?? { offsetMs: 0, driftPpm: 0 },
+      adversary: kind === undefined ? undefined : createAdversary(kind),
+      keepBlocks: member === PRUNING_NODE && BigInt(plan.seed) % 2n === 1n ? KEPT_BLOCKS : null,
+    };
+  };
+  return [
+    ...Array.from({ length: plan.nodes }, (_, member) => nodeAt(member, member)),
+    ...twins.map((member) => nodeAt(member, plan.nodes)),
+  ];
+}

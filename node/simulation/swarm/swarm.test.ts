@@ -1,0 +1,167 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { installHasher } from '../../crypto/hasher.ts';
+import { drawPlan } from './draw-plan.ts';
+import { FAULT_CLASSES, noFaults, plannedClasses } from './faults.ts';
+import { minimise } from './minimise.ts';
+import { ADVERSARIES, isFair, Plan, toleratedMiners } from './plan.ts';
+import { runPlan } from './run-plan.ts';
+import { overdueClasses, runSwarm } from './swarm.ts';
+
+/** Seeds that every test run covers; `npm run swarm` goes on from there. */
+const SEEDS = { from: 2n, to: 16n };
+const REGRESSIONS = new URL('./regressions/', import.meta.url);
+
+beforeAll(async () => void (await installHasher()));
+
+/** Ways to build nodes: `everything` leaves them as usual. */
+const BUILDS = ['tiny-limits', 'real-work', 'real-keys', 'eager-templates'];
+
+describe('a plan', () => {
+  it('follows from its seed, is plain data, and tolerates its adversaries', () => {
+    for (let seed = 1n; seed <= 300n; seed++) {
+      const plan = drawPlan(seed);
+      expect(drawPlan(seed)).toEqual(plan);
+      expect(Plan.parse(JSON.parse(JSON.stringify(plan)))).toEqual(plan);
+      expect(isFair(plan)).toBe(true);
+      const bad = new Set(plan.adversaries.map(({ node }) => node));
+      expect(plan.core.filter((node) => bad.has(node))).toEqual([]);
+    }
+  });
+
+  it('is fair with the adversaries that finality tolerates and a core that can go on', () => {
+    const flip = { kind: 'flip', atMs: 1, node: 0, downMs: 1 } as const;
+    const plan = { ...drawPlan(2n, { nodes: 6 }), miners: 6, core: [0, 1], faults: [flip] };
+    const bad = (...nodes: number[]) => nodes.map((node) => ({ node, kind: 'spam' as const }));
+    expect(isFair({ ...plan, adversaries: bad(3, 4, 5) })).toBe(true);
+    expect(isFair({ ...plan, adversaries: bad(2, 3, 4, 5) })).toBe(false);
+    expect(isFair({ ...plan, adversaries: [], core: [0] })).toBe(false);
+    expect(isFair({ ...plan, adversaries: [], core: [0], faults: [] })).toBe(true);
+    expect(isFair({ ...plan, adversaries: [], core: [], faults: [] })).toBe(false);
+  });
+
+  it('lets fewer miners lie than two quorums share', () => {
+    expect([1, 2, 3, 4, 6, 7, 9, 10, 40].map(toleratedMiners)).toEqual([0, 1, 2, 1, 3, 2, 4, 3, 13]);
+  });
+
+  it.each([3, 4, 10, 40])('of %i nodes with everything has every class of fault', (nodes) => {
+    const drawn = (seed: bigint) => drawPlan(seed, { nodes, everything: true });
+    const faults = FAULT_CLASSES.filter((name) => !name.startsWith('adversary') && !BUILDS.includes(name));
+    for (let seed = 1n; seed <= 50n; seed++) {
+      const plan = drawn(seed);
+      expect(isFair(plan)).toBe(true);
+      expect([...plannedClasses(plan)]).toEqual(expect.arrayContaining(faults));
+      const next = Array.from(ADVERSARIES, (_, i) => drawn(seed + BigInt(i)).adversaries);
+      expect(new Set(next.flat().map(({ kind }) => kind)).size).toBe(ADVERSARIES.length);
+    }
+  });
+
+  it('has every class of fault in one of 300 seeds', () => {
+    const plans = Array.from({ length: 300 }, (_, i) => drawPlan(BigInt(i)));
+    const planned = new Set(plans.flatMap((plan) => [...plannedClasses(plan)]));
+    expect(FAULT_CLASSES.filter((name) => !planned.has(name))).toEqual([]);
+  });
+});
+
+describe('the swarm', () => {
+  it('breaks no invariant under random faults', async () => {
+    const report = await runSwarm({ ...SEEDS, cpuMs: () => 0 });
+    expect(report.violations).toEqual([]);
+    expect(report.overdue).toEqual([]);
+    expect(report.seeds).toBe(15);
+    expect(report.blocks).toBeGreaterThan(500);
+    expect(report.nodeHours).toBeGreaterThan(10);
+    expect(FAULT_CLASSES.filter((name) => report.faults[name] > 0).length).toBeGreaterThan(18);
+  });
+
+  it('leaves the same trace for the same plan, on every version of Node, and another for another', async () => {
+    const plan = { ...drawPlan(2n), safetyMs: 60_000 };
+    const first = await runPlan(plan);
+    expect(await runPlan(plan)).toEqual(first);
+    expect((await runPlan({ ...plan, seed: '3' })).traceHash).not.toBe(first.traceHash);
+    // Another hash means that blocks or the order of events changed. That may be meant; a version of Node is no reason.
+    expect(first.traceHash).toBe('8bcb5ae35af798b2');
+  });
+
+  it('names the seed where something outside of a node throws', async () => {
+    const fault = { kind: 'full', atMs: 5000, node: 200, forMs: 1 } as const;
+    const plan = { ...drawPlan(2n), safetyMs: 10_000, faults: [fault] };
+    const { violations, traceHash } = await runPlan(plan);
+    expect(violations).toEqual([
+      { checker: 'throws', atMs: 5000, node: null, detail: expect.stringContaining('TypeError') },
+    ]);
+    expect(traceHash).toMatch(/^[0-9a-f]{16}$/);
+    const smallest = await minimise(plan, 'throws', { maxRuns: 3 });
+    expect(smallest.plan.faults).toEqual([fault]);
+  });
+
+  it('wants to see what its plans had, be it a single seed', () => {
+    const planned = { ...noFaults(), sleep: 1, pause: 1 };
+    expect(overdueClasses(planned, { ...noFaults(), pause: 1 })).toEqual(['sleep']);
+    expect(overdueClasses(planned, { ...noFaults(), pause: 1, sleep: 1 })).toEqual([]);
+  });
+
+  const kept = readdirSync(REGRESSIONS).filter((name) => name.endsWith('.json'));
+  it.each(kept)('holds where it once failed: %s', async (name) => {
+    const plan = Plan.parse(JSON.parse(readFileSync(new URL(name, REGRESSIONS), 'utf8')));
+    expect((await runPlan(plan)).violations).toEqual([]);
+  });
+});
+
+describe('a community that was in two parts', () => {
+  const kept = readFileSync(new URL('long-branch-1.json', REGRESSIONS), 'utf8');
+  const plan = Plan.parse(JSON.parse(kept));
+
+  it('for more blocks than a chain may be reorganised stays so, and says it', async () => {
+    const [cut] = plan.faults as [Extract<Plan['faults'][number], { kind: 'cut' }>];
+    const forMs = 800 * plan.spacingMs;
+    const { violations } = await runPlan({
+      ...plan,
+      safetyMs: forMs + 2 * cut.atMs,
+      faults: [{ ...cut, forMs }],
+    });
+    const details = violations.map(({ detail }) => detail).join('\n');
+    expect(details).toMatch(/safe mode: a branch with more work leaves the chain \d+ blocks below the tip/);
+    expect(new Set(violations.map(({ checker }) => checker))).toEqual(new Set(['liveness']));
+  });
+});
+
+describe('minimising', () => {
+  const plan = drawPlan(25n);
+  const guilty = plan.faults[40]!;
+  const violation = { checker: 'liveness', atMs: 1, node: 0, detail: '' };
+
+  it('leaves the one fault that matters', async () => {
+    const run = async ({ faults }: Plan) => ({
+      violations: faults.some(({ atMs }) => atMs === guilty.atMs) ? [violation] : [],
+    });
+    const smallest = await minimise(plan, 'liveness', { run });
+    expect(smallest.plan.faults.map(({ atMs }) => atMs)).toEqual([guilty.atMs]);
+    expect(smallest.plan.nodes).toBeLessThanOrEqual(plan.nodes);
+    expect(smallest.runs).toBeLessThanOrEqual(120);
+    expect(Plan.parse(smallest.plan)).toEqual(smallest.plan);
+  });
+
+  it.each([
+    { why: 'finality tolerates two of five', needs: 3, nodes: 6, core: [4, 5] },
+    { why: 'somebody must be left to agree', needs: 1, nodes: 5, core: [4] },
+  ])('never tries what correct nodes would fail: $why', async ({ needs, nodes, core }) => {
+    const adversaries = [0, 1, 2].map((node) => ({ node, kind: 'twin' as const }));
+    const crowded = { ...drawPlan(2n, { nodes: 6 }), miners: 6, core: [4, 5], adversaries };
+    const run = async (candidate: Plan) => {
+      expect(isFair(candidate)).toBe(true);
+      return { violations: candidate.adversaries.length >= needs ? [violation] : [] };
+    };
+    expect((await minimise(crowded, 'liveness', { run })).plan).toMatchObject({ nodes, core });
+  });
+
+  it('keeps to its runs, and to the invariant that was broken', async () => {
+    let runs = 0;
+    const run = async () => {
+      runs++;
+      return { violations: [{ ...violation, checker: 'another' }] };
+    };
+    expect((await minimise(plan, 'liveness', { run, maxRuns: 7 })).plan).toEqual(plan);
+    expect(runs).toBe(7);
+  });
+});

@@ -1,0 +1,28 @@
+/** The community of a preset as every simulation draws it. */
+import { presetOf } from '../../community/configured.ts';
+import { buildGenesis } from '../../community/genesis.ts';
+import { createManifest, type Manifest } from '../../community/manifest.ts';
+import { requireGenesis } from '../../consensus/genesis.ts';
+import type { Preset } from '../../protocol/presets/interface.ts';
+import type { Genesis } from '../../protocol/types.ts';
+
+/** First of the ports in the manifest; nothing listens. */
+const NO_PORTS = 1;
+
+/**
+ * Every node holds the chain, and the genesis is dated to the preset's calendar, so that files repeat. `config` is the text
+ * of a configuration file. Throws PRESET_UNKNOWN, CONFIG_KEY_UNKNOWN, CONFIG_INVALID.
+ */
+export function drawCommunity(
+  presetName: string,
+  seed: string,
+  config: string | null,
+): { preset: Preset; manifest: Manifest; genesis: Genesis } {
+  const preset = presetOf({ preset: presetName, config });
+  const timeMs = preset.params.calendarStartMs;
+  const drawn = { preset: preset.name, config, seed, timeMs, portBase: NO_PORTS, light: null };
+  const manifest = createManifest(drawn);
+  const genesis = buildGenesis(manifest);
+  requireGenesis(genesis, { development: false });
+  return { preset, manifest, genesis };
+}

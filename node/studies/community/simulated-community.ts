@@ -1,0 +1,69 @@
+/** The community of a testnet as a simulation finds it: genesis, and what would stand in its data folders. */
+import { keySeedsOf } from '../../community/genesis.ts';
+import type { Manifest, ManifestNode } from '../../community/manifest.ts';
+import { NodeConfig } from '../../config/node-config.ts';
+import { createGenesisBlock, createGenesisState } from '../../consensus/genesis.ts';
+import { signerFromSeed } from '../../crypto/ed25519.ts';
+import { identityFromSeed } from '../../p2p/identity.ts';
+import type { GenesisDocument } from '../../protocol/genesis-file.ts';
+import type { Preset } from '../../protocol/presets/interface.ts';
+import type { HouseholdNode } from '../../simulation/engine/household-run.ts';
+import { deriveSeed } from '../../util/rng.ts';
+import { drawCommunity } from './drawn-community.ts';
+
+export interface Community {
+  preset: Preset;
+  manifest: Manifest;
+  document: GenesisDocument;
+  nodes: HouseholdNode[];
+}
+
+/**
+ * The testnet of the same preset, configuration and seed, but that every node holds the chain and the first members mine;
+ * its genesis is dated to the preset's calendar, so that files repeat.
+ */
+export function communityOf(presetName: string, seed: string, config: string | null = null): Community {
+  const { preset, manifest, genesis } = drawCommunity(presetName, seed, config);
+  const { signedHeader } = createGenesisBlock(genesis, createGenesisState(genesis));
+  const document = { genesis, nonce: signedHeader.header.nonce };
+  return {
+    preset,
+    manifest,
+    document,
+    nodes: manifest.nodes.map((node) => nodeOf({ preset, manifest }, node)),
+  };
+}
+
+/** What the node's data folder would say of it; neither ports nor prices of a file. */
+function nodeOf(
+  { preset, manifest }: Pick<Community, 'preset' | 'manifest'>,
+  node: ManifestNode,
+): HouseholdNode {
+  const seed = BigInt(manifest.seed);
+  const keys = keySeedsOf(manifest, node);
+  const config = NodeConfig.parse({
+    name: node.name,
+    roles: node.roles,
+    member: node.member,
+    oracle: node.oracle,
+    p2p: { port: node.p2pPort },
+    rpc: { port: node.rpcPort },
+    mining: { enabled: node.roles.includes('miner'), hashPower: node.hashPower },
+    feeds: { seed: String(deriveSeed(seed, 'weather')) },
+    household: {
+      seed: String(deriveSeed(seed, `household ${node.name}`)),
+      knowsPast: true,
+      ...preset.household,
+    },
+    log: {},
+  });
+  return {
+    config,
+    keys: {
+      account: signerFromSeed(keys.account),
+      meter: signerFromSeed(keys.meter),
+      oracle: keys.oracle === null ? null : signerFromSeed(keys.oracle),
+    },
+    peerId: identityFromSeed(keys.peer).peerId,
+  };
+}

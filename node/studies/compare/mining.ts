@@ -1,0 +1,53 @@
+/**
+ * Who would have found the blocks of a study: a race of real SHA-256 work at three leading zeros in hex, each miner at
+ * the pace of its hash power. Without a network there are no stale blocks; a testnet's run shows those.
+ */
+import { createHash } from 'node:crypto';
+import { drawHashPowers } from '../../community/community.ts';
+import { accountName } from '../../protocol/accounts.ts';
+import type { Genesis } from '../../protocol/types.ts';
+import type { FigureBlock } from '../../reports/html/data.ts';
+import type { SettledStep } from '../market/run.ts';
+
+const ZEROS = '000';
+
+interface Found {
+  miner: number;
+  hash: string;
+}
+
+const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
+
+/** Hash k of a miner comes at time k / power; the earliest that meets the target wins. */
+function race(previous: string, content: string, powers: readonly number[]): Found {
+  const done = powers.map(() => 0);
+  for (;;) {
+    let miner = 0;
+    for (let i = 1; i < powers.length; i++) {
+      if ((done[i]! + 1) / powers[i]! < (done[miner]! + 1) / powers[miner]!) miner = i;
+    }
+    done[miner]!++;
+    const hash = sha256(`${previous} ${content} ${miner} ${done[miner]}`);
+    if (hash.startsWith(ZEROS)) return { miner, hash };
+  }
+}
+
+/** One block per settled step; hash powers are the testnet's of the same seed. */
+export function raceForBlocks(genesis: Genesis, steps: readonly SettledStep[], seed: bigint): FigureBlock[] {
+  const powers = drawHashPowers(genesis.miners.length, seed);
+  const names = genesis.miners.map(({ member }) => accountName(member));
+  const declared = Object.fromEntries(names.map((name, i) => [name, powers[i]!]));
+  let previous = '0'.repeat(64);
+  return steps.map(({ step, orders, lines, trades }) => {
+    const content = JSON.stringify(trades.map(({ seller, buyer, energyWh }) => [seller, buyer, energyWh]));
+    const { miner, hash } = race(previous, sha256(`${step} ${content}`), powers);
+    previous = hash;
+    return {
+      step,
+      powers: declared,
+      winner: names[miner]!,
+      pending: orders.length + lines.length + genesis.oracles.length,
+      leadingZerosHex: /^0*/.exec(hash)![0].length,
+    };
+  });
+}

@@ -1,0 +1,42 @@
+/**
+ * Loads a clearing rule of the user's own: a module whose default export is `(book, terms) => ({ fills })`. What both
+ * hold, and what every fill must keep, stands in host/simulation/market-only/rule-check.ts and in the example
+ * docs/examples/rule-pay-as-bid.mjs. The rule runs in this process, with its rights, and nothing ends it if it hangs.
+ */
+import { basename, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { AuctionTerms } from '../../market/clearing/auction.ts';
+import type { Book } from '../../market/clearing/interface.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import type { FillRule } from '../market/replica.ts';
+import { checkedRule } from '../market/rule-check.ts';
+
+export interface RuleFile {
+  /** The file's name without its ending. */
+  readonly name: string;
+  readonly rule: FillRule;
+}
+
+function ruleFileError(path: string, why: string, cause?: unknown): WattmeshError {
+  return new WattmeshError({
+    code: 'RULE_FILE',
+    message: `${path} is no clearing rule: ${why}`,
+    remedy:
+      'export a function (book, terms) => ({ fills }) as the default: docs/examples/rule-pay-as-bid.mjs',
+    details: { path },
+    cause,
+  });
+}
+
+/** Throws RULE_FILE; the rule itself throws RULE_INVARIANT and RULE_FAILED. */
+export async function loadRuleFile(path: string): Promise<RuleFile> {
+  let loaded: { default?: unknown };
+  try {
+    loaded = (await import(pathToFileURL(resolve(path)).href)) as { default?: unknown };
+  } catch (cause) {
+    throw ruleFileError(path, (cause as Error).message.split('\n')[0]!, cause);
+  }
+  if (typeof loaded.default !== 'function') throw ruleFileError(path, 'its default export is no function');
+  const name = basename(path).replace(/\.[cm]?[jt]s$/, '');
+  return { name, rule: checkedRule(name, loaded.default as (book: Book, terms: AuctionTerms) => unknown) };
+}

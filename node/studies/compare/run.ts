@@ -1,0 +1,220 @@
+/** Runs the schemes of a comparison over its seeds. */
+import type { SizingName } from '../../agent/sizing.ts';
+import { BASELINES, type BaselineName } from '../../analytics/baselines/baselines.ts';
+import type { PricePair } from '../../analytics/kpi/quality-kpis.ts';
+import {
+  type SchemeResult,
+  schemeOfBaseline,
+  schemeOfRun,
+  yardstickOf,
+} from '../../analytics/kpi/schemes.ts';
+import { payAsBid } from '../../market/clearing/pay-as-bid.ts';
+import { stepsPerDay } from '../../market/windows.ts';
+import type { Genesis } from '../../protocol/types.ts';
+import type { FigureData } from '../../reports/html/data.ts';
+import { createSavingBook, type SavingParts } from '../market/bill-breakdown.ts';
+import {
+  type DispatcherName,
+  genesisUnder,
+  knowledgeOf,
+  type PricingName,
+  pricingOf,
+  type RuleName,
+  type StudiedCommunity,
+  studyCommunity,
+} from '../market/community.ts';
+import { figureDataOf } from '../market/figures.ts';
+import { createPredictionBook } from '../market/prediction-accuracy.ts';
+import { schemeOfRule } from '../market/replica.ts';
+import { runStudy, type SettledStep } from '../market/run.ts';
+import type { RuleFile } from './rule-file.ts';
+
+/** The rule, without a policy, that paired differences and replicas go by. */
+export const REFERENCE_RULE: RuleName = 'kda';
+
+export interface CompareChoice {
+  readonly preset: string;
+  readonly config: string | null;
+  readonly seeds: readonly string[];
+  readonly steps: number | undefined;
+  readonly rules: readonly RuleName[];
+  readonly policies: readonly string[];
+  readonly file: RuleFile | null;
+  /** Undefined: as the preset's studies have it. */
+  readonly forecast: 'own' | 'perfect' | undefined;
+  readonly pricing: PricingName | null;
+  readonly sizing: SizingName | undefined;
+  readonly battery: DispatcherName | undefined;
+}
+
+export interface Scheme {
+  /** Unique. */
+  readonly name: string;
+  /** On the chain, off it on the same books, or a published baseline on the same metered net loads. */
+  readonly kind: 'rule' | 'replica' | 'baseline';
+  readonly policy: string | null;
+}
+
+/** One member of one community that paid more than with the aggregator alone. */
+export interface WorseOff extends SavingParts {
+  readonly seed: string;
+  readonly member: number;
+  readonly savingsNanoEur: bigint;
+}
+
+export interface SchemeRuns {
+  readonly scheme: Scheme;
+  /** One per seed. */
+  readonly results: SchemeResult[];
+  readonly worseOff: WorseOff[];
+}
+
+export interface Comparison {
+  readonly schemes: readonly SchemeRuns[];
+  /** Of the reference run of the first seed. */
+  readonly figures: FigureData;
+  readonly steps: number;
+  readonly members: number;
+  readonly pricing: string;
+  readonly forecast: 'own' | 'perfect';
+  readonly sizing: SizingName;
+  readonly battery: DispatcherName;
+  /** What the preset's studies are called that assume other than what nodes do; null: they do not. */
+  readonly study: string | null;
+}
+
+interface SeedRun {
+  readonly community: StudiedCommunity;
+  readonly genesis: Genesis;
+  readonly steps: SettledStep[];
+  readonly priceForecasts: readonly PricePair[];
+}
+
+function nameOf(rule: string, policy: string): string {
+  return policy === 'none' ? rule : `${rule} + ${policy}`;
+}
+
+/** Rules under every policy, then rules off the chain, then baselines. */
+export function schemesOf(choice: CompareChoice): Scheme[] {
+  const { rules, policies, file } = choice;
+  return [
+    ...rules.flatMap((rule) =>
+      policies.map((policy): Scheme => ({ name: nameOf(rule, policy), kind: 'rule', policy })),
+    ),
+    ...(file === null ? [] : [{ name: `file ${file.name}`, kind: 'replica', policy: 'none' } as const]),
+    { name: 'pay-as-bid', kind: 'replica', policy: 'none' },
+    ...Object.keys(BASELINES).map(
+      (name): Scheme => ({ name: `baseline ${name}`, kind: 'baseline', policy: null }),
+    ),
+  ];
+}
+
+async function runSeed(
+  community: StudiedCommunity,
+  given: { rule: RuleName; policy: string; choice: CompareChoice; signal: AbortSignal },
+): Promise<SeedRun> {
+  const { rule, policy, choice, signal } = given;
+  // No subsidy from outside: what the fund pays, members have paid in.
+  const genesis = genesisUnder(community, { rule, policy, grantNanoEur: 0n });
+  const steps: SettledStep[] = [];
+  const { nature, agentSeeds } = community;
+  const pricing = pricingOf(community, choice.pricing);
+  const { forecast, sizing, battery } = knowledgeOf(community, choice);
+  const onStep = (step: SettledStep) => steps.push(step);
+  const predicted = createPredictionBook(stepsPerDay(genesis));
+  await runStudy(
+    {
+      genesis,
+      nature,
+      agentSeeds,
+      forecast,
+      pricing,
+      sizing,
+      battery,
+      replay: false,
+      onStep,
+      onReceipts: predicted.add,
+    },
+    signal,
+  );
+  return { community, genesis, steps, priceForecasts: predicted.pairs() };
+}
+
+function worseOffOf(seed: string, { steps, genesis }: SeedRun, { bills }: SchemeResult): WorseOff[] {
+  const book = createSavingBook(genesis.members.length);
+  for (const settled of steps) book.add(settled);
+  const parts = book.parts();
+  return bills.flatMap(({ member, savingsNanoEur }) =>
+    savingsNanoEur >= 0n ? [] : [{ seed, member, savingsNanoEur, ...parts[member]! }],
+  );
+}
+
+/** All schemes on one community, by name. */
+async function compareSeed(
+  choice: CompareChoice,
+  community: StudiedCommunity,
+  signal: AbortSignal,
+): Promise<{ results: Map<string, { result: SchemeResult; worseOff: WorseOff[] }>; reference: SeedRun }> {
+  const { seed } = community;
+  const reference = await runSeed(community, { rule: REFERENCE_RULE, policy: 'none', choice, signal });
+  const { genesis, steps } = reference;
+  const yardstick = yardstickOf(genesis, steps);
+  const results = new Map<string, { result: SchemeResult; worseOff: WorseOff[] }>();
+  for (const rule of choice.rules) {
+    for (const policy of choice.policies) {
+      const isReference = rule === REFERENCE_RULE && policy === 'none';
+      const run = isReference ? reference : await runSeed(community, { rule, policy, choice, signal });
+      const result = schemeOfRun(run.genesis, run.steps, { yardstick, priceForecasts: run.priceForecasts });
+      results.set(nameOf(rule, policy), { result, worseOff: worseOffOf(seed, run, result) });
+    }
+  }
+  const replicas = [
+    ...(choice.file === null ? [] : [{ name: `file ${choice.file.name}`, rule: choice.file.rule }]),
+    { name: 'pay-as-bid', rule: payAsBid },
+  ];
+  for (const { name, rule } of replicas) {
+    const result = schemeOfRule(genesis, steps, { rule, yardstick });
+    results.set(name, { result, worseOff: [] });
+  }
+  for (const name of Object.keys(BASELINES) as BaselineName[]) {
+    const result = schemeOfBaseline(genesis, steps, { name, seed: BigInt(seed), yardstick });
+    results.set(`baseline ${name}`, { result, worseOff: [] });
+  }
+  return { results, reference };
+}
+
+/** Throws PRESET_UNKNOWN, CONFIG_*, RULE_INVARIANT, RULE_FAILED, and the signal's reason. */
+export async function runComparison(
+  choice: CompareChoice,
+  signal: AbortSignal,
+  onSeed: (seed: string) => void,
+): Promise<Comparison> {
+  const schemes = schemesOf(choice).map((scheme): SchemeRuns => ({ scheme, results: [], worseOff: [] }));
+  let first: SeedRun | null = null;
+  for (const seed of choice.seeds) {
+    const { preset, config, steps } = choice;
+    const community = studyCommunity({ preset, config, seed, steps });
+    const { results, reference } = await compareSeed(choice, community, signal);
+    for (const { scheme, results: list, worseOff } of schemes) {
+      const held = results.get(scheme.name)!;
+      list.push(held.result);
+      worseOff.push(...held.worseOff);
+    }
+    first ??= reference;
+    onSeed(seed);
+  }
+  const { community, genesis, steps } = first!;
+  const { forecast, sizing, battery, label } = knowledgeOf(community, choice);
+  const title = `${community.preset.name}, seed ${community.seed}, ${REFERENCE_RULE} without a policy`;
+  return {
+    schemes,
+    figures: figureDataOf({ genesis, preset: community.preset, seed: community.seed }, steps, title),
+    steps: community.nature.steps,
+    members: genesis.members.length,
+    pricing: pricingOf(community, choice.pricing).name,
+    forecast,
+    sizing,
+    battery: battery.dispatcher,
+    study: label,
+  };
+}

@@ -1,0 +1,321 @@
+/** The table of a comparison: every measure of every scheme with its confidence interval, and paired differences. */
+import type { SizingName } from '../../agent/sizing.ts';
+import { whyEmpty } from '../../analytics/kpi/empty-kpis.ts';
+import { KPI_CATALOGUE, KPI_KEYS } from '../../analytics/kpi/kpi-table.ts';
+import { type Summary, summarise, summarisePairs } from '../../analytics/kpi/statistics.ts';
+import { numberText } from '../../charts/text.ts';
+import { type CsvCell, csvText } from '../../files/csv-output.ts';
+import { accountName } from '../../protocol/accounts.ts';
+import { getOrInsert } from '../../util/maps.ts';
+import type { DispatcherName } from '../market/community.ts';
+import {
+  type CompareChoice,
+  type Comparison,
+  REFERENCE_RULE,
+  type Scheme,
+  type SchemeRuns,
+  type WorseOff,
+} from './run.ts';
+
+type SchemeResult = SchemeRuns['results'][number];
+
+interface Measure {
+  readonly key: string;
+  readonly unit: string;
+  readonly better: 'higher' | 'lower' | null;
+  of(result: SchemeResult): number | null;
+}
+
+const share = (part: number, whole: number): number | null => (whole === 0 ? null : part / whole);
+
+/** Beside the KPIs: trades between members against the tariff without penalties, fees and bonuses counted. */
+const TRADE_MEASURES: readonly Measure[] = [
+  {
+    key: 'tradesGoodForBothShare',
+    unit: 'share',
+    better: 'higher',
+    of: ({ quality }) => share(quality.goodForBoth, quality.trades),
+  },
+  {
+    key: 'tradesGoodForSellerShare',
+    unit: 'share',
+    better: 'higher',
+    of: ({ quality }) => share(quality.goodForSeller, quality.trades),
+  },
+  {
+    key: 'tradesGoodForBuyerShare',
+    unit: 'share',
+    better: 'higher',
+    of: ({ quality }) => share(quality.goodForBuyer, quality.trades),
+  },
+  {
+    key: 'energyGoodForBothShare',
+    unit: 'share',
+    better: 'higher',
+    of: ({ quality }) => share(quality.goodForBothWh, quality.energyWh),
+  },
+];
+
+const MEASURES: readonly Measure[] = [
+  ...KPI_KEYS.map((key): Measure => {
+    const { unit, better } = KPI_CATALOGUE[key];
+    return { key, unit, better, of: ({ kpis }) => (kpis[key] === null ? null : Number(kpis[key])) };
+  }),
+  ...TRADE_MEASURES,
+];
+
+/** One measure of one scheme over the seeds, in the unit of the catalogue. */
+export interface MeasureRow {
+  key: string;
+  unit: string;
+  better: 'higher' | 'lower' | null;
+  summary: Summary;
+  /** Scheme less baseline grid-only, and scheme less the reference rule, seed by seed. */
+  lessGridOnly: Summary;
+  lessReference: Summary;
+}
+
+export interface SchemeTable extends Scheme {
+  measures: MeasureRow[];
+  /** Seeds in which the community, fund included, paid more than with the grid alone. */
+  seedsDearerThanGrid: number;
+  worseOff: WorseOffRow[];
+}
+
+export interface WorseOffRow {
+  seed: string;
+  member: string;
+  savingsNanoEur: string;
+  marketGainNanoEur: string;
+  forecastLossNanoEur: string;
+  bonusNanoEur: string;
+  penaltyNanoEur: string;
+  /** The largest part that made it so. */
+  reason: 'forecast' | 'penalties' | 'prices';
+}
+
+export interface CompareDocument {
+  kind: 'compare';
+  preset: string;
+  seeds: string[];
+  steps: number;
+  members: number;
+  forecast: 'own' | 'perfect';
+  sizing: SizingName;
+  battery: DispatcherName;
+  /** The label of a study that assumes other than what nodes do. */
+  study: string | null;
+  pricing: string;
+  grantNanoEur: '0';
+  reference: string;
+  schemes: SchemeTable[];
+}
+
+function reasonOf({
+  marketGainNanoEur,
+  forecastLossNanoEur,
+  penaltyNanoEur,
+}: WorseOff): WorseOffRow['reason'] {
+  const bad = marketGainNanoEur < 0n ? -marketGainNanoEur : 0n;
+  if (penaltyNanoEur >= forecastLossNanoEur && penaltyNanoEur >= bad) return 'penalties';
+  return forecastLossNanoEur >= bad ? 'forecast' : 'prices';
+}
+
+function worseOffRow(worse: WorseOff): WorseOffRow {
+  return {
+    seed: worse.seed,
+    member: accountName(worse.member),
+    savingsNanoEur: String(worse.savingsNanoEur),
+    marketGainNanoEur: String(worse.marketGainNanoEur),
+    forecastLossNanoEur: String(worse.forecastLossNanoEur),
+    bonusNanoEur: String(worse.bonusNanoEur),
+    penaltyNanoEur: String(worse.penaltyNanoEur),
+    reason: reasonOf(worse),
+  };
+}
+
+function differences(
+  measure: Measure,
+  from: readonly SchemeResult[] | undefined,
+  to: readonly SchemeResult[],
+): Summary {
+  const pairs = to.flatMap((result, i) => {
+    const a = from?.[i] === undefined ? null : measure.of(from[i]);
+    const b = measure.of(result);
+    return a === null || b === null ? [] : [{ a, b }];
+  });
+  return summarisePairs(pairs);
+}
+
+export function compareDocument(
+  given: Pick<CompareChoice, 'preset' | 'seeds'>,
+  comparison: Comparison,
+): CompareDocument {
+  const { schemes, steps, members, pricing, forecast, sizing, battery, study } = comparison;
+  const resultsOf = (name: string) => schemes.find(({ scheme }) => scheme.name === name)?.results;
+  const gridOnly = resultsOf('baseline grid-only');
+  const reference = resultsOf(REFERENCE_RULE);
+  return {
+    kind: 'compare',
+    preset: given.preset,
+    seeds: [...given.seeds],
+    steps,
+    members,
+    forecast,
+    sizing,
+    battery,
+    study,
+    pricing,
+    grantNanoEur: '0',
+    reference: REFERENCE_RULE,
+    schemes: schemes.map(({ scheme, results, worseOff }) => ({
+      ...scheme,
+      seedsDearerThanGrid: results.filter(({ kpis }) => (kpis.communitySavingsNanoEur as bigint) < 0n).length,
+      worseOff: worseOff.map(worseOffRow),
+      measures: MEASURES.map((measure) => {
+        const values = results.map(measure.of).filter((value) => value !== null);
+        return {
+          key: measure.key,
+          unit: measure.unit,
+          better: measure.better,
+          summary: summarise(values),
+          lessGridOnly: differences(measure, gridOnly, results),
+          lessReference: differences(measure, reference, results),
+        };
+      }),
+    })),
+  };
+}
+
+const CSV_COLUMNS = [
+  'scheme',
+  'kind',
+  'policy',
+  'measure',
+  'unit',
+  'better',
+  'seeds',
+  'mean',
+  'standard_deviation',
+  'ci95_low',
+  'ci95_high',
+  'less_grid_only_mean',
+  'less_grid_only_ci95_low',
+  'less_grid_only_ci95_high',
+  'less_reference_mean',
+  'less_reference_ci95_low',
+  'less_reference_ci95_high',
+  'note',
+] as const;
+
+/** One line per scheme and measure; where there is no mean, a note says why. */
+export function compareCsv({ schemes }: CompareDocument): string {
+  const ends = ({ mean, ci95Low, ci95High }: Summary): CsvCell[] => [mean, ci95Low, ci95High];
+  const rows = schemes.flatMap(({ name, kind, policy, measures }) =>
+    measures.map(({ key, unit, better, summary, lessGridOnly, lessReference }): CsvCell[] => [
+      name,
+      kind,
+      policy,
+      key,
+      unit,
+      better,
+      summary.count,
+      summary.mean,
+      summary.standardDeviation,
+      summary.ci95Low,
+      summary.ci95High,
+      ...ends(lessGridOnly),
+      ...ends(lessReference),
+      summary.mean === null ? whyEmpty(key) : null,
+    ]),
+  );
+  return csvText(CSV_COLUMNS, rows);
+}
+
+/** Units for people: kWh and EUR. */
+const READABLE: Record<string, { unit: string; divisor: number }> = {
+  Wh: { unit: 'kWh', divisor: 1000 },
+  nanoEUR: { unit: 'EUR', divisor: 1e9 },
+};
+
+export function readable(unit: string): { unit: string; divisor: number } {
+  return READABLE[unit] ?? { unit, divisor: 1 };
+}
+
+/** `mean ± half of the interval`, in units for people; `n/a` where there is none. */
+export function summaryText({ mean, ci95Low, ci95High }: Summary, unit: string): string {
+  if (mean === null) return 'n/a';
+  const { divisor } = readable(unit);
+  const middle = numberText(mean / divisor);
+  if (ci95Low === null || ci95High === null) return middle;
+  return `${middle} ± ${numberText((ci95High - ci95Low) / 2 / divisor)}`;
+}
+
+function markdownTable({ schemes }: CompareDocument, of: (row: MeasureRow) => Summary): string[] {
+  const names = schemes.map(({ name }) => name);
+  const rows = schemes[0]!.measures.map(({ key, unit }, i) => {
+    const cells = schemes.map(({ measures }) => summaryText(of(measures[i]!), unit));
+    return `| ${key} (${readable(unit).unit}) | ${cells.join(' | ')} |`;
+  });
+  return [`| measure | ${names.join(' | ')} |`, `|---|${names.map(() => '---:').join('|')}|`, ...rows];
+}
+
+/** Why some schemes have no value for a measure: one line a reason, with its measures. */
+export function emptyNotes({ schemes }: CompareDocument): string[] {
+  const reasons = new Map<string, string[]>();
+  for (const [i, { key }] of schemes[0]!.measures.entries()) {
+    if (schemes.every(({ measures }) => measures[i]!.summary.mean !== null)) continue;
+    getOrInsert(reasons, whyEmpty(key), () => []).push(key);
+  }
+  return Array.from(reasons, ([why, keys]) => `${keys.join(', ')}: ${why}`);
+}
+
+const REASONS = ['forecast', 'penalties', 'prices'] as const satisfies readonly WorseOffRow['reason'][];
+
+/** Who pays more than with the grid alone under the chain's rules, and what made it so. */
+function worseOffTable({ schemes, seeds, members }: CompareDocument): string[] {
+  const all = seeds.length * members;
+  const rows = schemes
+    .filter(({ kind }) => kind === 'rule')
+    .map(({ name, worseOff }) => {
+      const counts = REASONS.map((reason) => worseOff.filter((row) => row.reason === reason).length);
+      return `| ${[name, worseOff.length, all, ...counts].join(' | ')} |`;
+    });
+  return [`| scheme | worse off | of | ${REASONS.join(' | ')} |`, '|---|---:|---:|---:|---:|---:|', ...rows];
+}
+
+/** The same as Markdown: measures down, schemes across. */
+export function compareMarkdown(document: CompareDocument): string {
+  const { preset, seeds, steps, members, forecast, sizing, battery, pricing, reference, study } = document;
+  const range = `${seeds[0]} to ${seeds.at(-1)}`;
+  return `${[
+    `# ${preset}: ${document.schemes.length} schemes on ${seeds.length} communities`,
+    '',
+    `${members} members, ${steps} steps; seeds ${range}; forecasts ${forecast}, orders ${sizing}, batteries ${battery}, pricing ${pricing}; the fund starts with nothing.`,
+    ...(study === null ? [] : [`Study mode "${study}": not what nodes can do.`]),
+    'Mean over the seeds ± half of its 95 % confidence interval (Student). Where a cell says n/a, the list below the table says why.',
+    '"Baseline" schemes trade the metered net loads of the reference run; off-chain rules clear the same orders.',
+    '',
+    '## Measures',
+    '',
+    ...markdownTable(document, ({ summary }) => summary),
+    '',
+    'Not available for some schemes:',
+    '',
+    ...emptyNotes(document).map((note) => `- ${note}`),
+    '',
+    '## Members that pay more than with the grid alone, by the largest reason',
+    '',
+    "Forecast: what was agreed and not needed, or not delivered. Penalties: the regulator's surcharge. Prices: trades worse than the tariff.",
+    '',
+    ...worseOffTable(document),
+    '',
+    '## Scheme less baseline grid-only, seed by seed',
+    '',
+    ...markdownTable(document, ({ lessGridOnly }) => lessGridOnly),
+    '',
+    `## Scheme less ${reference}, seed by seed`,
+    '',
+    ...markdownTable(document, ({ lessReference }) => lessReference),
+  ].join('\n')}\n`;
+}

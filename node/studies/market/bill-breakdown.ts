@@ -1,0 +1,60 @@
+/** Why a member's bill differs from what the aggregator alone would have cost: exact parts, in nanoEUR. */
+
+import { isBetweenMembers } from '../../analytics/kpi/settled-step.ts';
+import { AGGREGATOR } from '../../protocol/accounts.ts';
+import { valueNanoEur } from '../../protocol/units.ts';
+import type { SettledStep } from './run.ts';
+
+/** savings = marketGain - forecastLoss + bonus - penalty, for every member and exactly. */
+export interface SavingParts {
+  /** Trades between members against the aggregator's prices, network fees paid. */
+  marketGainNanoEur: bigint;
+  /** What was agreed and not needed, or not delivered, cost the margin between the aggregator's prices; never below 0. */
+  forecastLossNanoEur: bigint;
+  bonusNanoEur: bigint;
+  /** The regulator's surcharge on purchases from the aggregator. */
+  penaltyNanoEur: bigint;
+}
+
+export interface SavingBook {
+  add(settled: SettledStep): void;
+  /** By member number. */
+  parts(): readonly SavingParts[];
+}
+
+export function createSavingBook(members: number): SavingBook {
+  const parts = Array.from(
+    { length: members },
+    (): SavingParts => ({
+      marketGainNanoEur: 0n,
+      forecastLossNanoEur: 0n,
+      bonusNanoEur: 0n,
+      penaltyNanoEur: 0n,
+    }),
+  );
+  return {
+    parts: () => parts,
+    add({ trades, lines, prices }) {
+      const { buyMicroEurPerKwh: buy, sellMicroEurPerKwh: sell } = prices;
+      for (const trade of trades) {
+        const { energyWh, penaltyNanoEur: surcharge } = trade;
+        if (!isBetweenMembers(trade)) {
+          if (trade.buyer !== AGGREGATOR) parts[trade.buyer]!.penaltyNanoEur += surcharge;
+          continue;
+        }
+        const value = valueNanoEur(energyWh, trade.priceMicroEurPerKwh);
+        const [buyer, seller] = [parts[trade.buyer]!, parts[trade.seller]!];
+        buyer.marketGainNanoEur += valueNanoEur(energyWh, buy) - value - trade.feeNanoEur - surcharge;
+        seller.marketGainNanoEur += value - valueNanoEur(energyWh, sell);
+        buyer.bonusNanoEur += trade.buyerBonusNanoEur;
+        seller.bonusNanoEur += trade.sellerBonusNanoEur;
+      }
+      const grid = (netWh: number) => valueNanoEur(netWh, netWh > 0 ? buy : sell);
+      for (const { member, importWh, exportWh, boughtWh, soldWh } of lines) {
+        const netWh = importWh - exportWh;
+        const agreedWh = boughtWh - soldWh;
+        parts[member]!.forecastLossNanoEur += grid(agreedWh) + grid(netWh - agreedWh) - grid(netWh);
+      }
+    },
+  };
+}

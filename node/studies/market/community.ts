@@ -1,0 +1,171 @@
+/** The community of a testnet as an economic study sees it: the same homes, weather and prices, other terms at will. */
+import { PRICING, type PricingStrategy } from '../../agent/pricing.ts';
+import { SIZINGS, type SizingName } from '../../agent/sizing.ts';
+import { expectedLoadW } from '../../forecast/load-profile.ts';
+import { householdPeakW } from '../../household/home/thermal.ts';
+import { AUCTION_RULES } from '../../market/clearing/auction.ts';
+import { OBJECTIVE_RULES } from '../../market/policies/objectives.ts';
+import { calendarMs } from '../../market/windows.ts';
+import type { Preset } from '../../protocol/presets/interface.ts';
+import type { Genesis, Member } from '../../protocol/types.ts';
+import { pastStepsOf } from '../../services/member/household-history.ts';
+import { homeOf } from '../../services/member/household-meter.ts';
+import { assert, WattmeshError } from '../../util/errors.ts';
+import { deriveSeed } from '../../util/rng.ts';
+import { drawCommunity } from '../community/drawn-community.ts';
+import { NODE_BATTERY, type StudyBattery } from './battery-control.ts';
+import { drawNature, type Nature, type NatureOptions } from './exogenous-series.ts';
+
+/** 10 000 EUR: a year's bill; limits that bind are a question of credit, not of the market. */
+const CREDIT_LIMIT_NANO_EUR = 10_000n * 1_000_000_000n;
+
+export type RuleName = keyof typeof AUCTION_RULES;
+export const RULE_NAMES = Object.keys(AUCTION_RULES) as RuleName[];
+export type PricingName = keyof typeof PRICING;
+export const PRICING_NAMES = Object.keys(PRICING) as PricingName[];
+export const POLICY_NAMES = OBJECTIVE_RULES.map(({ name }) => name);
+
+export interface StudiedCommunity {
+  readonly preset: Preset;
+  readonly seed: string;
+  readonly genesis: Genesis;
+  readonly nature: Nature;
+  readonly agentSeeds: readonly bigint[];
+}
+
+/** What a study changes of the preset; null: as the preset says. */
+export interface StudyTerms {
+  readonly rule: RuleName | null;
+  readonly policy: string | null;
+  /** Visible grant to the fund. */
+  readonly grantNanoEur: bigint | null;
+}
+
+export interface StudyChoice {
+  readonly preset: string;
+  /** Text of a configuration file. */
+  readonly config: string | null;
+  readonly seed: string;
+  /** Undefined: as the preset or the configuration says. */
+  readonly steps: number | undefined;
+  /** Wholesale price by step start, microEUR/kWh; must cover every step. Default: synthetic prices. */
+  readonly priceAt?: ((calendarMs: number) => number | null) | undefined;
+}
+
+/**
+ * Draws a community: homes, households, weather and prices are those of `simulate run` with the same preset and seed.
+ * Throws PRESET_UNKNOWN, CONFIG_KEY_UNKNOWN, CONFIG_INVALID.
+ */
+export function studyCommunity(
+  { preset: name, config, seed, steps, priceAt }: StudyChoice,
+  draw: (options: NatureOptions) => Nature = drawNature,
+): StudiedCommunity {
+  const { preset, manifest, genesis: drawn } = drawCommunity(name, seed, config);
+  const householdSeeds = manifest.nodes
+    .filter(({ member }) => member !== null)
+    .map(({ name }) => deriveSeed(BigInt(seed), `household ${name}`));
+  const nature = draw({
+    genesis: drawn,
+    steps: steps ?? preset.steps,
+    pastSteps: pastStepsOf(drawn),
+    feedsSeed: deriveSeed(BigInt(seed), 'weather'),
+    householdSeeds,
+  });
+  if (priceAt !== undefined) {
+    for (let step = 0; step < nature.steps; step++) {
+      const price = priceAt(calendarMs(drawn, step));
+      assert(price !== null, `no wholesale price for step ${step}`);
+      nature.wholesaleMicroEurPerKwh[step] = price;
+    }
+  }
+  const genesis: Genesis = {
+    ...drawn,
+    // Nobody of a study looks at another's order, so sealing it would change nothing but the number of blocks.
+    params: { ...drawn.params, sealedOrders: false, revealWindowMs: 0 },
+    members: drawn.members.map((member) => ({
+      ...member,
+      connectionW: connectionFor(member),
+      creditLimitNanoEur: CREDIT_LIMIT_NANO_EUR,
+    })),
+  };
+  const agentSeeds = householdSeeds.map((household) => deriveSeed(household, 'agent'));
+  return { preset, seed, genesis, nature, agentSeeds };
+}
+
+/** The community's genesis under other terms. Throws USAGE where the policy is unknown. */
+export function genesisUnder(community: StudiedCommunity, terms: StudyTerms): Genesis {
+  const { genesis } = community;
+  const clearingRule = terms.rule === null ? genesis.params.clearingRule : RULE_NAMES.indexOf(terms.rule);
+  const objective = terms.policy === null ? genesis.policy.objective : objectiveOf(terms.policy);
+  return {
+    ...genesis,
+    params: { ...genesis.params, clearingRule },
+    policy: { ...genesis.policy, objective },
+    grantNanoEur: terms.grantNanoEur ?? genesis.grantNanoEur,
+  };
+}
+
+/** A home whose devices can draw more than the drawn connection carries has a larger one, in whole kW. */
+function connectionFor(member: Member): number {
+  const { attributes, pvWp } = homeOf(member);
+  const peakW = Math.max(householdPeakW(attributes, expectedLoadW), pvWp);
+  return Math.max(member.connectionW, 1000 * Math.ceil(peakW / 1000));
+}
+
+/** The agents' pricing: as named, or as the preset has it, else the daemon's default. */
+export function pricingOf({ preset }: StudiedCommunity, name: PricingName | null): PricingStrategy {
+  return PRICING[name ?? preset.household?.pricing ?? PRICING_NAMES[0]!];
+}
+
+/** What a study assumes of its members; undefined: as the preset has it, else as nodes do. */
+export interface StudyKnowledge {
+  readonly forecast: 'own' | 'perfect' | undefined;
+  readonly sizing: SizingName | undefined;
+  readonly battery: DispatcherName | undefined;
+}
+export type DispatcherName = StudyBattery['dispatcher'];
+
+/**
+ * Forecasts, order sizes and batteries of a study. Who knows what comes has nothing to hedge: with perfect forecasts
+ * orders are what is expected, unless they are asked to be otherwise.
+ */
+export function knowledgeOf(
+  { preset }: { preset: Preset },
+  asked: StudyKnowledge,
+): { forecast: 'own' | 'perfect'; sizing: SizingName; battery: StudyBattery; label: string | null } {
+  const forecast = asked.forecast ?? preset.study?.forecast ?? 'own';
+  return {
+    forecast,
+    sizing: asked.sizing ?? (forecast === 'perfect' ? 'point' : (preset.household?.sizing ?? SIZINGS[0])),
+    battery: {
+      dispatcher: asked.battery ?? preset.household?.battery ?? NODE_BATTERY.dispatcher,
+      efficiencyBps: preset.study?.batteryEfficiencyBps ?? NODE_BATTERY.efficiencyBps,
+      isPowerLimited: preset.study?.isBatteryPowerLimited ?? NODE_BATTERY.isPowerLimited,
+    },
+    label: preset.study?.label ?? null,
+  };
+}
+
+/** The number of a policy; throws USAGE. */
+export function objectiveOf(name: string): number {
+  const objective = POLICY_NAMES.indexOf(name);
+  if (objective >= 0) return objective;
+  throw new WattmeshError({
+    code: 'USAGE',
+    message: `there is no policy "${name}"`,
+    remedy: `choose from: ${POLICY_NAMES.join(', ')}`,
+    details: { policy: name },
+  });
+}
+
+/** A rule by its name; throws USAGE. */
+export function ruleOf(name: string): RuleName {
+  const rule = RULE_NAMES.find((known) => known === name);
+  if (rule !== undefined) return rule;
+  throw new WattmeshError({
+    code: 'USAGE',
+    message: `there is no clearing rule "${name}"`,
+    remedy: `choose from: ${RULE_NAMES.join(', ')}; a rule of your own: --rule ./file.js`,
+    details: { rule: name },
+  });
+}

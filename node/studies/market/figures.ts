@@ -1,0 +1,110 @@
+/** Adds up the settled steps of a study for the figures of a report. */
+
+import type { CommunityStep, MemberStep } from '../../analytics/kpi/community-step.ts';
+import { communityStepOf, isBetweenMembers } from '../../analytics/kpi/settled-step.ts';
+import { calendarMs, stepsPerDay } from '../../market/windows.ts';
+import { accountName } from '../../protocol/accounts.ts';
+import type { Preset } from '../../protocol/presets/interface.ts';
+import type { Genesis } from '../../protocol/types.ts';
+import type { FigureData, FigureMember, FigureStep } from '../../reports/html/data.ts';
+import { meanBy } from '../../util/statistics.ts';
+import { raceForBlocks } from '../compare/mining.ts';
+import type { SettledStep } from './run.ts';
+
+export interface FigureBook {
+  add(settled: SettledStep, community: CommunityStep): void;
+  data(title: string): FigureData;
+}
+
+/** The community, and the seed that it was drawn from. */
+export interface FigureSource {
+  readonly genesis: Genesis;
+  readonly preset: Preset;
+  readonly seed: string;
+}
+
+export function createFigureBook({ genesis, preset, seed }: FigureSource): FigureBook {
+  const numbers = [...new Set(genesis.members.map(({ neighbourhood }) => neighbourhood))].sort(
+    (a, b) => a - b,
+  );
+  const nameOf = (number: number) => preset.community.pool[number]?.name ?? `zone ${number}`;
+  const rowOf = (member: number) => numbers.indexOf(genesis.members[member]!.neighbourhood);
+  const betweenWh = numbers.map(() => numbers.map(() => 0));
+  const steps: FigureStep[] = [];
+  const firstDay: SettledStep[] = [];
+  const members = genesis.members.map(
+    ({ neighbourhood, pvWp, batteryWh }, account): FigureMember => ({
+      id: accountName(account),
+      neighbourhood: nameOf(neighbourhood),
+      pvWp,
+      batteryWh,
+      balanceNanoEur: 0,
+      gridOnlyNanoEur: 0,
+      localBoughtWh: 0,
+      gridBoughtWh: 0,
+      gridSoldWh: 0,
+    }),
+  );
+  return {
+    add(settled, community) {
+      steps.push(stepOf(settled, community, calendarMs(genesis, settled.step)));
+      if (firstDay.length < stepsPerDay(genesis)) firstDay.push(settled);
+      for (const line of community.members) addMember(members[line.member]!, line, community);
+      for (const trade of settled.trades) {
+        if (isBetweenMembers(trade)) betweenWh[rowOf(trade.seller)]![rowOf(trade.buyer)]! += trade.energyWh;
+      }
+    },
+    data: (title) => ({
+      title,
+      stepMs: genesis.params.stepNominalMs,
+      steps,
+      members,
+      neighbourhoods: numbers.map(nameOf),
+      betweenWh,
+      blocks: raceForBlocks(genesis, firstDay, BigInt(seed)),
+      areBlocksRaced: true,
+    }),
+  };
+}
+
+function addMember(member: FigureMember, line: MemberStep, community: CommunityStep): void {
+  const netWh = line.importWh - line.exportWh;
+  const price = netWh > 0 ? community.gridBuyMicroEurPerKwh : community.gridSellMicroEurPerKwh;
+  member.balanceNanoEur -= Number(line.costNanoEur);
+  member.gridOnlyNanoEur! -= netWh * price;
+  member.localBoughtWh += line.boughtContractWh + line.boughtAuctionWh;
+  member.gridBoughtWh += line.boughtGridWh;
+  member.gridSoldWh += line.soldGridWh;
+}
+
+function stepOf(settled: SettledStep, community: CommunityStep, startMs: number): FigureStep {
+  const { step, clearing, prices, trades, flows } = settled;
+  const local = trades.filter(isBetweenMembers);
+  const sum = <T>(values: readonly T[], of: (value: T) => number) =>
+    values.reduce((total, value) => total + of(value), 0);
+  const storedMean = meanBy(flows, ({ storedWh }) => storedWh);
+  const variance = meanBy(flows, ({ storedWh }) => (storedWh - storedMean) ** 2);
+  return {
+    step,
+    startMs,
+    localWh: sum(local, ({ energyWh }) => energyWh),
+    gridBoughtWh: sum(community.members, ({ boughtGridWh }) => boughtGridWh),
+    gridSoldWh: sum(community.members, ({ soldGridWh }) => soldGridWh),
+    localValueNanoEur: sum(local, ({ energyWh, priceMicroEurPerKwh }) => energyWh * priceMicroEurPerKwh),
+    wholesaleMicroEurPerKwh: clearing.wholesaleMicroEurPerKwh,
+    gridBuyMicroEurPerKwh: prices.buyMicroEurPerKwh,
+    gridSellMicroEurPerKwh: prices.sellMicroEurPerKwh,
+    bonusNanoEur: sum(trades, (trade) => Number(trade.sellerBonusNanoEur + trade.buyerBonusNanoEur)),
+    penaltyNanoEur: sum(trades, (trade) => Number(trade.penaltyNanoEur)),
+    storedWh: { mean: storedMean, deviation: Math.sqrt(variance) },
+    pvMeanWh: meanBy(flows, ({ pvWh }) => pvWh),
+    loadMeanWh: meanBy(flows, ({ loadWh }) => loadWh),
+  };
+}
+
+/** Adds up settled steps that are at hand. */
+export function figureDataOf(source: FigureSource, steps: readonly SettledStep[], title: string): FigureData {
+  const book = createFigureBook(source);
+  for (const settled of steps) book.add(settled, communityStepOf(settled));
+  return book.data(title);
+}

@@ -1,0 +1,97 @@
+/** How good the chain's price predictions were over a study, by horizon, beside naive ones. */
+import type { PricePair } from '../../analytics/kpi/quality-kpis.ts';
+import { errorBps } from '../../market/prediction/accuracy.ts';
+import { NOBODY } from '../../protocol/accounts.ts';
+import { PREDICTION_STEPS } from '../../protocol/prediction-params.ts';
+import type { Prediction, Receipts } from '../../protocol/receipts.ts';
+
+/** Mean absolute error, microEUR/kWh rounded, and its share of the price, basis points rounded. */
+export interface MeanError {
+  readonly maeMicroEurPerKwh: number;
+  readonly errorBps: number;
+}
+
+export interface HorizonAccuracy {
+  readonly horizon: number;
+  /** Compared; of all three the same. */
+  readonly predictions: number;
+  readonly model: MeanError;
+  /** As in the newest settled step. */
+  readonly last: MeanError;
+  /** As at the same time of the newest settled day. */
+  readonly sameTime: MeanError;
+  /** Mean of what the chain said of itself. */
+  readonly confidenceBps: number;
+}
+
+export interface PredictionBook {
+  add(receipts: Receipts): void;
+  /** Horizons of which anything could be compared. */
+  accuracy(): HorizonAccuracy[];
+  /** The first price of every prediction beside what it came to; steps without a price are left out. */
+  pairs(): PricePair[];
+}
+
+interface Sum {
+  apart: number;
+  share: number;
+}
+
+const nothing = (): Sum => ({ apart: 0, share: 0 });
+
+function add(sum: Sum, predicted: number, realised: number): void {
+  sum.apart += Math.abs(predicted - realised);
+  sum.share += errorBps(predicted, realised);
+}
+
+function mean({ apart, share }: Sum, count: number): MeanError {
+  return { maeMicroEurPerKwh: Math.round(apart / count), errorBps: Math.round(share / count) };
+}
+
+/** Of the community's price; `stepsPerDay` as the genesis has it. The first day, without a day before it, is left out. */
+export function createPredictionBook(stepsPerDay: number): PredictionBook {
+  const realised: number[] = [];
+  const issued: Prediction[] = [];
+  return {
+    add({ predictions, predictionInputs }) {
+      for (const { issuedStep, settled } of predictionInputs) {
+        realised[issuedStep] = settled.priceMicroEurPerKwh;
+      }
+      issued.push(...predictions.filter(({ member }) => member === NOBODY));
+    },
+    pairs: () =>
+      issued.flatMap(({ firstTargetStep, pricesMicroEurPerKwh: [first] }) => {
+        const price = realised[firstTargetStep];
+        if (price === undefined || first === undefined) return [];
+        const naiveMicroEurPerKwh = realised[firstTargetStep - stepsPerDay] ?? null;
+        const forecast = { forecastMicroEurPerKwh: first, naiveMicroEurPerKwh, quantiles: [] };
+        return { realisedMicroEurPerKwh: price, ...forecast };
+      }),
+    accuracy() {
+      return Array.from({ length: PREDICTION_STEPS }, (_, i) => {
+        const [model, last, sameTime] = [nothing(), nothing(), nothing()];
+        let predictions = 0;
+        let confidence = 0;
+        for (const { issuedStep, firstTargetStep, pricesMicroEurPerKwh, confidencesBps } of issued) {
+          const target = firstTargetStep + i;
+          const price = realised[target];
+          const before = realised[target - stepsPerDay * Math.ceil((target - issuedStep) / stepsPerDay)];
+          if (price === undefined || before === undefined) continue;
+          predictions++;
+          confidence += confidencesBps[i]!;
+          add(model, pricesMicroEurPerKwh[i]!, price);
+          add(last, realised[issuedStep]!, price);
+          add(sameTime, before, price);
+        }
+        return {
+          horizon: i + 1,
+          predictions,
+          model: mean(model, predictions),
+          last: mean(last, predictions),
+          sameTime: mean(sameTime, predictions),
+          confidenceBps: Math.round(confidence / predictions),
+        };
+      }).filter(({ predictions }) => predictions > 0);
+    },
+  };
+}

@@ -1,0 +1,106 @@
+/**
+ * What another clearing rule would have made of the same books: for rules that the chain does not have. Without a
+ * regulator's policy and with orders of the expected energy no rule changes later orders (agents price by the tariff), so
+ * the steps of one run serve every rule, and for the chain's own rules the replica gives exactly what the chain gives.
+ * Hedged orders follow from what members have gained: there the replica keeps those of the run.
+ */
+
+import { type SchemeResult, schemeOfRun, type Yardstick } from '../../analytics/kpi/schemes.ts';
+import type { AuctionTerms, Fill } from '../../market/clearing/auction.ts';
+import type { Book } from '../../market/clearing/interface.ts';
+import { legFees } from '../../market/fees.ts';
+import { bookOf } from '../../market/order-book.ts';
+import type { AggregatorPrices } from '../../market/tariff.ts';
+import { AGGREGATOR } from '../../protocol/accounts.ts';
+import { type SettlementLine, TRADE_KINDS, type Trade } from '../../protocol/receipts.ts';
+import type { Genesis } from '../../protocol/types.ts';
+import { valueNanoEur } from '../../protocol/units.ts';
+import type { SettledStep } from './run.ts';
+
+/** A rule as far as its fills; `AuctionRule` is one. */
+export type FillRule = (book: Book, terms: AuctionTerms) => { readonly fills: readonly Fill[] };
+
+/** The book of a step and the aggregator's terms, as the chain clears them under a policy that suspends nobody. */
+export function bookOfStep(genesis: Genesis, settled: SettledStep): { book: Book; terms: AuctionTerms } {
+  const { step, orders, prices, clearing } = settled;
+  const { members, policy } = genesis;
+  const zones = members.reduce((most, { neighbourhood }) => Math.max(most, neighbourhood), 0) + 1;
+  return {
+    book: bookOf(orders, step, (account) => members[account]!.neighbourhood),
+    terms: {
+      tariff: { feeMicroEurPerKwh: legFees(policy, zones, clearing.wholesaleMicroEurPerKwh) },
+      gridBuyMicroEurPerKwh: prices.buyMicroEurPerKwh,
+      gridSellMicroEurPerKwh: prices.sellMicroEurPerKwh,
+      owner: Uint32Array.from(orders, ({ account }) => account),
+    },
+  };
+}
+
+const AUCTION = TRADE_KINDS.indexOf('AUCTION');
+const GRID_BUY = TRADE_KINDS.indexOf('GRID_BUY');
+const GRID_SELL = TRADE_KINDS.indexOf('GRID_SELL');
+const NO_EXTRAS = { sellerBonusNanoEur: 0n, buyerBonusNanoEur: 0n };
+
+/** The same step with the rule's fills: trades between members, and deviations at the aggregator's prices. */
+export function clearAgain(genesis: Genesis, settled: SettledStep, rule: FillRule): SettledStep {
+  const { step, orders, prices } = settled;
+  const { book, terms } = bookOfStep(genesis, settled);
+  const { fills } = rule(book, terms);
+  const boughtWh = new Map<number, number>();
+  const soldWh = new Map<number, number>();
+  const add = (sums: Map<number, number>, account: number, wh: number) =>
+    sums.set(account, (sums.get(account) ?? 0) + wh);
+  const trades: Trade[] = [];
+  for (const fill of fills) {
+    const { energyWh, sellerPriceMicroEurPerKwh: price, networkFeeMicroEurPerKwh: fee } = fill;
+    const seller = orders[fill.sellerIndex]!.account;
+    const buyer = orders[fill.buyerIndex]!.account;
+    add(soldWh, seller, energyWh);
+    add(boughtWh, buyer, energyWh);
+    trades.push({
+      step,
+      sequence: trades.length,
+      kind: AUCTION,
+      seller,
+      buyer,
+      energyWh,
+      priceMicroEurPerKwh: price,
+      feeNanoEur: valueNanoEur(energyWh, fee),
+      ...NO_EXTRAS,
+      penaltyNanoEur: valueNanoEur(energyWh, fill.buyerPriceMicroEurPerKwh - price - fee),
+      marketTimeMs: 0,
+    });
+  }
+  const lines = settled.lines.map((line) => {
+    const { member } = line;
+    return { ...line, boughtWh: boughtWh.get(member) ?? 0, soldWh: soldWh.get(member) ?? 0 };
+  });
+  for (const line of lines) {
+    const trade = gridTrade(line, prices, trades.length);
+    if (trade !== null) trades.push(trade);
+  }
+  return { ...settled, trades, lines };
+}
+
+/** What a member settles with the aggregator; null where it delivered what it had agreed. */
+function gridTrade(line: SettlementLine, prices: AggregatorPrices, sequence: number): Trade | null {
+  const { step, member } = line;
+  const deviationWh = line.exportWh - line.importWh - (line.soldWh - line.boughtWh);
+  if (deviationWh === 0) return null;
+  const parties =
+    deviationWh > 0
+      ? { kind: GRID_SELL, seller: member, buyer: AGGREGATOR, priceMicroEurPerKwh: prices.sellMicroEurPerKwh }
+      : { kind: GRID_BUY, seller: AGGREGATOR, buyer: member, priceMicroEurPerKwh: prices.buyMicroEurPerKwh };
+  const extras = { ...NO_EXTRAS, feeNanoEur: 0n, penaltyNanoEur: 0n, marketTimeMs: 0 };
+  return { step, sequence, ...parties, energyWh: Math.abs(deviationWh), ...extras };
+}
+
+/** A rule that the chain does not have, on the books of a run without policy. */
+export function schemeOfRule(
+  genesis: Genesis,
+  reference: readonly SettledStep[],
+  given: { rule: FillRule; yardstick: Yardstick },
+): SchemeResult {
+  const steps = reference.map((settled) => clearAgain(genesis, settled, given.rule));
+  return schemeOfRun(genesis, steps, given);
+}

@@ -1,0 +1,175 @@
+import { beforeAll, describe, expect, it } from 'vitest';
+import { PRICING } from '../../agent/pricing.ts';
+import { memberBills } from '../../analytics/kpi/bills.ts';
+import { kpisOf } from '../../analytics/kpi/kpi-table.ts';
+import { communityStepOf } from '../../analytics/kpi/settled-step.ts';
+import { createGenesisState } from '../../consensus/genesis.ts';
+import { installHasher } from '../../crypto/hasher.ts';
+import { AUCTION_RULES } from '../../market/clearing/auction.ts';
+import { NODE_BATTERY, type StudyBattery } from './battery-control.ts';
+import { createSavingBook } from './bill-breakdown.ts';
+import { genesisUnder, RULE_NAMES, type RuleName, studyCommunity } from './community.ts';
+import { clearAgain } from './replica.ts';
+import { replayBlock, runStudy, type SettledStep, type StudyOptions } from './run.ts';
+
+const STEPS = 30;
+
+beforeAll(async () => {
+  await installHasher();
+});
+
+const USUAL = {
+  rule: 'kda' as RuleName,
+  policy: 'none',
+  forecast: 'own' as StudyOptions['forecast'],
+  sizing: 'hedged' as StudyOptions['sizing'],
+  battery: NODE_BATTERY,
+  replay: false,
+};
+type Choice = typeof USUAL & { nature?: StudyOptions['nature'] };
+
+const studies = new Map<string, ReturnType<typeof runOnce>>();
+
+/** Each study runs once, however many tests read it. */
+function study(change: Partial<Choice> = {}) {
+  const choice = { ...USUAL, ...change };
+  const key = JSON.stringify(choice);
+  const found = studies.get(key) ?? runOnce(choice);
+  studies.set(key, found);
+  return found;
+}
+
+async function runOnce({ rule, policy, ...options }: Choice) {
+  const community = studyCommunity({ preset: 'demo', config: null, seed: '7', steps: STEPS });
+  const genesis = genesisUnder(community, { rule, policy, grantNanoEur: 0n });
+  const steps: SettledStep[] = [];
+  const result = await runStudy({
+    genesis,
+    nature: community.nature,
+    agentSeeds: community.agentSeeds,
+    pricing: PRICING['zero-intelligence'],
+    onStep: (step) => steps.push(step),
+    ...options,
+  });
+  return { community, genesis, steps, result };
+}
+
+describe('a study of the market alone', () => {
+  it('settles every step once, in order, and refuses nothing', async () => {
+    const { steps, result, genesis } = await study();
+    expect(steps.map(({ step }) => step)).toEqual(Array.from({ length: STEPS }, (_, step) => step));
+    for (const { lines, flows } of steps) {
+      expect(lines).toHaveLength(genesis.members.length);
+      expect(lines.every(({ flags }) => flags === 0)).toBe(true);
+      expect(flows.map(({ importWh }) => importWh)).toEqual(lines.map(({ importWh }) => importWh));
+    }
+    expect(result.refusals).toEqual([]);
+    expect(steps.some(({ clearing }) => clearing.tradedWh > 0)).toBe(true);
+  });
+
+  it('gives the same roots again, and executed as blocks of a node', async () => {
+    const once = await study();
+    const again = await study({ replay: true });
+    expect(again.result.dailyRoots).toEqual(once.result.dailyRoots);
+    expect(again.result.stateRoot).toBe(once.result.stateRoot);
+    expect(again.result.replayedBlocks).toBe(again.result.blocks);
+    const other = await study({ rule: 'mid-market-rate' });
+    expect(other.result.stateRoot).not.toBe(once.result.stateRoot);
+  });
+
+  it('is refused by a node when a block is another', async () => {
+    const { genesis } = await study();
+    const state = createGenesisState(genesis);
+    const body = { step: 0, account: 0, sequence: 0, payload: { selector: 12, value: {} } };
+    expect(() =>
+      replayBlock(genesis, state, { height: 1, clockMs: 0, author: 0, bodies: [body as never] }),
+    ).toThrow();
+  });
+
+  it('lets nobody know what will happen', async () => {
+    const CUT = 12;
+    const usual = await study();
+    const nature = structuredClone(usual.community.nature);
+    for (let at = 0; at < nature.loadWh.length; at++) {
+      if (at % STEPS < CUT) continue;
+      nature.loadWh[at]! += 900;
+      nature.pvWh[at] = Math.floor(nature.pvWh[at]! / 5);
+    }
+    // Prices and weather of a step are reported while its orders are open.
+    for (let step = CUT + 2; step < STEPS; step++) {
+      nature.wholesaleMicroEurPerKwh[step]! *= 3;
+      nature.temperatureCentiC[step]! -= 2000;
+    }
+    const changed = await study({ nature });
+    const ordersOf = ({ steps }: typeof usual, first: number, end: number) =>
+      steps.slice(first, end).map(({ orders }) => orders);
+    // Orders for the next step are placed while this one is still being delivered.
+    expect(ordersOf(changed, 0, CUT + 2)).toEqual(ordersOf(usual, 0, CUT + 2));
+    expect(ordersOf(changed, CUT + 2, STEPS)).not.toEqual(ordersOf(usual, CUT + 2, STEPS));
+    const flowsOf = ({ steps }: typeof usual) => steps.slice(0, CUT).map(({ flows }) => flows);
+    expect(flowsOf(changed)).toEqual(flowsOf(usual));
+  });
+
+  it('costs nobody more than the grid alone when forecasts are perfect', async () => {
+    const cases = RULE_NAMES.map((rule) => [rule, 'point'] as const);
+    for (const [rule, sizing] of [...cases, ['kda', 'hedged'] as const]) {
+      const { steps, genesis } = await study({ rule, sizing, forecast: 'perfect' });
+      const bills = memberBills(steps.map(communityStepOf));
+      expect(bills.filter(({ savingsNanoEur }) => savingsNanoEur < 0n)).toEqual([]);
+      expect(bills.some(({ savingsNanoEur }) => savingsNanoEur > 0n)).toBe(true);
+      const book = createSavingBook(genesis.members.length);
+      for (const settled of steps) book.add(settled);
+      expect(book.parts().filter(({ forecastLossNanoEur }) => forecastLossNanoEur !== 0n)).toEqual([]);
+    }
+  });
+
+  it('costs fewer members more than the grid alone when orders are hedged', async () => {
+    const worse = async (sizing: 'hedged' | 'point') => {
+      const { steps } = await study({ sizing });
+      return memberBills(steps.map(communityStepOf)).filter(({ savingsNanoEur }) => savingsNanoEur < 0n);
+    };
+    expect((await worse('hedged')).length).toBeLessThan((await worse('point')).length);
+  });
+
+  it('loses in batteries what it is told to', async () => {
+    const stored = async (battery: StudyBattery) =>
+      (await study({ battery })).steps.map(({ flows }) => flows);
+    const nodes = await stored(NODE_BATTERY);
+    const whole = await stored({ ...NODE_BATTERY, efficiencyBps: 10_000 });
+    for (const flows of [nodes, whole]) {
+      const sum = (of: (flow: (typeof flows)[number][number]) => number) =>
+        flows.flat().reduce((total, flow) => total + of(flow), 0);
+      const left = flows.at(-1)!.reduce((total, { storedWh }) => total + storedWh, 0);
+      const lostWh = sum(({ chargedWh }) => chargedWh) - sum(({ dischargedWh }) => dischargedWh) - left;
+      if (flows === whole) expect(lostWh).toBe(0);
+      else expect(lostWh).toBeGreaterThan(0);
+    }
+  });
+
+  it('conserves energy, and splits every saving exactly', async () => {
+    for (const policy of ['none', 'maximise-p2p', 'maximum-chaos']) {
+      const { steps, genesis } = await study({ policy });
+      const community = steps.map(communityStepOf);
+      expect(kpisOf(community).conservationErrorWh).toBe(0n);
+      const book = createSavingBook(genesis.members.length);
+      for (const settled of steps) book.add(settled);
+      for (const { member, savingsNanoEur } of memberBills(community)) {
+        const part = book.parts()[member]!;
+        expect(part.forecastLossNanoEur).toBeGreaterThanOrEqual(0n);
+        expect(savingsNanoEur).toBe(
+          part.marketGainNanoEur - part.forecastLossNanoEur + part.bonusNanoEur - part.penaltyNanoEur,
+        );
+      }
+    }
+  });
+
+  it('is what its replica makes of the same books, rule by rule', async () => {
+    // Hedged orders follow from what earlier steps cleared at.
+    const reference = await study({ sizing: 'point' });
+    for (const rule of RULE_NAMES) {
+      const { steps } = await study({ rule, sizing: 'point' });
+      const replica = reference.steps.map((step) => clearAgain(reference.genesis, step, AUCTION_RULES[rule]));
+      expect(replica.map(communityStepOf)).toEqual(steps.map(communityStepOf));
+    }
+  });
+});

@@ -1,0 +1,300 @@
+/** A market study whose members forecast, plan and bid like the daemon's agents. Deterministic for given options. */
+import type { MarketView } from '../../agent/interface.ts';
+import { createOutlook, type Outlook } from '../../agent/outlook.ts';
+import { createPriceMemory, type PriceMemory } from '../../agent/price-memory.ts';
+import type { PricingStrategy } from '../../agent/pricing.ts';
+import { createSizing, type SizingName } from '../../agent/sizing.ts';
+import type { PastStep } from '../../agent/warm-up.ts';
+import type { SettledStep as MarketStep } from '../../analytics/kpi/settled-step.ts';
+import { executeBody, isViolation } from '../../consensus/apply-block.ts';
+import { createGenesisState } from '../../consensus/genesis.ts';
+import { forecastReference } from '../../market/observations.ts';
+import { type AggregatorPrices, stepPrices } from '../../market/tariff.ts';
+import { openSteps, stepsPerDay } from '../../market/windows.ts';
+import type { ClearingReceipt, Receipts, SettlementLine, Trade } from '../../protocol/receipts.ts';
+import type { OrderEntry } from '../../protocol/state.ts';
+import type { StateStore } from '../../protocol/state-store.ts';
+import type { Genesis } from '../../protocol/types.ts';
+import { USUAL_COURSE } from '../../services/member/priors.ts';
+import { toHex } from '../../util/bytes.ts';
+import { assert } from '../../util/errors.ts';
+import { getOrInsert } from '../../util/maps.ts';
+import { NODE_BATTERY, type StudyBattery } from './battery-control.ts';
+import type { Nature } from './exogenous-series.ts';
+import { createOwnForecast, createPerfectForecast } from './forecast.ts';
+import { createStudyMember, type StudyMember } from './planner.ts';
+import {
+  BLOCKS_AFTER,
+  BLOCKS_BEFORE,
+  type HouseFlow,
+  type Participants,
+  runBlocks,
+  type StudyBlock,
+} from './runner.ts';
+
+export interface StudyOptions {
+  readonly genesis: Genesis;
+  readonly nature: Nature;
+  /** Waits until the nature is drawn up to a step; absent: it is drawn to its end. */
+  readonly reached?: (step: number) => Promise<void>;
+  /** By member: draws of limit prices follow from it. */
+  readonly agentSeeds: readonly bigint[];
+  readonly forecast: 'own' | 'perfect';
+  readonly pricing: PricingStrategy;
+  /** How members choose the energy of an order (agent/sizing.ts). */
+  readonly sizing: SizingName;
+  /** Absent: as the nodes have it. */
+  readonly battery?: StudyBattery;
+  /** Executes every block again as a node would, and compares state roots once a day and at the end. */
+  readonly replay: boolean;
+  /** Told of every settled step, in order. */
+  readonly onStep: (step: SettledStep) => void;
+  /** Told of the receipts of every block. */
+  readonly onReceipts?: (receipts: Receipts) => void;
+}
+
+/** A step after its settlement, with all that a study knows of it. */
+export interface SettledStep extends MarketStep {
+  readonly clearing: ClearingReceipt;
+  readonly orders: readonly OrderEntry[];
+  readonly lines: readonly SettlementLine[];
+  readonly flows: readonly HouseFlow[];
+}
+
+export interface StudyResult {
+  readonly blocks: number;
+  readonly transactions: number;
+  readonly refusals: StudyBlock['refusals'];
+  /** After the last block, and at the end of every day, by height. */
+  readonly stateRoot: string;
+  readonly dailyRoots: readonly { height: number; stateRoot: string }[];
+  readonly replayedBlocks: number;
+}
+
+/** What a step has until it is settled. */
+interface OpenStep {
+  orders: readonly OrderEntry[];
+  clearing: ClearingReceipt | null;
+  bonusesDueNanoEur: bigint;
+  trades: Trade[];
+  flows: readonly HouseFlow[];
+}
+
+interface Study {
+  readonly options: StudyOptions;
+  readonly state: StateStore;
+  readonly members: readonly StudyMember[];
+  /** One for all, for all see the same chain. */
+  readonly outlook: Outlook;
+  /** By zone: what everybody can read of past prices. */
+  readonly memories: readonly PriceMemory[];
+  readonly open: Map<number, OpenStep>;
+}
+
+function createStudy(options: StudyOptions): Study {
+  const { genesis, nature, agentSeeds, pricing, forecast } = options;
+  const { params } = genesis;
+  assert(params.stepMs === params.readingWindowMs, 'a study settles a step one step after its delivery');
+  assert(params.orderWindowMs >= BLOCKS_BEFORE * params.stepMs, 'orders are open for two steps');
+  const outlook = createOutlook({ genesis, usual: USUAL_COURSE });
+  const zones = genesis.members.reduce((most, { neighbourhood }) => Math.max(most, neighbourhood), 0) + 1;
+  const memories = Array.from({ length: zones }, createPriceMemory);
+  const members = genesis.members.map((member, account) => {
+    const own =
+      forecast === 'perfect'
+        ? createPerfectForecast(nature, account)
+        : createOwnForecast({ genesis, member, outlook });
+    return createStudyMember({
+      genesis,
+      member,
+      forecast: own,
+      past: forecast === 'perfect' ? [] : pastOf(nature, account),
+      pricing,
+      sizing: createSizing(options.sizing),
+      battery: options.battery ?? NODE_BATTERY,
+      memory: memories[member.neighbourhood]!,
+      outlook,
+      seed: agentSeeds[account]!,
+    });
+  });
+  return { options, state: createGenesisState(genesis), members, outlook, memories, open: new Map() };
+}
+
+/** What a member knows of its home from before the study. */
+function pastOf({ past }: Nature, account: number): PastStep[] {
+  return Array.from({ length: past.steps }, (_, i) => {
+    const at = account * past.steps + i;
+    return { step: i - past.steps, loadWh: past.loadWh[at]!, pvWh: past.pvWh[at]! };
+  });
+}
+
+/** What the chain shows before a block; members differ in their factors and suspensions. */
+function viewOf({ options, state }: Study, clockMs: number, height: number): MarketView {
+  const { genesis } = options;
+  const { wholesaleMicroEurPerKwh, temperatureCentiC } = state.market();
+  const references = new Map<number, number>();
+  const { first, end } = openSteps(genesis, clockMs);
+  for (let step = first; step < end; step++) {
+    // All oracles of a study report the same.
+    const [report] = state.observations(step);
+    const price = forecastReference({ state, genesis }, step) ?? report?.wholesaleMicroEurPerKwh;
+    if (price !== undefined) references.set(step, price);
+  }
+  return {
+    clockMs,
+    height,
+    wholesaleMicroEurPerKwh,
+    temperatureCentiC,
+    references,
+    policy: state.policy(),
+    bonusBps: 0,
+    penaltyBps: 0,
+    suspendedUntilStep: 0,
+  };
+}
+
+function memberView({ state }: Study, view: MarketView, account: number): MarketView {
+  const { bonusBps, penaltyBps } = state.account(account);
+  return { ...view, bonusBps, penaltyBps, suspendedUntilStep: state.member(account).suspendedUntilStep };
+}
+
+/** The aggregator's prices of a day from `first`: as everybody can expect them, or as they will be. */
+function expectedPrices({ options, outlook }: Study, first: number, view: MarketView): AggregatorPrices[] {
+  const { genesis, nature, forecast } = options;
+  const steps = stepsPerDay(genesis);
+  return Array.from({ length: steps }, (_, i) => {
+    const step = first + i;
+    const wholesaleMicroEurPerKwh =
+      forecast === 'perfect'
+        ? nature.wholesaleMicroEurPerKwh[Math.min(step, nature.steps - 1)]!
+        : outlook.wholesaleMicroEurPerKwh(step);
+    return stepPrices(genesis, view.policy, { step, wholesaleMicroEurPerKwh });
+  });
+}
+
+function participantsOf(study: Study): Participants {
+  const { members, outlook } = study;
+  const { genesis, nature } = study.options;
+  let view: MarketView;
+  return {
+    steps: nature.steps,
+    beforeBlock(clockMs, parentHeight) {
+      view = viewOf(study, clockMs, parentHeight);
+      outlook.observe(view);
+    },
+    observation: (step) => ({
+      temperatureCentiC: nature.temperatureCentiC[step]!,
+      wholesaleMicroEurPerKwh: nature.wholesaleMicroEurPerKwh[step]!,
+    }),
+    orders(step) {
+      const prices = step % stepsPerDay(genesis) === 0 ? expectedPrices(study, step, view) : null;
+      return members.map((member, account) => {
+        const own = memberView(study, view, account);
+        if (prices !== null) member.plan(step, prices, own);
+        return member.order(step, own);
+      });
+    },
+    deliver: (step) =>
+      members.map((member, account) => {
+        const at = account * nature.steps + step;
+        return member.deliver(step, { loadWh: nature.loadWh[at]!, pvWh: nature.pvWh[at]! });
+      }),
+  };
+}
+
+/** Members read the prices of what cleared. */
+function remember({ options, outlook, memories }: Study, clearing: ClearingReceipt): void {
+  const { step, wholesaleMicroEurPerKwh, zonePrices } = clearing;
+  const { genesis } = options;
+  if (zonePrices.length === 0) return;
+  const prices = stepPrices(genesis, genesis.policy, { step, wholesaleMicroEurPerKwh });
+  const { hour } = outlook.localTime(step);
+  for (const { zone, priceMicroEurPerKwh } of zonePrices) {
+    memories[zone]!.learn({ step, hour, priceMicroEurPerKwh }, prices);
+  }
+}
+
+/** Sorts what a block decided into the steps that are still open; hands over those that it settled. */
+function record(study: Study, block: StudyBlock): void {
+  const { options, open, state } = study;
+  const { receipts, bonusesDueNanoEur, flows } = block;
+  if (flows.length > 0) open.get(block.step - 1)!.flows = flows;
+  const next = block.step + 1;
+  if (next >= 0 && next < options.nature.steps) {
+    open.set(next, {
+      orders: state.orders(next),
+      clearing: null,
+      bonusesDueNanoEur: 0n,
+      trades: [],
+      flows: [],
+    });
+  }
+  for (const clearing of receipts.clearings) {
+    remember(study, clearing);
+    // Steps after the study clear too, with empty books.
+    const at = open.get(clearing.step);
+    if (at !== undefined) Object.assign(at, { clearing, bonusesDueNanoEur });
+  }
+  for (const trade of receipts.trades) open.get(trade.step)!.trades.push(trade);
+  const settled = new Map<number, SettlementLine[]>();
+  for (const line of receipts.settlements) getOrInsert(settled, line.step, () => []).push(line);
+  for (const [step, lines] of settled) {
+    const { clearing, ...rest } = open.get(step)!;
+    assert(clearing !== null, `step ${step} is settled before it is cleared`);
+    for (const line of lines) study.members[line.member]!.settle(line, clearing);
+    const { policy } = options.genesis;
+    const { wholesaleMicroEurPerKwh } = clearing;
+    const prices = stepPrices(options.genesis, policy, { step, wholesaleMicroEurPerKwh });
+    open.delete(step);
+    options.onStep({ step, clearing, prices, lines, ...rest });
+  }
+}
+
+/** Validates a block as a node would, except for signatures, and returns the state after it. */
+export function replayBlock(
+  genesis: Genesis,
+  parentState: StateStore,
+  block: Pick<StudyBlock, 'height' | 'clockMs' | 'author' | 'bodies'>,
+): StateStore {
+  const { height, clockMs, author, bodies } = block;
+  const result = executeBody(
+    { genesis, genesisRoot: parentState.genesisRoot, verifier: { verify: () => false } },
+    { parentState, clockMs, height, author },
+    { transactions: bodies.map((body) => ({ body, signatures: [] })), isKnown: () => true },
+  );
+  assert(!isViolation(result), `block ${height} is refused: ${isViolation(result) ? result.message : ''}`);
+  return result.state;
+}
+
+/** Runs a study to the end of its nature; `signal` ends it between two days. Throws its reason, and broken invariants. */
+export async function runStudy(options: StudyOptions, signal?: AbortSignal): Promise<StudyResult> {
+  const { steps } = options.nature;
+  const perDay = stepsPerDay(options.genesis);
+  // Who forecasts perfectly plans a day with what its last hours bring.
+  const daysAhead = (step: number) => options.reached?.(step + 3 * perDay);
+  await daysAhead(0);
+  const study = createStudy(options);
+  let replayed = options.replay ? createGenesisState(options.genesis) : null;
+  const dailyRoots: { height: number; stateRoot: string }[] = [];
+  const refusals: StudyBlock['refusals'][number][] = [];
+  let transactions = 0;
+  for (const block of runBlocks(options.genesis, study.state, participantsOf(study))) {
+    const { step, height } = block;
+    record(study, block);
+    options.onReceipts?.(block.receipts);
+    refusals.push(...block.refusals);
+    transactions += block.bodies.length;
+    replayed &&= replayBlock(options.genesis, replayed, block);
+    if ((step + 1) % perDay !== 0 && step !== steps + BLOCKS_AFTER - 1) continue;
+    const stateRoot = toHex(study.state.root());
+    if (replayed)
+      assert(stateRoot === toHex(replayed.root()), `block ${height}: replayed state root differs`);
+    dailyRoots.push({ height, stateRoot });
+    // Lets an interruption be noticed.
+    await new Promise((resume) => setImmediate(resume));
+    await daysAhead(step + 1);
+    signal?.throwIfAborted();
+  }
+  const { height: blocks, stateRoot } = dailyRoots.at(-1)!;
+  return { blocks, transactions, refusals, stateRoot, dailyRoots, replayedBlocks: replayed ? blocks : 0 };
+}

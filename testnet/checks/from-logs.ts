@@ -1,0 +1,55 @@
+/** What only the nodes' own logs tell of a run: how fast blocks travelled, and which transactions no block took in time. */
+import { readFileSync } from 'node:fs';
+import { dataFolder } from '../../node/config/data-folder.ts';
+import type { Testnet } from '../launcher/state.ts';
+import { nodeFolder } from '../setup/folders.ts';
+import type { Expired } from './lost.ts';
+
+export interface LoggedRun {
+  /** Mean time from the first node that held a block to each other full node; null: fewer than two held any. */
+  propagationMs: number | null;
+  /** Transactions whose window closed before a block held them, as some node saw it. */
+  expired: Expired[];
+}
+
+/** Of the logs of full nodes, as text. */
+export function propagationMsOf(logs: readonly string[]): number | null {
+  const seen = new Map<string, number[]>();
+  for (const line of logs.flatMap((log) => log.split('\n'))) {
+    if (!line.includes('"event":"tip"')) continue;
+    const { hash, time } = JSON.parse(line) as { hash: string; time: number };
+    seen.set(hash, [...(seen.get(hash) ?? []), time]);
+  }
+  const delays = [...seen.values()].flatMap((times) => {
+    const first = Math.min(...times);
+    return times.toSorted((a, b) => a - b).flatMap((time, i) => (i === 0 ? [] : [time - first]));
+  });
+  return delays.length === 0 ? null : delays.reduce((sum, delay) => sum + delay, 0) / delays.length;
+}
+
+/** Each once. */
+export function expiredIn(logs: readonly string[]): Expired[] {
+  const lines = logs.flatMap((log) => log.split('\n')).filter((line) => line.includes('"event":"expired"'));
+  const found = lines.map((line) => {
+    const { id, kind, step } = JSON.parse(line) as Expired;
+    return [id, { id, kind, step }] as const;
+  });
+  return [...new Map(found).values()];
+}
+
+export function readLoggedRun({ dir, manifest }: Testnet): LoggedRun {
+  const textOf = (name: string): string => {
+    try {
+      // A line that is being written is left out.
+      const text = readFileSync(dataFolder(nodeFolder(dir, name)).log, 'utf8');
+      return text.slice(0, text.lastIndexOf('\n') + 1);
+    } catch {
+      return '';
+    }
+  };
+  const full = manifest.nodes.filter(({ roles }) => !roles.includes('light'));
+  return {
+    propagationMs: propagationMsOf(full.map(({ name }) => textOf(name))),
+    expired: expiredIn(manifest.nodes.map(({ name }) => textOf(name))),
+  };
+}

@@ -1,0 +1,45 @@
+import { describe, expect, it } from 'vitest';
+import { createTestGenesis } from '../../node/market/testing/helpers.ts';
+import { readingWindow, sendWindow } from '../../node/market/windows.ts';
+import type { BlockSeen } from '../../node/reports/chain/collect.ts';
+import { type Expired, lostCheck } from './lost.ts';
+
+const genesis = createTestGenesis();
+const { fromMs, untilMs } = readingWindow(genesis, 3);
+const reading: Expired = { id: 'r', kind: 'reading', step: 3 };
+
+/** Blocks with so much time since the one before them, and their market clocks. */
+function chain(...blocks: [gapMs: number, marketClockMs: number][]): BlockSeen[] {
+  let timestampMs = genesis.timeMs;
+  return blocks.map(([gapMs, marketClockMs]) => {
+    timestampMs += gapMs;
+    return { timestampMs, marketClockMs } as BlockSeen;
+  });
+}
+const isFine = (blocks: BlockSeen[], ...expired: Expired[]) => lostCheck(genesis, blocks, expired).ok;
+
+describe('a transaction that no block holds', () => {
+  it('was lost where miners had the time to take it', () => {
+    expect(isFine(chain([60_000, fromMs - 1], [2000, fromMs], [5000, untilMs]), reading)).toBe(false);
+    expect(isFine(chain([60_000, fromMs - 1], [1000, fromMs], [1000, untilMs - 1]), reading)).toBe(false);
+  });
+
+  it('was not where the gap between two blocks was as long as its window', () => {
+    expect(isFine(chain([60_000, fromMs - 1], [60_000, untilMs]), reading)).toBe(true);
+    // A block that follows at once is over before anybody can send anything.
+    expect(isFine(chain([60_000, fromMs - 1], [1999, fromMs], [60_000, untilMs]), reading)).toBe(true);
+  });
+
+  it('has the window of its kind', () => {
+    const orders = sendWindow(genesis, 3);
+    const blocks = chain([60_000, orders.fromMs], [60_000, untilMs]);
+    expect(isFine(blocks, reading)).toBe(true);
+    expect(isFine(blocks, { ...reading, kind: 'order' })).toBe(false);
+    expect(isFine(blocks, { ...reading, kind: 'register' })).toBe(false);
+  });
+
+  it('was lost where nobody shows the chain, and is not missed where there is none', () => {
+    expect(isFine([], reading)).toBe(false);
+    expect(isFine([])).toBe(true);
+  });
+});

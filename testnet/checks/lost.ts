@@ -1,0 +1,61 @@
+/** Transactions that no block took in time: lost, or without a block that could have taken them. */
+import {
+  commitWindow,
+  orderWindow,
+  readingWindow,
+  revealWindow,
+  sendWindow,
+} from '../../node/market/windows.ts';
+import type { Genesis, TransactionKind } from '../../node/protocol/types.ts';
+import type { BlockSeen } from '../../node/reports/chain/collect.ts';
+import type { Check } from './verify.ts';
+
+export interface Expired {
+  id: string;
+  kind: TransactionKind;
+  step: number;
+}
+
+/** Windows in which blocks take what households send; anything else waits for as long as it must. */
+const WINDOWS: Partial<Record<TransactionKind, typeof orderWindow>> = {
+  order: sendWindow,
+  sealedOrder: commitWindow,
+  reveal: revealWindow,
+  cancel: orderWindow,
+  contract: orderWindow,
+  reading: readingWindow,
+};
+/** Less time than a transaction takes to the miners and into their next templates. */
+const LEAST_MS = 2000;
+
+/**
+ * How long miners worked at blocks that could hold it. Blocks come by chance: a gap between two may be as long as a whole
+ * window, and nobody can send what only begins with it. The step is then settled without, and corrected by later readings.
+ */
+function openMs(genesis: Genesis, blocks: readonly BlockSeen[], { kind, step }: Expired): number {
+  const window = WINDOWS[kind]?.(genesis, step);
+  // Without the chain nobody can say, and that excuses nothing.
+  if (window === undefined || blocks.length === 0) return Number.POSITIVE_INFINITY;
+  return blocks.reduce((sum, { marketClockMs: clockMs, timestampMs }, i) => {
+    const isOpen = window.fromMs <= clockMs && clockMs < window.untilMs;
+    const before = blocks[i - 1]?.timestampMs ?? genesis.timeMs;
+    return isOpen ? sum + Math.max(0, timestampMs - before) : sum;
+  }, 0);
+}
+
+/** `expired`: those that no block holds. `blocks`: the main chain, ascending. */
+export function lostCheck(
+  genesis: Genesis,
+  blocks: readonly BlockSeen[],
+  expired: readonly Expired[],
+): Check {
+  const lost = expired.filter((one) => openMs(genesis, blocks, one) >= LEAST_MS);
+  const late = expired.length - lost.length;
+  const name = 'no transaction was lost';
+  if (lost.length > 0) {
+    const ids = lost.slice(0, 3).map(({ id }) => id);
+    return { name, ok: false, detail: `${lost.length}: ${ids.join(' ')}` };
+  }
+  const gap = `${late} expired because no block came in their window, which happens by chance`;
+  return { name, ok: true, detail: late === 0 ? 'none expired outside a block' : gap };
+}

@@ -1,0 +1,171 @@
+/** The verdict on a testnet, by RPC alone: every node verifies its whole chain, and all must agree. */
+import { availableParallelism } from 'node:os';
+import { callOf } from '../../node/rpc/client-pool.ts';
+import { mapPool } from '../../node/rpc/concurrency.ts';
+import type { NodeAddress } from '../launcher/observe.ts';
+
+export interface NodeVerdict {
+  name: string;
+  peerId: string | null;
+  /** It holds headers and proofs alone. */
+  isLight: boolean;
+  /** Common final height, and the block and state there. */
+  height: number;
+  hash: string | null;
+  stateRoot: string | null;
+  /** Every block up to the height was read back and executed again without a difference. */
+  verified: boolean;
+  /** Why not, in words. */
+  problem: string | null;
+  /** The block that failed, where one did. */
+  failedHeight: number | null;
+}
+
+export interface Check {
+  name: string;
+  ok: boolean;
+  detail: string;
+  /** Where it failed; absent: it did not, or in no place of its own. */
+  nodes?: readonly string[];
+  heights?: readonly number[];
+}
+
+export interface Verdict {
+  nodes: NodeVerdict[];
+  checks: Check[];
+}
+
+/** Re-execution of a long chain takes its time. */
+const VERIFY_LIMIT_MS = 300_000;
+
+async function finalHeightOf(address: NodeAddress): Promise<number | null> {
+  try {
+    return (await callOf({ url: address.url })('chain_getInfo', {})).finalHeight;
+  } catch {
+    return null;
+  }
+}
+
+async function verifyNode(address: NodeAddress, height: number): Promise<NodeVerdict> {
+  const unknown = {
+    peerId: null,
+    isLight: false,
+    hash: null,
+    stateRoot: null,
+    verified: false,
+    failedHeight: null,
+  };
+  const verdict = { ...unknown, name: address.name, height };
+  try {
+    const call = callOf({ url: address.url, timeoutMs: VERIFY_LIMIT_MS });
+    const { peerId, roles } = await call('node_info', {});
+    const result = await call('chain_verify', { from: 0, to: height });
+    const failure = result.firstFailure;
+    const whole = result.ok && result.from === 0 && result.to === height && result.checked === height + 1;
+    const why =
+      failure === null
+        ? `checked ${result.checked} blocks from ${result.from} to ${result.to} instead of all up to ${height}`
+        : `block ${failure.height}: ${failure.message} (${failure.rule})`;
+    return {
+      ...verdict,
+      peerId,
+      isLight: roles.includes('light'),
+      hash: result.hash,
+      stateRoot: result.stateRoot,
+      verified: whole,
+      problem: whole ? null : why,
+      failedHeight: failure?.height ?? null,
+    };
+  } catch (error) {
+    return { ...verdict, problem: (error as Error).message };
+  }
+}
+
+function agreement(name: string, nodes: readonly NodeVerdict[], key: 'hash' | 'stateRoot'): Check {
+  const values = new Map<string, string[]>();
+  for (const node of nodes) {
+    const value = node[key] ?? 'unknown';
+    values.set(value, [...(values.get(value) ?? []), node.name]);
+  }
+  const [first] = values.keys();
+  const ok = values.size === 1 && first !== 'unknown';
+  const groups = [...values].map(([value, names]) => `${names.join(' ')}: ${value.slice(0, 16)}`);
+  if (ok) return { name, ok, detail: `${first}` };
+  const sides = [...values.values()].sort((a, b) => b.length - a.length);
+  // Where no side is the largest, each of them may be wrong.
+  const wrong = sides.slice((sides[0]?.length ?? 0) > (sides[1]?.length ?? Number.POSITIVE_INFINITY) ? 1 : 0);
+  return { name, ok, detail: groups.join('; '), ...placed(wrong.flat(), [nodes[0]?.height ?? 0]) };
+}
+
+/** Where a check failed; nothing where it concerns nobody. */
+function placed(nodes: readonly string[], heights: readonly number[]): Pick<Check, 'nodes' | 'heights'> {
+  return nodes.length === 0 ? {} : { nodes, heights: [...new Set(heights)] };
+}
+
+/** The ledger's own residuals, as a node states them. */
+async function ledgerCheck(address: NodeAddress, height: number): Promise<Check> {
+  const name = 'energy and money balance';
+  const place = placed([address.name], [height]);
+  try {
+    const kpis = await callOf({ url: address.url })('community_getKpis', {});
+    const { residualNanoEur } = kpis.balances;
+    const ok = kpis.residualWh === 0 && residualNanoEur === '0';
+    return {
+      name,
+      ok,
+      detail: `residual ${kpis.residualWh} Wh, ${residualNanoEur} nanoEUR`,
+      ...(ok ? {} : place),
+    };
+  } catch (error) {
+    return { name, ok: false, detail: (error as Error).message, ...place };
+  }
+}
+
+/** Judges every node at the highest block that is final on all of them. */
+export async function verifyTestnet(addresses: readonly NodeAddress[]): Promise<Verdict> {
+  const finals = await Promise.all(addresses.map(finalHeightOf));
+  const silent = addresses.filter((_, i) => finals[i] === null).map(({ name }) => name);
+  const known = finals.filter((height) => height !== null);
+  const height = known.length === 0 ? 0 : Math.min(...known);
+  const nodes = await mapPool(addresses, availableParallelism(), (address) => verifyNode(address, height));
+  const broken = nodes.filter((node) => !node.verified && !silent.includes(node.name));
+  const problems = broken.map((node) => `${node.name}: ${node.problem}`);
+  const light = nodes.filter((node) => node.isLight).length;
+  const counts =
+    light === 0 ? `${known.length} nodes` : `${known.length - light} full and ${light} light nodes`;
+  const answering = nodes.find(({ name, isLight }) => !isLight && !silent.includes(name));
+  const checks: Check[] = [
+    {
+      name: 'every node answers',
+      ok: silent.length === 0,
+      detail: silent.length === 0 ? `${nodes.length} nodes` : `no answer from ${silent.join(', ')}`,
+      ...placed(silent, [height]),
+    },
+    {
+      name: 'some block is final',
+      ok: height > 0,
+      detail: `final on every node: block ${height}`,
+      ...placed(
+        addresses.filter((_, i) => finals[i] === 0).map(({ name }) => name),
+        [0],
+      ),
+    },
+    {
+      name:
+        light === 0
+          ? 'every block executed again on every node'
+          : 'every block executed again on every full node, proofs checked on every light one',
+      ok: broken.length === 0 && known.length > 0,
+      detail: problems.length === 0 ? `${height + 1} blocks on ${counts}` : problems.join('; '),
+      ...placed(
+        broken.map(({ name }) => name),
+        broken.map(({ failedHeight }) => failedHeight ?? height),
+      ),
+    },
+    agreement('same final block', nodes, 'hash'),
+    agreement('same state root', nodes, 'stateRoot'),
+  ];
+  const ledger = addresses.find(({ name }) => name === answering?.name);
+  if (ledger !== undefined) checks.push(await ledgerCheck(ledger, height));
+  return { nodes, checks };
+}

@@ -1,0 +1,94 @@
+/** The questions of the Grafana dashboard, put to a real Prometheus that reads a real testnet. */
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { readRunningFile } from '../../../node/config/running-file.ts';
+import { freePort } from '../../../node/util/testing/port.ts';
+import { wattmesh } from '../../testing/daemon.ts';
+import { makeTestnetHome } from '../../testing/testnet.ts';
+import { PANELS } from './dashboard.ts';
+import { composeFiles } from './files.ts';
+import { readYaml } from './testing/yaml.ts';
+import { yamlText } from './yaml.ts';
+
+const LIMIT_MS = 300_000;
+const isInstalled = spawnSync('prometheus', ['--version']).status === 0;
+
+type Config = {
+  global: Record<string, string>;
+  scrape_configs: { relabel_configs: Record<string, string | string[]>[] }[];
+};
+
+const { dir, remove } = makeTestnetHome();
+const home = mkdtempSync(join(tmpdir(), 'wattmesh-prometheus-'));
+let prometheus: ChildProcess | null = null;
+afterAll(async () => {
+  if (prometheus !== null) {
+    const ended = new Promise((resolve) => prometheus!.once('exit', resolve));
+    prometheus.kill();
+    await ended;
+  }
+  rmSync(home, { recursive: true, force: true });
+  await remove();
+}, LIMIT_MS);
+
+/** The file of the Compose project; names of its services lead to the nodes of the testnet. */
+function writeConfig(): string {
+  const [config] = readYaml(composeFiles({ preset: 'demo', seed: '42' }).get('prometheus.yml')!) as [Config];
+  config.global.scrape_interval = '1s';
+  for (const name of readdirSync(join(dir, 'nodes'))) {
+    const { host } = new URL(readRunningFile(join(dir, 'nodes', name))!.url);
+    const leadTo = { source_labels: ['node'], regex: name, target_label: '__address__', replacement: host };
+    config.scrape_configs[0]!.relabel_configs.push(leadTo);
+  }
+  const path = join(home, 'prometheus.yml');
+  writeFileSync(path, yamlText(config));
+  return path;
+}
+
+/** Values of a query now; of none that Prometheus refuses. */
+async function valuesOf(url: string, query: string): Promise<number[]> {
+  const answer = await fetch(`${url}/api/v1/query?query=${encodeURIComponent(query)}`);
+  const body = (await answer.json()) as { error?: string; data?: { result: { value: [number, string] }[] } };
+  expect(body.error, query).toBeUndefined();
+  return body.data!.result.map(({ value }) => Number(value[1]));
+}
+
+it.skipIf(!isInstalled)(
+  'every panel of the dashboard has an answer (skipped where prometheus is not installed)',
+  async () => {
+    const { code, err } = await wattmesh('testnet', 'up', '--dir', dir);
+    expect({ code, err: code === 0 ? '' : err }).toEqual({ code: 0, err: '' });
+    const port = await freePort();
+    const url = `http://127.0.0.1:${port}`;
+    const args = [`--config.file=${writeConfig()}`, `--storage.tsdb.path=${join(home, 'data')}`];
+    prometheus = spawn('prometheus', [...args, `--web.listen-address=127.0.0.1:${port}`], {
+      stdio: 'ignore',
+    });
+    await expect
+      .poll(
+        () =>
+          fetch(`${url}/-/ready`).then(
+            ({ ok }) => ok,
+            () => false,
+          ),
+        { timeout: LIMIT_MS },
+      )
+      .toBe(true);
+    await expect.poll(() => valuesOf(url, 'sum(up)'), { timeout: LIMIT_MS, interval: 500 }).toEqual([12]);
+    for (const [title, query] of PANELS.flatMap(({ title, queries }) =>
+      queries.map(([, text]) => [title, text]),
+    )) {
+      await expect
+        .poll(() => valuesOf(url, query!), {
+          message: `${title}: ${query}`,
+          timeout: LIMIT_MS,
+          interval: 500,
+        })
+        .toSatisfy((values: number[]) => values.length > 0 && values.every(Number.isFinite));
+    }
+  },
+  LIMIT_MS,
+);

@@ -1,0 +1,53 @@
+/** Two chaos scenarios, shortened, on one testnet of real processes. The others: `npm run test:chaos`. */
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { EXIT } from '../../node/cli/exit-codes.ts';
+import type { ChaosReport } from '../chaos/report.ts';
+import { wattmesh } from '../testing/daemon.ts';
+import { makeTestnetHome } from '../testing/testnet.ts';
+
+const LIMIT_MS = 300_000;
+
+const { dir, remove } = makeTestnetHome();
+beforeAll(async () => {
+  const { code, err } = await wattmesh('testnet', 'up', '--dir', dir);
+  expect({ code, err }).toMatchObject({ code: 0 });
+}, LIMIT_MS);
+afterAll(remove, LIMIT_MS);
+
+/** Bars in seconds are judged by `npm run test:chaos`: here other tests run beside it. */
+async function chaos(...argv: string[]): Promise<ChaosReport> {
+  const { code, out, err } = await wattmesh('testnet', 'chaos', ...argv, '--dir', dir, '--quick', '--json');
+  expect([0, EXIT.checkFailed], err).toContain(code);
+  return JSON.parse(out) as ChaosReport;
+}
+
+describe('chaos with real processes', () => {
+  it(
+    'loses nothing confirmed when a minority is killed',
+    async () => {
+      const { figures, violations } = await chaos('kill-minority', '--kills', '3', '--seed', '1');
+      expect(violations).toEqual([]);
+      expect(figures).toMatchObject({
+        faults: { kill: 3 },
+        killsSurvived: 3,
+        finalLost: 0,
+        confirmedLost: 0,
+      });
+      expect(figures.confirmed).toBeGreaterThan(0);
+    },
+    LIMIT_MS,
+  );
+
+  it(
+    'heals a split in halves, and every owner hears what became of its transactions',
+    async () => {
+      const { figures, violations } = await chaos('split-5-5', '--seed', '2');
+      expect(violations).toEqual([]);
+      expect(figures).toMatchObject({ faults: { partition: 1 }, finalLost: 0, unaccounted: 0 });
+      expect(figures.oneTipMs).not.toBeNull();
+      // Both sides went on: the blocks of one of them are stale now.
+      expect(figures.staleRate).toBeGreaterThan(0);
+    },
+    LIMIT_MS,
+  );
+});

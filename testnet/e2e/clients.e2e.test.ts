@@ -1,0 +1,89 @@
+/** Programs of others talk to a real node: curl, and those that `npm run test:clients` installs. */
+import { execFile } from 'node:child_process';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { findProgram } from '../../node/cli/commands/doctor/checks.ts';
+import { dataFolder } from '../../node/config/data-folder.ts';
+import { initNode } from '../../node/services/setup/init.ts';
+// @ts-expect-error A script without types.
+import { CLIENTS, openRpcErrors } from '../../scripts/clients/clients.mjs';
+import { build, type Daemon, startDaemon } from '../testing/daemon.ts';
+
+const LIMIT_MS = 300_000;
+const INSTALLED = existsSync(fileURLToPath(new URL('../../scripts/clients/node_modules', import.meta.url)));
+const CURL = findProgram(['curl'], process.env);
+const dataDir = join(mkdtempSync(join(tmpdir(), 'wattmesh-clients-')), 'node');
+let node: Daemon;
+
+beforeAll(async () => {
+  await build();
+  await initNode({ preset: 'demo', dataDir, rpcPort: 0, p2pPort: 0, p2pHost: '127.0.0.1' });
+  node = await startDaemon(dataDir);
+}, LIMIT_MS);
+afterAll(async () => {
+  await node?.stop();
+  rmSync(join(dataDir, '..'), { recursive: true, force: true });
+});
+
+describe.skipIf(CURL === null)('curl (skipped: it is not installed)', () => {
+  const curl = async (...argv: string[]) => {
+    const { stdout } = await promisify(execFile)(CURL!, ['-sS', node.url, ...argv]);
+    return stdout === '' ? null : JSON.parse(stdout);
+  };
+  const json = ['-H', 'content-type: application/json'];
+
+  it('calls, one by one and several at once, and is answered with its own ids', async () => {
+    const one = { jsonrpc: '2.0', id: 'mine', method: 'chain_getInfo' };
+    expect(await curl(...json, '-d', JSON.stringify(one))).toMatchObject({
+      jsonrpc: '2.0',
+      id: 'mine',
+      result: { height: expect.any(Number) },
+    });
+    const batch = [
+      { ...one, id: 7 },
+      { jsonrpc: '2.0', method: 'chain_getInfo' },
+      { ...one, id: 8, method: 'none' },
+    ];
+    expect(await curl(...json, '-d', JSON.stringify(batch))).toMatchObject([
+      { id: 7, result: {} },
+      { id: 8, error: { code: -32601, data: { reason: 'RPC_METHOD_NOT_FOUND' } } },
+    ]);
+  });
+
+  it('writes with the token in a header file, and not without', async () => {
+    const stop = ['-d', JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'mining_stop' })];
+    expect(await curl(...json, ...stop)).toMatchObject({ error: { code: -32002 } });
+    const script = `printf 'authorization: Bearer %s' "$(cat '${dataFolder(dataDir).token}')" | curl -sS '${node.url}' -H @- -H 'content-type: application/json' -d '${stop[1]}'`;
+    const { stdout } = await promisify(execFile)('sh', ['-c', script]);
+    expect(JSON.parse(stdout)).toMatchObject({ result: { enabled: false } });
+  });
+});
+
+describe.skipIf(!INSTALLED)('clients of others (skipped: install them with npm run test:clients)', () => {
+  it.each(Object.keys(CLIENTS))(
+    '%s calls by name and by position, and hears what is refused',
+    async (name) => {
+      const seen = await CLIENTS[name](node.url);
+      const genesis = await node.call('chain_getBlock', { height: 0 });
+      const settled = { hash: genesis.hash, height: 0 };
+      expect(seen).toMatchObject({
+        version: expect.stringMatching(/^wattmesh\/\d/),
+        genesis: settled,
+        positional: settled,
+        refusal: { code: -32601, message: expect.stringContaining('there is no method') },
+      });
+    },
+    LIMIT_MS,
+  );
+
+  it('the schema of OpenRPC 1.2.6 accepts what rpc.discover says', async () => {
+    const document = await node.call('rpc.discover' as 'rpc_methods');
+    expect(document).toMatchObject({ openrpc: '1.2.6' });
+    expect(await openRpcErrors(document)).toEqual([]);
+    expect(await openRpcErrors({ ...document, methods: [{ name: 'nothing' }] })).not.toEqual([]);
+  });
+});

@@ -1,0 +1,298 @@
+/** Every page of the dashboard in a real browser, against a live testnet. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { readRunningFile, readToken } from '../../node/config/running-file.ts';
+import { callOf } from '../../node/rpc/client-pool.ts';
+import { PAGE_NAMES, type PageName } from '../../node/rpc/page-names.ts';
+import { nodeFolder } from '../setup/folders.ts';
+import {
+  findBrowser,
+  launchBrowser,
+  openPage,
+  screenshot,
+  seriousFindings,
+  timeLabels,
+  watch,
+  zoomIn,
+} from '../testing/browser.ts';
+import { startDaemon, until, wattmesh } from '../testing/daemon.ts';
+
+const executable = findBrowser();
+if (executable === null) {
+  console.warn('no browser found: the dashboard is not looked at; install chromium or set WATTMESH_BROWSER');
+}
+
+const MAX_FIRST_SCRIPT_BYTES = 150_000;
+const WAIT_MS = 120_000;
+
+/** What each page must show besides its table or picture; a selector of Playwright. */
+const SHOWS: Record<PageName, readonly string[]> = {
+  live: ['.sankey .flow', '.phase .delivery', 'dt:text("Next price")', 'dt:text("Residual")', 'footer li a'],
+  prices: [
+    '.plot path[fill-opacity="0.18"]',
+    'h2:text("Cheapest hours ahead")',
+    'td:text("reference price")',
+    'h2:text("Forecast accuracy")',
+  ],
+  market: [
+    '.plot path[stroke^="var(--tone"]',
+    'meter',
+    'strong:text("active")',
+    'h2:text("Contracts")',
+    'h2:text("Negotiations")',
+  ],
+  ledger: ['.tree circle', 'h2:text("Reorganisations")', 'h2:text("Main chain blocks")'],
+  map: ['.map .area.used', '.map .sun', 'h2:text("Energy between")'],
+  network: [
+    '.peers circle',
+    '.plot path[fill="var(--tone-3)"]',
+    'td:text("Broker")',
+    'td:text("Oracles and feeds")',
+    'td meter',
+  ],
+  member: [
+    '[data-reading]',
+    'figcaption:text("Values settled on the chain")',
+    'h2:text("Household")',
+    'h2:text("Statement")',
+    'h2:text("Agent decisions")',
+  ],
+  regulator: [
+    'dt:text("Community fund")',
+    'h2:text("Counters")',
+    'h2:text("Actions")',
+    'button:text("Replay")',
+  ],
+  lab: ['[data-state="up"]', 'button:text("Partition")', 'h2:text("Tamper")'],
+};
+const DESK = { width: 1280, height: 900 };
+const PHONE = { width: 360, height: 740 };
+
+/** Tables whose last columns are out of sight. */
+function cutTables(page: Page): Promise<string[]> {
+  return page
+    .locator('main .scroll')
+    .evaluateAll((found) =>
+      found.filter((table) => table.scrollWidth > table.clientWidth).map((table) => table.ariaLabel ?? ''),
+    );
+}
+
+/** Heights between the lowest and the highest of the block strip that it does not show. */
+async function missingInStrip(page: Page): Promise<number[]> {
+  const heights = (await page.locator('.strip-block:not(.orphaned)').allTextContents()).map(Number);
+  const lowest = Math.min(...heights);
+  const all = Array.from({ length: Math.max(...heights) - lowest }, (_, i) => lowest + i);
+  return all.filter((height) => !heights.includes(height));
+}
+
+describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 600_000 }, () => {
+  let home: string;
+  let dir: string;
+  let browser: Browser;
+  let origin: string;
+  let page: Page;
+
+  const running = (name: string) => readRunningFile(nodeFolder(dir, name))!;
+  const token = (name: string) => readToken(nodeFolder(dir, name))!;
+  const giveToken = (to: Page, text: string) => to.getByLabel('RPC token').first().fill(text);
+
+  beforeAll(async () => {
+    home = mkdtempSync(join(tmpdir(), 'wattmesh-dashboard-'));
+    dir = join(home, 'net');
+    process.env.XDG_STATE_HOME = join(home, 'state');
+    const up = await wattmesh('testnet', 'up', '--dir', dir, '--json');
+    expect(up.code, up.err).toBe(0);
+    origin = running('n01').url;
+    browser = await launchBrowser(executable!);
+    page = await browser.newPage({ viewport: DESK });
+    page.setDefaultTimeout(WAIT_MS);
+  }, 300_000);
+
+  afterAll(async () => {
+    await browser?.close();
+    await wattmesh('testnet', 'down', '--dir', dir);
+    rmSync(home, { recursive: true, force: true });
+  }, 600_000);
+
+  // What needs no settled step comes first: the testnet settles its first ones meanwhile.
+  it('serves a page that nobody may frame and that runs only its own files', async () => {
+    const headers = (await fetch(`${origin}/live`)).headers;
+    expect(headers.get('content-security-policy')).toContain("frame-ancestors 'none'");
+    expect(readFileSync(new URL('../../dist/dashboard/index.html', import.meta.url), 'utf8')).not.toMatch(
+      /<script(?![^>]*src=)/,
+    );
+  });
+
+  it('loads at most 150 kB of compressed script for the first page', async () => {
+    const scripts: Promise<Buffer>[] = [];
+    page.on('response', (response) => {
+      if (response.url().endsWith('.js')) scripts.push(response.body());
+    });
+    await openPage(page, origin, 'live');
+    const bytes = (await Promise.all(scripts)).reduce((sum, body) => sum + gzipSync(body).length, 0);
+    expect(scripts.length).toBeGreaterThan(0);
+    expect(bytes).toBeLessThanOrEqual(MAX_FIRST_SCRIPT_BYTES);
+    page.removeAllListeners('response');
+  });
+
+  it('finds blocks by what is typed into the search, says what it does not find, and goes to pages by keys', async () => {
+    await page.keyboard.press('/');
+    await page.keyboard.type('1');
+    await page.keyboard.press('Enter');
+    await page.waitForURL('**/ledger?block=1');
+    await page.getByRole('searchbox').fill('no such thing');
+    await page.keyboard.press('Enter');
+    await page.getByRole('alert').waitFor();
+    await page.getByRole('searchbox').blur();
+    await page.keyboard.press('g');
+    await page.keyboard.press('9');
+    await page.waitForURL('**/lab');
+  });
+
+  it('refuses the laboratory without the token, and shows a killed node as down and its return', async () => {
+    await page.getByRole('button', { name: 'Heal' }).click();
+    await page.getByRole('alert').waitFor();
+    const row = page.locator('tr', { has: page.getByRole('cell', { name: 'n05', exact: true }) });
+    await row.locator('[data-state="up"]').waitFor();
+    await giveToken(page, token('n01'));
+    await page.getByRole('combobox', { name: /^Node/ }).selectOption('n05');
+    await page.getByRole('button', { name: 'Kill' }).click();
+    await row.locator('[data-state="down"]').waitFor();
+    await page.getByRole('button', { name: 'Start' }).click();
+    await row.locator('[data-state="up"]').waitFor();
+  });
+
+  it('says that the node is gone, and goes on when it is back, though it has another token now', async () => {
+    // Within the page: it keeps the token that the laboratory was given.
+    await page.locator('nav a[href="/live"]').click();
+    await page.locator('.light.open').waitFor();
+    expect((await wattmesh('testnet', 'kill', 'n01', '--dir', dir)).code).toBe(0);
+    await page.locator('.light.lost').waitFor();
+    expect((await wattmesh('testnet', 'start', 'n01', '--dir', dir)).code).toBe(0);
+    await page.locator('.light.open').waitFor();
+    const height = page.locator('.node-state a');
+    const before = await height.textContent();
+    await expect.poll(() => height.textContent(), { timeout: WAIT_MS }).not.toBe(before);
+    // Blocks that were found while nobody told the page of them are there too.
+    await expect.poll(() => missingInStrip(page), { timeout: WAIT_MS }).toEqual([]);
+    await page.locator('nav a[href="/lab"]').click();
+    await page.getByText('Invalid token').waitFor();
+    // The laboratory would go on asking every node while others are looked at.
+    await page.goto('about:blank');
+  });
+
+  it('takes in a household that asks on its own page, when the regulator admits it on another', async () => {
+    const folder = join(home, 'joining');
+    const joined = await wattmesh('init', '--data-dir', folder, '--join', running('n02').p2p[0]!, '--json');
+    expect(joined.code, joined.err).toBe(0);
+    const daemon = await startDaemon(folder);
+    const asking = await browser.newPage({ viewport: DESK });
+    asking.setDefaultTimeout(WAIT_MS);
+    await openPage(asking, daemon.url, 'member');
+    await giveToken(asking, readToken(folder)!);
+    await asking.getByRole('button', { name: 'Request membership' }).click();
+    await openPage(asking, running('n12').url, 'regulator');
+    await giveToken(asking, token('n12'));
+    await asking.getByRole('button', { name: 'Admit' }).click();
+    await asking.getByText(/^Signed: /).waitFor();
+    await asking.close();
+    await until('its membership', async () => (await daemon.call('member_status')).status === 'admitted');
+    await daemon.stop();
+  });
+
+  it('lets the regulator sign only a policy that was simulated', async () => {
+    const call = callOf({ url: origin });
+    await until('a settled step', async () => (await call('community_getKpis')).settledSteps > 1);
+    await openPage(page, running('n12').url, 'regulator');
+    const propose = page.getByRole('button', { name: 'Sign and propose' });
+    await giveToken(page, token('n12'));
+    expect(await propose.isDisabled()).toBe(true);
+    await page.getByRole('button', { name: 'Replay' }).click();
+    await page.getByText('Steps replayed').waitFor();
+    expect(await propose.isDisabled()).toBe(false);
+    await page.getByRole('combobox', { name: 'Objective' }).selectOption('maximise-renewables');
+    expect(await propose.isDisabled()).toBe(true);
+  });
+
+  it.each(PAGE_NAMES)(
+    'shows %s with data on a screen and a phone, without errors, foreign requests or serious findings',
+    async (name) => {
+      // The page of before, of another node perhaps, would go on asking while this one loads.
+      await page.goto('about:blank');
+      const seen = watch(page, origin);
+      await page.emulateMedia({ colorScheme: 'light' });
+      await openPage(page, origin, name);
+      expect(await page.locator('nav a[href]').count()).toBe(PAGE_NAMES.length);
+      expect(await page.locator(`nav a[href="/${name}"]`).getAttribute('aria-current')).toBe('page');
+      for (const what of SHOWS[name]) await page.locator(what).first().waitFor({ state: 'attached' });
+      expect(await seriousFindings(page)).toEqual([]);
+      expect(await cutTables(page)).toEqual([]);
+      await screenshot(page, name);
+      await page.emulateMedia({ colorScheme: 'dark' });
+      await page.setViewportSize(PHONE);
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(PHONE.width);
+      expect(await seriousFindings(page)).toEqual([]);
+      await page.setViewportSize(DESK);
+      expect(seen).toEqual({ errors: [], foreign: [] });
+      page.removeAllListeners();
+    },
+  );
+
+  it('shows tooltips under the CSP and keeps the zoomed range while readings arrive', async () => {
+    const seen = watch(page, origin);
+    await openPage(page, origin, 'member');
+    const plot = page.getByRole('img', { name: 'Power at the meter' }).locator('.plot');
+    const nextReading = async () => {
+      const reading = () => page.locator('[data-reading]').getAttribute('data-reading');
+      await expect.poll(reading, { timeout: WAIT_MS }).not.toBe(await reading());
+    };
+    await plot.hover();
+    await plot
+      .locator('.chart-tooltip b', { hasText: /\d k?W/ })
+      .first()
+      .waitFor();
+    await zoomIn(plot);
+    await nextReading();
+    const zoomed = await timeLabels(plot);
+    expect(zoomed.length).toBeGreaterThan(1);
+    for (let i = 0; i < 3; i++) await nextReading();
+    expect(await timeLabels(plot)).toEqual(zoomed);
+    await plot.dblclick();
+    await expect.poll(() => timeLabels(plot), { timeout: WAIT_MS }).not.toEqual(zoomed);
+    expect(seen).toEqual({ errors: [], foreign: [] });
+    page.removeAllListeners();
+  });
+
+  it('checks proofs in the browser, and refuses one with a changed digit', async () => {
+    const call = callOf({ url: origin });
+    const contracts = async () => (await call('market_listTrades', { kind: 'P2P', limit: 1 })).items;
+    await until('a contract', async () => (await contracts()).length > 0);
+    const { id, step, seller } = (await contracts())[0]!;
+    await openPage(page, origin, `map?step=${step}`);
+    await page.locator('th:text("Network fee")').waitFor();
+    expect(await cutTables(page)).toEqual([]);
+    const proven = page.locator('[data-verdict="proven"]');
+    const { genesisRoot } = await call('chain_getProof', { tradeId: id });
+    // What a figure says is proven where it leads to.
+    for (const [name, figure] of [
+      [`member?id=${seller}`, 'Balance'],
+      ['regulator', 'Community fund'],
+      ['regulator', 'Objective'],
+    ] as const) {
+      await openPage(page, origin, name);
+      await page.locator(`.figure:has(dt:text-is("${figure}")) a`).click();
+      await proven.waitFor();
+      expect(await proven.textContent()).toContain(genesisRoot);
+    }
+    await openPage(page, origin, `ledger?trade=${id}`);
+    await proven.waitFor();
+    const text = await proven.textContent();
+    for (const shown of [id, seller, 'ct/kWh', 'Contract']) expect(text).toContain(shown);
+    await page.getByRole('button', { name: 'Tamper and verify' }).click();
+    await page.locator('[data-verdict="refused"]').waitFor();
+  });
+});

@@ -1,0 +1,82 @@
+/** The demo as its guide has it: it runs, says what came of it, and ends. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, expect, it } from 'vitest';
+import { loadWholesaleFile } from '../../node/feeds/wholesale/load.ts';
+import { priceSeries } from '../../node/feeds/wholesale/series.ts';
+import type { Summary } from '../checks/summary.ts';
+import { birthOf } from '../launcher/processes.ts';
+import { wattmesh } from '../testing/daemon.ts';
+import { makeTestnetHome, pidsOf } from '../testing/testnet.ts';
+
+/** Real wholesale prices, where they were put beside the checkout. */
+const PRICES = fileURLToPath(new URL('../../../shared/data/pun-hourly-2021-2025.csv.gz', import.meta.url));
+const LIMIT_MS = 600_000;
+
+const { dir, remove } = makeTestnetHome();
+afterAll(remove, LIMIT_MS);
+
+it(
+  'trades three steps, verifies on every node, writes its books and leaves nothing behind',
+  async () => {
+    const real = existsSync(PRICES);
+    const prices = real ? ['--prices', PRICES, '--date', '2024-08-15'] : [];
+    const { code, out, err } = await wattmesh(
+      'testnet',
+      'run',
+      '--steps',
+      '3',
+      '--dir',
+      dir,
+      '--json',
+      ...prices,
+    );
+    expect({ code, err: code === 0 ? '' : err }).toEqual({ code: 0, err: '' });
+    const summary = JSON.parse(out) as Summary;
+    expect(summary).toEqual(JSON.parse(readFileSync(join(dir, 'summary.json'), 'utf8')));
+    expect(summary.checks.every((check) => check.ok)).toBe(true);
+    const checks = new Map(summary.checks.map(({ name, detail }) => [name, detail]));
+    expect([...checks.keys()]).toContain("the feeder's meter agrees with the members' in most steps");
+    expect(checks.get('load, sun and battery of the homes agree with their meters in most steps')).toMatch(
+      /^readings compared: [1-9]/,
+    );
+    expect(summary.nodes).toHaveLength(12);
+    expect(summary.nodes.every((node) => node.verified)).toBe(true);
+    expect(new Set(summary.nodes.map((node) => `${node.height} ${node.hash} ${node.stateRoot}`)).size).toBe(
+      1,
+    );
+    expect(new Set(summary.nodes.map((node) => node.peerId)).size).toBe(12);
+    expect(summary.tiers.AUCTION.trades + summary.tiers.P2P.trades).toBeGreaterThan(0);
+    expect(Object.keys(summary.blocksPerMiner).length).toBeGreaterThanOrEqual(7);
+    // More than asked for where the first ones began before all nodes were there.
+    const steps = Array.from({ length: summary.steps }, (_, step) => step);
+    expect(steps.length).toBeGreaterThanOrEqual(3);
+    expect(summary.priceByStep.map(({ step }) => step)).toEqual(steps);
+    if (real) {
+      // 09:00 of that day in Turin, summer time. Nobody may have reported the price of a step that began before all
+      // nodes were there; the three that were asked for have it.
+      const series = priceSeries(await loadWholesaleFile(PRICES));
+      const expected = steps.map((step) => series.at(Date.UTC(2024, 7, 15, 7 + step)));
+      const reported = summary.priceByStep.map((step) => step.wholesaleMicroEurPerKwh);
+      expect(reported.slice(-3)).toEqual(expected.slice(-3));
+    }
+    const lines = (name: string) => readFileSync(join(dir, name), 'utf8').trimEnd().split('\n');
+    const [titles, ...rows] = lines('prosumer_stats.csv');
+    expect([rows.length, lines('blockchain_stats.csv').length]).toEqual([
+      12 * steps.length,
+      1 + steps.length,
+    ]);
+    // What lay behind the meters: the homes are simulated, and tell it.
+    expect(titles).toMatch(/,pv_generation_wh,load_wh,battery_level_wh$/);
+    for (const row of rows.slice(-12 * 2)) expect(row).toMatch(/,\d+,\d+,\d+$/);
+    expect(lines('kpis.csv').join('\n')).toMatch(/^selfConsumptionShare,0\.\d+,share,$/m);
+    expect(err).toContain('Expected wall time');
+    expect(err).toMatch(/^Dashboard: http:\/\/127\.0\.0\.1:\d+$/m);
+    expect(err).toContain('nothing left running');
+    const pids = pidsOf(dir);
+    expect(pids).toHaveLength(12);
+    expect(pids.map(birthOf)).toEqual(pids.map(() => null));
+  },
+  LIMIT_MS,
+);

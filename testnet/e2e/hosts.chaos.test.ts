@@ -1,0 +1,134 @@
+/** The demo on twelve hosts of one machine: a network namespace each, one switch between them, cables that can be pulled. */
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { findPreset } from '../../node/protocol/presets/presets.ts';
+import { clientOf } from '../../node/rpc/client-pool.ts';
+import { build, until, wattmesh } from '../testing/daemon.ts';
+
+const LIMIT_MS = 600_000;
+const HOSTS = findPreset('demo')!.community.prosumers;
+const NETWORK = '10.77.0';
+const RPC_PORT = 8645;
+const SCRIPT = fileURLToPath(new URL('../../dist/node.mjs', import.meta.url));
+
+function ip(...words: string[]): void {
+  execFileSync('ip', words, { stdio: 'pipe' });
+}
+
+/** Namespaces need root and the program `ip`. */
+const isPossible = (() => {
+  try {
+    ip('netns', 'add', 'wattmesh-try');
+    ip('netns', 'del', 'wattmesh-try');
+    return true;
+  } catch {
+    return false;
+  }
+})();
+
+const all = Array.from({ length: HOSTS }, (_, i) => i + 1);
+const SWITCH = 'wattmesh';
+const hostOf = (n: number) => `wattmesh-${n}`;
+/** The end of a host's cable at the switch. */
+const cableOf = (n: number) => `wattmesh${n}`;
+
+function plugIn(n: number): void {
+  const [host, cable] = [hostOf(n), cableOf(n)];
+  ip('netns', 'add', host);
+  ip('link', 'add', cable, 'type', 'veth', 'peer', 'name', 'eth0', 'netns', host);
+  ip('link', 'set', cable, 'master', SWITCH, 'up');
+  ip('-n', host, 'addr', 'add', `${NETWORK}.${n}/24`, 'dev', 'eth0');
+  ip('-n', host, 'link', 'set', 'lo', 'up');
+  ip('-n', host, 'link', 'set', 'eth0', 'up');
+}
+
+const root = mkdtempSync(join(tmpdir(), 'wattmesh-hosts-'));
+const running: ReturnType<typeof spawn>[] = [];
+
+function startNode(n: number): void {
+  const dir = join(root, 'nodes', `n${String(n).padStart(2, '0')}`);
+  const node = [process.execPath, SCRIPT, 'start', '--data-dir', dir, '--die-with-parent'];
+  const argv = ['netns', 'exec', hostOf(n), ...node];
+  running.push(spawn('ip', argv, { stdio: ['pipe', 'ignore', 'inherit'] }));
+}
+
+const nodes = all.map((n) => clientOf({ url: `http://${NETWORK}.${n}:${RPC_PORT}` }).call);
+const heightOf = async (n: number) => (await nodes[n - 1]!('chain_getInfo')).height;
+/** Hash of a block on each of some nodes; null: not there yet. */
+const hashesAt = (height: number, some: readonly number[]) =>
+  Promise.all(
+    some.map((n) =>
+      nodes[n - 1]!('chain_getBlock', { height }).then(
+        ({ hash }) => hash,
+        () => null,
+      ),
+    ),
+  );
+const agreeAt = async (height: number, some: readonly number[]): Promise<boolean> => {
+  const found = new Set(await hashesAt(height, some));
+  return found.size === 1 && !found.has(null);
+};
+
+beforeAll(async () => {
+  if (!isPossible) return;
+  await build();
+  ip('link', 'add', SWITCH, 'type', 'bridge');
+  ip('addr', 'add', `${NETWORK}.254/24`, 'dev', SWITCH);
+  ip('link', 'set', SWITCH, 'up');
+  all.forEach(plugIn);
+  const places = ['--hosts', `${NETWORK}.{n}`, '--rpc-host', '0.0.0.0', '--insecure-rpc', '--out', root];
+  const made = await wattmesh('testnet', 'folder', '--all', '--genesis-time', GENESIS, ...places);
+  expect(made).toMatchObject({ code: 0 });
+  all.forEach(startNode);
+}, LIMIT_MS);
+afterAll(async () => {
+  for (const child of running) {
+    if (child.exitCode !== null || child.signalCode !== null) continue;
+    child.kill('SIGTERM');
+    await once(child, 'exit');
+  }
+  if (isPossible) {
+    for (const n of all) ip('netns', 'del', hostOf(n));
+    ip('link', 'del', SWITCH);
+  }
+  rmSync(root, { recursive: true, force: true });
+}, LIMIT_MS);
+
+const GENESIS = new Date(Math.floor(Date.now() / 1000) * 1000).toISOString();
+
+describe.skipIf(!isPossible)('twelve hosts (skipped: needs root and the program ip)', () => {
+  it(
+    'are one chain, whose peers have the addresses of their hosts',
+    async () => {
+      await until('everybody answers', async () => {
+        const heights = await Promise.allSettled(all.map(heightOf));
+        return heights.every(({ status }) => status === 'fulfilled');
+      });
+      await until('a common block', () => agreeAt(5, all));
+      const peers = await nodes[0]!('net_peers');
+      const addresses = peers.map(({ address }) => address.split('/')[2]);
+      expect(addresses.length).toBeGreaterThanOrEqual(3);
+      for (const address of addresses) expect(address).toMatch(new RegExp(`^${NETWORK}\\.\\d+$`));
+    },
+    LIMIT_MS,
+  );
+
+  it(
+    'go on without the one whose cable is pulled, and it follows when it is back',
+    async () => {
+      const away = 5;
+      const others = all.filter((n) => n !== away);
+      ip('link', 'set', cableOf(away), 'down');
+      const before = Math.max(...(await Promise.all(others.map(heightOf))));
+      await until('five more blocks', () => agreeAt(before + 5, others));
+      ip('link', 'set', cableOf(away), 'up');
+      await until('it has them, too', () => agreeAt(before + 5, all));
+    },
+    LIMIT_MS,
+  );
+});

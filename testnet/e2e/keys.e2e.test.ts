@@ -1,0 +1,89 @@
+/** A node whose keys are under a password, and what others on its computer see of them. */
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { dataFolder } from '../../node/config/data-folder.ts';
+import { NodeKeys } from '../../node/config/node-config.ts';
+import { initNode } from '../../node/services/setup/init.ts';
+import { build, type Daemon, spawnDaemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
+
+const LIMIT_MS = 300_000;
+const PASSWORD = 'correct horse battery staple';
+const FROM_DESCRIPTOR = { settings: ['keysPasswordFile=/dev/fd/3', 'log.level=trace'], secret: PASSWORD };
+const root = mkdtempSync(join(tmpdir(), 'wattmesh-secret-'));
+const folder = dataFolder(join(root, 'node'));
+let keys: NodeKeys;
+let node: Daemon | undefined;
+
+beforeAll(async () => {
+  await build();
+  await initNode({ preset: 'demo', dataDir: folder.root, rpcPort: 0, p2pPort: 0, p2pHost: '127.0.0.1' });
+  keys = NodeKeys.parse(JSON.parse(readFileSync(folder.keys, 'utf8')));
+  writeFileSync(join(root, 'password'), PASSWORD, { mode: 0o600 });
+  const file = ['--new-password-file', join(root, 'password'), '--kdf', 'pbkdf2'];
+  expect(await wattmesh('key', 'encrypt', '--data-dir', folder.root, ...file)).toMatchObject({ code: 0 });
+}, LIMIT_MS);
+afterAll(async () => {
+  await node?.stop();
+  rmSync(root, { recursive: true, force: true });
+});
+
+it(
+  'does not start without its password, and says how to give it',
+  async () => {
+    const cases = [
+      [{}, 'KEYS_PASSWORD_MISSING'],
+      [{ ...FROM_DESCRIPTOR, secret: 'another' }, 'KEYS_PASSWORD'],
+      [{ settings: ['keysPasswordFile=none'] }, 'KEYS_PASSWORD_MISSING'],
+    ] as const;
+    for (const [options, code] of cases) {
+      const ended = await spawnDaemon(folder.root, options).exit;
+      expect(ended).toMatchObject({
+        code: 1,
+        err: expect.stringMatching(/^error: .+\n {2}.+\n {2}code [A-Z_]+\n$/),
+      });
+      expect(ended.err).toContain(`code ${code}\n`);
+    }
+  },
+  LIMIT_MS,
+);
+
+it(
+  'starts with it, and shows no secret in arguments, environment, logs and other files',
+  async () => {
+    node = await startDaemon(folder.root, FROM_DESCRIPTOR);
+    await until('a block of its own', async () => (await node!.call('chain_getInfo')).height > 0);
+    const proc = `/proc/${node.child.pid}`;
+    const seen = existsSync(proc) ? [join(proc, 'cmdline'), join(proc, 'environ')] : [];
+    const files = readdirSync(folder.root).map((name) => join(folder.root, name));
+    seen.push(...files.filter((path) => ![folder.chain, folder.readings, folder.token].includes(path)));
+    expect(seen).toEqual(expect.arrayContaining([folder.log, folder.running, folder.keys]));
+    const token = readFileSync(folder.token, 'utf8').trim();
+    const secrets = [PASSWORD, token, ...Object.values(keys)].filter((secret) => typeof secret === 'string');
+    expect(secrets.length).toBeGreaterThan(5);
+    for (const path of seen) {
+      const text = readFileSync(path, 'latin1');
+      for (const secret of secrets) {
+        const bytes = Buffer.from(secret, 'hex');
+        for (const form of [secret, bytes.toString('base64').slice(0, 40), bytes.join(',')]) {
+          expect(form.length >= 20 && text.includes(form), `${path} shows a secret`).toBe(false);
+        }
+      }
+    }
+  },
+  LIMIT_MS,
+);
+
+it(
+  'is the only one that signs with its keys: a copy does not start beside it',
+  async () => {
+    const copy = dataFolder(join(root, 'copy'));
+    for (const file of ['keys', 'genesis', 'config'] as const) cpSync(folder[file], copy[file]);
+    const ended = await spawnDaemon(copy.root, FROM_DESCRIPTOR).exit;
+    expect(ended).toMatchObject({ code: 1, err: expect.stringContaining('code KEYS_IN_USE') });
+    await node!.kill();
+    node = await startDaemon(copy.root, FROM_DESCRIPTOR);
+  },
+  LIMIT_MS,
+);

@@ -1,0 +1,179 @@
+/** What people get wrong, through the real command line: each is told the cause and the next step, and sees no stack. */
+import { execFile } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { dataFolder } from '../../node/config/data-folder.ts';
+import { initNode } from '../../node/services/setup/init.ts';
+import { build, type Daemon, startDaemon } from '../testing/daemon.ts';
+
+const LIMIT_MS = 300_000;
+const COMMAND = fileURLToPath(new URL('../../scripts/wattmesh.mjs', import.meta.url));
+const home = mkdtempSync(join(tmpdir(), 'wattmesh-mistakes-'));
+const at = (name: string) => join(home, name);
+const init = (name: string) =>
+  initNode({ preset: 'demo', dataDir: at(name), rpcPort: 0, p2pPort: 0, p2pHost: '127.0.0.1' });
+let node: Daemon;
+
+beforeAll(async () => {
+  await build();
+  for (const name of ['node', 'idle', 'broken', 'locked', 'odd']) await init(name);
+  writeFileSync(dataFolder(at('broken')).config, '{\n  "name": "n01",\n  "roles": [\n');
+  writeFileSync(at('password'), 'right');
+  writeFileSync(at('wrong'), 'wrong');
+  mkdirSync(dataFolder(at('odd')).log);
+  await run([
+    'key',
+    'encrypt',
+    '--new-password-file',
+    at('password'),
+    '--kdf',
+    'pbkdf2',
+    '--data-dir',
+    at('locked'),
+  ]);
+  node = await startDaemon(at('node'));
+}, LIMIT_MS);
+afterAll(async () => {
+  await node?.stop();
+  rmSync(home, { recursive: true, force: true });
+});
+
+function run(
+  argv: readonly string[],
+  flags: readonly string[] = [],
+): Promise<{ code: number; text: string }> {
+  const env = { ...process.env, NO_COLOR: '1', XDG_DATA_HOME: at('data'), XDG_STATE_HOME: at('state') };
+  return new Promise((resolve) => {
+    const child = execFile(process.execPath, [...flags, COMMAND, ...argv], { env }, (error, out, err) =>
+      resolve({ code: error === null ? 0 : Number(error.code), text: out + err }),
+    );
+    child.stdin!.end();
+  });
+}
+
+/** Mistake, command, cause, what to do next. */
+const MISTAKES: readonly (readonly [string, (url: string) => readonly string[], string, string])[] = [
+  ['wrong port', () => ['status', '--rpc', 'http://127.0.0.1:9'], 'no node answers at', 'wattmesh start'],
+  [
+    'node not running',
+    () => ['status', '--data-dir', at('idle')],
+    'no node runs in',
+    'wattmesh start --data-dir',
+  ],
+  ['nothing running at all', () => ['market', 'trades'], 'no node answers', 'wattmesh testnet up'],
+  ['no testnet', () => ['testnet', 'kill', 'n03'], 'no testnet', 'wattmesh testnet up'],
+  ['misspelt command', () => ['tesnet', 'up'], 'no command "tesnet up"', 'wattmesh testnet'],
+  [
+    'verb that is not there',
+    () => ['prosumer', 'show', 'p-0001'],
+    'no command "prosumer show"',
+    'wattmesh prosumer --help',
+  ],
+  ['misspelt option', () => ['status', '--jsno'], 'unknown argument: jsno', 'wattmesh status --help'],
+  [
+    'bad number',
+    () => ['market', 'order', 'buy', '--kwh', '1,5', '--max', '0.2'],
+    'kwh is not a number',
+    'wattmesh market order --help',
+  ],
+  [
+    'unknown member',
+    (url) => ['prosumer', 'statement', '--rpc', url, '--member', 'p-0999'],
+    'no account p-0999',
+    'wattmesh rpc prosumer_list',
+  ],
+  [
+    'block of the future',
+    (url) => ['chain', 'block', '9999999', '--rpc', url],
+    'no height 9999999 yet',
+    'wattmesh chain info',
+  ],
+  [
+    'half a hash',
+    (url) => ['chain', 'block', '00ab', '--rpc', url],
+    'expected 64 hex digits',
+    'wattmesh chain block --help',
+  ],
+  ['write without the token', (url) => ['mine', 'stop', '--rpc', url], 'needs the token', '--data-dir DIR'],
+  ['missing file', () => ['proof', 'verify', 'none.json'], 'there is no file none.json', 'check the path'],
+  [
+    'missing prices',
+    () => ['testnet', 'up', '--prices', 'none.csv', '--date', '2024-08-15'],
+    'cannot read the price file',
+    'check the path given with --prices',
+  ],
+  ['unknown preset', () => ['testnet', 'up', '--preset', 'turin'], 'no preset "turin"', 'demo, turin-100'],
+  [
+    'port in use',
+    (url) => ['start', '--data-dir', at('idle'), '--set', `rpc.port=${new URL(url).port}`],
+    'is in use by another program',
+    'choose another port',
+  ],
+  [
+    'port that is none',
+    () => ['start', '--data-dir', at('idle'), '--set', 'rpc.port=99999'],
+    'rpc.port: Too big',
+    'wattmesh config show',
+  ],
+  [
+    'misspelt setting',
+    () => ['start', '--data-dir', at('idle'), '--set', 'rpc.prot=1'],
+    '"rpc.prot" is not a setting',
+    'wattmesh config show',
+  ],
+  [
+    'open to everybody',
+    () => ['start', '--data-dir', at('idle'), '--set', 'rpc.host=0.0.0.0'],
+    'without encryption',
+    'listen on 127.0.0.1',
+  ],
+  ['damaged settings', () => ['start', '--data-dir', at('broken')], 'line 4: not JSON', 'mend the file'],
+  ['no folder yet', () => ['start', '--data-dir', at('none')], 'there is no', 'wattmesh init'],
+  ['started twice', () => ['start', '--data-dir', at('node')], 'in use by another process', 'Stop the node'],
+  ['folder taken', () => ['init', '--data-dir', at('node')], 'already holds a node', 'wattmesh start'],
+  [
+    'folder below a file',
+    () => ['init', '--data-dir', join(at('password'), 'node')],
+    'a part of its path is a file',
+    'name a place',
+  ],
+  [
+    'log that cannot be written',
+    () => ['start', '--data-dir', at('odd')],
+    'node.log cannot be opened',
+    'name a place',
+  ],
+  ['no password', () => ['start', '--data-dir', at('locked')], 'a password is needed', '--password-file'],
+  [
+    'wrong password',
+    () => ['start', '--data-dir', at('locked'), '--password-file', at('wrong')],
+    'does not open',
+    'try again',
+  ],
+];
+
+it.each(MISTAKES)(
+  '%s',
+  async (_, argvOf, cause, next) => {
+    const { code, text } = await run(argvOf(node.url));
+    expect(code).toBeGreaterThan(0);
+    const lines = text.trimEnd().split('\n');
+    const first = lines.findIndex((line) => line.startsWith('error: '));
+    expect(lines[first]).toContain(cause);
+    expect(lines.slice(first + 1).join('\n')).toContain(next);
+    expect(text).not.toMatch(/^\s+at .+:\d+|INTERNAL|defect/m);
+  },
+  LIMIT_MS,
+);
+
+it('old Node', async () => {
+  const older = 'Object.defineProperty(process.versions, "node", { value: "18.20.4" })';
+  const { code, text } = await run(['status'], ['--import', `data:text/javascript,${older}`]);
+  expect(code).toBe(1);
+  expect(text).toBe(
+    'error: wattmesh needs Node.js 20.19 or newer, this is 18.20.4 (NODE_TOO_OLD)\nInstall it: https://nodejs.org\n',
+  );
+});

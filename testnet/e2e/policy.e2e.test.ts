@@ -1,0 +1,59 @@
+/** A regulator changes the policy of a running community, and every node knows from which step on. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { Result } from '../../node/rpc/schema/methods.ts';
+import { build, type Daemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
+import { ask } from '../testing/testnet.ts';
+
+const LIMIT_MS = 600_000;
+
+const root = mkdtempSync(join(tmpdir(), 'wattmesh-policy-'));
+const [COMMUNITY, HOME] = [join(root, 'community'), join(root, 'home')];
+let community: Daemon;
+let home: Daemon;
+
+beforeAll(async () => {
+  await build();
+  expect(await wattmesh('init', '--data-dir', COMMUNITY)).toMatchObject({ code: 0 });
+  community = await startDaemon(COMMUNITY);
+  await ask('init', '--data-dir', HOME, '--join', community.address, '--dev');
+  home = await startDaemon(HOME);
+}, LIMIT_MS);
+afterAll(async () => {
+  await home?.stop();
+  await community?.stop();
+  rmSync(root, { recursive: true, force: true });
+});
+
+const policy = () => community.call('regulator_getPolicy');
+
+it(
+  'changes at its step, not before',
+  async () => {
+    expect(await policy()).toMatchObject({ objective: 'maximise-p2p' });
+    const change = ['regulator', 'set-policy', '--data-dir', COMMUNITY, '--objective', 'none'];
+    expect(await wattmesh(...change, '--from-step', '0')).toMatchObject({
+      code: 5,
+      err: expect.stringContaining('leave out --from-step'),
+    });
+    const { fromStep } = await ask<Result<'regulator_propose'>>(...change);
+    const seen: { objective: string; nextStep: number }[] = [];
+    await until('the policy is in force', async () => {
+      const { objective, nextStep } = await policy();
+      seen.push({ objective, nextStep });
+      return objective === 'none';
+    });
+    for (const { objective, nextStep } of seen) {
+      expect(objective).toBe(nextStep > fromStep! ? 'none' : 'maximise-p2p');
+    }
+    const { items } = await community.call('regulator_listActions', { kind: 'policy-in-force' });
+    expect(items).toMatchObject([{ fromStep }]);
+    await until('the household knows it too', async () => {
+      const { objective, pending } = await home.call('regulator_getPolicy');
+      return objective === 'none' && pending.length === 0;
+    });
+  },
+  LIMIT_MS,
+);

@@ -1,0 +1,42 @@
+/** The HTML report in a real browser, with and without script. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { expect, it, onTestFinished } from 'vitest';
+import { findBrowser, launchBrowser, seriousFindings, watch, zoomIn } from '../testing/browser.ts';
+import { wattmesh } from '../testing/daemon.ts';
+
+const executable = findBrowser();
+const NAME = '</script><i>A & B';
+
+it.skipIf(executable === null)('shows report charts offline; script adds tooltips and zoom', async () => {
+  const out = mkdtempSync(join(tmpdir(), 'wattmesh-report-'));
+  onTestFinished(() => rmSync(out, { recursive: true }));
+  const run = ['simulate', 'run', '--market-only', '--preset', 'demo', '--steps', '8', '--out', out];
+  expect(await wattmesh(...run)).toMatchObject({ code: 0 });
+  const figures = JSON.parse(readFileSync(join(out, 'figures.json'), 'utf8'));
+  for (const member of figures.members) Object.assign(member, { id: NAME, balanceNanoEur: 1_250_000_000 });
+  writeFileSync(join(out, 'figures.json'), JSON.stringify(figures));
+  expect(await wattmesh('report', out)).toMatchObject({ code: 0 });
+  const url = pathToFileURL(join(out, 'report.html'));
+  const browser = await launchBrowser(executable!);
+  onTestFinished(() => browser.close());
+
+  const plain = await browser.newPage({ javaScriptEnabled: false });
+  await plain.goto(url.href);
+  expect(await plain.locator('svg:visible').count()).toBe(14);
+  expect(await plain.locator('figure table').count()).toBe(15);
+
+  const page = await browser.newPage();
+  const seen = watch(page, url.origin);
+  await page.goto(url.href);
+  expect(await page.locator('svg:visible').count()).toBe(14);
+  const balances = page.getByRole('img', { name: 'Final balance per member' });
+  await balances.hover();
+  await balances.locator('.chart-tooltip b').waitFor();
+  expect(await balances.locator('.chart-tooltip').innerText()).toBe(`member: ${NAME}\nbalance: 1.25`);
+  await zoomIn(page.locator('.plot').first());
+  expect(await seriousFindings(page)).toEqual([]);
+  expect(seen).toEqual({ errors: [], foreign: [] });
+});

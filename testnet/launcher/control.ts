@@ -1,0 +1,183 @@
+/** Verbs on single nodes and the end of a testnet. */
+import { rmSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { type ManifestNode, portsOf } from '../../node/community/manifest.ts';
+import { readRunningFile, readToken } from '../../node/config/running-file.ts';
+import { callOf } from '../../node/rpc/client-pool.ts';
+import { mapPool } from '../../node/rpc/concurrency.ts';
+import { WattmeshError } from '../../node/util/errors.ts';
+import { nodeFolder } from '../setup/folders.ts';
+import { holdPorts, isPortFree } from '../setup/ports.ts';
+import { type StartOptions, startNode } from './launcher.ts';
+import { stopLegacyNodes } from './legacy-stop.ts';
+import { runningMeters, startMeters } from './meters.ts';
+import {
+  isRunning,
+  type ProcessRecord,
+  resumeProcesses,
+  type StopResult,
+  signalProcess,
+  stopProcesses,
+  waitForExit,
+} from './processes.ts';
+import {
+  faultsPath,
+  forgetNodeProcess,
+  livingSupervisor,
+  METERS,
+  processFolder,
+  readNodeProcess,
+  requestStart,
+  runningNodes,
+  type Testnet,
+} from './state.ts';
+
+const KILL_LIMIT_MS = 5000;
+const POLL_MS = 100;
+const END_LIMIT_MS = 15_000;
+
+/** A node by name; throws NODE_UNKNOWN with the names there are. */
+export function requireNode({ manifest }: Testnet, name: string): ManifestNode {
+  const node = manifest.nodes.find((candidate) => candidate.name === name);
+  if (node !== undefined) return node;
+  const names = manifest.nodes.map((candidate) => candidate.name);
+  throw new WattmeshError({
+    code: 'NODE_UNKNOWN',
+    message: `there is no node "${name}" in this testnet`,
+    remedy: `choose one of: ${names.join(', ')}`,
+    details: { node: name, nodes: names },
+  });
+}
+
+function notRunning(name: string): WattmeshError {
+  return new WattmeshError({
+    code: 'NODE_NOT_RUNNING',
+    message: `node ${name} is not running`,
+    remedy: `start it: wattmesh testnet start ${name}`,
+    details: { node: name },
+  });
+}
+
+/** Other nodes in the process of a node. */
+export function sharersOf({ dir, manifest }: Testnet, name: string): string[] {
+  const running = runningNodes(dir, manifest);
+  const pid = running.get(name)?.pid;
+  return [...running].flatMap(([other, record]) => (other !== name && record.pid === pid ? [other] : []));
+}
+
+/** A node that shares its process is told to end; the others live on. */
+async function endAlone(testnet: Testnet, name: string): Promise<ProcessRecord> {
+  const root = nodeFolder(testnet.dir, name);
+  const record = readNodeProcess(testnet.dir, name);
+  const running = readRunningFile(root);
+  if (record === null || running === null) throw notRunning(name);
+  await callOf({ url: running.url, token: readToken(root) })('node_shutdown', {});
+  const endMs = performance.now() + END_LIMIT_MS;
+  const ports = portsOf(requireNode(testnet, name));
+  const isGone = async () => (await mapPool(ports, ports.length, isPortFree)).every((free) => free);
+  while (!(await isGone()) && performance.now() < endMs) await delay(POLL_MS);
+  forgetNodeProcess(testnet.dir, name);
+  return record;
+}
+
+/**
+ * SIGKILL, then waits until the process is gone; a node that shares its process ends in order instead. Throws
+ * NODE_UNKNOWN, NODE_NOT_RUNNING.
+ */
+export async function killNode(testnet: Testnet, name: string): Promise<ProcessRecord> {
+  if (name !== METERS) requireNode(testnet, name);
+  if (sharersOf(testnet, name).length > 0) return endAlone(testnet, name);
+  const record = readNodeProcess(testnet.dir, name);
+  if (record === null || !signalProcess(record, 'SIGKILL')) throw notRunning(name);
+  await waitForExit([record], KILL_LIMIT_MS);
+  return record;
+}
+
+/** Waits until the supervisor has started the node; it holds the pipe that ends the node with it. */
+async function startBySupervisor(testnet: Testnet, name: string, options: StartOptions): Promise<string> {
+  requestStart(testnet.dir, name);
+  const root = nodeFolder(testnet.dir, name);
+  const endMs = performance.now() + options.startLimitMs;
+  while (performance.now() < endMs) {
+    options.signal.throwIfAborted();
+    const record = readNodeProcess(testnet.dir, name);
+    const running = readRunningFile(root);
+    if (record !== null && isRunning(record) && running?.pid === record.pid) return running.url;
+    await delay(POLL_MS);
+  }
+  throw new WattmeshError({
+    code: 'NODE_START_TIMEOUT',
+    message: `the supervisor of the testnet did not start node ${name}`,
+    remedy: `read its log: wattmesh testnet logs ${name}`,
+    details: { node: name },
+  });
+}
+
+/** Starts a node that is down, with the identity it had; throws NODE_UNKNOWN, NODE_RUNNING, PORT_BUSY, NODE_CRASHED. */
+export async function startDownNode(testnet: Testnet, name: string, options: StartOptions): Promise<string> {
+  if (name === METERS) return startDownMeters(testnet, options);
+  const node = requireNode(testnet, name);
+  if (runningNodes(testnet.dir, testnet.manifest).has(name)) {
+    throw new WattmeshError({
+      code: 'NODE_RUNNING',
+      message: `node ${name} is already running`,
+      remedy: 'see all nodes: wattmesh testnet status',
+      details: { node: name },
+    });
+  }
+  if (!options.bound && livingSupervisor(testnet.dir) !== null) {
+    return startBySupervisor(testnet, name, options);
+  }
+  const ports = await holdPorts(portsOf(node));
+  await ports.releaseAll();
+  const { running } = await startNode(testnet, node, options);
+  return running.url;
+}
+
+/** The simulated homes again; gives where they write what they say. */
+async function startDownMeters(testnet: Testnet, options: StartOptions): Promise<string> {
+  if (!options.bound && livingSupervisor(testnet.dir) !== null) requestStart(testnet.dir, METERS);
+  else await startMeters(testnet, options);
+  return processFolder(testnet.dir, METERS);
+}
+
+export interface DownResult extends StopResult {
+  /** Ports of the testnet that somebody still listens on. */
+  busyPorts: number[];
+}
+
+/** Stops the supervisor, the meters and the nodes, in this order, and reports anything that is left. */
+export async function stopTestnet(testnet: Testnet, graceMs: number): Promise<DownResult> {
+  const { dir, manifest } = testnet;
+  // When a node is down, the meters wait about one grace period for it before they exit.
+  const metersGraceMs = 2 * graceMs;
+  const supervisor = livingSupervisor(dir);
+  if (supervisor !== null && supervisor.pid !== process.pid) {
+    signalProcess(supervisor, 'SIGTERM');
+    // It stops the meters and then the nodes, each with a grace period.
+    const stubborn = await waitForExit([supervisor], metersGraceMs + graceMs + KILL_LIMIT_MS);
+    for (const record of stubborn) signalProcess(record, 'SIGKILL');
+    await waitForExit(stubborn, KILL_LIMIT_MS);
+  }
+  const meters = runningMeters(dir);
+  const nodes = [...runningNodes(dir, manifest).values()];
+  // The meters exit once their last readings are acknowledged, which needs the nodes' brokers.
+  resumeProcesses(nodes);
+  const stages = [
+    await stopProcesses(meters === null ? [] : [meters], metersGraceMs),
+    await stopProcesses(nodes, graceMs),
+    await stopLegacyNodes(testnet, graceMs),
+  ];
+  const result = stages.reduce((total, stage) => ({
+    stopped: total.stopped + stage.stopped,
+    killed: total.killed + stage.killed,
+    left: [...total.left, ...stage.left],
+  }));
+  rmSync(faultsPath(dir), { force: true });
+  // A testnet that ended long ago has no claim on its ports.
+  const ports =
+    result.stopped + result.killed + result.left.length === 0 ? [] : manifest.nodes.flatMap(portsOf);
+  const busyPorts: number[] = [];
+  for (const port of ports) if (!(await isPortFree(port))) busyPorts.push(port);
+  return { ...result, busyPorts };
+}

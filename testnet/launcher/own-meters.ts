@@ -1,0 +1,46 @@
+/** `testnet up --meter`: members that read the user's own device instead of a simulated home. */
+
+import type { Manifest } from '../../node/community/manifest.ts';
+import { MeterConfig } from '../../node/config/metering-config.ts';
+import { accountName } from '../../node/protocol/accounts.ts';
+import { WattmeshError } from '../../node/util/errors.ts';
+import { nodeFolder } from '../setup/folders.ts';
+import type { Testnet } from './state.ts';
+
+function invalid(option: string, cause: string): WattmeshError {
+  return new WattmeshError({
+    code: 'USAGE',
+    message: `--meter ${option}: ${cause}`,
+    remedy: 'use --meter NODE=PAYLOAD[:DEVICE] once per node, for example --meter n03=tasmota:kitchen',
+  });
+}
+
+/** Applies `NODE=PAYLOAD[:DEVICE]` options to a manifest. Throws USAGE. */
+export function withOwnMeters(manifest: Manifest, options: readonly string[]): Manifest {
+  const nodes = manifest.nodes.map((node) => ({ ...node }));
+  const seen = new Set<string>();
+  for (const option of options) {
+    const [, name, payload, device = null] = /^([^=]+)=([^:]+)(?::(.+))?$/.exec(option) ?? [];
+    if (name === undefined || payload === undefined) throw invalid(option, 'expected NODE=PAYLOAD');
+    const node = nodes.find((candidate) => candidate.name === name);
+    if (node === undefined || node.member === null) throw invalid(option, `there is no member node ${name}`);
+    if (seen.has(name)) throw invalid(option, `${name} already has a meter`);
+    seen.add(name);
+    node.meter = { id: accountName(node.member), payload, device };
+    const issue = MeterConfig.safeParse(node.meter).error?.issues[0];
+    if (issue !== undefined) throw invalid(option, `${issue.path.join('.')}: ${issue.message}`);
+  }
+  return { ...manifest, nodes };
+}
+
+/** Connection details for each attached device. */
+export function ownMeterLines({ dir, manifest }: Testnet): string[] {
+  return manifest.nodes.flatMap(({ name, meter, mqttPort }) =>
+    meter === undefined
+      ? []
+      : [
+          `Meter of ${name}: mqtt://127.0.0.1:${mqttPort}, user ${meter.id}, device ${meter.device ?? meter.id}`,
+          `  Password: wattmesh meters password ${meter.id} --data-dir ${nodeFolder(dir, name)}`,
+        ],
+  );
+}

@@ -1,0 +1,174 @@
+/** Processes by pid and birth, so that a recycled pid is never taken for the process that had it before. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
+import { setPriority } from 'node:os';
+import { dirname } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { WattmeshError } from '../../node/util/errors.ts';
+import { acquireLock, isLockHeld } from './process-lock.ts';
+
+/** A process that we started: `birth` tells it from a later one with the same pid. */
+export interface ProcessRecord {
+  pid: number;
+  /** `BOOT_ID:START_TICKS` from /proc or, on other systems, `lock:PATH` of a file that the process keeps locked. */
+  birth: string;
+}
+
+const POLL_MS = 50;
+const BOOT_ID = '/proc/sys/kernel/random/boot_id';
+const LOCK_PREFIX = 'lock:';
+
+const hasProc = (): boolean => existsSync(BOOT_ID);
+const canPause = (): boolean => process.platform !== 'win32';
+
+function linuxBirth(pid: number): string | null {
+  const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  const [state] = fields;
+  const startTicks = fields[19];
+  if (state === 'Z' || state === 'X' || startTicks === undefined) return null;
+  return `${readFileSync(BOOT_ID, 'latin1').trim()}:${startTicks}`;
+}
+
+/** The identity of a process according to /proc; null if it has exited, is a zombie or is hidden from this user. */
+export function birthOf(pid: number): string | null {
+  try {
+    return linuxBirth(pid);
+  } catch (error) {
+    const { code = '' } = error as NodeJS.ErrnoException;
+    if (['ENOENT', 'ESRCH', 'EACCES', 'EPERM'].includes(code)) return null;
+    throw error;
+  }
+}
+
+/** The record of the calling process. Without /proc it locks a file in `folder` until it exits. */
+export function ownRecord(folder: string): ProcessRecord {
+  const { pid } = process;
+  return { pid, birth: hasProc() ? birthOf(pid)! : LOCK_PREFIX + acquireLock(folder).path };
+}
+
+/** Whether exactly this process still runs. */
+export function isRunning({ pid, birth }: ProcessRecord): boolean {
+  return birth.startsWith(LOCK_PREFIX) ? isLockHeld(birth.slice(LOCK_PREFIX.length)) : birthOf(pid) === birth;
+}
+
+/** Sends a signal; returns false if the process has exited or its pid was reused. Throws PAUSE_UNSUPPORTED. */
+export function signalProcess(record: ProcessRecord, signal: NodeJS.Signals): boolean {
+  if ((signal === 'SIGSTOP' || signal === 'SIGCONT') && !canPause()) {
+    throw new WattmeshError({
+      code: 'PAUSE_UNSUPPORTED',
+      message: `cannot pause or resume a node: Windows has no ${signal}`,
+      remedy: 'use "wattmesh testnet kill" and "wattmesh testnet start", or run the testnet in WSL',
+    });
+  }
+  if (!isRunning(record)) return false;
+  try {
+    process.kill(record.pid, signal);
+    return true;
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code === 'ESRCH') return false;
+    throw cause;
+  }
+}
+
+/** Resumes those that are paused. */
+export function resumeProcesses(records: readonly ProcessRecord[]): void {
+  if (canPause()) for (const record of records) signalProcess(record, 'SIGCONT');
+}
+
+/** Waits until none of the processes runs; gives those that still do after the limit. */
+export async function waitForExit(
+  records: readonly ProcessRecord[],
+  limitMs: number,
+  isAlive = isRunning,
+): Promise<ProcessRecord[]> {
+  const endMs = performance.now() + limitMs;
+  let left = records.filter(isAlive);
+  while (left.length > 0 && performance.now() < endMs) {
+    await delay(POLL_MS);
+    left = left.filter(isAlive);
+  }
+  return left;
+}
+
+/** On a busy machine a process that yields gets what the others leave (`nice`). */
+const YIELDING = 5;
+
+/** A machine that does not allow it runs the process like any other. */
+export function yieldToOthers({ pid }: ProcessRecord): void {
+  try {
+    setPriority(pid, YIELDING);
+  } catch {
+    // Gone already, or not allowed: whoever started it finds out soon.
+  }
+}
+
+export interface StopResult {
+  /** Ended after SIGTERM. */
+  stopped: number;
+  /** Needed SIGKILL. */
+  killed: number;
+  /** Run even after SIGKILL. */
+  left: ProcessRecord[];
+}
+
+/** SIGTERM to all, and SIGKILL to those that still run after the grace time. */
+export async function stopProcesses(records: readonly ProcessRecord[], graceMs: number): Promise<StopResult> {
+  const running = records.filter((record) => signalProcess(record, 'SIGTERM'));
+  // A paused process handles SIGTERM only after it resumes.
+  resumeProcesses(running);
+  const stubborn = await waitForExit(running, graceMs);
+  for (const record of stubborn) signalProcess(record, 'SIGKILL');
+  const left = await waitForExit(stubborn, 5000);
+  return { stopped: running.length - stubborn.length, killed: stubborn.length - left.length, left };
+}
+
+export interface SpawnOptions {
+  script: string;
+  args: readonly string[];
+  /** What the process writes to stdout and stderr. */
+  outputPath: string;
+  /** Keep a pipe to its stdin open: it reads the end of it when we die, however we die. */
+  bound: boolean;
+  /** Room for what is new in memory; default: that of a single node. */
+  youngHeapMb?: number;
+}
+
+export interface SpawnedProcess {
+  record: ProcessRecord;
+  child: ChildProcess;
+}
+
+/** Many nodes share one machine: a smaller young heap each costs little time and saves tens of MB. */
+const YOUNG_HEAP_MB = 4;
+/** So do fewer threads that help V8 with its own work: with a dozen nodes they only wait for each other. */
+const V8_THREADS = 1;
+
+/** Starts a Node.js program in a session of its own, so that Ctrl-C in our terminal does not reach it. */
+export function spawnProcess(options: SpawnOptions): Promise<SpawnedProcess> {
+  const lock = hasProc() ? null : acquireLock(dirname(options.outputPath));
+  const output = openSync(options.outputPath, 'a');
+  const flags = [
+    `--max-semi-space-size=${options.youngHeapMb ?? YOUNG_HEAP_MB}`,
+    `--v8-pool-size=${V8_THREADS}`,
+  ];
+  const child = spawn(process.execPath, [...flags, options.script, ...options.args], {
+    detached: true,
+    stdio: [options.bound ? 'pipe' : 'ignore', output, output, ...(lock === null ? [] : [lock.fd])],
+    windowsHide: true,
+  });
+  closeSync(output);
+  if (lock !== null) closeSync(lock.fd);
+  return new Promise((resolve, reject) => {
+    child.once('error', reject);
+    child.once('spawn', () => {
+      child.off('error', reject);
+      child.on('error', () => {});
+      child.stdin?.on('error', () => {});
+      if (!options.bound) child.unref();
+      const pid = child.pid!;
+      const birth = lock === null ? (birthOf(pid) ?? 'ended at once') : LOCK_PREFIX + lock.path;
+      resolve({ child, record: { pid, birth } });
+    });
+  });
+}

@@ -1,0 +1,202 @@
+/** Makes a testnet, or takes one up again, and brings its nodes to life. */
+
+import { existsSync, readdirSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { CONFIGURED_PRESET, presetOf, requirePreset } from '../../node/community/configured.ts';
+import { createManifest, lightOf, type Manifest, portsOf } from '../../node/community/manifest.ts';
+import { preparePrices } from '../../node/community/prices.ts';
+import { readRunningFile } from '../../node/config/running-file.ts';
+import { parseSeedConfig } from '../../node/config/seed-config.ts';
+import type { PriceReadOptions } from '../../node/feeds/wholesale/options.ts';
+import { WattmeshError } from '../../node/util/errors.ts';
+import { nodeFolder, readManifest, writeDataFolders } from '../setup/folders.ts';
+import { holdPorts, type PortRange, reservePorts } from '../setup/ports.ts';
+import { type StartedNode, type StartOptions, startNodes, waitUntilReady } from './launcher.ts';
+import { startMeters } from './meters.ts';
+import { withOwnMeters } from './own-meters.ts';
+import { ownRecord, stopProcesses } from './processes.ts';
+import {
+  livingSupervisor,
+  rememberTestnet,
+  runningNodes,
+  stateHome,
+  type Testnet,
+  writeState,
+} from './state.ts';
+
+/** How long a node has to end in order before it is killed. */
+export const STOP_GRACE_MS = 10_000;
+
+export interface UpOptions {
+  /** Undefined: the preset of the testnet that is there, or `demo`; with a configuration `polito-2025`. */
+  preset: string | undefined;
+  /** Text of a configuration file that lies over the preset; null or left out: none. */
+  config?: string | null;
+  /** Undefined: a new folder under the state directory. */
+  dir: string | undefined;
+  seed: string | undefined;
+  portBase: number | undefined;
+  prices: string | undefined;
+  priceOptions?: PriceReadOptions;
+  date: string | undefined;
+  steps: number | undefined;
+  /** Light nodes in one process; undefined: as the preset says. */
+  nodesPerProcess?: number | undefined;
+  /** Households on light nodes; undefined: as many as the preset has. */
+  prosumers?: number | undefined;
+  /** The user's own devices, `NODE=PAYLOAD[:DEVICE]` each. */
+  meters?: readonly string[] | undefined;
+  /** Only a new testnet will do. */
+  fresh: boolean;
+}
+
+/** What a light node takes to start, on two cores. */
+const START_MS_PER_NODE = 300;
+
+const DEFAULT_PRESET = 'demo';
+const DEFAULT_SEED = '42';
+
+function freshDir(preset: string): string {
+  const stamp = new Date().toISOString().slice(0, 19).replace(/[:T]/g, '-');
+  return join(stateHome(), 'testnets', `${preset}-${stamp}-${process.pid}`);
+}
+
+function exists(dir: string, why: string): WattmeshError {
+  return new WattmeshError({
+    code: 'TESTNET_EXISTS',
+    message: `${dir} ${why}`,
+    remedy: 'choose another --dir, or leave it out for a new folder',
+    details: { dir },
+  });
+}
+
+export interface Opened {
+  testnet: Testnet;
+  /** Held until the nodes take them. */
+  ports: PortRange;
+  /** Made just now: its calendar begins with it. */
+  isNew: boolean;
+}
+
+async function createTestnet(options: UpOptions): Promise<Opened> {
+  const config = options.config ?? null;
+  const settings = config === null ? null : parseSeedConfig(config);
+  const name = options.preset ?? (config === null ? DEFAULT_PRESET : CONFIGURED_PRESET);
+  const preset = presetOf({ preset: name, config });
+  const steps = options.steps ?? preset.steps;
+  const date = options.date ?? settings?.date;
+  const price = settings?.price ?? 'pun';
+  const { prices: file } = options;
+  const prices =
+    file === undefined
+      ? null
+      : await preparePrices(preset, { file, date, steps, price, ...options.priceOptions });
+  const dir = resolve(options.dir ?? freshDir(preset.name));
+  if (existsSync(dir) && readdirSync(dir).length > 0) throw exists(dir, 'is not empty');
+  const light = lightOf({ preset, config }, options);
+  const { prosumers, miners } = preset.community;
+  const total = light === null ? prosumers : (light.prosumers ?? prosumers) + miners;
+  const ports = await reservePorts(3 * total, options.portBase);
+  try {
+    const planned = createManifest({
+      preset: preset.name,
+      config,
+      seed: options.seed ?? DEFAULT_SEED,
+      // Its orders can be given once the households are there.
+      timeMs: Date.now() + (light === null ? 0 : START_MS_PER_NODE * total),
+      portBase: ports.base,
+      prices,
+      light,
+    });
+    const manifest = withOwnMeters(planned, options.meters ?? []);
+    await writeDataFolders(dir, manifest);
+    return { testnet: { dir, manifest }, ports, isNew: true };
+  } catch (error) {
+    await ports.releaseAll();
+    throw error;
+  }
+}
+
+/** The testnet in `dir`, with the ports of those nodes held that do not run. */
+async function reopenTestnet(dir: string, manifest: Manifest, options: UpOptions): Promise<Opened> {
+  if (options.fresh) throw exists(dir, 'already holds a testnet');
+  if (options.preset !== undefined && options.preset !== manifest.preset) {
+    throw exists(dir, `holds a testnet of the preset ${manifest.preset}`);
+  }
+  if (options.config != null && options.config !== manifest.config) {
+    throw exists(dir, 'holds a testnet of another configuration');
+  }
+  if (!isDeepStrictEqual(withOwnMeters(manifest, options.meters ?? []), manifest)) {
+    throw exists(dir, 'holds a testnet that was created without this --meter');
+  }
+  const running = runningNodes(dir, manifest);
+  const down = manifest.nodes.filter((node) => !running.has(node.name));
+  const ports = await holdPorts(down.flatMap(portsOf));
+  return { testnet: { dir, manifest }, ports, isNew: false };
+}
+
+/** Makes the testnet's files, or reads those that are there. */
+export async function openTestnet(options: UpOptions): Promise<Opened> {
+  if (options.preset !== undefined) requirePreset(options.preset);
+  if (options.dir === undefined) return createTestnet(options);
+  const dir = resolve(options.dir);
+  const manifest = readManifest(dir);
+  return manifest === null ? createTestnet(options) : reopenTestnet(dir, manifest, options);
+}
+
+export interface UpNode {
+  name: string;
+  pid: number;
+  rpc: string;
+  p2p: string;
+  roles: string[];
+  dataDir: string;
+}
+
+/** Where to look at the community; a light node has no picture of it. */
+export function dashboardLine(nodes: readonly UpNode[]): string {
+  const { rpc } = nodes.find(({ roles }) => !roles.includes('light')) ?? nodes[0]!;
+  return `Dashboard: ${rpc}`;
+}
+
+function upNodes({ dir, manifest }: Testnet, started: readonly StartedNode[]): UpNode[] {
+  const fresh = new Map(started.map((entry) => [entry.node.name, entry.running]));
+  return manifest.nodes.map((node) => {
+    const dataDir = nodeFolder(dir, node.name);
+    const running = fresh.get(node.name) ?? readRunningFile(dataDir);
+    if (running === null) throw new Error(`node ${node.name} has left no running.json`);
+    const p2p = running.p2p[0] ?? '';
+    return { name: node.name, pid: running.pid, rpc: running.url, p2p, roles: [...node.roles], dataDir };
+  });
+}
+
+/**
+ * Starts every node that does not run and waits until all are ready; what was started is stopped again when that fails.
+ * Throws NODE_CRASHED, NODE_START_TIMEOUT, TESTNET_NOT_READY, PORT_BUSY.
+ */
+export async function bringUp(
+  { testnet, ports }: Pick<Opened, 'testnet' | 'ports'>,
+  options: StartOptions,
+): Promise<UpNode[]> {
+  const { dir, manifest } = testnet;
+  const before = runningNodes(dir, manifest);
+  const down = manifest.nodes.filter((node) => !before.has(node.name));
+  const supervisor = options.bound ? ownRecord(dir) : livingSupervisor(dir);
+  writeState(dir, { version: 1, startedMs: Date.now(), supervisor });
+  rememberTestnet(dir);
+  try {
+    const nodes = upNodes(testnet, await startNodes(testnet, down, ports, options));
+    await waitUntilReady(
+      nodes.map(({ name, rpc }) => ({ name, url: rpc })),
+      options,
+    );
+    await startMeters(testnet, options);
+    return nodes;
+  } catch (error) {
+    const after = runningNodes(dir, manifest);
+    const ours = [...after].filter(([name]) => !before.has(name)).map(([, record]) => record);
+    await stopProcesses(ours, STOP_GRACE_MS);
+    throw error;
+  }
+}

@@ -1,0 +1,175 @@
+/** What a testnet costs this machine while its members trade (Linux; elsewhere nothing is known). */
+import { readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import type { Traffic } from '../../node/p2p/interface.ts';
+import { mapPool } from '../../node/rpc/concurrency.ts';
+import { runningMeters } from './meters.ts';
+import { type NodeAddress, nodeCall } from './observe.ts';
+import { birthOf } from './processes.ts';
+import { runningNodes, type Testnet } from './state.ts';
+
+/** The nodes of one role, or the process of all simulated homes, together. */
+export interface RoleUsage {
+  role: 'full' | 'light' | 'homes';
+  /** Nodes, or homes. */
+  count: number;
+  processes: number;
+  cpuSeconds: number;
+  /** Resident at the end. */
+  memoryMb: number;
+  /** Between nodes, encryption included; null: homes have no peers. */
+  receivedBytes: number | null;
+  sentBytes: number | null;
+}
+
+export interface Usage {
+  /** Time that the figures are of. */
+  seconds: number;
+  roles: RoleUsage[];
+}
+
+interface ProcessFigures {
+  cpuSeconds: number;
+  memoryMb: number;
+}
+
+/** Counters of a moment; each begins anew with its process. */
+export interface Counters {
+  atMs: number;
+  /** By pid. */
+  processes: ReadonlyMap<number, ProcessFigures>;
+  /** By name of the node. */
+  traffic: ReadonlyMap<string, Traffic>;
+}
+
+/** A role with its nodes, as they run. */
+export interface RoleGroup {
+  role: RoleUsage['role'];
+  count: number;
+  pids: readonly number[];
+  names: readonly string[];
+}
+
+const TICKS_PER_SECOND = 100;
+const NONE: Traffic = { receivedBytes: 0, sentBytes: 0 };
+
+/** Null: the process has ended. */
+function figuresOf(pid: number): ProcessFigures | null {
+  if (birthOf(pid) === null) return null;
+  const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  const status = readFileSync(`/proc/${pid}/status`, 'latin1');
+  const memoryKb = Number(/^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1] ?? 0);
+  const cpuSeconds = (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
+  return { cpuSeconds, memoryMb: memoryKb / 1024 };
+}
+
+function groupsOf({ dir, manifest }: Testnet): RoleGroup[] {
+  const running = runningNodes(dir, manifest);
+  const group = (role: 'full' | 'light'): RoleGroup => {
+    const isLight = role === 'light';
+    const nodes = manifest.nodes.filter(
+      ({ name, roles }) => running.has(name) && roles.includes('light') === isLight,
+    );
+    const names = nodes.map(({ name }) => name);
+    return {
+      role,
+      count: names.length,
+      names,
+      pids: [...new Set(names.map((name) => running.get(name)!.pid))],
+    };
+  };
+  const meters = runningMeters(dir);
+  const homes = manifest.nodes.filter(({ mqttPort }) => mqttPort !== null).length;
+  return [
+    group('full'),
+    group('light'),
+    { role: 'homes', count: homes, names: [], pids: meters === null ? [] : [meters.pid] },
+  ];
+}
+
+/** Null where the system does not tell. A node that does not answer has no traffic. */
+export async function readCounters(
+  testnet: Testnet,
+  addresses: readonly NodeAddress[],
+): Promise<Counters | null> {
+  if (process.platform !== 'linux') return null;
+  const atMs = performance.now();
+  const pids = groupsOf(testnet).flatMap((group) => group.pids);
+  const processes = pids.flatMap((pid) => {
+    const figures = figuresOf(pid);
+    return figures === null ? [] : [[pid, figures] as const];
+  });
+  const traffic = await mapPool(addresses, availableParallelism(), (address) =>
+    nodeCall(address)('net_traffic', {}).then(
+      (told) => [[address.name, told] as const],
+      () => [],
+    ),
+  );
+  return { atMs, processes: new Map(processes), traffic: new Map(traffic.flat()) };
+}
+
+/** How far a counter went on; one that is lower than before has begun anew. */
+const grown = (before: number, after: number): number => (after >= before ? after - before : after);
+
+const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+
+/** What each role has used between two moments; roles that nobody has are left out. */
+export function usageBetween(groups: readonly RoleGroup[], before: Counters, after: Counters): Usage {
+  const roles = groups.flatMap(({ role, count, pids, names }): RoleUsage[] => {
+    if (pids.length === 0) return [];
+    const carried = (key: keyof Traffic) =>
+      role === 'homes'
+        ? null
+        : sum(
+            names.map((name) =>
+              grown((before.traffic.get(name) ?? NONE)[key], (after.traffic.get(name) ?? NONE)[key]),
+            ),
+          );
+    const cpuSeconds = pids.map((pid) =>
+      grown(before.processes.get(pid)?.cpuSeconds ?? 0, after.processes.get(pid)?.cpuSeconds ?? 0),
+    );
+    return [
+      {
+        role,
+        count,
+        processes: pids.length,
+        cpuSeconds: sum(cpuSeconds),
+        memoryMb: sum(pids.map((pid) => after.processes.get(pid)?.memoryMb ?? 0)),
+        receivedBytes: carried('receivedBytes'),
+        sentBytes: carried('sentBytes'),
+      },
+    ];
+  });
+  return { seconds: (after.atMs - before.atMs) / 1000, roles };
+}
+
+/** What the testnet has used since `before`; null where the system does not tell. */
+export async function usageSince(
+  before: Counters | null,
+  testnet: Testnet,
+  addresses: readonly NodeAddress[],
+): Promise<Usage | null> {
+  const after = await readCounters(testnet, addresses);
+  return before === null || after === null ? null : usageBetween(groupsOf(testnet), before, after);
+}
+
+const ROLE_NAMES = { full: 'full nodes', light: 'light nodes', homes: 'simulated homes' } as const;
+
+/** Lines for people; none where nothing is known. */
+export function usageLines(usage: Usage | null): string[] {
+  if (usage === null) return [];
+  const { seconds, roles } = usage;
+  return [
+    `Used in the ${seconds.toFixed(0)} s since all nodes were ready`,
+    ...roles.map(({ role, count, processes, cpuSeconds, memoryMb, receivedBytes, sentBytes }) => {
+      const used = `${cpuSeconds.toFixed(0)} s of CPU, ${memoryMb.toFixed(0)} MB`;
+      const perSecond = (bytes: number) => `${(bytes / 1000 / seconds / count).toFixed(1)} kB/s`;
+      const traffic =
+        receivedBytes === null || sentBytes === null
+          ? ''
+          : `; each received ${perSecond(receivedBytes)} and sent ${perSecond(sentBytes)}`;
+      return `  ${String(count).padStart(4)} ${ROLE_NAMES[role]} in ${processes} process${processes === 1 ? '' : 'es'}: ${used}${traffic}`;
+    }),
+  ];
+}

@@ -1,0 +1,177 @@
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { buildGenesis } from '../../node/community/genesis.ts';
+import { createManifest } from '../../node/community/manifest.ts';
+import { dataFolder } from '../../node/config/data-folder.ts';
+import { NodeConfig } from '../../node/config/node-config.ts';
+import { parseAddress } from '../../node/p2p/addresses.ts';
+import { composeFiles } from '../deploy/compose/files.ts';
+import { openTestnet } from '../launcher/up.ts';
+import { genesisFileText, nodeFolder, readManifest, writeDataFolders } from './folders.ts';
+import {
+  hostOf,
+  type MachineFolderOptions,
+  writeCommunityFolder,
+  writeMachineFolder,
+} from './machine-folder.ts';
+
+let dir: string;
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), 'wattmesh-machine-'));
+});
+afterEach(() => rmSync(dir, { recursive: true, force: true }));
+
+type Options = MachineFolderOptions & { node: string };
+
+function optionsOf(node: string, more: Partial<Options> = {}): Options {
+  return {
+    ...{ preset: 'demo', config: null, seed: '42', timeMs: 1_780_000_000_000, node, hosts: 'n{nn}.lan' },
+    ...{ p2pPort: 4001, rpcPort: 8645, rpcHost: '127.0.0.1', insecureRpc: false, allowedHosts: [] },
+    ...{ broker: null, dataDir: join(dir, node) },
+    ...more,
+  };
+}
+const configAt = (root: string) =>
+  NodeConfig.parse(JSON.parse(readFileSync(dataFolder(root).config, 'utf8')));
+
+describe('the data folder of a machine', () => {
+  it('listens on IPv6 when its peers dial an IPv6 address', async () => {
+    await writeMachineFolder(optionsOf('n01', { hosts: '2001:db8::{n}' }));
+    expect(configAt(join(dir, 'n01')).p2p.host).toBe('::');
+  });
+
+  it('holds the genesis and keys that a testnet of the same options has', async () => {
+    const manifest = createManifest({
+      preset: 'demo',
+      seed: '42',
+      timeMs: 1_780_000_000_000,
+      portBase: 20_000,
+    });
+    await writeDataFolders(join(dir, 'net'), manifest);
+    for (const name of ['n01', 'n12']) {
+      await writeMachineFolder(optionsOf(name));
+      const [apart, together] = [dataFolder(join(dir, name)), dataFolder(nodeFolder(join(dir, 'net'), name))];
+      expect(readFileSync(apart.genesis)).toEqual(readFileSync(together.genesis));
+      expect(JSON.parse(readFileSync(apart.keys, 'utf8'))).toEqual(
+        JSON.parse(readFileSync(together.keys, 'utf8')),
+      );
+      expect(statSync(apart.keys).mode & 0o777).toBe(0o600);
+    }
+  });
+
+  it.each(['demo', 'turin-100'])('is of the chain that `testnet` makes of %s', async (preset) => {
+    const timeMs = 1_780_000_000_000;
+    const up = { preset, seed: '42', dir: join(dir, 'net'), portBase: undefined, fresh: true };
+    const { testnet, ports } = await openTestnet({
+      ...up,
+      ...{ prices: undefined, date: undefined, steps: undefined },
+    });
+    await ports.releaseAll();
+    // A testnet on one machine begins when it is made.
+    const genesis = buildGenesis({ ...testnet.manifest, timeMs });
+    await writeMachineFolder(optionsOf('0', { preset }));
+    expect(readFileSync(dataFolder(join(dir, '0')).genesis, 'utf8')).toBe(
+      genesisFileText(genesis, { development: false }),
+    );
+    const compose = composeFiles({ preset, seed: '42' }).get('compose.yaml')!;
+    const services = [...compose.matchAll(/^ {2}(n\d+):$/gm)].map(([, name]) => name);
+    const names = testnet.manifest.nodes.map(({ name }) => name);
+    expect(new Set(services)).toEqual(new Set(names));
+  });
+
+  it('lets light nodes begin at different miners', async () => {
+    const seeds = (node: string) => configAt(join(dir, node)).p2p.seeds.map((seed) => seed.split('/')[2]);
+    for (const node of ['n011', 'n012', 'n110']) {
+      await writeMachineFolder(optionsOf(node, { preset: 'turin-100', hosts: '{name}.lan' }));
+    }
+    expect(seeds('n011')).toEqual(['n001.lan', 'n002.lan', 'n003.lan']);
+    expect(seeds('n012')).toEqual(['n002.lan', 'n003.lan', 'n004.lan']);
+    expect(seeds('n110')).toEqual(['n010.lan', 'n001.lan', 'n002.lan']);
+  });
+
+  it('listens for peers everywhere and finds three others by name', async () => {
+    const first = await writeMachineFolder(optionsOf('n01'));
+    await writeMachineFolder(optionsOf('2'));
+    expect(configAt(join(dir, '2')).name).toBe('n03');
+    const { p2p, rpc, dev, lab } = configAt(join(dir, '2'));
+    expect(p2p).toMatchObject({ host: '0.0.0.0', port: 4001 });
+    expect(p2p.seeds.map((seed) => seed.split('/').slice(1, 5).join('/'))).toEqual(
+      ['n01', 'n02', 'n04'].map((name) => `dns4/${name}.lan/tcp/4001`),
+    );
+    expect(p2p.seeds[0]).toContain(first.peerId);
+    expect(p2p.seeds.map((seed) => parseAddress(seed)?.text)).toEqual(p2p.seeds);
+    expect(rpc).toMatchObject({ host: '127.0.0.1', insecureNonLoopback: false });
+    expect({ dev, lab }).toEqual({ dev: false, lab: null });
+  });
+
+  it('opens JSON-RPC to others only when told so', async () => {
+    await expect(writeMachineFolder(optionsOf('n01', { rpcHost: '0.0.0.0' }))).rejects.toMatchObject({
+      code: 'USAGE',
+    });
+    const opened = { rpcHost: '0.0.0.0', insecureRpc: true, allowedHosts: ['proxy.lan'] };
+    await writeMachineFolder(optionsOf('n01', opened));
+    expect(configAt(join(dir, 'n01')).rpc).toEqual({
+      ...{ host: '0.0.0.0', port: 8645, insecureNonLoopback: true },
+      allowedHosts: ['n01', 'n01.lan', 'proxy.lan'],
+    });
+  });
+
+  it('reads meters at a broker', async () => {
+    await writeMachineFolder(optionsOf('n01', { broker: 'mqtt://broker:1883' }));
+    expect(configAt(join(dir, 'n01')).metering?.broker).toBe('mqtt://broker:1883');
+  });
+
+  it('stands beside those of all others where the meters are simulated', async () => {
+    const options = optionsOf('n07', { broker: 'mqtt://broker:1883' });
+    await writeMachineFolder(options);
+    const all = { ...options, dataDir: join(dir, 'all') };
+    expect(await writeCommunityFolder(all)).toMatchObject({ nodes: 12, isNew: true });
+    expect(await writeCommunityFolder(all)).toMatchObject({ nodes: 12, isNew: false });
+    expect(readManifest(all.dataDir)?.nodes).toHaveLength(12);
+    for (const file of ['genesis', 'config', 'keys'] as const) {
+      const beside = dataFolder(nodeFolder(all.dataDir, 'n07'))[file];
+      expect(readFileSync(beside)).toEqual(readFileSync(dataFolder(options.dataDir)[file]));
+    }
+  });
+
+  it('is left as it is, completed, or refused', async () => {
+    const options = optionsOf('n02');
+    expect((await writeMachineFolder(options)).isNew).toBe(true);
+    const { config, keys } = dataFolder(options.dataDir);
+    const edited = readFileSync(config, 'utf8').replace('4001', '4002');
+    writeFileSync(config, edited);
+    expect((await writeMachineFolder(options)).isNew).toBe(false);
+    expect(readFileSync(config, 'utf8')).toBe(edited);
+    rmSync(keys);
+    await writeMachineFolder(options);
+    expect(statSync(keys).mode & 0o777).toBe(0o600);
+    for (const other of [{ timeMs: options.timeMs + 1 }, { seed: '43' }, { node: 'n03' }]) {
+      await expect(writeMachineFolder({ ...options, ...other })).rejects.toMatchObject({
+        code: 'DATA_FOLDER_IN_USE',
+      });
+    }
+  });
+
+  it('knows its nodes by name and position', async () => {
+    expect((await writeMachineFolder(optionsOf('11'))).node).toBe('n12');
+    for (const node of ['12', 'n13', '']) {
+      await expect(writeMachineFolder(optionsOf(node, { dataDir: join(dir, 'x') }))).rejects.toMatchObject({
+        code: 'NODE_UNKNOWN',
+      });
+    }
+  });
+
+  it.each([
+    ['n{nn}', 'n03'],
+    ['{name}.lan', 'n03.lan'],
+    ['wattmesh-miner-{i}.wattmesh-miner', 'wattmesh-miner-2.wattmesh-miner'],
+    ['10.0.0.{n}', '10.0.0.3'],
+    ['fd00::{n}', 'fd00::3'],
+  ])('reads the host %s', (template, host) => expect(hostOf(template, 'n03', 2)).toBe(host));
+
+  it.each(['', 'a b', '-x', 'a/b', '{x}'])('refuses the host %j', (template) => {
+    expect(() => hostOf(template, 'n03', 2)).toThrow('no name of a machine');
+  });
+});

@@ -1,0 +1,208 @@
+/** The data folder of one node of a testnet whose nodes run on machines apart: each makes its own, all the same chain. */
+import { existsSync, readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
+import { buildGenesis, chainNameOf, keySeedsOf } from '../../node/community/genesis.ts';
+import { createManifest, type Manifest, type ManifestNode } from '../../node/community/manifest.ts';
+import { dataFolder } from '../../node/config/data-folder.ts';
+import { NodeConfig } from '../../node/config/node-config.ts';
+import { writeFileAtomic } from '../../node/files/atomic-write.ts';
+import { identityFromSeed } from '../../node/p2p/identity.ts';
+import { WattmeshError } from '../../node/util/errors.ts';
+import {
+  configOf,
+  genesisFileText,
+  keysOf,
+  manifestPath,
+  type NodeFiles,
+  nodeFolder,
+  seedsOf,
+  writeManifest,
+  writeNodeFolder,
+} from './folders.ts';
+
+export interface MachineFolderOptions {
+  preset: string;
+  /** Text of a configuration file. */
+  config: string | null;
+  seed: string;
+  /** Genesis time, UTC ms: the same on every machine. */
+  timeMs: number;
+  /** Name or address of the node's machine: `{name}`, `{nn}`, `{n}` and `{i}` stand for n03, 03, 3 and 2. */
+  hosts: string;
+  p2pPort: number;
+  rpcPort: number;
+  /** Where JSON-RPC listens; beyond loopback it needs `insecureRpc`. */
+  rpcHost: string;
+  insecureRpc: boolean;
+  /** Further names that clients may use. */
+  allowedHosts: readonly string[];
+  /** URL of an MQTT broker that brings the readings; null: the household is simulated in the node. */
+  broker: string | null;
+  dataDir: string;
+}
+
+export interface MachineFolder {
+  dataDir: string;
+  node: string;
+  roles: readonly string[];
+  chainName: string;
+  peerId: string;
+  /** False: the folder held this node already and was left as it is. */
+  isNew: boolean;
+}
+
+function usage(message: string, remedy: string): WattmeshError {
+  return new WattmeshError({ code: 'USAGE', message, remedy });
+}
+
+/** The node of a name or position; throws NODE_UNKNOWN. */
+function requireNode({ nodes }: Manifest, given: string): ManifestNode {
+  const node = nodes.find(({ name }, i) => name === given || String(i) === given);
+  if (node !== undefined) return node;
+  throw new WattmeshError({
+    code: 'NODE_UNKNOWN',
+    message: `the community has no node "${given}"`,
+    remedy: `name one of ${nodes[0]!.name} to ${nodes.at(-1)!.name}, or its position from 0 to ${nodes.length - 1}`,
+  });
+}
+
+/** Fills in a template of host names; throws USAGE for a name that no machine can have. */
+export function hostOf(template: string, name: string, index: number): string {
+  const host = template
+    .replaceAll('{name}', name)
+    .replaceAll('{nn}', name.replace(/^n/, ''))
+    .replaceAll('{n}', String(index + 1))
+    .replaceAll('{i}', String(index));
+  if (isIP(host) !== 0 || /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/i.test(host)) return host;
+  throw usage(
+    `"${host}" is no name of a machine`,
+    "give for example --hosts 'n{nn}' or --hosts 'node-{i}.lan'",
+  );
+}
+
+/** Where a node on another machine is dialled. */
+export function dialAddress(host: string, port: number, peerId: string): string {
+  const kind = ['dns4', '', '', '', 'ip4', '', 'ip6'][isIP(host)];
+  return `/${kind}/${host}/tcp/${port}/p2p/${peerId}`;
+}
+
+/** Where the node dials its seeds: they are found by the names of their machines, the others through them. */
+function seedAddresses(manifest: Manifest, self: ManifestNode, options: MachineFolderOptions): string[] {
+  return seedsOf(manifest, self).map((node) => {
+    const { peerId } = identityFromSeed(keySeedsOf(manifest, node).peer);
+    const host = hostOf(options.hosts, node.name, manifest.nodes.indexOf(node));
+    return dialAddress(host, options.p2pPort, peerId);
+  });
+}
+
+function machineConfig(
+  options: MachineFolderOptions,
+  given: { manifest: Manifest; node: ManifestNode; seeds: readonly string[] },
+): NodeConfig {
+  const { manifest, node, seeds } = given;
+  const plain = configOf(manifest, node, seeds);
+  const host = hostOf(options.hosts, node.name, manifest.nodes.indexOf(node));
+  const names = [node.name, ...(isIP(host) === 0 ? [host.toLowerCase()] : []), ...options.allowedHosts];
+  return NodeConfig.parse({
+    ...plain,
+    p2p: { ...plain.p2p, host: isIP(host) === 6 ? '::' : '0.0.0.0', port: options.p2pPort },
+    rpc: {
+      host: options.rpcHost,
+      port: options.rpcPort,
+      insecureNonLoopback: options.insecureRpc,
+      allowedHosts: [...new Set(names)],
+    },
+    metering: options.broker === null ? null : { broker: options.broker },
+    // Nobody imposes faults on machines that others may reach, and there is no folder of the testnet to show.
+    dev: false,
+    lab: null,
+  });
+}
+
+/** Writes what is missing of a folder that holds this very node; throws DATA_FOLDER_IN_USE for any other. */
+function complete(root: string, files: NodeFiles): void {
+  const folder = dataFolder(root);
+  const keys = `${JSON.stringify(files.keys, null, 2)}\n`;
+  const isSame =
+    readFileSync(folder.genesis, 'utf8') === files.genesis &&
+    (!existsSync(folder.keys) || readFileSync(folder.keys, 'utf8') === keys);
+  if (!isSame) {
+    throw new WattmeshError({
+      code: 'DATA_FOLDER_IN_USE',
+      message: `${root} holds another node, or this one of another genesis`,
+      remedy: 'give preset, seed, genesis time and node of the first start, or choose an empty folder',
+      details: { path: root },
+    });
+  }
+  if (!existsSync(folder.config))
+    writeFileAtomic(folder.config, `${JSON.stringify(files.config, null, 2)}\n`);
+  if (!existsSync(folder.keys)) writeFileAtomic(folder.keys, keys, { mode: 0o600 });
+}
+
+function manifestOf({ preset, config, seed, timeMs }: MachineFolderOptions): Manifest {
+  return createManifest({ preset, config, seed, timeMs, portBase: 1 });
+}
+
+/** Throws USAGE for an address that opens JSON-RPC to others without saying so. */
+function checkRpc({ rpcHost, insecureRpc }: MachineFolderOptions): void {
+  if (insecureRpc || /^(127\.|localhost$|::1$)/.test(rpcHost)) return;
+  throw usage(
+    `--rpc-host ${rpcHost} opens JSON-RPC to other machines`,
+    'add --insecure-rpc if only machines that you trust reach it, or leave --rpc-host out',
+  );
+}
+
+/** Makes one folder, or completes one that holds this very node; says whether it is new. */
+function writeOne(
+  options: MachineFolderOptions,
+  given: { manifest: Manifest; node: ManifestNode; genesis: string; root: string },
+): boolean {
+  const { manifest, node, genesis, root } = given;
+  const seeds = seedAddresses(manifest, node, options);
+  const files: NodeFiles = {
+    genesis,
+    config: machineConfig(options, { manifest, node, seeds }),
+    keys: keysOf(manifest, node),
+  };
+  const isNew = !existsSync(dataFolder(root).genesis);
+  if (isNew) writeNodeFolder(root, files);
+  else complete(root, files);
+  return isNew;
+}
+
+/**
+ * Makes the data folder of one node. Everything in it follows from the options, its keys from the seed: whoever knows
+ * the seed holds every key, so this is for play only. A folder that holds this node already is left as it is. Throws
+ * USAGE, NODE_UNKNOWN, DATA_FOLDER_IN_USE and the codes of `presetOf`.
+ */
+export async function writeMachineFolder(
+  options: MachineFolderOptions & { node: string },
+): Promise<MachineFolder> {
+  checkRpc(options);
+  const { dataDir } = options;
+  const manifest = manifestOf(options);
+  const node = requireNode(manifest, options.node);
+  const genesis = genesisFileText(buildGenesis(manifest), { development: false });
+  const isNew = writeOne(options, { manifest, node, genesis, root: dataDir });
+  const { peerId } = identityFromSeed(keySeedsOf(manifest, node).peer);
+  return { dataDir, node: node.name, roles: node.roles, chainName: chainNameOf(manifest), peerId, isNew };
+}
+
+/**
+ * Makes the folders of all nodes below one, with their manifest: for what stands beside the nodes and knows their homes,
+ * such as simulated meters. The same promises as `writeMachineFolder`.
+ */
+export async function writeCommunityFolder(
+  options: MachineFolderOptions,
+): Promise<{ dataDir: string; chainName: string; nodes: number; isNew: boolean }> {
+  checkRpc(options);
+  const { dataDir } = options;
+  const manifest = manifestOf(options);
+  const genesis = genesisFileText(buildGenesis(manifest), { development: false });
+  const isNew = !existsSync(manifestPath(dataDir));
+  for (const node of manifest.nodes) {
+    writeOne(options, { manifest, node, genesis, root: nodeFolder(dataDir, node.name) });
+  }
+  writeManifest(dataDir, manifest);
+  return { dataDir, chainName: chainNameOf(manifest), nodes: manifest.nodes.length, isNew };
+}

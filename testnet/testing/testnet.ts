@@ -1,0 +1,43 @@
+/** For tests only: a testnet of real processes in a folder that goes with it. */
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect } from 'vitest';
+import { wattmesh } from './daemon.ts';
+
+export interface TestnetHome {
+  /** Where the testnet goes. */
+  readonly dir: string;
+  /** Ends what still runs of it. */
+  remove(): Promise<void>;
+}
+
+/** Commands of this process find no testnet but the one in here. */
+export function makeTestnetHome(): TestnetHome {
+  const home = mkdtempSync(join(tmpdir(), 'wattmesh-testnet-'));
+  const dir = join(home, 'net');
+  process.env.XDG_STATE_HOME = join(home, 'state');
+  process.env.XDG_DATA_HOME = join(home, 'data');
+  return {
+    dir,
+    async remove() {
+      if (existsSync(join(dir, 'manifest.json'))) await wattmesh('testnet', 'down', '--dir', dir);
+      rmSync(home, { recursive: true, force: true });
+    },
+  };
+}
+
+/** The answer of a command that must work, as JSON. */
+export async function ask<T>(...argv: string[]): Promise<T> {
+  const { code, out, err } = await wattmesh(...argv, '--json');
+  expect({ argv, code, err: code === 0 ? '' : err }).toEqual({ argv, code: 0, err: '' });
+  return JSON.parse(out) as T;
+}
+
+/** Processes that the testnet has started last, whether they run or not. */
+export function pidsOf(dir: string): number[] {
+  return readdirSync(join(dir, 'nodes')).flatMap((name) => {
+    const path = join(dir, 'nodes', name, 'process.json');
+    return existsSync(path) ? [(JSON.parse(readFileSync(path, 'utf8')) as { pid: number }).pid] : [];
+  });
+}
