@@ -89,7 +89,10 @@ function createSimulator({ dir, meters, mosquitto, port }: Place, perSecond: num
   const secretFile = join(dir, 'metering.secret');
   writeFileSync(secretFile, toHex(meteringSecret(readJsonFile(folder.keys, NodeKeys))), { mode: 0o600 });
   const options = {
-    ...{ preset: PRESET, meters: meters.length, speed, state: join(dir, 'meters') },
+    preset: PRESET,
+    meters: meters.length,
+    speed,
+    state: join(dir, 'meters'),
     interval: `${Math.round((1000 * speed * meters.length) / perSecond)}ms`,
     from: new Date(calendarNow(genesis, Date.now())).toISOString(),
     broker: mosquitto?.url ?? `mqtt://127.0.0.1:${port}`,
@@ -142,13 +145,17 @@ async function runOne(given: Arguments, { broker, signal, onKill }: Run): Promis
     await runKills({
       victims: {
         ...(mosquitto === null ? {} : { broker: { start: mosquitto.start, end: mosquitto.kill } }),
-        ...{ node, simulator },
+        node,
+        simulator,
       },
       async flow() {
         const before = await node.stored();
         await until('another reading', async () => (await node.stored()) > before);
       },
-      ...{ kills, signal, onKill, random: createRng(BigInt(given.seed)).next },
+      kills,
+      signal,
+      onKill,
+      random: createRng(BigInt(given.seed)).next,
     });
     const seconds = Math.round((performance.now() - startedMs) / 100) / 10;
     const made = Object.fromEntries(meters.map((meterId) => [meterId, lastSequence(dir, meterId)]));

@@ -3,8 +3,14 @@ import type { Summary } from '../testnet/checks/summary.ts';
 import { rowOf, tableOf } from './scaling.ts';
 
 const SUMMARY = {
-  ...{ ok: true, preset: 'turin-100', members: 30, steps: 2, meanBlockMs: 5000, propagationMs: 100 },
-  ...{ blocksMined: 50, staleRate: 0.02 },
+  ok: true,
+  preset: 'turin-100',
+  members: 30,
+  steps: 2,
+  meanBlockMs: 5000,
+  propagationMs: 100,
+  blocksMined: 50,
+  staleRate: 0.02,
   usage: {
     seconds: 300,
     roles: [
@@ -43,7 +49,11 @@ describe('a row of the scaling table', () => {
   it('is per node and simulated hour, which lasts 30 s in turin-100', () => {
     const row = rowOf(SUMMARY);
     expect(row.full).toEqual({
-      ...{ nodes: 10, cpuSecondsPerHour: 1, memoryMb: 130, receivedPerSecond: 1000, sentPerSecond: 2000 },
+      nodes: 10,
+      cpuSecondsPerHour: 1,
+      memoryMb: 130,
+      receivedPerSecond: 1000,
+      sentPerSecond: 2000,
     });
     expect(row.light).toMatchObject({ receivedPerSecond: 1000, sentPerSecond: 500, memoryMb: 20 });
     expect(row.homes).toMatchObject({ nodes: 30, receivedPerSecond: null });

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Battery, powerLimitWh } from '../household/battery.ts';
 import { createRng, type Rng } from '../util/rng.ts';
+import { HOUR_MS } from '../util/time.ts';
 import {
   type DispatchInterval,
   type DispatchOptions,
@@ -17,7 +18,6 @@ interface Case {
   options: DispatchOptions;
 }
 
-const HOUR_MS = 3_600_000;
 const efficiencies = fc.oneof(fc.constantFrom(1, 5000, 9000, 10_000), fc.integer({ min: 4000, max: 10_000 }));
 
 function cases(size: {

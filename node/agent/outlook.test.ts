@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { createTestGenesis } from '../market/testing/helpers.ts';
 import { calendarMs, deliveryStartMs } from '../market/windows.ts';
+import { HOUR_MS } from '../util/time.ts';
 import { createOutlook } from './outlook.ts';
 import { viewAt } from './testing/view.ts';
 
-const HOUR_MS = 3_600_000;
 const hourOf = (utcMs: number) => Math.floor(utcMs / HOUR_MS) % 24;
 /** Dear evenings, EUR/MWh, and warm afternoons. */
 const usual = {

@@ -10,6 +10,7 @@ import { calendarMs, stepAt } from '../market/windows.ts';
 import type { Genesis } from '../protocol/types.ts';
 import { centralEuropeanTime } from '../util/calendar.ts';
 import { getOrInsert } from '../util/maps.ts';
+import { HOUR_MS, QUARTER_MS } from '../util/time.ts';
 import type { MarketView } from './interface.ts';
 
 /** What is usual of an instant, UTC ms: neither is a forecast. */
@@ -35,8 +36,6 @@ export interface Outlook {
   cloudlessAt(place: Place): (step: number) => number;
 }
 
-const HOUR_MS = 3_600_000;
-const QUARTER_MS = 900_000;
 const DAY_HOURS = 24;
 /** More than the steps of a day that a plan looks at; a power of two. */
 const KEPT_STEPS = 512;

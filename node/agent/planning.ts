@@ -3,14 +3,13 @@
 import type { Battery } from '../household/battery.ts';
 import { stepAt } from '../market/windows.ts';
 import type { Genesis } from '../protocol/types.ts';
+import { DAY_MS } from '../util/time.ts';
 import type { Beliefs, StepForecast } from './beliefs.ts';
 import { FORECAST_CAUTION_MICRO_EUR_PER_KWH, greedyDispatch, planDispatch } from './dispatch.ts';
 import type { BatteryGuide, Decision, MarketView } from './interface.ts';
 
 export const DISPATCHERS = ['look-ahead', 'greedy'] as const;
 export type Dispatcher = (typeof DISPATCHERS)[number];
-
-const DAY_MS = 86_400_000;
 
 /** The plan of one step. */
 export interface StepPlan extends StepForecast {

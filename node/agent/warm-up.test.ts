@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { HOUR_MS } from '../util/time.ts';
 import type { ExpectedStep } from './forecast-errors.ts';
 import { rehearse } from './warm-up.ts';
 
-const HOUR_MS = 3_600_000;
 const NO_BATTERY = { capacityWh: 0, powerW: 0, efficiencyBps: 9000 };
 
 /** Goes through loads with a forecast that expects what it saw last; gives every lesson with what was known for it. */

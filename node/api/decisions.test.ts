@@ -10,14 +10,29 @@ beforeAll(async () => {
 });
 
 const stepDecision = (step: number): Decision => ({
-  ...{ step, loadWh: 620, pvWh: 20, storedBeforeWh: 100, storedAfterWh: 0, imbalanceWh: -500 },
-  ...{ side: 'ask', energyWh: 500, contractedWh: 200, limitMicroEurPerKwh: -3 },
-  ...{ battery: 'keeps', reason: 'surplus' },
+  step,
+  loadWh: 620,
+  pvWh: 20,
+  storedBeforeWh: 100,
+  storedAfterWh: 0,
+  imbalanceWh: -500,
+  side: 'ask',
+  energyWh: 500,
+  contractedWh: 200,
+  limitMicroEurPerKwh: -3,
+  battery: 'keeps',
+  reason: 'surplus',
 });
 
 const negotiationDecision = (step: number, account: number | null): NegotiationDecision => ({
-  ...{ atMs: 12.5, step, kind: 'propose', account, energyWh: null, priceMicroEurPerKwh: -7 },
-  ...{ reason: 'cheap', others: [{ account: 3, reason: 'dear' }] },
+  atMs: 12.5,
+  step,
+  kind: 'propose',
+  account,
+  energyWh: null,
+  priceMicroEurPerKwh: -7,
+  reason: 'cheap',
+  others: [{ account: 3, reason: 'dear' }],
 });
 
 function nodeOf(steps: readonly Decision[], negotiations: readonly NegotiationDecision[]) {
@@ -32,8 +47,14 @@ describe('prosumer_getDecisions', () => {
     expect(steps).toEqual([stepDecision(4)]);
     expect(negotiations).toEqual([
       {
-        ...{ atMs: 12, step: 4, kind: 'propose', partner: 'p-0002', energyWh: null, priceMicroEurPerKwh: -7 },
-        ...{ reason: 'cheap', others: [{ member: 'p-0003', reason: 'dear' }] },
+        atMs: 12,
+        step: 4,
+        kind: 'propose',
+        partner: 'p-0002',
+        energyWh: null,
+        priceMicroEurPerKwh: -7,
+        reason: 'cheap',
+        others: [{ member: 'p-0003', reason: 'dear' }],
       },
       expect.objectContaining({ partner: null }),
     ]);

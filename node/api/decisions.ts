@@ -13,15 +13,30 @@ function stepOf(decision: Decision): Decisions['steps'][number] {
   const { step, loadWh, pvWh, storedBeforeWh, storedAfterWh, imbalanceWh, side } = decision;
   const { energyWh, contractedWh, limitMicroEurPerKwh, battery, reason } = decision;
   return {
-    ...{ step, loadWh, pvWh, storedBeforeWh, storedAfterWh, imbalanceWh, side },
-    ...{ energyWh, contractedWh, limitMicroEurPerKwh, battery, reason },
+    step,
+    loadWh,
+    pvWh,
+    storedBeforeWh,
+    storedAfterWh,
+    imbalanceWh,
+    side,
+    energyWh,
+    contractedWh,
+    limitMicroEurPerKwh,
+    battery,
+    reason,
   };
 }
 
 function negotiationOf(decision: NegotiationDecision): Decisions['negotiations'][number] {
   const { atMs, step, kind, account, energyWh, priceMicroEurPerKwh, reason, others } = decision;
   return {
-    ...{ atMs: Math.floor(atMs), step, kind, energyWh, priceMicroEurPerKwh, reason },
+    atMs: Math.floor(atMs),
+    step,
+    kind,
+    energyWh,
+    priceMicroEurPerKwh,
+    reason,
     partner: account === null ? null : nameOf(account),
     others: others.map((other) => ({ member: nameOf(other.account), reason: other.reason })),
   };

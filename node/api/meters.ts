@@ -8,11 +8,10 @@ import type { TopicData } from '../rpc/schema/rpc.ts';
 import type { Metering } from '../services/member/metering.ts';
 import { toHex } from '../util/bytes.ts';
 import { nearestRankQuantile } from '../util/statistics.ts';
+import { HOUR_MS } from '../util/time.ts';
 import type { Queries } from './queries.ts';
 
 type MeterHandlers = Pick<RpcHandlers, 'meters_list' | 'meters_latest' | 'meters_readings'>;
-
-const HOUR_MS = 3_600_000;
 
 /** A reading as subscribers and callers see it. */
 export function meterEvent({ storedIndex: _, ...reading }: StoredReading): TopicData<'meter'> {

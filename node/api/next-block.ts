@@ -27,7 +27,10 @@ export function nextBlock(core: Core): BlockContext {
   const tip = chain.tip();
   const state = chain.execution(tip).state.fork();
   return createBlockContext({
-    ...{ genesis, genesisRoot, state, clockMs: core.clockMs() },
+    genesis,
+    genesisRoot,
+    state,
+    clockMs: core.clockMs(),
     height: tip.height + 1,
     author: 0,
   });

@@ -101,8 +101,10 @@ describe('wattmesh price cheapest', () => {
     [900_000, 'in the 6 h from 2025-08-15 09:00:00Z to 2025-08-15 15:00:00Z'],
   ])('says which span the steps of %i ms cover', async (stepMs, span) => {
     const points = Array.from({ length: 24 }, (_, i) => ({
-      ...{ step: i, calendarMs: Date.UTC(2025, 7, 15, 9) + i * stepMs },
-      ...{ priceMicroEurPerKwh: 100_000 + i, confidenceBps: 9000 },
+      step: i,
+      calendarMs: Date.UTC(2025, 7, 15, 9) + i * stepMs,
+      priceMicroEurPerKwh: 100_000 + i,
+      confidenceBps: 9000,
     }));
     const result = { member: null, issuedStep: 0, points, cheapest: points.slice(0, 1) };
     const { url } = await serve(() => ({ result }));

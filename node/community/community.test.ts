@@ -6,10 +6,10 @@ import { createPower } from '../household/power.ts';
 import { HEATING_TYPES } from '../protocol/households.ts';
 import { centralEuropeanTime } from '../util/calendar.ts';
 import { deriveSeed } from '../util/rng.ts';
+import { HOUR_MS } from '../util/time.ts';
 import { connectionSizeW, drawHomes, type Home } from './community.ts';
 import { requirePreset } from './configured.ts';
 
-const HOUR_MS = 3_600_000;
 const { community } = requirePreset('turin-100');
 
 const attributesOf = ({ residents, areaM2, heating, yearBuilt }: Home) => ({

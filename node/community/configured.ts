@@ -6,8 +6,7 @@ import type { Preset } from '../protocol/presets/interface.ts';
 import { findPreset, PRESETS } from '../protocol/presets/presets.ts';
 import { MAX_STEP_ENTRIES, type Params } from '../protocol/types.ts';
 import { WattmeshError } from '../util/errors.ts';
-
-const DAY_MS = 86_400_000;
+import { DAY_MS } from '../util/time.ts';
 
 /** The preset under a configuration file when none is named. */
 export const CONFIGURED_PRESET = 'polito-2025';

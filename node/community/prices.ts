@@ -6,11 +6,10 @@ import { type PriceReadOptions, pickReadOptions } from '../feeds/wholesale/optio
 import { priceSeries } from '../feeds/wholesale/series.ts';
 import { MAX_WHOLESALE_MICRO_EUR_PER_KWH } from '../market/observations.ts';
 import type { Preset } from '../protocol/presets/interface.ts';
-import { DAY_MS, firstInstantAt, offsetMsAt } from '../tables/time-zone.ts';
+import { firstInstantAt, offsetMsAt } from '../tables/time-zone.ts';
 import { WattmeshError } from '../util/errors.ts';
+import { COMMUNITY_TIME_ZONE, DAY_MS } from '../util/time.ts';
 import type { Manifest } from './manifest.ts';
-
-const TIME_ZONE = 'Europe/Rome';
 
 interface ReplayOptions extends PriceReadOptions {
   readonly file: string;
@@ -44,8 +43,8 @@ export async function loadPriceReplay(
   const file = resolve(given.file);
   const prices = await loadWholesaleFile(file, given);
   const series = priceSeries(prices);
-  const timeOfDayMs = (calendarStartMs + offsetMsAt(calendarStartMs, TIME_ZONE)) % DAY_MS;
-  const fromMs = firstInstantAt(localDayStartUtcMs(date, 'UTC') + timeOfDayMs, TIME_ZONE);
+  const timeOfDayMs = (calendarStartMs + offsetMsAt(calendarStartMs, COMMUNITY_TIME_ZONE)) % DAY_MS;
+  const fromMs = firstInstantAt(localDayStartUtcMs(date, 'UTC') + timeOfDayMs, COMMUNITY_TIME_ZONE);
   for (let step = 0; step < given.steps; step++) {
     const utcMs = fromMs + step * stepNominalMs;
     const mean = series.meanOver(utcMs, stepNominalMs);
@@ -59,7 +58,7 @@ export async function loadPriceReplay(
     }
     if (mean !== null) continue;
     const [first, last] = [prices[0]!, prices.at(-1)!].map(({ startUtcMs }) =>
-      localDateAt(startUtcMs, TIME_ZONE),
+      localDateAt(startUtcMs, COMMUNITY_TIME_ZONE),
     );
     throw new WattmeshError({
       code: 'PRICE_DATE_MISSING',

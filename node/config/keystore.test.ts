@@ -71,7 +71,9 @@ describe('a keystore', () => {
         checksum: { function: 'sha256', params: {}, message: SECRET },
         cipher: { function: 'aes-128-ctr', params: { iv }, message: SECRET },
       },
-      ...{ path: '', uuid: '1d85ae20-35c5-4611-98e8-aa14a633906f', version: 4 },
+      path: '',
+      uuid: '1d85ae20-35c5-4611-98e8-aa14a633906f',
+      version: 4,
     };
     expect(Keystore.safeParse(keystore).success).toBe(true);
     Object.assign(params, { [name]: value });

@@ -4,9 +4,9 @@ import type { Neighbourhood } from '../protocol/presets/neighbourhoods.ts';
 import { MAX_MEMBERS, MAX_MINERS, MAX_ZONES, type Policy } from '../protocol/types.ts';
 import { BPS_ONE } from '../protocol/units.ts';
 import { WattmeshError } from '../util/errors.ts';
+import { COMMUNITY_TIME_ZONE, HOUR_MS } from '../util/time.ts';
 import { FLOOR_HEX_ZEROS, MAX_TIERS, MICRO_DEG, MIN_MINERS, SEED_CONFIG_KEYS } from './seed-config-keys.ts';
 
-const HOUR_MS = 3_600_000;
 const MAX_UINT32 = 2 ** 32 - 1;
 const MAX_UINT16 = 65_535;
 const STEP_MINUTES = [5, 15, 60];
@@ -267,7 +267,7 @@ function readDate(source: Source): string {
 /** Midnight in Italy, UTC ms: UTC+2 in summer, else UTC+1; clocks never change at midnight there. */
 function romeMidnightMs(date: string): number {
   const winterMs = Date.parse(`${date}T00:00:00Z`) - HOUR_MS;
-  const format = { timeZone: 'Europe/Rome', hour: 'numeric', hourCycle: 'h23' } as const;
+  const format = { timeZone: COMMUNITY_TIME_ZONE, hour: 'numeric', hourCycle: 'h23' } as const;
   const isWinter = Number(new Intl.DateTimeFormat('en-GB', format).format(winterMs)) === 0;
   return isWinter ? winterMs : winterMs - HOUR_MS;
 }

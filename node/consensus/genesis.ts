@@ -31,10 +31,9 @@ import {
 } from '../protocol/types.ts';
 import { toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
+import { DAY_MS } from '../util/time.ts';
 import { NO_CONFLICTS } from './conflicts.ts';
 import { FLOOR_TARGET, isBelowTarget } from './target.ts';
-
-const DAY_MS = 86_400_000;
 
 /** Miners below which a community is refused outside development. */
 export const MIN_MINERS = 10;

@@ -1,4 +1,5 @@
 /** Numbers for people: kWh, EUR and ct/kWh from the integers of the RPC, in English notation. */
+import { COMMUNITY_TIME_ZONE } from '../util/time.ts';
 
 const WH_PER_KWH = 1000;
 const MICRO_EUR_PER_CENT = 10_000;
@@ -78,7 +79,7 @@ export function temperature(centiC: number | null): string {
 }
 
 /** Time zone of the community's calendar. */
-export const TIME_ZONE = 'Europe/Rome';
+export const TIME_ZONE = COMMUNITY_TIME_ZONE;
 const CALENDAR = new Intl.DateTimeFormat('en-GB', {
   timeZone: TIME_ZONE,
   weekday: 'short',

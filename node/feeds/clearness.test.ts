@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { mean } from '../util/statistics.ts';
+import { HOUR_MS } from '../util/time.ts';
 import { createClearness } from './clearness.ts';
-
-const HOUR_MS = 3_600_000;
 
 function correlation(a: number[], b: number[]): number {
   const [ma, mb] = [mean(a), mean(b)];

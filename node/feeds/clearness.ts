@@ -1,6 +1,5 @@
+import { HOUR_MS } from '../util/time.ts';
 import { createAr1 } from './noise.ts';
-
-const HOUR_MS = 3_600_000;
 
 /** How much of the clear sky's power arrives, the same for a whole community, integer Bps (10 000 = clear sky). */
 export interface Clearness {

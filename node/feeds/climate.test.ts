@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { mean } from '../util/statistics.ts';
+import { HOUR_MS } from '../util/time.ts';
 import { createClimate, temperatureAt, usualTemperatureAt } from './climate.ts';
 
-const HOUR_MS = 3_600_000;
 const year = Array.from({ length: 8760 }, (_, h) => Date.UTC(2023, 0, 1) + h * HOUR_MS);
 
 describe('climate of Turin', () => {

@@ -1,7 +1,5 @@
+import { DAY_MS, HOUR_MS } from '../util/time.ts';
 import { createAr1 } from './noise.ts';
-
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 
 /**
  * Mean daily minimum and maximum of Turin (Caselle airport) per month, whole degrees, normals 1981-2010 as published by

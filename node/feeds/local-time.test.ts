@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { HOUR_MS } from '../util/time.ts';
 import { localDateAt, localDayStartUtcMs, localTimeAt, nextDate } from './local-time.ts';
 
 const ROME = 'Europe/Rome';
-const HOUR_MS = 3_600_000;
 
 const hoursOf = (date: string, zone = ROME): number =>
   (localDayStartUtcMs(nextDate(date), zone) - localDayStartUtcMs(date, zone)) / HOUR_MS;

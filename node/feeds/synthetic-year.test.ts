@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { mean } from '../util/statistics.ts';
+import { HOUR_MS } from '../util/time.ts';
 import { localTimeAt } from './local-time.ts';
 import { createSyntheticYear, MEAN_EUR_PER_MWH, RESIDUAL } from './synthetic-year.ts';
 import { loadWholesaleFile } from './wholesale/load.ts';
 import { priceSeries } from './wholesale/series.ts';
 
 const PUN_FILE = new URL('../../../shared/data/pun-hourly-2021-2025.csv.gz', import.meta.url);
-const HOUR_MS = 3_600_000;
 const FIT_START = Date.UTC(2022, 11, 31, 23);
 const FIT_END = Date.UTC(2025, 3, 30, 22);
 

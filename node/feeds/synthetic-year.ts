@@ -1,3 +1,4 @@
+import { DAY_MS, HOUR_MS } from '../util/time.ts';
 import { localTimeAt } from './local-time.ts';
 import { createAr1 } from './noise.ts';
 
@@ -141,8 +142,6 @@ export const RESIDUAL = {
 } as const;
 
 const TIME_ZONE = 'Europe/Rome';
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 
 /** The mean price of an instant's month, kind of day and local hour, EUR/MWh: what is typical, not what will be. */
 export function typicalPriceAt(utcMs: number): number {

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { HOUR_MS } from '../util/time.ts';
 import { createLoadForecaster } from './load-forecaster.ts';
 
-const HOUR_MS = 3_600_000;
 const START_MS = Date.UTC(2025, 5, 2);
 const HOME = { residents: 3, areaM2: 100, heating: 'natural_gas', yearBuilt: 1990 } as const;
 const create = (stepMs = HOUR_MS) => createLoadForecaster({ attributes: HOME, stepMs, mostW: 3000 });

@@ -1,9 +1,8 @@
 /** What one home will use, learnt from its own meter step by step. */
 import { centralEuropeanTime } from '../util/calendar.ts';
 import { assert } from '../util/errors.ts';
+import { HOUR_MS } from '../util/time.ts';
 import { expectedLoadW, type HomeAttributes } from './load-profile.ts';
-
-const HOUR_MS = 3_600_000;
 
 /**
  * Hours after which a memory has lost two thirds, and how many hours of what is typical it begins with. Chosen on 36

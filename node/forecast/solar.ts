@@ -1,4 +1,5 @@
 import { utcTime } from '../util/calendar.ts';
+import { HOUR_MS } from '../util/time.ts';
 
 /** Where a roof stands; north and east are positive. */
 export interface Place {
@@ -36,7 +37,6 @@ const POWER_PER_KELVIN = -0.004;
 /** (NOCT - 20 C) / 800 W/m2 with NOCT = 45 C (Ross 1980). */
 const CELL_KELVIN_PER_W_M2 = 25 / 800;
 const INTEGRATION_STEP_MS = 300_000;
-const HOUR_MS = 3_600_000;
 
 /** What the sun is to every place at an instant: whoever asks for many roofs finds it once. */
 export interface SunInstant {

@@ -1,8 +1,7 @@
 /** Who may be a peer, as the configuration says. */
 import type { NodeConfig } from '../config/node-config.ts';
 import type { NetworkOptions } from '../p2p/interface.ts';
-
-const MS_PER_MINUTE = 60_000;
+import { MINUTE_MS } from '../util/time.ts';
 
 /** What is left out keeps the network's defaults. */
 export function admissionOf({ p2p }: NodeConfig): Pick<NetworkOptions, 'admits' | 'banMs'> {
@@ -10,6 +9,6 @@ export function admissionOf({ p2p }: NodeConfig): Pick<NetworkOptions, 'admits' 
   const allowed = new Set(allowedPeers);
   return {
     ...(allowedPeers === undefined ? {} : { admits: (peerId) => allowed.has(peerId) }),
-    ...(banMinutes === undefined ? {} : { banMs: banMinutes * MS_PER_MINUTE }),
+    ...(banMinutes === undefined ? {} : { banMs: banMinutes * MINUTE_MS }),
   };
 }

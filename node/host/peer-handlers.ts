@@ -51,7 +51,9 @@ export function createPeerSide(parts: SideParts): PeerSide {
 function fullSide({ chain, log, runtime }: SideParts): PeerSide {
   const { core, store } = chain;
   const desk: FollowDesk = createFollowDesk({
-    ...{ core, store, log },
+    core,
+    store,
+    log,
     submit: (transaction) => runtime().submit(transaction),
   });
   const limits = { maxRequestBytes: MAX_REQUEST_BYTES, maxResponseBytes: MAX_RESPONSE_BYTES };

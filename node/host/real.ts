@@ -200,7 +200,11 @@ function openFeeds({ config, folder, log, stack }: Assembly, { document }: OpenC
   const looking = new AbortController();
   stack.push({ name: 'feeds', stop: () => looking.abort() });
   return openObservations({
-    ...{ config, genesis: document.genesis, cacheDir: folder.weather, log, signal: looking.signal },
+    config,
+    genesis: document.genesis,
+    cacheDir: folder.weather,
+    log,
+    signal: looking.signal,
     nowMs: Date.now,
   });
 }
@@ -213,7 +217,11 @@ async function openMetering(
   const { genesis } = given.chain.document;
   const { stepNominalMs, stepMs } = genesis.params;
   const metering = await startMetering({
-    ...{ config, keys, log, version: VERSION, verifier: given.verifier },
+    config,
+    keys,
+    log,
+    version: VERSION,
+    verifier: given.verifier,
     dataDir: folder.root,
     readingsDir: folder.readings,
     meterKey: given.meter?.publicKey ?? null,

@@ -1,6 +1,7 @@
 /** Battery physics, shared by the simulated homes and by the agents that plan for them. */
 import { BPS_ONE } from '../protocol/units.ts';
 import { assert } from '../util/errors.ts';
+import { HOUR_MS } from '../util/time.ts';
 
 /** What a battery can do and what its use costs. */
 export interface Battery {
@@ -45,11 +46,10 @@ export interface BatteryBounds {
 }
 
 export const DEFAULT_EFFICIENCY_BPS = 9000;
-const MS_PER_HOUR = 3_600_000;
 
 /** Greatest energy through the terminals in an interval, rounded down: below 1 Wh in very short intervals it is 0. */
 export function powerLimitWh(powerW: number, durationMs: number): number {
-  return Math.floor((powerW * durationMs) / MS_PER_HOUR);
+  return Math.floor((powerW * durationMs) / HOUR_MS);
 }
 
 /** Energy lost when `takenWh` >= 0 are taken at the terminals, rounded down. */

@@ -6,12 +6,12 @@ import { expectedLoadW, type HomeAttributes } from '../forecast/load-profile.ts'
 import { clearSkyPvW } from '../forecast/solar.ts';
 import type { HeatingType } from '../protocol/households.ts';
 import { centralEuropeanTime } from '../util/calendar.ts';
+import { HOUR_MS } from '../util/time.ts';
 import { greedyBattery } from './battery.ts';
 import { correlation, sum } from './home/testing/statistics.ts';
 import { createHousehold, type Delivery, type Household } from './household.ts';
 import type { HouseholdOptions, HouseholdWorld } from './power.ts';
 
-const HOUR_MS = 3_600_000;
 const TURIN = { latitudeMicroDeg: 45_073_900, longitudeMicroDeg: 7_676_900 };
 /** 09:00 in Turin on Ferragosto 2024. */
 const AUGUST_0900 = Date.UTC(2024, 7, 15, 7);

@@ -1,4 +1,5 @@
 import { WattmeshError } from '../util/errors.ts';
+import { HOUR_MS } from '../util/time.ts';
 import { DEFAULT_EFFICIENCY_BPS } from './battery.ts';
 import type { HouseholdAttributes } from './home/attributes.ts';
 import { createPower, type HouseholdOptions, type HouseholdWorld, integratePower } from './power.ts';
@@ -52,7 +53,6 @@ export interface Household {
   restore(snapshot: HouseholdSnapshot): void;
 }
 
-const HOUR_MS = 3_600_000;
 const MAX_GAP_INTERVALS = 100_000;
 
 function invalid(

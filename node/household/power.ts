@@ -1,4 +1,5 @@
 import { createRng, deriveSeed } from '../util/rng.ts';
+import { HOUR_MS, MINUTE_MS } from '../util/time.ts';
 import type { BatteryInterval, BatteryResult } from './battery.ts';
 import { LONGEST_CYCLE_HOURS } from './home/appliances.ts';
 import type { HouseholdAttributes, LoadMoment } from './home/attributes.ts';
@@ -58,8 +59,6 @@ export interface HouseholdOptions<Attributes> {
   readonly seed: bigint;
 }
 
-const HOUR_MS = 3_600_000;
-const MINUTE_MS = 60_000;
 const BPS_ONE = 10_000;
 
 /** Load is constant within a slot, PV within a tick; both lie fixed in time. */

@@ -4,6 +4,7 @@ import { createClimate } from '../feeds/climate.ts';
 import { expectedLoadW, type HomeAttributes } from '../forecast/load-profile.ts';
 import { centralEuropeanTime } from '../util/calendar.ts';
 import { mean } from '../util/statistics.ts';
+import { HOUR_MS } from '../util/time.ts';
 import {
   correlation,
   dayShape,
@@ -20,7 +21,6 @@ const fileOf = (name: string): string => new URL(name, DATA).pathname;
 const HAMLET_FILE = fileOf('households-16-15min.csv.gz');
 const CITYLEARN_FILE = fileOf('households-17-hourly-year.csv.gz');
 const AUSGRID_FILE = fileOf('household-ausgrid-12-30min.csv.gz');
-const HOUR_MS = 3_600_000;
 const DAY_HOURS = 24;
 
 /** Sixteen European homes over 45 days of late winter, by the quarter hour (HAMLET, TU Munich, MIT licence). */

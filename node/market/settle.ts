@@ -4,6 +4,7 @@ import { TRADE_KINDS } from '../protocol/receipts.ts';
 import type { Account } from '../protocol/state.ts';
 import { USAGE_SLOTS } from '../protocol/types.ts';
 import { valueNanoEur } from '../protocol/units.ts';
+import { DAY_MS, HOUR_MS } from '../util/time.ts';
 import { audit } from './audit.ts';
 import { addTrade, type BlockContext } from './context.ts';
 import { checkFeeder } from './feeder.ts';
@@ -13,8 +14,6 @@ import { predictPrices, type SettledHousehold } from './prediction/predict.ts';
 import { type AggregatorPrices, penalisedPrice, stepPrices } from './tariff.ts';
 import { calendarMs, connectionLimitWh, stepsPerDay, trueUpEndMs } from './windows.ts';
 
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 const WEEKS = 4;
 
 interface Metered {

@@ -2,14 +2,13 @@
 import type { Genesis, Policy, Tariff } from '../protocol/types.ts';
 import { BPS_ONE, scalePriceUp } from '../protocol/units.ts';
 import { centralEuropeanTime } from '../util/calendar.ts';
+import { MINUTE_MS } from '../util/time.ts';
 import { calendarMs } from './windows.ts';
 
 export interface AggregatorPrices {
   readonly buyMicroEurPerKwh: number;
   readonly sellMicroEurPerKwh: number;
 }
-
-const MINUTE_MS = 60_000;
 
 /** What the aggregator asks and pays per kWh around a reference price, before any penalty. */
 export function aggregatorPrices(referenceMicroEurPerKwh: number, feeBps: number): AggregatorPrices {

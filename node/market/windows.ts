@@ -1,7 +1,6 @@
 /** When a step takes orders, delivers, takes readings and settles, on the market clock (DESIGN: a market step). */
 import type { Genesis } from '../protocol/types.ts';
-
-const DAY_MS = 86_400_000;
+import { DAY_MS } from '../util/time.ts';
 
 /** Steps of a day of the calendar. */
 export function stepsPerDay({ params }: Genesis): number {

@@ -1,6 +1,7 @@
 /** Decides whether a column writes the day or the month first. */
+
+import { DAY_MS } from '../util/time.ts';
 import { type Row, TableError, textAt } from './table.ts';
-import { DAY_MS } from './time-zone.ts';
 import { DATE_ORDERS, type DateOrder, type DateReadings } from './timestamps.ts';
 
 interface DateColumn {

@@ -1,5 +1,5 @@
 /** Infers period lengths from start times alone, telling a change of resolution from missing rows. */
-import { HOUR_MS, QUARTER_MS } from './time-zone.ts';
+import { HOUR_MS, QUARTER_MS } from '../util/time.ts';
 
 /** A resolution holds for whole days, the shortest of which has 23 hours. */
 const MIN_RUN_HOURS = 23;

@@ -1,9 +1,6 @@
 /** Converts wall-clock times to instants. A wall-clock time is held as the milliseconds it would be in UTC. */
 import { tzOffset } from '@date-fns/tz';
-
-export const QUARTER_MS = 900_000;
-export const HOUR_MS = 3_600_000;
-export const DAY_MS = 24 * HOUR_MS;
+import { DAY_MS } from '../util/time.ts';
 
 /** Whether a name is an IANA zone or a fixed offset such as `+01:00`. */
 export function isTimeZone(name: string): boolean {

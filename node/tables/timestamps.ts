@@ -1,6 +1,7 @@
 /** Parses a cell as a date, a time of day, both, or a range of them. */
+
+import { DAY_MS, HOUR_MS } from '../util/time.ts';
 import { type Cell, wordsOf } from './table.ts';
-import { DAY_MS, HOUR_MS } from './time-zone.ts';
 
 export const DATE_ORDERS = ['dmy', 'mdy', 'ymd'] as const;
 export type DateOrder = (typeof DATE_ORDERS)[number];

@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import { Parser } from 'saxen';
 import { decodeText } from '../files/read-file.ts';
+import { DAY_MS } from '../util/time.ts';
 import { hasDatedRows } from './layout.ts';
 import {
   type Cell,
@@ -14,7 +15,6 @@ import {
   rowOf,
   TableError,
 } from './table.ts';
-import { DAY_MS } from './time-zone.ts';
 import { damagedArchive, type Zip } from './zip.ts';
 
 export const WORKBOOK_PART = 'xl/workbook.xml';

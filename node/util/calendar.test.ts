@@ -1,8 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { centralEuropeanTime, daysFromCivil, utcTime } from './calendar.ts';
-
-const DAY_MS = 86_400_000;
+import { DAY_MS } from './time.ts';
 
 describe('calendar', () => {
   it('agrees with the platform on every field of UTC', () => {

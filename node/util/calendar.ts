@@ -1,7 +1,5 @@
 /** Civil time from UTC milliseconds by arithmetic alone, so that pure code and both hosts agree on it. */
-
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
+import { DAY_MS, HOUR_MS } from './time.ts';
 
 /** A moment as people write it. */
 export interface CivilTime {

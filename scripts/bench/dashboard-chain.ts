@@ -57,10 +57,14 @@ function communityOf({ members, blocks, steps }: ChainSize): SimCommunity {
     timeMs: Date.now() - blocks * SPACING_MS,
     params: {
       ...genesis.params,
-      ...{ stepMs, orderWindowMs: stepMs, readingWindowMs: stepMs, firstStepDelayMs: stepMs },
+      stepMs,
+      orderWindowMs: stepMs,
+      readingWindowMs: stepMs,
+      firstStepDelayMs: stepMs,
       trueUpMs: 4 * stepMs,
       // The book of a step has room for so many of a thousand members.
-      ...{ orderQuota: 2, contractQuota: 4 },
+      orderQuota: 2,
+      contractQuota: 4,
     },
     members: genesis.members.map((member, i) => {
       const neighbourhood = i % NEIGHBOURHOODS.length;
@@ -143,10 +147,17 @@ async function writeBlocks(root: string, community: SimCommunity, blocks: number
     waiting = waiting.filter((transaction) => !done.has(transaction));
     const { transactionsRoot, receiptsRoot, stateRoot, minersRoot, receipts } = built.execution;
     const body = {
-      ...{ version: PROTOCOL_VERSION, height, parent: parent.id, author, conflicts: NO_CONFLICTS },
+      version: PROTOCOL_VERSION,
+      height,
+      parent: parent.id,
+      author,
+      conflicts: NO_CONFLICTS,
       timestampMs: parent.timestampMs + SPACING_MS,
       target: targetAfter(parent, SPACING_MS),
-      ...{ transactionsRoot, receiptsRoot, stateRoot, minersRoot },
+      transactionsRoot,
+      receiptsRoot,
+      stateRoot,
+      minersRoot,
     };
     const header = { body, nonce: nonceOf(searcher, body) };
     const signature = community.members[author]!.account.sign(headerMessage(rules.genesisRoot, header));
@@ -158,7 +169,12 @@ async function writeBlocks(root: string, community: SimCommunity, blocks: number
     if (batch.length < BATCH && height < blocks) continue;
     const settled = height >= kept ? kept : 0;
     await store.persist({
-      ...{ batch: height, blocks: batch, snapshots, dropSnapshots: [], authored: null, forgetAuthored: [] },
+      batch: height,
+      blocks: batch,
+      snapshots,
+      dropSnapshots: [],
+      authored: null,
+      forgetAuthored: [],
       commit: { tipId: parent.id, tipHeight: height, finalHeight: settled, snapshotHeight: settled },
     });
     batch = [];
@@ -172,13 +188,23 @@ function filesOf(document: GenesisDocument) {
   return {
     genesis: genesisToJson(document),
     config: NodeConfig.parse({
-      ...{ name: 'long-chain', roles: ['miner', 'prosumer'], member: 0 },
-      ...{ p2p: { port: 0, seeds: [] }, rpc: { port: 0 }, mining: { enabled: true } },
-      ...{ feeds: {}, metering: { port: 0 }, log: {}, dev: true },
+      name: 'long-chain',
+      roles: ['miner', 'prosumer'],
+      member: 0,
+      p2p: { port: 0, seeds: [] },
+      rpc: { port: 0 },
+      mining: { enabled: true },
+      feeds: {},
+      metering: { port: 0 },
+      log: {},
+      dev: true,
     }),
     keys: {
-      ...{ peer: '6'.padStart(64, '0'), account: seedOf('account 0'), meter: seedOf('meter 0') },
-      ...{ oracle: null, regulator: null },
+      peer: '6'.padStart(64, '0'),
+      account: seedOf('account 0'),
+      meter: seedOf('meter 0'),
+      oracle: null,
+      regulator: null,
     },
   };
 }

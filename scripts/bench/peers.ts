@@ -64,7 +64,13 @@ export async function startPeers(long: LongChain, dir: string): Promise<Peers> {
   const networks: Network[] = [];
   const unused = () => {};
   const runtime = createRuntime({
-    ...{ core, store, miner: null, log: SILENT, onNotice: unused, onRepaired: unused, onFatal: unused },
+    core,
+    store,
+    miner: null,
+    log: SILENT,
+    onNotice: unused,
+    onRepaired: unused,
+    onFatal: unused,
     // The core has no peers of its own: it answers and asks nobody.
     network: {} as Network,
   });

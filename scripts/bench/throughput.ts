@@ -45,7 +45,9 @@ function createCommunity(): Community {
     return signer;
   };
   const { document, members } = createSimCommunity({
-    ...{ seed: 9n, members: MEMBERS, miners: PROCESSES },
+    seed: 9n,
+    members: MEMBERS,
+    miners: PROCESSES,
     signerFromSeed: keep,
   });
   const limits = { orderQuota: ORDER_QUOTA, contractQuota: 0, maxBlockTransactions: MAX_TRANSACTIONS };
@@ -70,8 +72,14 @@ async function startMiner(
 ): Promise<MinerNode> {
   const { community, genesis, member, seeds } = given;
   const config = NodeConfig.parse({
-    ...{ name: `m${member}`, roles: ['miner'], member },
-    ...{ p2p: { port: 0, seeds }, rpc: { port: 0 }, mining: {}, feeds: {}, log: { level: 'warn' } },
+    name: `m${member}`,
+    roles: ['miner'],
+    member,
+    p2p: { port: 0, seeds },
+    rpc: { port: 0 },
+    mining: {},
+    feeds: {},
+    log: { level: 'warn' },
   });
   const account = toHex(community.seeds.get(toHex(community.accounts[member]!.publicKey))!);
   const peer = toHex(crypto.getRandomValues(new Uint8Array(32)));

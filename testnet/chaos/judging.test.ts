@@ -112,8 +112,12 @@ describe('figures', () => {
 
   const none = { expired: 0, pending: 0, silent: 0 };
   const outside = (wasIncluded: boolean, i: number) => ({
-    ...{ id: `t${i}`, kind: 'order', account: 'p-0001', wasIncluded },
-    ...{ nodes: [], heights: [] },
+    id: `t${i}`,
+    kind: 'order',
+    account: 'p-0001',
+    wasIncluded,
+    nodes: [],
+    heights: [],
   });
 
   it('fail a report by a violation or a missed bar alone', () => {

@@ -179,7 +179,12 @@ function createContext(scenario: Scenario, run: Run, watching: Watching): ChaosC
     quick: options.quick,
     figures,
     actions: createActions({
-      ...{ testnet, start, figures, seed: options.seed, log, onDeath },
+      testnet,
+      start,
+      figures,
+      seed: options.seed,
+      log,
+      onDeath,
       onDamage: watching.ledger.onDamage,
     }),
     addresses,

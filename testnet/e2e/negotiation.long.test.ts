@@ -33,7 +33,11 @@ function plan(): { genesis: string; manifest: Manifest } {
   const manifest = createManifest({ preset: 'demo', seed: '11', timeMs: Date.now() + 3000, portBase: 1 });
   const full = buildGenesis(manifest);
   const members = full.members.slice(0, NODES).map((member, index) => ({
-    ...{ ...member, neighbourhood: 0, batteryWh: 0, residents: 4, areaM2: 150 },
+    ...member,
+    neighbourhood: 0,
+    batteryWh: 0,
+    residents: 4,
+    areaM2: 150,
     pvWp: ROOFS_WP[index]!,
   }));
   // Quarters of an hour: the sun stands high for as long as the test lasts.
@@ -52,9 +56,15 @@ async function start(index: number, given: ReturnType<typeof plan>): Promise<Dae
   const keys = keySeedsOf(manifest, node);
   const isMiner = index < 2;
   const config = NodeConfig.parse({
-    ...{ name: `n${index}`, roles: isMiner ? ['miner', 'prosumer'] : ['prosumer'], member: index },
-    ...{ p2p: { port: 0, seeds: daemons.slice(0, 1).map(({ address }) => address) }, rpc: { port: 0 } },
-    ...{ mining: { hashPower: 0.2 }, feeds: { seed: '5' }, log: {}, dev: true },
+    name: `n${index}`,
+    roles: isMiner ? ['miner', 'prosumer'] : ['prosumer'],
+    member: index,
+    p2p: { port: 0, seeds: daemons.slice(0, 1).map(({ address }) => address) },
+    rpc: { port: 0 },
+    mining: { hashPower: 0.2 },
+    feeds: { seed: '5' },
+    log: {},
+    dev: true,
     household: {
       seed: String(100 + index),
       sizing: 'point',

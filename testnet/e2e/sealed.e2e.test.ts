@@ -23,8 +23,11 @@ async function prepare(): Promise<void> {
   const { genesis } = genesisFromJson(readFileSync(folder.genesis, 'utf8'));
   const windows = { stepMs: 20_000, orderWindowMs: 60_000, revealWindowMs: 20_000, readingWindowMs: 20_000 };
   const params = {
-    ...{ ...genesis.params, ...windows, firstStepDelayMs: 60_000 },
-    ...{ sealedOrders: true, depositNanoEur: 1_000_000n },
+    ...genesis.params,
+    ...windows,
+    firstStepDelayMs: 60_000,
+    sealedOrders: true,
+    depositNanoEur: 1_000_000n,
   };
   const sealed = { ...genesis, timeMs: Date.now(), params };
   writeFileSync(folder.genesis, genesisFileText(sealed, { development: true }));

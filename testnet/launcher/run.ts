@@ -381,7 +381,8 @@ export async function runTestnet(options: RunOptions, output: RunOutput): Promis
     const nodes = await bringUp(opened, startOptions);
     output.line(dashboardLine(nodes));
     const addresses = nodes.map(({ name, rpc, roles }) => ({
-      ...{ name, url: rpc },
+      name,
+      url: rpc,
       isLight: roles.includes('light'),
     }));
     const counters = await readCounters(testnet, addresses);

@@ -27,9 +27,19 @@ type Options = MachineFolderOptions & { node: string };
 
 function optionsOf(node: string, more: Partial<Options> = {}): Options {
   return {
-    ...{ preset: 'demo', config: null, seed: '42', timeMs: 1_780_000_000_000, node, hosts: 'n{nn}.lan' },
-    ...{ p2pPort: 4001, rpcPort: 8645, rpcHost: '127.0.0.1', insecureRpc: false, allowedHosts: [] },
-    ...{ broker: null, dataDir: join(dir, node) },
+    preset: 'demo',
+    config: null,
+    seed: '42',
+    timeMs: 1_780_000_000_000,
+    node,
+    hosts: 'n{nn}.lan',
+    p2pPort: 4001,
+    rpcPort: 8645,
+    rpcHost: '127.0.0.1',
+    insecureRpc: false,
+    allowedHosts: [],
+    broker: null,
+    dataDir: join(dir, node),
     ...more,
   };
 }
@@ -66,7 +76,9 @@ describe('the data folder of a machine', () => {
     const up = { preset, seed: '42', dir: join(dir, 'net'), portBase: undefined, fresh: true };
     const { testnet, ports } = await openTestnet({
       ...up,
-      ...{ prices: undefined, date: undefined, steps: undefined },
+      prices: undefined,
+      date: undefined,
+      steps: undefined,
     });
     await ports.releaseAll();
     // A testnet on one machine begins when it is made.
@@ -113,7 +125,9 @@ describe('the data folder of a machine', () => {
     const opened = { rpcHost: '0.0.0.0', insecureRpc: true, allowedHosts: ['proxy.lan'] };
     await writeMachineFolder(optionsOf('n01', opened));
     expect(configAt(join(dir, 'n01')).rpc).toEqual({
-      ...{ host: '0.0.0.0', port: 8645, insecureNonLoopback: true },
+      host: '0.0.0.0',
+      port: 8645,
+      insecureNonLoopback: true,
       allowedHosts: ['n01', 'n01.lan', 'proxy.lan'],
     });
   });

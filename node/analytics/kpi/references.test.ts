@@ -10,9 +10,18 @@ const genesis = createTestGenesis({ members: 3, miners: 1 });
 
 function trade(fields: Partial<Trade>): Trade {
   return {
-    ...{ step: 0, sequence: 0, marketTimeMs: 0, kind: TRADE_KINDS.indexOf('AUCTION') },
-    ...{ seller: 0, buyer: 1, energyWh: 400, priceMicroEurPerKwh: 200 },
-    ...{ feeNanoEur: 0n, penaltyNanoEur: 0n, sellerBonusNanoEur: 3n, buyerBonusNanoEur: 2n },
+    step: 0,
+    sequence: 0,
+    marketTimeMs: 0,
+    kind: TRADE_KINDS.indexOf('AUCTION'),
+    seller: 0,
+    buyer: 1,
+    energyWh: 400,
+    priceMicroEurPerKwh: 200,
+    feeNanoEur: 0n,
+    penaltyNanoEur: 0n,
+    sellerBonusNanoEur: 3n,
+    buyerBonusNanoEur: 2n,
     ...fields,
   };
 }
@@ -30,8 +39,10 @@ const settled: SettledStep = {
   trades: [
     trade({}),
     trade({
-      ...{ kind: TRADE_KINDS.indexOf('GRID_BUY'), seller: AGGREGATOR },
-      ...{ sellerBonusNanoEur: 0n, buyerBonusNanoEur: 0n },
+      kind: TRADE_KINDS.indexOf('GRID_BUY'),
+      seller: AGGREGATOR,
+      sellerBonusNanoEur: 0n,
+      buyerBonusNanoEur: 0n,
     }),
   ],
   bonusesDueNanoEur: 10n,

@@ -4,8 +4,19 @@ import { createNodeWatch } from './lab.ts';
 type Answer = Awaited<ReturnType<ReturnType<typeof createNodeWatch>>>[number];
 
 const node = (name: string, state: Answer['state'], height: number | null): Answer => ({
-  ...{ name, state, height, pid: 1, url: null, member: null, roles: [], peerId: null, hash: null },
-  ...{ finalHeight: null, reorgs: null, hashesPerSecond: null, peers: [] },
+  name,
+  state,
+  height,
+  pid: 1,
+  url: null,
+  member: null,
+  roles: [],
+  peerId: null,
+  hash: null,
+  finalHeight: null,
+  reorgs: null,
+  hashesPerSecond: null,
+  peers: [],
 });
 
 describe('the nodes of a laboratory', () => {

@@ -2,8 +2,15 @@ import { expect, it } from 'vitest';
 import { joined, KEPT } from './meter.ts';
 
 const reading = (sequence: number) => ({
-  ...{ meterId: 'p-0003', sequence, atMs: sequence, receivedMs: sequence },
-  ...{ importWh: 0, exportWh: 0, powerW: 0, pvW: null, attested: true },
+  meterId: 'p-0003',
+  sequence,
+  atMs: sequence,
+  receivedMs: sequence,
+  importWh: 0,
+  exportWh: 0,
+  powerW: 0,
+  pvW: null,
+  attested: true,
 });
 
 it('joins stored readings with those that were heard, each once, and keeps the newest', () => {

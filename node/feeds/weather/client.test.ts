@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { HOUR_MS, MINUTE_MS } from '../../util/time.ts';
 import { usualTemperatureAt } from '../climate.ts';
 import { createFolderCache, createMemoryCache, type WeatherCache } from './cache.ts';
 import { createWeatherClient } from './client.ts';
@@ -10,8 +11,6 @@ import { createTestService, hourlyAnswer, NO_BACKOFF, type TestAnswer } from './
 
 const START_MS = Date.UTC(2024, 5, 1);
 const NOW_MS = START_MS + 9 * 3_600_000 + 123;
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
 const PLACE = { latitudeMicroDeg: 45_073_900, longitudeMicroDeg: 7_676_900 };
 const GOOD = hourlyAnswer(START_MS, { temperature_2m: [20, 21, 22] });
 const AWAY = new TypeError('fetch failed');

@@ -1,12 +1,12 @@
 /** Weather for one place: from the service, else from what it said before, else what is usual. */
 
 import { WattmeshError } from '../../util/errors.ts';
+import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import { usualTemperatureAt } from '../climate.ts';
 import { localDayStartUtcMs } from '../local-time.ts';
 import type { CachedAnswer, WeatherCache } from './cache.ts';
 import {
   type CurrentWeather,
-  HOUR_MS,
   OPEN_METEO,
   parseCurrent,
   parseHourly,
@@ -18,7 +18,6 @@ import {
 } from './open-meteo.ts';
 import { ASK_LIMITS, type AskLimits, type AskPorts, ask } from './retry.ts';
 
-const DAY_MS = 24 * HOUR_MS;
 /** Answers younger than this are not asked for again. */
 const FRESH_MS = { current: HOUR_MS / 4, forecast: HOUR_MS, archive: 30 * DAY_MS } as const;
 /** Answers older than this are no better than what is usual. */

@@ -5,8 +5,7 @@
  */
 import * as z from 'zod';
 import { WattmeshError } from '../../util/errors.ts';
-
-export const HOUR_MS = 3_600_000;
+import { HOUR_MS } from '../../util/time.ts';
 
 /** Weather of one hour; null where the service has no value or an impossible one. */
 export interface WeatherHour {

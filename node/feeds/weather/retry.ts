@@ -1,6 +1,7 @@
 /** HTTP requests to the weather service, with retries and rate-limit handling. */
 import pRetry from 'p-retry';
 import { WattmeshError } from '../../util/errors.ts';
+import { MINUTE_MS } from '../../util/time.ts';
 
 /** What asking needs of the world. */
 export interface AskPorts {
@@ -41,7 +42,6 @@ export function retryAfterMs(header: string | null, nowMs: number): number | nul
   return Number.isNaN(atMs) ? null : Math.max(0, atMs - nowMs);
 }
 
-const MINUTE_MS = 60_000;
 const QUOTA_PERIOD_MS: Readonly<Record<string, number>> = {
   minutely: MINUTE_MS,
   hourly: 60 * MINUTE_MS,

@@ -2,8 +2,8 @@
 import { parseNumber } from '../../tables/numbers.ts';
 import { MAX_ROWS, TableError, tooLarge } from '../../tables/table.ts';
 import { narrow } from '../../tables/time-columns.ts';
-import { DAY_MS, HOUR_MS, QUARTER_MS } from '../../tables/time-zone.ts';
 import { parseTimeCell } from '../../tables/timestamps.ts';
+import { DAY_MS, HOUR_MS, QUARTER_MS } from '../../util/time.ts';
 import { ordered, type PriceFileContent, priceOf, type WholesalePrice } from './interface.ts';
 import { type PriceReadOptions, type PriceUnit, wantedZone } from './options.ts';
 import { checkCurrency, EUR_PER_MWH, statedUnit } from './units.ts';

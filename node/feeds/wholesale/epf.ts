@@ -4,7 +4,7 @@ import { readNumbers } from '../../tables/numbers.ts';
 import { type Grid, TableError } from '../../tables/table.ts';
 import { readTimeAxis } from '../../tables/time-axis.ts';
 import { findTimeColumns } from '../../tables/time-columns.ts';
-import { HOUR_MS } from '../../tables/time-zone.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { choosePriceColumn } from './columns.ts';
 import { priceOf } from './interface.ts';
 import type { PriceReadOptions } from './options.ts';

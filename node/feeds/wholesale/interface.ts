@@ -1,6 +1,6 @@
 /** Wholesale prices as files give them, whatever the file's form. */
 import { TableError } from '../../tables/table.ts';
-import { DAY_MS, HOUR_MS, QUARTER_MS } from '../../tables/time-zone.ts';
+import { DAY_MS, HOUR_MS, QUARTER_MS } from '../../util/time.ts';
 import { optionName } from './options.ts';
 
 /** One traded period. Times in UTC milliseconds; the price is an integer, rounded to the nearest, halves up. */

@@ -5,11 +5,10 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { workbook } from '../../tables/testing/workbook.ts';
 import { WattmeshError } from '../../util/errors.ts';
+import { HOUR_MS, QUARTER_MS } from '../../util/time.ts';
 import { loadEpfFile, loadWholesaleFile } from './load.ts';
 import { priceSeries } from './series.ts';
 
-const HOUR_MS = 3_600_000;
-const QUARTER_MS = 900_000;
 const folder = mkdtempSync(join(tmpdir(), 'wattmesh-wholesale-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 

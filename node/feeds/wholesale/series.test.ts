@@ -1,8 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { MINUTE_MS } from '../../util/time.ts';
 import { priceSeries } from './series.ts';
-
-const MINUTE_MS = 60_000;
 
 it('averages like a minute-by-minute sum, and gives no mean across a gap', () => {
   const period = fc.record({

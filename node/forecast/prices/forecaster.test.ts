@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { createSyntheticYear } from '../../feeds/synthetic-year.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { createPriceForecaster, type ObservedPrice, type PriceForecaster } from './forecaster.ts';
 import { DAY_AHEAD_OPTIONS } from './model.ts';
 
-const HOUR_MS = 3_600_000;
 const START = Date.UTC(2024, 6, 31, 22);
 const models = DAY_AHEAD_OPTIONS.slice(0, 1).map((one) => ({
   ...one,

@@ -1,5 +1,6 @@
 /** Price forecasts for agents: fed with prices as they become known, answering with integers. */
 import { centralEuropeanTime } from '../../util/calendar.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import type { ModelOptions } from './calibration.ts';
 import { type HolidayCalendar, holidaysOf } from './holidays.ts';
 import { createIntervals } from './intervals.ts';
@@ -8,7 +9,6 @@ import { centralEuropeanClock, HOURS, type LocalPeriod, type PriceTable, slotMea
 import { createPriceModel, LIVE_OPTIONS } from './model.ts';
 import { shippedForecast } from './shipped.ts';
 
-const HOUR_MS = 3_600_000;
 /** What is left of the error of the last known hour, hour by hour, in the rest of its day. */
 const ERROR_DECAY = 0.85;
 /** Days over which a typical course is moved to the level of what was observed. */

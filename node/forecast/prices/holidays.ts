@@ -1,6 +1,5 @@
 import { daysFromCivil, utcTime } from '../../util/calendar.ts';
-
-const DAY_MS = 86_400_000;
+import { DAY_MS } from '../../util/time.ts';
 
 /** Whether nobody works although it may be a weekday; days are counted from 1970-01-01. */
 export type Holidays = (day: number) => boolean;

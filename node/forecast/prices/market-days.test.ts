@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { daysFromCivil } from '../../util/calendar.ts';
+import { HOUR_MS, QUARTER_MS } from '../../util/time.ts';
 import {
   centralEuropeanClock,
   HOURS,
@@ -9,9 +10,6 @@ import {
   tableOf,
   weekdayOf,
 } from './market-days.ts';
-
-const HOUR_MS = 3_600_000;
-const QUARTER_MS = 900_000;
 
 /** Periods whose price is their number. */
 const run = (startUtcMs: number, count: number, lengthMs = HOUR_MS): PricePeriod[] =>

@@ -1,8 +1,7 @@
 /** Prices by local market day: days of 23, 24 and 25 hours, hours, half hours and quarter hours, gaps. */
 import { centralEuropeanTime, daysFromCivil } from '../../util/calendar.ts';
+import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 const SLOT_MS = 900_000;
 export const HOURS = 24;
 /** Holes up to this length are bridged; the hour that spring skips is one. */

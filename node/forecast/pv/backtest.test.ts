@@ -1,9 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
+import { HOUR_MS } from '../../util/time.ts';
 import { metricsOf, LEVELS as SHARES } from '../prices/metrics.ts';
 import { type BacktestOptions, backtestPv, type HourForecast } from './backtest.ts';
-import { DAY_HOURS, HOUR_MS, type PvHistory } from './history.ts';
+import { DAY_HOURS, type PvHistory } from './history.ts';
 import { naiveForecasts } from './naive.ts';
 import { makeSky, TEST_SITE } from './testing/sky.ts';
 

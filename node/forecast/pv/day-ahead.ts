@@ -1,6 +1,8 @@
 /** The next day: an autoregression of daily clearness, and the weather service's word where there is one. */
+
+import { HOUR_MS } from '../../util/time.ts';
 import { runningClearness, withoutGaps } from './clearness.ts';
-import { DAY_HOURS, HOUR_MS, type PvHistory } from './history.ts';
+import { DAY_HOURS, type PvHistory } from './history.ts';
 import { seasonAngle } from './hour-ahead.ts';
 import { createPvModel, type HourInputs, type PvModel } from './model.ts';
 

@@ -2,12 +2,11 @@ import { existsSync, readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import { clearSkyPvWh } from '../solar.ts';
 import { createPvForecaster, type PvForecaster } from './forecaster.ts';
 
 const SYSTEM = { latitudeMicroDeg: 45_073_900, longitudeMicroDeg: 7_676_900, pvWp: 5000 };
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 const START_MS = Date.UTC(2023, 4, 1);
 const STEPS = [300_000, 900_000, HOUR_MS] as const;
 

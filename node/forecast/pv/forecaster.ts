@@ -1,11 +1,10 @@
 /** What one roof will give in the next day, learnt from its own meter step by step. */
 
 import { assert } from '../../util/errors.ts';
+import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import { clearSkyAt, type Panel, type Place, type PvSystem, panelShare } from '../solar.ts';
-import { HOUR_MS } from './history.ts';
 import { LEADS, leadOf } from './leads.ts';
 
-const DAY_MS = 24 * HOUR_MS;
 /** Cloudless output is averaged over instants this far apart at most. */
 const INSTANT_MS = 900_000;
 

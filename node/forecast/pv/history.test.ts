@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { MINUTE_MS } from '../../util/time.ts';
 import { clearSkyPvWh } from '../solar.ts';
 import { clearSkyShares, sunHeights } from './history.ts';
 
@@ -9,7 +10,6 @@ const SITE = {
   azimuthDeg: 180,
   scale: 1,
 };
-const MINUTE_MS = 60_000;
 const startMs = Date.UTC(2023, 5, 21);
 
 describe('clearSkyShares', () => {

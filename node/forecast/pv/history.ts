@@ -1,9 +1,9 @@
 /** Hourly output of roofs that see one sky, and the cloudless output it is compared with. */
 import { utcTime } from '../../util/calendar.ts';
 import { assert } from '../../util/errors.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { clearSkyAt, type Panel, type Place, panelShare } from '../solar.ts';
 
-export const HOUR_MS = 3_600_000;
 export const DAY_HOURS = 24;
 
 /** Output of one or more roofs, hour by hour in UTC. Indices count hours from `startMs`. */

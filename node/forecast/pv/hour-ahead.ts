@@ -1,8 +1,9 @@
 /** The next hour: ridge on the clearness of the last hours, here and at the other roofs under the same sky. */
 import { utcTime } from '../../util/calendar.ts';
 import { createRng } from '../../util/rng.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { hourlyClearness, runningClearness, withoutGaps } from './clearness.ts';
-import { HOUR_MS, type PvHistory, type PvSite, sunHeights } from './history.ts';
+import { type PvHistory, type PvSite, sunHeights } from './history.ts';
 import { createPvModel, type HourInputs, type PvModel } from './model.ts';
 
 const PLAIN_INPUTS = 25;

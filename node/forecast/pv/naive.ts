@@ -1,6 +1,7 @@
 /** Forecasts that need no model: what every model has to beat. */
 import { utcTime } from '../../util/calendar.ts';
-import { DAY_HOURS, HOUR_MS, type PvHistory } from './history.ts';
+import { HOUR_MS } from '../../util/time.ts';
+import { DAY_HOURS, type PvHistory } from './history.ts';
 
 const WEEK_HOURS = 168;
 const MONTHS = 12;

@@ -1,6 +1,8 @@
 /** How a roof looks at the sky, read off its own output: slope, direction and the height of its cloudless curve. */
+
+import { HOUR_MS } from '../../util/time.ts';
 import { type ClearSky, clearSkyAt, type Panel, type Place, panelShare } from '../solar.ts';
-import { HOUR_MS, type PvHistory, type PvSite } from './history.ts';
+import type { PvHistory, PvSite } from './history.ts';
 
 /** Turin, where the reference data come from. */
 export const DEFAULT_PLACE: Place = { latitudeMicroDeg: 45_073_900, longitudeMicroDeg: 7_676_900 };

@@ -261,8 +261,15 @@ export async function corruptAtRandom(
 ): Promise<Figures> {
   const specimen = await createSpecimen(life);
   const figures: Figures = {
-    ...{ trials: 0, harmless: 0, healed: 0, refused: 0, silent: 0, stuck: 0 },
-    ...{ guardsLost: 0, healMsP50: 0, healMsP99: 0 },
+    trials: 0,
+    harmless: 0,
+    healed: 0,
+    refused: 0,
+    silent: 0,
+    stuck: 0,
+    guardsLost: 0,
+    healMsP50: 0,
+    healMsP99: 0,
   };
   const healMs: number[] = [];
   let next = given.seed;

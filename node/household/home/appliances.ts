@@ -1,5 +1,6 @@
 /** What runs in a home: appliances as cycles of constant power, more likely at some hours of the day than at others. */
 import type { Rng } from '../../util/rng.ts';
+import { HOUR_MS, MINUTE_MS } from '../../util/time.ts';
 import { gaussian, logNormal, poisson } from './random.ts';
 
 /** One run of something, in ms since 1970; power is constant in it. */
@@ -87,7 +88,6 @@ const BOILER: Appliance = {
   hours: hours([0, 0.3], [6, 2.5], [9, 0.7], [18, 1.5], [23, 0.5]),
 };
 
-const MS_PER_MINUTE = 60_000;
 export const LONGEST_CYCLE_HOURS = 2;
 /** How much homes differ in what they own and like to use (log scale). */
 const TASTE_SIGMA = 0.5;
@@ -122,7 +122,6 @@ export function createKitchen(rng: Rng, hasBoiler: boolean): Kitchen {
   };
 }
 
-const HOUR_MS = 3_600_000;
 /** Starts fall on whole seconds. */
 const START_SECONDS = 3600;
 
@@ -139,7 +138,7 @@ export function drawCycles(
     for (let i = 0; i < count; i++) {
       let startMs = hour.startMs + rng.below(START_SECONDS) * (HOUR_MS / START_SECONDS);
       for (const [watts, minutes] of kitchen.phases[a]!) {
-        const endMs = startMs + minutes * MS_PER_MINUTE;
+        const endMs = startMs + minutes * MINUTE_MS;
         cycles.push({ startMs, endMs, watts });
         startMs = endMs;
       }

@@ -1,5 +1,6 @@
 /** What is drawn for every hour and day of a home before its power is known. */
 import { createRng, deriveSeed } from '../../util/rng.ts';
+import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import type { HouseholdOptions, HouseholdWorld } from '../power.ts';
 import { type Cycle, drawCycles, LONGEST_CYCLE_HOURS } from './appliances.ts';
 import type { HouseholdAttributes, LoadMoment } from './attributes.ts';
@@ -8,9 +9,6 @@ import { gaussian, logNormal } from './random.ts';
 import type { Resident } from './resident.ts';
 import { COOLING_SHARE, thermalNeed } from './thermal.ts';
 import { drawSession } from './vehicle.ts';
-
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 
 /*
  * The numbers here, in resident.ts and in appliances.ts are chosen so that sixteen homes scatter like the sixteen European

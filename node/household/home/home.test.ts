@@ -3,6 +3,7 @@ import { expectedLoadW, type HomeAttributes } from '../../forecast/load-profile.
 import { centralEuropeanTime } from '../../util/calendar.ts';
 import { createRng } from '../../util/rng.ts';
 import { mean } from '../../util/statistics.ts';
+import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import { createPower } from '../power.ts';
 import { APPLIANCES, createKitchen, drawCycles } from './appliances.ts';
 import { fillNoise, gaussian, logNormal, poisson } from './random.ts';
@@ -10,8 +11,6 @@ import { deviation, sum } from './testing/statistics.ts';
 import { applianceLimitW, householdPeakW, ratedThermal, runningAt, thermalNeed } from './thermal.ts';
 import { drawSession, LONGEST_SESSION_HOURS } from './vehicle.ts';
 
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 const GAS: HomeAttributes = { residents: 3, areaM2: 100, heating: 'natural_gas', yearBuilt: 1990 };
 const world = {
   expectedLoadW,

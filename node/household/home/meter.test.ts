@@ -5,12 +5,11 @@ import { createClimate } from '../../feeds/climate.ts';
 import { expectedLoadW, type HomeAttributes } from '../../forecast/load-profile.ts';
 import { clearSkyPvW } from '../../forecast/solar.ts';
 import { centralEuropeanTime } from '../../util/calendar.ts';
+import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import { createHousehold } from '../household.ts';
 import type { HouseholdOptions } from '../power.ts';
 import { createHomeMeter, type HomeMeter, type HomeMeterSnapshot } from './meter.ts';
 
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 const SLOT_MS = 10_000;
 const START_MS = Date.UTC(2024, 5, 12, 3);
 

@@ -1,4 +1,5 @@
 import { WattmeshError } from '../../util/errors.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { type BatteryBounds, type BatteryLimits, batteryFlow, DEFAULT_EFFICIENCY_BPS } from '../battery.ts';
 import {
   createPower,
@@ -64,8 +65,6 @@ export interface HomeMeter {
 
 /** The battery is run by the meter itself: by `bound`, else as the seed's rule says. */
 export type HomeMeterWorld<Attributes> = Omit<HouseholdWorld<Attributes>, 'battery'>;
-
-const HOUR_MS = 3_600_000;
 
 function checkMeterSnapshot(snapshot: HomeMeterSnapshot, seed: bigint, capacity: number): void {
   const { version: _version, seed: _seed, ...fields } = snapshot;

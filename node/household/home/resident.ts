@@ -1,5 +1,6 @@
 /** What makes one home differ from another with the same attributes: drawn once, from the home's seed. */
 import type { Rng } from '../../util/rng.ts';
+import { MINUTE_MS } from '../../util/time.ts';
 import { createKitchen, type Kitchen } from './appliances.ts';
 import type { ExpectedLoad, HouseholdAttributes } from './attributes.ts';
 import { NEUTRAL_CENTI_C } from './attributes.ts';
@@ -48,7 +49,6 @@ const ROOF_LOSS_MAX = 0.08;
 /** Share of the mean use without heating that a refrigerator and things on standby take. */
 const FIXED_SHARES = [0.15, 0.4] as const;
 const FRIDGE_OF_FIXED = 0.45;
-const MINUTE_MS = 60_000;
 
 const between = (rng: Rng, low: number, high: number): number => low + (high - low) * rng.next();
 

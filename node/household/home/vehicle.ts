@@ -1,5 +1,6 @@
 /** An electric car that charges at home, on most evenings. */
 import type { Rng } from '../../util/rng.ts';
+import { HOUR_MS, MINUTE_MS } from '../../util/time.ts';
 import type { Cycle } from './appliances.ts';
 import { gaussian, logNormal } from './random.ts';
 
@@ -10,8 +11,6 @@ export interface Vehicle {
   readonly powerW: number;
 }
 
-const HOUR_MS = 3_600_000;
-const MINUTE_MS = 60_000;
 /** Days on which it is plugged in, hour of arrival and its spread, spread of the energy (log scale). */
 const CHARGING_SHARE = 0.5;
 const ARRIVAL_HOUR = 18.5;

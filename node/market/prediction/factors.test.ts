@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { FactorTables } from '../../protocol/prediction-params.ts';
 import { SEED_FACTORS } from '../../protocol/presets/prediction.ts';
 import { FACTOR_NAMES } from '../../protocol/receipts.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import {
   areSoundTables,
   bandFactorBps,
@@ -12,7 +13,6 @@ import {
   scaled,
 } from './factors.ts';
 
-const HOUR_MS = 3_600_000;
 const home = { neighbourhood: 0, residents: 3, areaM2: 100, heating: 3, yearBuilt: 1990 };
 const factorsOf = (change: Partial<typeof home>, importWh = 500, stepNominalMs = HOUR_MS) =>
   householdFactors(SEED_FACTORS, { ...home, ...change }, { importWh, stepNominalMs });

@@ -6,8 +6,7 @@ import type { FactorBand, FactorTables } from '../../protocol/prediction-params.
 import { FACTOR_NAMES } from '../../protocol/receipts.ts';
 import type { Member } from '../../protocol/types.ts';
 import { BPS_ONE } from '../../protocol/units.ts';
-
-const HOUR_MS = 3_600_000;
+import { HOUR_MS } from '../../util/time.ts';
 
 /** Bounds of every factor in genesis, and of a household's product of them. */
 export const MIN_FACTOR_BPS = 1000;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { HOUR_MS } from '../../util/time.ts';
 import { createWindow, isWeekend, ringLength, rowAt, usualOf, type Window } from './window.ts';
 
-const HOUR_MS = 3_600_000;
 /** Monday 13 January 2025, 00:00 in Turin. */
 const MONDAY_MS = Date.parse('2025-01-12T23:00:00Z');
 const calendar = { calendarStartMs: MONDAY_MS, stepNominalMs: HOUR_MS };

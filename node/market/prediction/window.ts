@@ -2,10 +2,8 @@
 import type { PredictionParams } from '../../protocol/prediction-params.ts';
 import type { PriceRow } from '../../protocol/state.ts';
 import { BPS_ONE } from '../../protocol/units.ts';
+import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import { scaled } from './factors.ts';
-
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 
 /** A value by step; null where nothing is known. Magnitudes up to 10^10. */
 export type Series = (step: number) => number | null;

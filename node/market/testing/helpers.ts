@@ -17,6 +17,7 @@ import {
   type TransactionBody,
 } from '../../protocol/types.ts';
 import { assert } from '../../util/errors.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { executeBlock } from '../pipeline.ts';
 import { startErrorsBps } from '../prediction/params.ts';
 import { openAccount, registrantOf } from '../rules/joining.ts';
@@ -59,7 +60,6 @@ export const regulatorSigner = (index: number): Signer =>
   testSigner(index === 0 ? 'regulator' : `regulator-${index}`);
 export const feederSigner = (): Signer => testSigner('feeder');
 
-const HOUR_MS = 3_600_000;
 export const EUR = 1_000_000_000n;
 
 /** The demo's clock: a step of one hour lasts 12 s, order window 24 s, reading window 12 s. */

@@ -4,6 +4,7 @@
  * A value that does not continue the series is a suspect and counts nothing. If a later value continues the suspect
  * instead of the series, the counter has restarted there, and only the rise from the suspect counts.
  */
+import { HOUR_MS } from '../../util/time.ts';
 
 export interface Point {
   readonly valueWh: number;
@@ -42,7 +43,6 @@ export interface Counter {
 /** `corrected`: the last rise was a spike and is taken back. `restarted`: a suspect was confirmed. */
 export type Verdict = 'counted' | 'corrected' | 'restarted' | 'backwards' | 'implausible';
 
-const HOUR_MS = 3_600_000;
 /** A larger difference between two timestamps is a clock being set, not time passing. */
 export const MAX_CLOCK_STEP_MS = 24 * HOUR_MS;
 /** A little above three phases of 63 A. */

@@ -1,5 +1,6 @@
 /** Timestamps in device messages. */
 import { tzOffset } from '@date-fns/tz';
+import { DAY_MS } from '../../util/time.ts';
 import { scaledFloor } from './decimal.ts';
 
 export interface DeviceTime {
@@ -11,7 +12,6 @@ export interface DeviceTime {
 
 export const NO_TIME: DeviceTime = { atMs: null, clockMs: null };
 const ISO_TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d+)?)?(Z|[+-]\d\d:\d\d)?$/;
-const DAY_MS = 86_400_000;
 
 /** Devices count from 1970 until they reach a time server. */
 const isClockSet = (ms: number) => ms >= Date.UTC(2001, 0, 1) && ms < Date.UTC(10_000, 0, 1);

@@ -1,4 +1,6 @@
 /** Takes readings into the store: each sequence once. */
+
+import { HOUR_MS } from '../../util/time.ts';
 import { IMPLAUSIBLE_SLACK_WH } from './counter.ts';
 import { isSameReading, type Outcome, type Reading, type Stored, type StoredReading } from './reading.ts';
 import { decodeReading, encodeReading, readingKey } from './records.ts';
@@ -16,8 +18,6 @@ export interface Arrival {
   readonly isTracked?: boolean;
 }
 
-const MS_PER_HOUR = 3_600_000;
-
 const flightName = (meterId: string, sequence: number) => `${meterId} ${sequence}`;
 
 function isBackwards(before: Reading | null, after: Reading | null): boolean {
@@ -29,7 +29,7 @@ function isBackwards(before: Reading | null, after: Reading | null): boolean {
 function isImplausible(head: StoredReading, reading: Reading, arrival: Arrival): boolean {
   if (arrival.maxPowerW === null) return false;
   const elapsedMs = Math.max(0, reading.atMs - head.atMs, arrival.receivedMs - head.receivedMs);
-  const limitWh = (arrival.maxPowerW * elapsedMs) / MS_PER_HOUR + IMPLAUSIBLE_SLACK_WH;
+  const limitWh = (arrival.maxPowerW * elapsedMs) / HOUR_MS + IMPLAUSIBLE_SLACK_WH;
   return reading.importWh - head.importWh > limitWh || reading.exportWh - head.exportWh > limitWh;
 }
 

@@ -88,11 +88,16 @@ async function expectNothingLost(dir: string, broker: 'embedded' | 'mosquitto'):
   const port = await freePort();
   const programs = await buildPrograms(dir);
   const node = createProgram(programs.gateway, {
-    ...{ dir: join(dir, 'readings'), meters: METERS, port, protocolVersion: 5 },
+    dir: join(dir, 'readings'),
+    meters: METERS,
+    port,
+    protocolVersion: 5,
     url: mosquitto?.url ?? null,
   } satisfies GatewayArguments);
   const simulator = createProgram(programs.meters, {
-    ...{ meters: METERS, perSecond: 400, spoolDir: join(dir, 'spool') },
+    meters: METERS,
+    perSecond: 400,
+    spoolDir: join(dir, 'spool'),
     url: mosquitto?.url ?? `mqtt://127.0.0.1:${port}`,
     confirm: mosquitto === null ? 'puback' : 'stored',
   } satisfies MetersArguments);
@@ -101,7 +106,8 @@ async function expectNothingLost(dir: string, broker: 'embedded' | 'mosquitto'):
   await runKills({
     victims: {
       ...(mosquitto === null ? {} : { broker: { start: mosquitto.start, end: mosquitto.kill } }),
-      ...{ node, simulator },
+      node,
+      simulator,
     },
     flow() {
       const before = confirmed(simulator.newest());
@@ -120,7 +126,10 @@ async function expectNothingLost(dir: string, broker: 'embedded' | 'mosquitto'):
   const made = Object.values(last).reduce((sum, count) => sum + count, 0);
   expect(made).toBeGreaterThan(100);
   expect(await auditReadings(dir, last)).toMatchObject({
-    ...{ stored: made, lost: 0, countedTwice: 0, refused: 0 },
+    stored: made,
+    lost: 0,
+    countedTwice: 0,
+    refused: 0,
   });
   const store = await openStore(dir, METERS);
   for (const meterId of METERS) {

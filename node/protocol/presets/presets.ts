@@ -1,11 +1,12 @@
 /** The shipped communities. Dates: 15 August 2025, a summer day in Turin (UTC+2). */
+
+import { HOUR_MS } from '../../util/time.ts';
 import type { Params, Tariff } from '../types.ts';
 import type { Preset } from './interface.ts';
 import { NEIGHBOURHOODS } from './neighbourhoods.ts';
 import { HOURLY_PREDICTION, QUARTER_HOURLY_PREDICTION } from './prediction.ts';
 import { SEED_POLICY } from './seed-policy.ts';
 
-const HOUR_MS = 3_600_000;
 /** 2025-08-15T00:00 in Turin. */
 const SUMMER_MIDNIGHT_MS = 1_755_208_800_000;
 const EUR = 1_000_000_000n;

@@ -8,6 +8,7 @@ import { localTimeAt } from '../../feeds/local-time.ts';
 import { type CsvCell, csvText } from '../../files/csv-output.ts';
 import { NEIGHBOURHOODS, type Neighbourhood } from '../../protocol/presets/neighbourhoods.ts';
 import { getOrInsert } from '../../util/maps.ts';
+import { COMMUNITY_TIME_ZONE } from '../../util/time.ts';
 import type { ChainData, TradeReceipt } from './collect.ts';
 
 export const PROSUMER_COLUMNS = [
@@ -94,7 +95,6 @@ export interface MinerPower {
   hashPower: number | null;
 }
 
-const TIME_ZONE = 'Europe/Rome';
 const KINDS = { P2P: 'P2P', AUCTION: 'AUCTION', GRID_BUY: 'GRID_buy', GRID_SELL: 'GRID_sell' } as const;
 
 function table(columns: readonly string[], rows: readonly Record<string, CsvCell>[]): string {
@@ -106,7 +106,7 @@ function table(columns: readonly string[], rows: readonly Record<string, CsvCell
 
 const kilo = (value: number): number => value / 1000;
 const eurPerKwh = (micro: number): number => micro / 1_000_000;
-const hourOf = (utcMs: number): number => localTimeAt(utcMs, TIME_ZONE).hour;
+const hourOf = (utcMs: number): number => localTimeAt(utcMs, COMMUNITY_TIME_ZONE).hour;
 
 /** EUR with all nine decimals that nanoEUR have. */
 export function eurText(nanoEur: bigint): string {

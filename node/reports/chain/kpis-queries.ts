@@ -4,8 +4,7 @@ import type { PricePair } from '../../analytics/kpi/quality-kpis.ts';
 import type { RpcCall } from '../../rpc/client-pool.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
 import { WattmeshError } from '../../util/errors.ts';
-
-const DAY_MS = 24 * 3_600_000;
+import { DAY_MS } from '../../util/time.ts';
 
 /** What was predicted for every settled step one step before, beside what it came to. */
 async function askPriceForecasts(

@@ -2,6 +2,7 @@
 import type { ChartSpec, Series, XyChart } from '../../charts/spec.ts';
 import { renderSvg } from '../../charts/svg.ts';
 import { localTimeAt } from '../../feeds/local-time.ts';
+import { COMMUNITY_TIME_ZONE } from '../../util/time.ts';
 import type { FigureData, FigureMember, FigureStep } from './data.ts';
 import { meanOf, slotAxis, slotsOf, sumOf } from './data.ts';
 
@@ -14,7 +15,6 @@ export interface Figure {
   svg: string;
 }
 
-const TIME_ZONE = 'Europe/Rome';
 const KWH = 1000;
 const EUR = 1e9;
 const MICRO = 1e6;
@@ -33,7 +33,7 @@ const PALETTE = Object.entries({
 });
 
 const colourAt = (i: number): string => PALETTE[i % PALETTE.length]![1];
-const hourOf = (utcMs: number): number => localTimeAt(utcMs, TIME_ZONE).hour;
+const hourOf = (utcMs: number): number => localTimeAt(utcMs, COMMUNITY_TIME_ZONE).hour;
 
 export function figure(name: string, title: string, caption: string, chart: ChartSpec): Figure {
   return { name, title, caption, chart, svg: renderSvg(name, title, chart) };

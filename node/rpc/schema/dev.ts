@@ -1,11 +1,11 @@
 import * as z from 'zod';
+import { DAY_MS } from '../../util/time.ts';
 import { text, uint } from './common.ts';
 import { method } from './method.ts';
 
 const MAX_RULES = 16;
 const MAX_PEERS = 1024;
 const MAX_DELAY_MS = 60_000;
-const DAY_MS = 86_400_000;
 
 function linkRule() {
   return z.strictObject({

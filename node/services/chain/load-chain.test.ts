@@ -146,7 +146,10 @@ function createDisk() {
         snapshots: [],
         dropSnapshots: [],
         commit: {
-          ...{ tipId: tip.id, tipHeight: tip.height, finalHeight, snapshotHeight: 0 },
+          tipId: tip.id,
+          tipHeight: tip.height,
+          finalHeight,
+          snapshotHeight: 0,
           ...(finalId === undefined ? {} : { finalId }),
         },
         authored: null,

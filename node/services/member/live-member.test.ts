@@ -28,8 +28,15 @@ const BLOCKS = 7;
 
 const configOf = (household: object | null, member: number | null = OWN) =>
   NodeConfig.parse({
-    ...{ name: 'n01', roles: [], member, p2p: { port: 0 }, rpc: { port: 0 }, mining: {}, feeds: {} },
-    ...{ log: {}, household },
+    name: 'n01',
+    roles: [],
+    member,
+    p2p: { port: 0 },
+    rpc: { port: 0 },
+    mining: {},
+    feeds: {},
+    log: {},
+    household,
   });
 
 interface Live {
@@ -94,8 +101,15 @@ function live(household: object | null = { seed: '1' }, sealed?: SealedOrders): 
     observations: null,
   });
   const world: Live = {
-    ...{ member, victim, log, violation: null },
-    ...{ published: [], requests: [], submitted: [], reports: [], penalties: [] },
+    member,
+    victim,
+    log,
+    violation: null,
+    published: [],
+    requests: [],
+    submitted: [],
+    reports: [],
+    penalties: [],
     tip: () => victim.notices().findLast((notice) => notice.type === 'tip')! as TipNotice,
   };
   made.push(member);
@@ -116,7 +130,12 @@ function intentFrom(account: number, side: number): Uint8Array {
   return encode(
     SignedIntent,
     signIntent(rules.genesisRoot, accountSigner(account), {
-      ...{ account, step: 0, side, minWh: 10, maxWh: 100_000, expiryMs: START_MS + 100_000 },
+      account,
+      step: 0,
+      side,
+      minWh: 10,
+      maxWh: 100_000,
+      expiryMs: START_MS + 100_000,
       peerId: text('other'),
       addresses: [text('/ip4/192.0.2.2/tcp/4001/p2p/other')],
     }),
@@ -166,8 +185,20 @@ describe('a member in the daemon', () => {
       encode(
         SignedFrame,
         signFrame(rules.genesisRoot, signer, {
-          ...{ from: OTHER, to: OWN, step: 0, opener: OTHER, number: 0, round: 1, type: 0, seller, buyer },
-          ...{ energyWh: 50, priceMicroEurPerKwh: 1, expiryHeight: BLOCKS + 4, sequence: 0, reason: 0 },
+          from: OTHER,
+          to: OWN,
+          step: 0,
+          opener: OTHER,
+          number: 0,
+          round: 1,
+          type: 0,
+          seller,
+          buyer,
+          energyWh: 50,
+          priceMicroEurPerKwh: 1,
+          expiryHeight: BLOCKS + 4,
+          sequence: 0,
+          reason: 0,
           contractSignature: new Uint8Array(64),
           ...change,
         }),

@@ -136,7 +136,9 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
     if (account === null) return null;
     if (household !== null) return household;
     household = openHousehold(options, {
-      ...{ root, account, bornAt },
+      root,
+      account,
+      bornAt,
       onEffects(effects) {
         const transactions = signAll(effects);
         if (transactions.length > 0) options.submit(transactions);

@@ -19,7 +19,14 @@ const silent = { info() {}, warn() {} };
 
 function configOf(metering: object | null, member: number | null = 3): NodeConfig {
   return NodeConfigSchema.parse({
-    ...{ name: 'n01', roles: [], member, p2p: { port: 0 }, rpc: { port: 0 }, mining: {}, feeds: {}, log: {} },
+    name: 'n01',
+    roles: [],
+    member,
+    p2p: { port: 0 },
+    rpc: { port: 0 },
+    mining: {},
+    feeds: {},
+    log: {},
     metering,
   });
 }
@@ -126,8 +133,13 @@ describe('metering of a node', () => {
       const signer = signerFromSeed(SEED);
       const password = metering.passwordOf('p-0003');
       const publisher = await createMeterPublisher({
-        ...{ url: metering.url, meterId: 'p-0003', password, signer },
-        ...{ confirm: 'puback', nowMs: Date.now, log: silent },
+        url: metering.url,
+        meterId: 'p-0003',
+        password,
+        signer,
+        confirm: 'puback',
+        nowMs: Date.now,
+        log: silent,
       });
       for (const [i, atMs] of [T0 - 3_600_000, T0 - 3_599_999, T0].entries()) {
         publisher.publish({ sequence: i + 1, atMs, importWh: 10 + i, exportWh: 0, powerW: 0 });

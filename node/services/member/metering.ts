@@ -30,6 +30,7 @@ import { type Verifier, verifySignature } from '../../protocol/signing.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { fromHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
+import { DAY_MS } from '../../util/time.ts';
 import { FEEDER_METER } from './feeder-meter.ts';
 
 export interface Metering {
@@ -77,7 +78,6 @@ const MAX_AHEAD_MS = 120_000;
 const DELAYED_MS = 60_000;
 /** Scales the spike filter of the feeder's meter: a large distribution transformer. */
 const FEEDER_CONNECTION_W = 2_500_000;
-const DAY_MS = 86_400_000;
 const PRUNE_EVERY_MS = 600_000;
 
 /** The calendar instant at a wall clock: steps last shorter on the wall than in the calendar where a testnet hurries. */

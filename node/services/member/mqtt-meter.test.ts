@@ -65,8 +65,14 @@ const TURIN = { latitudeMicroDeg: 45_073_900, longitudeMicroDeg: 7_676_900 };
 
 /** Of a meter; `hours` since the start of the calendar. */
 const readingAt = (hours: number, fields: Partial<Reading> = {}): Reading => ({
-  ...{ meterId: 'm1', sequence: hours * 60, atMs: START_MS + hours * STEP_MS },
-  ...{ importWh: 0, exportWh: 0, powerW: 0, pvW: null, ...fields },
+  meterId: 'm1',
+  sequence: hours * 60,
+  atMs: START_MS + hours * STEP_MS,
+  importWh: 0,
+  exportWh: 0,
+  powerW: 0,
+  pvW: null,
+  ...fields,
 });
 
 describe('lessons of a home that shows its meter alone', () => {
@@ -141,14 +147,18 @@ describe('the meter of a member', () => {
     } as unknown as Metering;
     const meter = createMqttMeter({
       genesis: { params } as Genesis,
-      ...{ account: 1, firstStep: 0, metering, home: { ...TURIN, pvWp: 0 } as Home },
+      account: 1,
+      firstStep: 0,
+      metering,
+      home: { ...TURIN, pvWp: 0 } as Home,
       agent: { step: (event: AgentEvent) => events.push(event) } as unknown as Agent,
       core: () => ({ clockMs: () => 0 }) as never,
       report: () => {},
       onError: () => {},
     });
     return {
-      ...{ meter, ended },
+      meter,
+      ended,
       lessons: () => events.map((event) => (event.type === 'delivered' ? event.delivered : event)),
       read: (reading: Reading) => onReading(reading as StoredReading),
       show: (figures: HomeFigures) => onHome(figures),

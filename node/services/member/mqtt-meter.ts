@@ -7,6 +7,7 @@ import { stepAt } from '../../market/windows.ts';
 import type { BatteryBounds, HomeFigures } from '../../metering/mqtt/home-link.ts';
 import { eachRegister, type Reading } from '../../metering/mqtt/reading.ts';
 import type { Genesis, TransactionBody } from '../../protocol/types.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import type { Meter } from './household-meter.ts';
 import { settledMeter } from './meter-anchor.ts';
 import type { Metering } from './metering.ts';
@@ -14,7 +15,6 @@ import { createStepReader } from './step-reader.ts';
 
 /** Figures may come so long after a step's end and still count for it, in hundredths of the step. */
 const MOST_LATE_PERCENT = 10;
-const HOUR_MS = 3_600_000;
 /** Covers meters that report hourly; a longer gap is an outage and says nothing about single steps. */
 const MAX_INTERPOLATED_MS = HOUR_MS + 300_000;
 

@@ -3,11 +3,11 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { createPriceForecaster, type ObservedPrice } from '../../forecast/prices/forecaster.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { createFittedPrices, type FittedPrices } from './price-fitting.ts';
 import { USUAL_COURSE } from './priors.ts';
 import { bundleWorker } from './testing/worker.ts';
 
-const HOUR_MS = 3_600_000;
 const START_MS = Date.UTC(2024, 0, 1, -1);
 const DAYS = 90;
 /** Dear at night, which no market has taught the shipped weights. */
@@ -39,7 +39,10 @@ afterAll(() => {
 
 function open(given: { path: string | null; shiftMs?: number }, onError = vi.fn()) {
   const prices = createFittedPrices({
-    ...{ price: undefined, shiftMs: HOUR_MS, onError, workerUrl: bundle.workerUrl },
+    price: undefined,
+    shiftMs: HOUR_MS,
+    onError,
+    workerUrl: bundle.workerUrl,
     ...given,
   });
   opened.push(prices);

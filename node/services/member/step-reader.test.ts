@@ -3,10 +3,10 @@ import { calendarMs, deliveryStartMs, readingWindow } from '../../market/windows
 import type { StepClose } from '../../metering/mqtt/records.ts';
 import { payloadOf } from '../../protocol/codec.ts';
 import type { Genesis, TransactionBody } from '../../protocol/types.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { createStepReader } from './step-reader.ts';
 import { createTestReadings } from './testing/readings.ts';
 
-const HOUR_MS = 3_600_000;
 const params = {
   firstStepDelayMs: 0,
   stepMs: 10_000,

@@ -272,8 +272,15 @@ describe('a file that is no strategy', () => {
 describe('the configuration', () => {
   const configOf = (household: object | null) =>
     NodeConfig.parse({
-      ...{ name: 'n01', roles: [], member: 0, p2p: { port: 0 }, rpc: { port: 0 }, mining: {}, feeds: {} },
-      ...{ log: {}, household },
+      name: 'n01',
+      roles: [],
+      member: 0,
+      p2p: { port: 0 },
+      rpc: { port: 0 },
+      mining: {},
+      feeds: {},
+      log: {},
+      household,
     });
   const at = (file?: string) => ({ dataDir: '/data', file });
   const fileIn = (config: NodeConfig) => config.household?.strategyFile;

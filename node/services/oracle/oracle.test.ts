@@ -13,14 +13,13 @@ import { createTestGenesis, TEST_PARAMS } from '../../market/testing/helpers.ts'
 import { deliveryStartMs } from '../../market/windows.ts';
 import { payloadOf } from '../../protocol/codec.ts';
 import type { TransactionBody } from '../../protocol/types.ts';
+import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import { createOracle, type ObservationSource } from './oracle.ts';
 import { createWeatherObservations } from './weather.ts';
 
 const genesis = createTestGenesis({ members: 2, miners: 2, oracles: 3 });
 const { calendarStartMs, stepNominalMs } = TEST_PARAMS;
 const FEEDS = { prices: null, pricesFromMs: null, seed: '7', weather: 'climate' };
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 
 /** A core whose clock stands just before a step delivers: that step and the next are open. */
 const justBefore = (step: number) => ({ clockMs: () => deliveryStartMs(genesis, step) - 1 });

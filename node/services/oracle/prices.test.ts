@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createTestGenesis } from '../../market/testing/helpers.ts';
 import { calendarMs, deliveryStartMs } from '../../market/windows.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { createOracle } from './oracle.ts';
 import { openPriceFile } from './prices.ts';
 
-const HOUR_MS = 3_600_000;
 const START_MS = Date.UTC(2024, 5, 1);
 const NOW_MS = Date.UTC(2024, 5, 1, 9);
 

@@ -7,10 +7,10 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { NodeConfig } from '../../config/node-config.ts';
 import { hourlyAnswer } from '../../feeds/weather/testing/service.ts';
 import { createTestGenesis } from '../../market/testing/helpers.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { createSyntheticObservations } from './oracle.ts';
 import { openObservations } from './source.ts';
 
-const HOUR_MS = 3_600_000;
 const NOW_MS = Date.UTC(2024, 5, 1, 9);
 const genesis = createTestGenesis();
 const usual = createSyntheticObservations(7n);
@@ -30,13 +30,24 @@ function folder(): string {
 
 async function open(feeds: object, oracle: number | null = 0) {
   const config = NodeConfig.parse({
-    ...{ name: 'n01', roles: [], member: null, oracle, p2p: { port: 0 }, rpc: { port: 0 }, mining: {} },
-    ...{ log: {}, feeds: { seed: '7', ...feeds } },
+    name: 'n01',
+    roles: [],
+    member: null,
+    oracle,
+    p2p: { port: 0 },
+    rpc: { port: 0 },
+    mining: {},
+    log: {},
+    feeds: { seed: '7', ...feeds },
   });
   const warn = vi.fn();
   const signal = new AbortController().signal;
   const source = await openObservations({
-    ...{ config, genesis, cacheDir: join(folder(), 'weather'), nowMs: () => NOW_MS, signal },
+    config,
+    genesis,
+    cacheDir: join(folder(), 'weather'),
+    nowMs: () => NOW_MS,
+    signal,
     log: { warn },
   });
   return { source, warn };

@@ -1,9 +1,9 @@
 /** An oracle's thermometer: the weather service, looked up beforehand, because an oracle cannot wait for an answer. */
 import type { WeatherClient, WeatherReport } from '../../feeds/weather/client.ts';
-import { HOUR_MS, type WeatherHour } from '../../feeds/weather/open-meteo.ts';
+import type { WeatherHour } from '../../feeds/weather/open-meteo.ts';
+import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import type { ObservationSource } from './oracle.ts';
 
-const DAY_MS = 24 * HOUR_MS;
 /** The service's forecast begins yesterday and ends with the day after tomorrow. */
 const FORECAST_FROM_MS = DAY_MS;
 const FORECAST_UNTIL_MS = 2 * DAY_MS;

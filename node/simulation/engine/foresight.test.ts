@@ -84,7 +84,13 @@ const { rules, genesisNode, genesisState } = createTestChain();
 const { genesis, genesisRoot } = rules;
 
 const config = NodeConfig.parse({
-  ...{ name: 'n01', roles: [], member: OWN, p2p: { port: 0 }, rpc: { port: 0 }, mining: {}, log: {} },
+  name: 'n01',
+  roles: [],
+  member: OWN,
+  p2p: { port: 0 },
+  rpc: { port: 0 },
+  mining: {},
+  log: {},
   feeds: { seed: '7' },
   household: { seed: '3', knowsPast: true, negotiation: 'off' },
 });
@@ -107,7 +113,11 @@ function createMeteredHome({ isOpen }: { isOpen: boolean }) {
   let onHome = (_: HomeFigures) => {};
   let nextMs = calendarMs(genesis, 0);
   const metering = {
-    ...{ meterId: 'm1', ...parts, admit() {}, onReading: parts.store.onStored, guideBattery: meter.bound },
+    meterId: 'm1',
+    ...parts,
+    admit() {},
+    onReading: parts.store.onStored,
+    guideBattery: meter.bound,
     onHome(listener: typeof onHome) {
       onHome = listener;
       return () => {};
@@ -147,7 +157,11 @@ async function live(home: ReturnType<typeof createMeteredHome> | null): Promise<
   });
   const submitted: Transaction[] = [];
   const services = createMemberServices({
-    ...{ config, genesis, verifier: testVerifier, core: () => core, metering: home?.metering },
+    config,
+    genesis,
+    verifier: testVerifier,
+    core: () => core,
+    metering: home?.metering,
     submit: (transactions) => void submitted.push(...transactions),
     keys: { account: accountSigner(OWN), meter: meterSigner(OWN), oracle: null },
     file: { load: () => null, save: () => {} },

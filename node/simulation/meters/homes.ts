@@ -76,7 +76,10 @@ export function simulatedMeters(choice: HomesChoice, startMs: number): Simulated
     const options = {
       attributes: { residents, areaM2, yearBuilt, heating: HEATING_TYPES[home.heating]! },
       location: { latitudeMicroDeg, longitudeMicroDeg },
-      ...{ pvWp, batteryWh, batteryPowerW: batteryPowerW(batteryWh), seed: homeSeed },
+      pvWp,
+      batteryWh,
+      batteryPowerW: batteryPowerW(batteryWh),
+      seed: homeSeed,
       vehicle: hasCar ? CAR : undefined,
     };
     return { meterId: accountName(i), meter: createHomeMeter(options, world, startMs) };

@@ -10,11 +10,11 @@ import type { SimulateMetersArguments } from '../../cli/commands/meters/simulate
 import { createManifest } from '../../community/manifest.ts';
 import type { MeterFigures } from '../../metering/mqtt/publisher.ts';
 import { homesPath, readHomes } from '../../reports/chain/homes.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { createStepNotes, MOST_STEPS } from './steps.ts';
 import { testnetHomes } from './testnet.ts';
 
 const GENESIS_MS = Date.UTC(2026, 0, 5);
-const HOUR_MS = 3_600_000;
 /** Of the counters, which are rounded down at both ends of a step. */
 const ROUNDING_WH = 4;
 

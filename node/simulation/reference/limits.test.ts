@@ -272,7 +272,9 @@ describe('the room of a block in the reference model', () => {
 
   const deal = createBody({
     kind: 'contract',
-    ...{ step: 0, account: 1, sequence: 0 },
+    step: 0,
+    account: 1,
+    sequence: 0,
     payload: { buyer: 0, energyWh: 5, priceMicroEurPerKwh: 1, expiryHeight: 9, buyerSequence: 0 },
   });
 

@@ -111,8 +111,15 @@ function settleMember(
   return {
     progress,
     settled: {
-      ...{ member, metering, importWh, exportWh, boughtWh, soldWh },
-      ...{ ...grid, correctedWh, paidNanoEur },
+      member,
+      metering,
+      importWh,
+      exportWh,
+      boughtWh,
+      soldWh,
+      ...grid,
+      correctedWh,
+      paidNanoEur,
     },
   };
 }
@@ -193,7 +200,9 @@ export function settleStep(begun: Progress, step: number): Progress {
   const { receipts } = progress;
   const lined = { ...progress, receipts: { ...receipts, settlements: [...receipts.settlements, ...lines] } };
   const households = all.map(({ member, importWh, boughtWh, gridBoughtWh, paidNanoEur }) => ({
-    ...{ member, importWh, paidNanoEur },
+    member,
+    importWh,
+    paidNanoEur,
     purchasedWh: boughtWh + gridBoughtWh,
   }));
   const predicted = predict(lined, step, { households, asked: now.buy, reference });

@@ -19,6 +19,7 @@ import {
   HOUR_AHEAD_OPTIONS,
 } from '../../forecast/prices/model.ts';
 import { WattmeshError } from '../../util/errors.ts';
+import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 
 export interface EvaluatePricesOptions extends PriceReadOptions {
   readonly market: 'pun' | 'epf';
@@ -29,9 +30,6 @@ export interface EvaluatePricesOptions extends PriceReadOptions {
   /** 1: from the prices up to the hour before; 24: a whole day from the prices up to the end of the day before. */
   readonly horizon: 1 | 24;
 }
-
-const DAY_MS = 86_400_000;
-const HOUR_MS = 3_600_000;
 
 async function tableFor({ market, prices, ...options }: EvaluatePricesOptions): Promise<PriceTable> {
   if (market === 'pun') {

@@ -1,6 +1,6 @@
 /** Reads hourly PV output: timestamps and one column of kW per kW peak for every roof. */
 
-import { DAY_HOURS, HOUR_MS, type PvHistory } from '../../forecast/pv/history.ts';
+import { DAY_HOURS, type PvHistory } from '../../forecast/pv/history.ts';
 import { findTable, type Table, valuesOf } from '../../tables/layout.ts';
 import { isMissing, isNumeric, readNumbers } from '../../tables/numbers.ts';
 import { readGrid } from '../../tables/read.ts';
@@ -8,6 +8,7 @@ import { TableError } from '../../tables/table.ts';
 import { readTimeAxis } from '../../tables/time-axis.ts';
 import { findTimeColumns, type TimeColumns } from '../../tables/time-columns.ts';
 import { WattmeshError } from '../../util/errors.ts';
+import { HOUR_MS } from '../../util/time.ts';
 
 /** A file of hourly output and the names of its columns, without their unit. */
 export interface PvFile {

@@ -3,9 +3,10 @@
 import { parseHourly, type WeatherHour } from '../../feeds/weather/open-meteo.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../files/read-file.ts';
 import type { WeatherOutlook } from '../../forecast/pv/day-ahead.ts';
-import { HOUR_MS, type PvHistory } from '../../forecast/pv/history.ts';
+import type { PvHistory } from '../../forecast/pv/history.ts';
 import { clearSkyAt, type Place } from '../../forecast/solar.ts';
 import { WattmeshError } from '../../util/errors.ts';
+import { HOUR_MS } from '../../util/time.ts';
 
 /** Under less cloudless irradiance, W/m2, a ratio says nothing. */
 const ENOUGH_WM2 = 20;

@@ -8,11 +8,11 @@ import { hourlyAnswer } from '../../feeds/weather/testing/service.ts';
 import { makeSky, TEST_SITE } from '../../forecast/pv/testing/sky.ts';
 import { clearSkyAt } from '../../forecast/solar.ts';
 import { WattmeshError } from '../../util/errors.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { type EvaluatePvOptions, evaluatePv } from './pv.ts';
 import { readPvFile } from './pv-file.ts';
 
 const PV_FILE = new URL('../../../../shared/data/pv-turin.csv.gz', import.meta.url);
-const HOUR_MS = 3_600_000;
 
 const folder = mkdtempSync(join(tmpdir(), 'wattmesh-pv-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { HomeEnergy } from '../../agent/home-forecast.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { createBatteryControl, NODE_BATTERY, type StudyBattery } from './battery-control.ts';
 
-const HOUR_MS = 3_600_000;
 const SURPLUS = { loadWh: 0, pvWh: 4000 };
 const DEFICIT = { loadWh: 300, pvWh: 0 };
 

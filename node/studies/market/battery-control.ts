@@ -8,6 +8,7 @@ import { type Battery, type BatteryResult, greedyBattery } from '../../household
 import type { AggregatorPrices } from '../../market/tariff.ts';
 import { batteryPowerW } from '../../protocol/households.ts';
 import { BPS_ONE } from '../../protocol/units.ts';
+import { HOUR_MS } from '../../util/time.ts';
 
 /** The batteries of a study and how they are run. */
 export interface StudyBattery {
@@ -25,7 +26,6 @@ export const NODE_BATTERY: StudyBattery = {
   isPowerLimited: true,
 };
 const WEAR_MICRO_EUR_PER_KWH = 5000;
-const HOUR_MS = 3_600_000;
 
 export interface BatteryControl {
   /** Plans the steps from `first`, one per entry of the prices that the aggregator is expected to ask of this member. */

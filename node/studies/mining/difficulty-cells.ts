@@ -2,6 +2,7 @@
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { FLOOR_TARGET, workOf } from '../../consensus/target.ts';
 import { upperRankQuantile } from '../../util/statistics.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { type Retarget, WTEMA } from './retargets.ts';
 import { overSeeds, type Summary, summarise } from './statistics.ts';
 import { createWorld, type MinerOptions, type MiningWorld, type Stamp } from './world.ts';
@@ -9,7 +10,6 @@ import { createWorld, type MinerOptions, type MiningWorld, type Stamp } from './
 /** Hashes that ten miners at full power make in one spacing, by the hash unit of the presets. */
 const WORK_PER_SPACING = 450_000;
 const WARM_UP_BLOCKS = 200;
-const HOUR_MS = 3_600_000;
 /** A shock that has no end within this time is reported as this time. */
 const PATIENCE_MS = 4 * HOUR_MS;
 

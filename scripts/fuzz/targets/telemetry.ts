@@ -6,9 +6,10 @@ import { PAYLOAD_MAPS, type PayloadMap } from '../../../node/metering/mqtt/devic
 import { isPower, mappingOf, readMessage } from '../../../node/metering/mqtt/mappings.ts';
 import { openRegisters, updateRegisters } from '../../../node/metering/mqtt/registers.ts';
 import { WattmeshError } from '../../../node/util/errors.ts';
+import { COMMUNITY_TIME_ZONE } from '../../../node/util/time.ts';
 import type { Target } from '../interface.ts';
 
-const ZONE = 'Europe/Rome';
+const ZONE = COMMUNITY_TIME_ZONE;
 const LIMITS = { maxPowerW: DEFAULT_MAX_POWER_W, burstMs: 1000 };
 const DEVICES: Record<string, (total: number) => unknown> = {
   'tele/meter/SENSOR': (total) => ({ Time: '2026-10-25T02:30:00', ENERGY: { Total: [total, 1] } }),

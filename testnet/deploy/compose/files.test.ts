@@ -35,7 +35,10 @@ const nodes = Object.entries(compose.services).filter(([name]) => /^n\d+$/.test(
 describe('YAML', () => {
   it('is read back as it was written', () => {
     const value = {
-      ...{ a: 'x', b: ['1', 1, null, true, 'true', 'no', '', ' y', '#c', 'a: b', '$x'], c: {}, d: [] },
+      a: 'x',
+      b: ['1', 1, null, true, 'true', 'no', '', ' y', '#c', 'a: b', '$x'],
+      c: {},
+      d: [],
       e: [{ f: 'g', h: [[1, 2], { i: 'line\nline' }] }, []],
       '1': '- x',
     };

@@ -198,8 +198,13 @@ export function composeFiles(options: ComposeOptions): Map<string, string> {
         apiVersion: 1,
         datasources: [
           {
-            ...{ name: 'Prometheus', uid: 'prometheus', type: 'prometheus', access: 'proxy' },
-            ...{ url: 'http://prometheus:9090', isDefault: true, editable: false },
+            name: 'Prometheus',
+            uid: 'prometheus',
+            type: 'prometheus',
+            access: 'proxy',
+            url: 'http://prometheus:9090',
+            isDefault: true,
+            editable: false,
           },
         ],
       }),

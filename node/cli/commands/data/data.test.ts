@@ -26,7 +26,12 @@ beforeEach(() => {
     name: 'm1',
     roles: ['miner'],
     member: null,
-    ...{ p2p: { port: 0 }, rpc: { port: 0 }, mining: {}, feeds: {}, log: {}, metering: {} },
+    p2p: { port: 0 },
+    rpc: { port: 0 },
+    mining: {},
+    feeds: {},
+    log: {},
+    metering: {},
   });
   writeFileSync(folder.config, JSON.stringify(config));
   writeFileSync(folder.genesis, '{}');

@@ -53,7 +53,12 @@ async function evaluateMarket(args: EvaluateArguments): Promise<Report> {
     const { evaluatePv } = await import('../../../studies/forecast/pv.ts');
     return evaluatePv({
       pv: fileOf(args.pv, 'pv', market),
-      ...{ from, to, horizon, weather, latitude, longitude },
+      from,
+      to,
+      horizon,
+      weather,
+      latitude,
+      longitude,
     });
   }
   const prices = fileOf(args.prices, 'prices', market);

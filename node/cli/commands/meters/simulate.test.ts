@@ -9,13 +9,13 @@ import { startBroker } from '../../../metering/mqtt/broker.ts';
 import { brokerPassword } from '../../../metering/mqtt/credentials.ts';
 import { readPayload } from '../../../metering/mqtt/payload.ts';
 import type { MeterFigures } from '../../../metering/mqtt/publisher.ts';
+import { HOUR_MS } from '../../../util/time.ts';
 import { durationMs, simulateMeters } from './simulate.ts';
 import type { SimulateMetersArguments } from './simulate-options.ts';
 import type { SimulateMetersPorts } from './simulate-ports.ts';
 
 const START = '2025-08-15T07:00:00Z';
 const START_MS = Date.parse(START);
-const HOUR_MS = 3_600_000;
 /** The computer's clock when a test begins. */
 const WALL_MS = Date.UTC(2026, 0, 5);
 
@@ -373,7 +373,11 @@ describe('what leaves the process', () => {
       const meters = ['p-0000', 'p-0001'].map((meterId) => ({
         meterId,
         map: 'wattmesh' as const,
-        ...{ device: null, meterKey: null, maxPowerW: null, importOffsetWh: 0, exportOffsetWh: 0 },
+        device: null,
+        meterKey: null,
+        maxPowerW: null,
+        importOffsetWh: 0,
+        exportOffsetWh: 0,
       }));
       const broker = await startBroker({
         host: '127.0.0.1',

@@ -99,8 +99,16 @@ export function initCommand(y: Argv): Argv {
           address: args.join,
           development: args.dev === true,
           home: {
-            ...{ neighbourhood, latitude, longitude, connectionW, pvWp, batteryWh },
-            ...{ heating, residents, areaM2, yearBuilt },
+            neighbourhood,
+            latitude,
+            longitude,
+            connectionW,
+            pvWp,
+            batteryWh,
+            heating,
+            residents,
+            areaM2,
+            yearBuilt,
           },
         });
         await printCreated(args.json, joined, joinedLines(joined));

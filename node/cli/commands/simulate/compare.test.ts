@@ -148,11 +148,17 @@ describe('simulate compare', () => {
     const nobody = { forecast: undefined, sizing: undefined, battery: undefined };
     const node = { dispatcher: 'look-ahead', efficiencyBps: 9000, isPowerLimited: true };
     expect(knowledgeOf({ preset: findPreset('turin-100')! }, nobody)).toEqual({
-      ...{ forecast: 'own', sizing: 'hedged', battery: node, label: null },
+      forecast: 'own',
+      sizing: 'hedged',
+      battery: node,
+      label: null,
     });
     const lossless = { dispatcher: 'greedy', efficiencyBps: 10_000, isPowerLimited: false };
     expect(knowledgeOf({ preset }, nobody)).toEqual({
-      ...{ forecast: 'perfect', sizing: 'point', battery: lossless, label: 'seed parity' },
+      forecast: 'perfect',
+      sizing: 'point',
+      battery: lossless,
+      label: 'seed parity',
     });
     expect(knowledgeOf({ preset: findPreset('demo')! }, nobody)).toMatchObject({ sizing: 'point' });
     expect(knowledgeOf({ preset }, { ...nobody, forecast: 'own' })).toMatchObject({ sizing: 'point' });

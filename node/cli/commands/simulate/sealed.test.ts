@@ -5,9 +5,9 @@ import { deliveryStartMs } from '../../../market/windows.ts';
 import { collectFrom } from '../../../reports/chain/collect.ts';
 import { createHouseholdRun } from '../../../simulation/engine/household-run.ts';
 import { communityOf } from '../../../studies/community/simulated-community.ts';
+import { HOUR_MS } from '../../../util/time.ts';
 
 const STEPS = 8;
-const HOUR_MS = 3_600_000;
 const LIMIT_MS = 300_000;
 
 /** The pilot from ten o'clock on, with a step that takes half a minute instead of a quarter of an hour. */

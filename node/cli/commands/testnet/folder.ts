@@ -54,7 +54,11 @@ async function folder(args: FolderArguments): Promise<void> {
   const { preset, seed, node, hosts, rpcHost, insecureRpc, broker } = args;
   checkAddress(broker ?? '', 'name them in node.json: metering.username, metering.passwordFile');
   const options = {
-    ...{ preset, seed, hosts, rpcHost, insecureRpc },
+    preset,
+    seed,
+    hosts,
+    rpcHost,
+    insecureRpc,
     config: readConfig(args.config),
     timeMs: genesisTimeMs(args.genesisTime),
     p2pPort: checkPort('p2p-port', args.p2pPort),

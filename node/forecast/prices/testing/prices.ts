@@ -1,8 +1,7 @@
 /** Prices made for tests: daily shape, weekend, slow level, seeded noise. */
 import { createRng } from '../../../util/rng.ts';
+import { HOUR_MS } from '../../../util/time.ts';
 import { centralEuropeanClock, type PricePeriod, tableOf } from '../market-days.ts';
-
-const HOUR_MS = 3_600_000;
 
 /** Hourly or finer prices from `startUtcMs`, EUR/MWh with two decimals. */
 export function madePrices(startUtcMs: number, hours: number, seed = 1n, lengthMs = HOUR_MS): PricePeriod[] {

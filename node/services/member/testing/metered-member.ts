@@ -7,10 +7,10 @@ import { gatewayOf, openStore, sourceOf, withFolder } from '../../../metering/mq
 import type { Receipts } from '../../../protocol/receipts.ts';
 import type { Params, TransactionBody } from '../../../protocol/types.ts';
 import type { WattmeshError } from '../../../util/errors.ts';
+import { MINUTE_MS } from '../../../util/time.ts';
 import { settledMeter } from '../meter-anchor.ts';
 import { createStepReader } from '../step-reader.ts';
 
-const MINUTE_MS = 60_000;
 const BLOCK_MINUTES = 2.5;
 export const START_MS = Date.UTC(2026, 4, 12, 9);
 /** The calendar instant of a minute, counted from the start of step 0. Steps last 15 minutes. */

@@ -101,7 +101,9 @@ async function optionsIn(home: string): Promise<Record<'etcd' | 'api' | 'manager
 
 function configOf(server: string): object {
   return {
-    ...{ apiVersion: 'v1', kind: 'Config', 'current-context': 'test' },
+    apiVersion: 'v1',
+    kind: 'Config',
+    'current-context': 'test',
     clusters: [{ name: 'test', cluster: { server, 'insecure-skip-tls-verify': true } }],
     users: [{ name: 'test', user: { token: 'test' } }],
     contexts: [{ name: 'test', context: { cluster: 'test', user: 'test' } }],
