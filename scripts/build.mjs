@@ -33,9 +33,9 @@ const PROGRAMS = {
   library: 'node/library/index.ts',
   'node-main': 'node/host/daemon.ts',
   'miner-worker': 'node/miner/worker.ts',
-  'strategy-worker': 'node/host/strategy-worker.ts',
-  'price-worker': 'node/host/price-worker.ts',
-  'nature-worker': 'node/host/simulation/market-only/nature-worker.ts',
+  'strategy-worker': 'node/services/member/strategy-worker.ts',
+  'price-worker': 'node/services/member/price-worker.ts',
+  'exogenous-worker': 'node/studies/market/exogenous-worker.ts',
 };
 /** In dist/: the licences of the packages that are in the bundles. */
 export const LICENCES = 'THIRD-PARTY-LICENSES.txt';
@@ -187,9 +187,33 @@ async function bundleDashboard() {
   };
 }
 
+/** The browser script that `wattmesh report` embeds in its HTML file. */
+async function bundleReportViewer() {
+  const { build } = await import('esbuild');
+  const { outputFiles, metafile } = await build({
+    ...bundleOptions,
+    entryPoints: ['node/charts/browser/report-viewer.ts'],
+    platform: 'browser',
+    format: 'iife',
+    target: 'es2022',
+    banner: {},
+    sourcemap: false,
+    write: false,
+    metafile: true,
+  });
+  return {
+    files: [{ path: join(DIST, 'report-viewer.mjs'), content: outputFiles[0].contents }],
+    inputs: Object.keys(metafile.inputs),
+  };
+}
+
 /** Everything that the sources become, but for what starts it. */
 async function bundleAll() {
-  const bundles = await Promise.all([...Object.entries(PROGRAMS).map(bundle), bundleDashboard()]);
+  const bundles = await Promise.all([
+    ...Object.entries(PROGRAMS).map(bundle),
+    bundleDashboard(),
+    bundleReportViewer(),
+  ]);
   const packages = bundles.flatMap(({ inputs }) => inputs.map(packageOf)).filter((folder) => folder !== null);
   const licences = licencesText(packages.map((folder) => join(ROOT, folder)));
   return [...bundles.flatMap(({ files }) => files), { path: join(DIST, LICENCES), content: licences }];

@@ -7,15 +7,14 @@
  * (SARAH3), January 2021 to March 2023, (c) European Union.
  */
 import { writeFileSync } from 'node:fs';
-import { readPvFile } from '../node/cli/forecast-pv-file.ts';
 import { type ClearnessModel, createClearness } from '../node/feeds/clearness.ts';
 import { usualTemperatureAt } from '../node/feeds/climate.ts';
 import { DEFAULT_PLACE } from '../node/forecast/pv/site.ts';
 import { clearSkyPvW } from '../node/forecast/solar.ts';
+import { readPvFile } from '../node/studies/forecast/pv-file.ts';
 import { hazenQuantile, mean, meanBy } from '../node/util/statistics.ts';
+import { DAY_MS, HOUR_MS } from '../node/util/time.ts';
 
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 const MIN_DAYS = 28;
 /** Below this clear-sky output, kW/kWp, the ratio mostly measures the horizon. */
 const MIN_CLEAR = 0.2;

@@ -8,10 +8,8 @@ import { fileURLToPath } from 'node:url';
 import { EXIT, exitCodeOf } from '../node/cli/exit-codes.ts';
 import { withInterrupt } from '../node/cli/interrupt.ts';
 import { dataFolder } from '../node/config/data-folder.ts';
+import { readJsonFile } from '../node/config/json-file.ts';
 import { NodeKeys } from '../node/config/node-config.ts';
-import { readJsonFile } from '../node/host/files.ts';
-import { calendarNow, meteringSecret } from '../node/host/metering.ts';
-import { readGenesis } from '../node/host/open-chain.ts';
 import { STORED } from '../node/metering/mqtt/reading.ts';
 import { openSpool } from '../node/metering/mqtt/spool.ts';
 import {
@@ -20,14 +18,16 @@ import {
   runKills,
   type Target,
   type Victim,
-} from '../node/metering/mqtt/test-kills.ts';
-import { createMosquitto, MOSQUITTO, type Mosquitto } from '../node/metering/mqtt/test-mosquitto.ts';
+} from '../node/metering/mqtt/testing/kills.ts';
+import { createMosquitto, MOSQUITTO, type Mosquitto } from '../node/metering/mqtt/testing/mosquitto.ts';
 import { accountName } from '../node/protocol/accounts.ts';
+import { readGenesis } from '../node/services/chain/open-chain.ts';
+import { calendarNow, meteringSecret } from '../node/services/member/metering.ts';
+import { initNode } from '../node/services/setup/init.ts';
 import { toHex } from '../node/util/bytes.ts';
 import { createRng } from '../node/util/rng.ts';
-import { freePort } from '../node/util/test-port.ts';
-import { initNode } from '../testnet/init.ts';
-import { type Daemon, startDaemon, until } from '../testnet/test-daemon.ts';
+import { freePort } from '../node/util/testing/port.ts';
+import { type Daemon, startDaemon, until } from '../testnet/testing/daemon.ts';
 
 interface Arguments {
   kills: string;
@@ -89,7 +89,10 @@ function createSimulator({ dir, meters, mosquitto, port }: Place, perSecond: num
   const secretFile = join(dir, 'metering.secret');
   writeFileSync(secretFile, toHex(meteringSecret(readJsonFile(folder.keys, NodeKeys))), { mode: 0o600 });
   const options = {
-    ...{ preset: PRESET, meters: meters.length, speed, state: join(dir, 'meters') },
+    preset: PRESET,
+    meters: meters.length,
+    speed,
+    state: join(dir, 'meters'),
     interval: `${Math.round((1000 * speed * meters.length) / perSecond)}ms`,
     from: new Date(calendarNow(genesis, Date.now())).toISOString(),
     broker: mosquitto?.url ?? `mqtt://127.0.0.1:${port}`,
@@ -142,13 +145,17 @@ async function runOne(given: Arguments, { broker, signal, onKill }: Run): Promis
     await runKills({
       victims: {
         ...(mosquitto === null ? {} : { broker: { start: mosquitto.start, end: mosquitto.kill } }),
-        ...{ node, simulator },
+        node,
+        simulator,
       },
       async flow() {
         const before = await node.stored();
         await until('another reading', async () => (await node.stored()) > before);
       },
-      ...{ kills, signal, onKill, random: createRng(BigInt(given.seed)).next },
+      kills,
+      signal,
+      onKill,
+      random: createRng(BigInt(given.seed)).next,
     });
     const seconds = Math.round((performance.now() - startedMs) / 100) / 10;
     const made = Object.fromEntries(meters.map((meterId) => [meterId, lastSequence(dir, meterId)]));

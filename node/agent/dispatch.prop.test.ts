@@ -9,6 +9,7 @@ import {
   greedyDispatch,
   planDispatch,
 } from './dispatch.ts';
+import { HOUR_MS } from '../util/time.ts';
 
 interface Case {
   battery: Battery;
@@ -17,7 +18,6 @@ interface Case {
   options: DispatchOptions;
 }
 
-const HOUR_MS = 3_600_000;
 const efficiencies = fc.oneof(fc.constantFrom(1, 5000, 9000, 10_000), fc.integer({ min: 4000, max: 10_000 }));
 
 function cases(size: {

@@ -6,11 +6,10 @@ import type { Genesis } from '../protocol/types.ts';
 import type { Beliefs, StepForecast } from './beliefs.ts';
 import { FORECAST_CAUTION_MICRO_EUR_PER_KWH, greedyDispatch, planDispatch } from './dispatch.ts';
 import type { BatteryGuide, Decision, MarketView } from './interface.ts';
+import { DAY_MS } from '../util/time.ts';
 
 export const DISPATCHERS = ['look-ahead', 'greedy'] as const;
 export type Dispatcher = (typeof DISPATCHERS)[number];
-
-const DAY_MS = 86_400_000;
 
 /** The plan of one step. */
 export interface StepPlan extends StepForecast {

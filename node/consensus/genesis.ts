@@ -33,8 +33,7 @@ import { toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { NO_CONFLICTS } from './conflicts.ts';
 import { FLOOR_TARGET, isBelowTarget } from './target.ts';
-
-const DAY_MS = 86_400_000;
+import { DAY_MS } from '../util/time.ts';
 
 /** Miners below which a community is refused outside development. */
 export const MIN_MINERS = 10;

@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { clearSkyPvW } from '../forecast/solar.ts';
 import { mean } from '../util/statistics.ts';
+import { HOUR_MS } from '../util/time.ts';
 import { type Clearness, createClearness } from './clearness.ts';
 import { usualTemperatureAt } from './climate.ts';
-
-const HOUR_MS = 3_600_000;
 
 const SHARES = [0.1, 0.25, 0.5, 0.75, 0.9];
 /** Month, mean and quantiles of the daily yield in Turin, kWh/kWp: PVGIS 5.3, 2021-01 to 2023-03, (c) European Union. */

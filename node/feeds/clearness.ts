@@ -1,10 +1,9 @@
 /** Synthetic cloud cover: each day's clearness is drawn from its month's distribution, then spread over the hours. */
 import { getOrInsert } from '../util/maps.ts';
+import { DAY_MS, HOUR_MS } from '../util/time.ts';
 import TURIN from './clearness-turin.json' with { type: 'json' };
 import { createAr1 } from './noise.ts';
 
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 const CACHED_DAYS = 64;
 
 /** How much of the clear sky's power arrives, the same for a whole community, integer Bps (10 000 = clear sky). */

@@ -2,8 +2,7 @@
 import { centralEuropeanTime } from '../util/calendar.ts';
 import { assert } from '../util/errors.ts';
 import { expectedLoadW, type HomeAttributes } from './load-profile.ts';
-
-const HOUR_MS = 3_600_000;
+import { HOUR_MS } from '../util/time.ts';
 
 /**
  * Hours after which a memory has lost two thirds, and how many hours of what is typical it begins with. Chosen on 36

@@ -1,9 +1,13 @@
 /** The composition root of the daemon: one process, one node. Started in this order, stopped in the reverse. */
 import { randomBytes } from 'node:crypto';
+import type { NodeAccess } from '../api/access.ts';
+import { lacksState, unready } from '../api/readiness.ts';
 import { dataFolder } from '../config/data-folder.ts';
 import { readNodeConfig } from '../config/layers.ts';
 import type { NodeConfig, NodeKeys } from '../config/node-config.ts';
 import type { Notice } from '../core/events.ts';
+import { loadVerifier, signerFromSeed } from '../crypto/ed25519.ts';
+import { installHasher } from '../crypto/hasher.ts';
 import { createLogger, type Logger } from '../log/logger.ts';
 import { createMiner, type Miner } from '../miner/miner.ts';
 import { identityFromSeed } from '../p2p/identity.ts';
@@ -13,33 +17,29 @@ import { createNetwork } from '../p2p/network.ts';
 import { kindOf, transactionIdHex } from '../protocol/codec.ts';
 import type { Signer, Verifier } from '../protocol/signing.ts';
 import { MAX_ANSWER_BYTES, TOPICS, type Topic } from '../protocol/wire.ts';
+import { openDroppedFile } from '../services/chain/dropped-file.ts';
+import { encodeOffer } from '../services/chain/genesis-offer.ts';
+import { createHistory } from '../services/chain/history.ts';
+import { type OpenChain, openChain } from '../services/chain/open-chain.ts';
+import { createRepair, type Repair } from '../services/chain/repair.ts';
+import { holdAccount } from '../services/keys/account-key.ts';
+import { readNodeKeys } from '../services/keys/keys-file.ts';
+import { openLightChain } from '../services/light/open-light-chain.ts';
+import { verifyHeaders } from '../services/light/verify.ts';
+import { createHouseholdFile } from '../services/member/household-file.ts';
+import { createLiveMember, type LiveMember, NEGOTIATION, topicsOf } from '../services/member/live-member.ts';
+import { withMember } from '../services/member/member-services.ts';
+import { calendarNow, type Metering, startMetering } from '../services/member/metering.ts';
+import { openSealedOrders } from '../services/member/sealed-orders.ts';
+import { withStrategyFile } from '../services/member/strategy-file.ts';
+import { openObservations } from '../services/oracle/source.ts';
 import { addressesKey } from '../storage/layout.ts';
 import { fromHex } from '../util/bytes.ts';
-import type { NodeAccess } from './access.ts';
-import { holdAccount } from './account-key.ts';
 import { admissionOf } from './admission.ts';
-import { loadVerifier, signerFromSeed } from './crypto.ts';
 import { createDevControls } from './dev-controls.ts';
-import { openDroppedFile } from './dropped-file.ts';
-import { encodeOffer } from './genesis-offer.ts';
-import { installHasher } from './hasher.ts';
-import { createHistory } from './history.ts';
-import { createHouseholdFile } from './household-file.ts';
-import { readNodeKeys } from './keys-file.ts';
-import { openLightChain } from './light/open-light-chain.ts';
-import { verifyHeaders } from './light/verify.ts';
-import { createLiveMember, type LiveMember, NEGOTIATION, topicsOf } from './live-member.ts';
-import { withMember } from './member-services.ts';
-import { calendarNow, type Metering, startMetering } from './metering.ts';
-import { type OpenChain, openChain } from './open-chain.ts';
-import { openObservations } from './oracle-source.ts';
-import { createPeerSide, type PeerSide } from './peer-side.ts';
-import { lacksState, unready } from './readiness.ts';
-import { createRepair, type Repair } from './repair.ts';
+import { createPeerSide, type PeerSide } from './peer-handlers.ts';
 import { createRuntime, type Runtime } from './runtime.ts';
-import { openSealedOrders } from './sealed-orders.ts';
 import { serveRpc } from './serve.ts';
-import { withStrategyFile } from './strategy-file.ts';
 
 export const VERSION = '0.1.0';
 
@@ -200,7 +200,11 @@ function openFeeds({ config, folder, log, stack }: Assembly, { document }: OpenC
   const looking = new AbortController();
   stack.push({ name: 'feeds', stop: () => looking.abort() });
   return openObservations({
-    ...{ config, genesis: document.genesis, cacheDir: folder.weather, log, signal: looking.signal },
+    config,
+    genesis: document.genesis,
+    cacheDir: folder.weather,
+    log,
+    signal: looking.signal,
     nowMs: Date.now,
   });
 }
@@ -213,7 +217,11 @@ async function openMetering(
   const { genesis } = given.chain.document;
   const { stepNominalMs, stepMs } = genesis.params;
   const metering = await startMetering({
-    ...{ config, keys, log, version: VERSION, verifier: given.verifier },
+    config,
+    keys,
+    log,
+    version: VERSION,
+    verifier: given.verifier,
     dataDir: folder.root,
     readingsDir: folder.readings,
     meterKey: given.meter?.publicKey ?? null,

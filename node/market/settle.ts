@@ -12,9 +12,8 @@ import type { AuditedMember, Metering } from './policies/interface.ts';
 import { predictPrices, type SettledHousehold } from './prediction/predict.ts';
 import { type AggregatorPrices, penalisedPrice, stepPrices } from './tariff.ts';
 import { calendarMs, connectionLimitWh, stepsPerDay, trueUpEndMs } from './windows.ts';
+import { DAY_MS, HOUR_MS } from '../util/time.ts';
 
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 const WEEKS = 4;
 
 interface Metered {

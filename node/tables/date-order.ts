@@ -1,7 +1,8 @@
 /** Decides whether a column writes the day or the month first. */
+
 import { type Row, TableError, textAt } from './table.ts';
-import { DAY_MS } from './time-zone.ts';
 import { DATE_ORDERS, type DateOrder, type DateReadings } from './timestamps.ts';
+import { DAY_MS } from '../util/time.ts';
 
 interface DateColumn {
   readonly rows: readonly Row[];

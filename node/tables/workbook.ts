@@ -14,8 +14,8 @@ import {
   rowOf,
   TableError,
 } from './table.ts';
-import { DAY_MS } from './time-zone.ts';
 import { damagedArchive, type Zip } from './zip.ts';
+import { DAY_MS } from '../util/time.ts';
 
 export const WORKBOOK_PART = 'xl/workbook.xml';
 

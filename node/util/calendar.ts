@@ -1,7 +1,6 @@
 /** Civil time from UTC milliseconds by arithmetic alone, so that pure code and both hosts agree on it. */
+import { DAY_MS, HOUR_MS } from './time.ts';
 
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 
 /** A moment as people write it. */
 export interface CivilTime {

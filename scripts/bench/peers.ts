@@ -4,9 +4,7 @@ import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pino } from 'pino';
 import { genesisRoot } from '../../node/consensus/genesis.ts';
-import { loadVerifier } from '../../node/host/crypto.ts';
-import { readChain } from '../../node/host/open-chain.ts';
-import { beginningOf } from '../../node/host/restore.ts';
+import { loadVerifier } from '../../node/crypto/ed25519.ts';
 import { createRuntime, MAX_RESPONSE_BYTES, type Runtime } from '../../node/host/runtime.ts';
 import { identityFromSeed } from '../../node/p2p/identity.ts';
 import type { Network } from '../../node/p2p/interface.ts';
@@ -14,6 +12,8 @@ import { createNetwork } from '../../node/p2p/network.ts';
 import { decode, encode } from '../../node/protocol/codec.ts';
 import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
 import { BlocksAnswer, BlocksRequest, PROTOCOLS, type Protocol, TOPICS } from '../../node/protocol/wire.ts';
+import { readChain } from '../../node/services/chain/open-chain.ts';
+import { beginningOf } from '../../node/services/chain/restore.ts';
 import { openLevelStore } from '../../node/storage/level-store.ts';
 import type { LongChain } from './long-chain.ts';
 
@@ -64,7 +64,13 @@ export async function startPeers(long: LongChain, dir: string): Promise<Peers> {
   const networks: Network[] = [];
   const unused = () => {};
   const runtime = createRuntime({
-    ...{ core, store, miner: null, log: SILENT, onNotice: unused, onRepaired: unused, onFatal: unused },
+    core,
+    store,
+    miner: null,
+    log: SILENT,
+    onNotice: unused,
+    onRepaired: unused,
+    onFatal: unused,
     // The core has no peers of its own: it answers and asks nobody.
     network: {} as Network,
   });

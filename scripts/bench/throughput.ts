@@ -5,19 +5,19 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { NodeConfig } from '../../node/config/node-config.ts';
+import { readRunningFile, readToken } from '../../node/config/running-file.ts';
 import { genesisRoot } from '../../node/consensus/genesis.ts';
-import { signerFromSeed } from '../../node/host/crypto.ts';
-import { createSimCommunity } from '../../node/host/simulation/community.ts';
+import { signerFromSeed } from '../../node/crypto/ed25519.ts';
 import { openSteps } from '../../node/market/windows.ts';
 import { createBody, encode } from '../../node/protocol/codec.ts';
 import { type Signer, transactionMessage } from '../../node/protocol/signing.ts';
 import { type Genesis, MAX_TRANSACTIONS, Transaction } from '../../node/protocol/types.ts';
 import type { RpcClient } from '../../node/rpc/client.ts';
+import { clientOf } from '../../node/rpc/client-pool.ts';
 import type { Result } from '../../node/rpc/schema/methods.ts';
+import { createSimCommunity } from '../../node/simulation/engine/community.ts';
 import { toHex } from '../../node/util/bytes.ts';
-import { genesisFileText, writeNodeFolder } from '../../testnet/folders.ts';
-import { clientOf } from '../../testnet/rpc.ts';
-import { readRunningFile, readToken } from '../../testnet/running-file.ts';
+import { genesisFileText, writeNodeFolder } from '../../testnet/setup/folders.ts';
 import { type Benchmark, round } from './interface.ts';
 import { cpuMsOf } from './process.ts';
 
@@ -45,7 +45,9 @@ function createCommunity(): Community {
     return signer;
   };
   const { document, members } = createSimCommunity({
-    ...{ seed: 9n, members: MEMBERS, miners: PROCESSES },
+    seed: 9n,
+    members: MEMBERS,
+    miners: PROCESSES,
     signerFromSeed: keep,
   });
   const limits = { orderQuota: ORDER_QUOTA, contractQuota: 0, maxBlockTransactions: MAX_TRANSACTIONS };
@@ -70,8 +72,14 @@ async function startMiner(
 ): Promise<MinerNode> {
   const { community, genesis, member, seeds } = given;
   const config = NodeConfig.parse({
-    ...{ name: `m${member}`, roles: ['miner'], member },
-    ...{ p2p: { port: 0, seeds }, rpc: { port: 0 }, mining: {}, feeds: {}, log: { level: 'warn' } },
+    name: `m${member}`,
+    roles: ['miner'],
+    member,
+    p2p: { port: 0, seeds },
+    rpc: { port: 0 },
+    mining: {},
+    feeds: {},
+    log: { level: 'warn' },
   });
   const account = toHex(community.seeds.get(toHex(community.accounts[member]!.publicKey))!);
   const peer = toHex(crypto.getRandomValues(new Uint8Array(32)));

@@ -1,13 +1,13 @@
 /** The pure parts of the verdict: tips, accounts, bars, quantiles, owners. */
 import { describe, expect, it } from 'vitest';
+import { createManifest } from '../../node/community/manifest.ts';
 import { createRng } from '../../node/util/rng.ts';
-import { createManifest } from '../manifest.ts';
-import { requireScenario, SCENARIOS } from '../scenarios/scenarios.ts';
 import { quantile } from './calibrate.ts';
 import type { Accounts } from './ledger.ts';
 import { ownerOf } from './outcomes.ts';
 import { judgeBar, makeReport, reportLines } from './report.ts';
 import { draw } from './scenario.ts';
+import { requireScenario, SCENARIOS } from './scenarios/scenarios.ts';
 import { accountViolations } from './settle.ts';
 import { joined } from './tips.ts';
 
@@ -112,8 +112,12 @@ describe('figures', () => {
 
   const none = { expired: 0, pending: 0, silent: 0 };
   const outside = (wasIncluded: boolean, i: number) => ({
-    ...{ id: `t${i}`, kind: 'order', account: 'p-0001', wasIncluded },
-    ...{ nodes: [], heights: [] },
+    id: `t${i}`,
+    kind: 'order',
+    account: 'p-0001',
+    wasIncluded,
+    nodes: [],
+    heights: [],
   });
 
   it('fail a report by a violation or a missed bar alone', () => {

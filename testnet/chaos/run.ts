@@ -2,18 +2,18 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { presetOf } from '../../node/community/configured.ts';
 import { dataFolder } from '../../node/config/data-folder.ts';
+import { callOf } from '../../node/rpc/client-pool.ts';
 import { createRng, deriveSeed } from '../../node/util/rng.ts';
-import { presetOf } from '../configured.ts';
-import { stopTestnet } from '../control.ts';
-import { nodeFolder, readManifest } from '../folders.ts';
-import { outputPath, type StartOptions } from '../launcher.ts';
-import { tailOf } from '../log-lines.ts';
-import type { NodeAddress } from '../observe.ts';
-import { callOf } from '../rpc.ts';
-import { runningNodes, type Testnet } from '../state.ts';
-import { bringUp, openTestnet, STOP_GRACE_MS } from '../up.ts';
-import { verifyTestnet } from '../verify.ts';
+import { verifyTestnet } from '../checks/verify.ts';
+import { stopTestnet } from '../launcher/control.ts';
+import { outputPath, type StartOptions } from '../launcher/launcher.ts';
+import { tailOf } from '../launcher/log-lines.ts';
+import type { NodeAddress } from '../launcher/observe.ts';
+import { runningNodes, type Testnet } from '../launcher/state.ts';
+import { bringUp, openTestnet, STOP_GRACE_MS } from '../launcher/up.ts';
+import { nodeFolder, readManifest } from '../setup/folders.ts';
 import { createActions } from './actions.ts';
 import { startCalibration } from './calibrate.ts';
 import { createLedger, type Ledger, type Violation } from './ledger.ts';
@@ -179,7 +179,12 @@ function createContext(scenario: Scenario, run: Run, watching: Watching): ChaosC
     quick: options.quick,
     figures,
     actions: createActions({
-      ...{ testnet, start, figures, seed: options.seed, log, onDeath },
+      testnet,
+      start,
+      figures,
+      seed: options.seed,
+      log,
+      onDeath,
       onDamage: watching.ledger.onDamage,
     }),
     addresses,

@@ -7,8 +7,8 @@ import { createLiveTable } from './live-table.ts';
 import { centralEuropeanClock, HOURS, type LocalPeriod, type PriceTable, slotMeans } from './market-days.ts';
 import { createPriceModel, LIVE_OPTIONS } from './model.ts';
 import { shippedForecast } from './shipped.ts';
+import { HOUR_MS } from '../../util/time.ts';
 
-const HOUR_MS = 3_600_000;
 /** What is left of the error of the last known hour, hour by hour, in the rest of its day. */
 const ERROR_DECAY = 0.85;
 /** Days over which a typical course is moved to the level of what was observed. */

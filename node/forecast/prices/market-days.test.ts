@@ -9,9 +9,7 @@ import {
   tableOf,
   weekdayOf,
 } from './market-days.ts';
-
-const HOUR_MS = 3_600_000;
-const QUARTER_MS = 900_000;
+import { HOUR_MS, QUARTER_MS } from '../../util/time.ts';
 
 /** Periods whose price is their number. */
 const run = (startUtcMs: number, count: number, lengthMs = HOUR_MS): PricePeriod[] =>

@@ -3,9 +3,10 @@ import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { metricsOf, LEVELS as SHARES } from '../prices/metrics.ts';
 import { type BacktestOptions, backtestPv, type HourForecast } from './backtest.ts';
-import { DAY_HOURS, HOUR_MS, type PvHistory } from './history.ts';
+import { DAY_HOURS, type PvHistory } from './history.ts';
 import { naiveForecasts } from './naive.ts';
-import { makeSky, TEST_SITE } from './test-sky.ts';
+import { makeSky, TEST_SITE } from './testing/sky.ts';
+import { HOUR_MS } from '../../util/time.ts';
 
 const HORIZONS = [1, 24] as const;
 const PV_FILE = new URL('../../../../shared/data/pv-turin.csv.gz', import.meta.url);

@@ -2,8 +2,9 @@
 import { utcTime } from '../../util/calendar.ts';
 import { createRng } from '../../util/rng.ts';
 import { hourlyClearness, runningClearness, withoutGaps } from './clearness.ts';
-import { HOUR_MS, type PvHistory, type PvSite, sunHeights } from './history.ts';
+import { type PvHistory, type PvSite, sunHeights } from './history.ts';
 import { createPvModel, type HourInputs, type PvModel } from './model.ts';
+import { HOUR_MS } from '../../util/time.ts';
 
 const PLAIN_INPUTS = 25;
 /** Enough waves to bend by; twice as many were no better. */

@@ -11,8 +11,8 @@ import {
   productBps,
   scaled,
 } from './factors.ts';
+import { HOUR_MS } from '../../util/time.ts';
 
-const HOUR_MS = 3_600_000;
 const home = { neighbourhood: 0, residents: 3, areaM2: 100, heating: 3, yearBuilt: 1990 };
 const factorsOf = (change: Partial<typeof home>, importWh = 500, stepNominalMs = HOUR_MS) =>
   householdFactors(SEED_FACTORS, { ...home, ...change }, { importWh, stepNominalMs });

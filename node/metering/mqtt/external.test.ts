@@ -5,7 +5,6 @@ import type { Gateway } from './gateway.ts';
 import { writePayload } from './payload.ts';
 import { createMeterPublisher, type MeterPublisher, type PublisherOptions } from './publisher.ts';
 import type { ReadingStore } from './reading-store.ts';
-import { createMosquitto, MOSQUITTO, type Mosquitto } from './test-mosquitto.ts';
 import {
   figuresOf,
   gatewayOf,
@@ -16,7 +15,8 @@ import {
   sourceOf,
   until,
   withFolder,
-} from './testing.ts';
+} from './testing/helpers.ts';
+import { createMosquitto, MOSQUITTO, type Mosquitto } from './testing/mosquitto.ts';
 
 interface World {
   dir: string;
@@ -109,6 +109,25 @@ describe.skipIf(MOSQUITTO === null)('with mosquitto (skipped where it is not ins
       await mosquitto.start();
       expect(await meter.settled(60_000)).toBe(true);
       expect(store().latest('m1')).toMatchObject({ importWh: 2 });
+    }));
+
+  it('makes no reading of a retained message, however often it connects', () =>
+    withMosquitto(async ({ mosquitto, startGateway, stopGateway, store }) => {
+      await mosquitto.start();
+      const plug = await mqtt.connectAsync(mosquitto.url);
+      const send = () =>
+        plug.publishAsync('tele/plug/SENSOR', '{"ENERGY":{"Total":7}}', { qos: 1, retain: true });
+      await send();
+      for (const protocolVersion of [4, 5] as const) {
+        await stopGateway();
+        await startGateway({ protocolVersion });
+        await until(() => store().counters().retained > 0);
+        expect(store().head('m2')).toBeNull();
+      }
+      // The broker clears the flag on what it forwards live.
+      await send();
+      await until(() => store().latest('m2') !== null);
+      await plug.endAsync();
     }));
 
   it('gets from the broker what came while the gateway was away', () =>

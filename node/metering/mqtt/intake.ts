@@ -1,7 +1,10 @@
-/** Takes readings into the store: each sequence once, registers that never fall. */
+/** Takes readings into the store: each sequence once. */
+
+import { IMPLAUSIBLE_SLACK_WH } from './counter.ts';
 import { isSameReading, type Outcome, type Reading, type Stored, type StoredReading } from './reading.ts';
 import { decodeReading, encodeReading, readingKey } from './records.ts';
 import { type Flight, findReading, type MeterState, type StoreParts } from './store-parts.ts';
+import { HOUR_MS } from '../../util/time.ts';
 
 /** How a reading reached the gateway. */
 export interface Arrival {
@@ -11,11 +14,9 @@ export interface Arrival {
   readonly as: Stored;
   /** What the connection carries, W; null: not checked. */
   readonly maxPowerW: number | null;
+  /** The registers come from the meter's counters, which have checked them already. */
+  readonly isTracked?: boolean;
 }
-
-const MS_PER_HOUR = 3_600_000;
-/** Beyond what the connection carries: the resolution of registers and clocks. */
-export const IMPLAUSIBLE_SLACK_WH = 1000;
 
 const flightName = (meterId: string, sequence: number) => `${meterId} ${sequence}`;
 
@@ -28,7 +29,7 @@ function isBackwards(before: Reading | null, after: Reading | null): boolean {
 function isImplausible(head: StoredReading, reading: Reading, arrival: Arrival): boolean {
   if (arrival.maxPowerW === null) return false;
   const elapsedMs = Math.max(0, reading.atMs - head.atMs, arrival.receivedMs - head.receivedMs);
-  const limitWh = (arrival.maxPowerW * elapsedMs) / MS_PER_HOUR + IMPLAUSIBLE_SLACK_WH;
+  const limitWh = (arrival.maxPowerW * elapsedMs) / HOUR_MS + IMPLAUSIBLE_SLACK_WH;
   return reading.importWh - head.importWh > limitWh || reading.exportWh - head.exportWh > limitWh;
 }
 
@@ -109,6 +110,7 @@ export async function addReading(parts: StoreParts, reading: Reading, arrival: A
     state.judging = judged.catch(() => null);
     return (await judged).done;
   }
+  if (arrival.isTracked) return put(parts, state, reading, arrival);
   if (head !== null && isBackwards(head, reading)) return counted(parts, 'backwards');
   if (head !== null && isImplausible(head, reading, arrival)) return counted(parts, 'implausible');
   return put(parts, state, reading, arrival);

@@ -3,14 +3,23 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { Level } from 'level';
 import { describe, expect, it } from 'vitest';
+import { IMPLAUSIBLE_SLACK_WH } from './counter.ts';
 import { createGroupCommit, type Op } from './group-commit.ts';
-import { IMPLAUSIBLE_SLACK_WH } from './intake.ts';
 import { openReadings } from './open-readings.ts';
 import type { Outcome } from './reading.ts';
 import { MAX_REFUSED, openReadingStore } from './reading-store.ts';
 import { readingKey } from './records.ts';
 import { provesReading, telemetryProof, telemetryRoot } from './telemetry-root.ts';
-import { ARRIVAL, openStore, readingOf, sequencesOf, silentLog, T0, until, withFolder } from './testing.ts';
+import {
+  ARRIVAL,
+  openStore,
+  readingOf,
+  sequencesOf,
+  silentLog,
+  T0,
+  until,
+  withFolder,
+} from './testing/helpers.ts';
 
 describe('group commit', () => {
   const op = (n: number): Op => ({ type: 'put', key: Uint8Array.of(n), value: Uint8Array.of(n) });

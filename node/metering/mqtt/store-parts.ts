@@ -1,6 +1,7 @@
 /** What the parts of the reading store share. */
+import { writeBatch } from '../../storage/level-walk.ts';
 import { toHex } from '../../util/bytes.ts';
-import { createGroupCommit, type GroupCommit, type Op } from './group-commit.ts';
+import { createGroupCommit, type GroupCommit } from './group-commit.ts';
 import { type MeteringLog, type ReadingsDb, readingsError } from './open-readings.ts';
 import { OUTCOMES, type Outcome, type Stored, type StoredReading } from './reading.ts';
 import {
@@ -13,6 +14,8 @@ import {
   readingsEnd,
   type StepClose,
   stepKey,
+  type Tracking,
+  trackingKey,
 } from './records.ts';
 
 export type Counters = Record<Outcome, number>;
@@ -22,6 +25,7 @@ export interface MeterState {
   latest: StoredReading | null;
   head: StoredReading | null;
   lastClose: StepClose | null;
+  tracking: Tracking | null;
   /** Sequences up to this one were forgotten. */
   prunedThrough: number;
   /** Closes of a meter's steps go one after the other. */
@@ -92,6 +96,7 @@ async function loadMeter(db: ReadingsDb, log: MeteringLog, meterId: string): Pro
     latest,
     head: latest,
     lastClose,
+    tracking: decodeJson(trackingKey(meterId), await db.get(trackingKey(meterId))) as Tracking | null,
     prunedThrough,
     closing: Promise.resolve(),
     judging: Promise.resolve(),
@@ -112,7 +117,7 @@ function createGroup(db: ReadingsDb, given: PartsOptions, tally: Tally): GroupCo
   return createGroupCommit({
     async write(ops) {
       try {
-        await db.batch(ops as Op[], { sync: true });
+        await writeBatch(db, ops, { sync: true });
       } catch (error) {
         const failure = readingsError(error, given.dir);
         given.log.warn(

@@ -1,0 +1,53 @@
+/** Why a KPI can be empty, and where it can be had: one sentence for every reader of a table with an empty cell. */
+import { KPI_KEYS, type KpiKey, type KpiTable } from './kpi-table.ts';
+
+const BEHIND_THE_METER = 'behind-the-meter data is missing for some households, so use wattmesh simulate run';
+const NEGOTIATION = 'no negotiations were recorded: wattmesh simulate run records them';
+const PREDICTION = 'no predicted step was settled in this run';
+const PROOF = 'requires mined blocks: wattmesh testnet run measures it';
+const PRICES = 'no purchases or no sales';
+
+const REASONS: Partial<Record<KpiKey, string>> = {
+  loadWh: BEHIND_THE_METER,
+  pvWh: BEHIND_THE_METER,
+  ownUseWh: BEHIND_THE_METER,
+  dischargedWh: BEHIND_THE_METER,
+  selfConsumptionShare: `no PV generation, or ${BEHIND_THE_METER}`,
+  selfSufficiencyShare: BEHIND_THE_METER,
+  renewableShare: BEHIND_THE_METER,
+  peakReductionShare: BEHIND_THE_METER,
+  powerFlatnessRatio: BEHIND_THE_METER,
+  withoutBatteryCostNanoEur: BEHIND_THE_METER,
+  storedWh: BEHIND_THE_METER,
+  storedValueNanoEur: BEHIND_THE_METER,
+  purchasePriceQoeShare: PRICES,
+  salePriceQoeShare: PRICES,
+  purchasePriceMinMaxRatio: PRICES,
+  salePriceMinMaxRatio: PRICES,
+  welfareEfficiencyShare: 'no gains from trade were possible',
+  valueTappingShare: 'the optimal savings are zero',
+  priceOfRegulationNanoEur: 'requires runs with and without a policy: use wattmesh simulate compare',
+  negotiationMessagesPerKwh: NEGOTIATION,
+  negotiationBytesPerKwh: NEGOTIATION,
+  negotiationRoundsPerKwh: NEGOTIATION,
+  negotiationSecondsPerKwh: NEGOTIATION,
+  bonusCoverageShare: 'no bonus was promised',
+  manipulationGainRatio: 'wattmesh simulate manipulation measures it',
+  priceMaeMicroEurPerKwh: PREDICTION,
+  priceRmseMicroEurPerKwh: PREDICTION,
+  priceRmaeRatio: 'requires prices from the previous day',
+  pricePinballMicroEurPerKwh: 'not applicable: the chain predicts one price, no quantiles',
+  tamperDetectionShare: PROOF,
+  proofBytes: PROOF,
+  proofCheckMs: 'requires wall-clock time: wattmesh testnet run measures it',
+};
+
+/** Why the KPI is null, in words; of others than KPIs, and where nothing special is known, that it is not defined. */
+export function whyEmpty(key: string): string {
+  return REASONS[key as KpiKey] ?? 'not defined: the denominator is zero';
+}
+
+/** The reasons for all that is null, by key. */
+export function emptyKpis(kpis: KpiTable): Record<string, string> {
+  return Object.fromEntries(KPI_KEYS.flatMap((key) => (kpis[key] === null ? [[key, whyEmpty(key)]] : [])));
+}
