@@ -5,6 +5,7 @@ import { MAX_PRICE_ROWS } from '../node/protocol/prediction-params.ts';
 import type { Preset } from '../node/protocol/presets/interface.ts';
 import { findPreset, PRESETS } from '../node/protocol/presets/presets.ts';
 import { MAX_STEP_ENTRIES, type Params } from '../node/protocol/types.ts';
+import { BASE_VERSION } from '../node/protocol/versions.ts';
 import { WattmeshError } from '../node/util/errors.ts';
 
 const DAY_MS = 86_400_000;
@@ -13,9 +14,16 @@ const DAY_MS = 86_400_000;
 export const CONFIGURED_PRESET = 'polito-2025';
 
 /** Finds a preset; throws PRESET_UNKNOWN with the list of those there are. */
-export function requirePreset(name: string): Preset {
-  const preset = findPreset(name);
+export function requirePreset(name: string, protocol?: number): Preset {
+  const preset = findPreset(name, protocol);
   if (preset !== null) return preset;
+  if (findPreset(name) !== null) {
+    throw new WattmeshError({
+      code: 'PRESET_UNKNOWN',
+      message: `the preset "${name}" does not exist for protocol ${protocol}`,
+      remedy: 'leave out the protocol version, or give the one that the chain started with',
+    });
+  }
   const names = PRESETS.map((known) => known.name).join(', ');
   throw new WattmeshError({
     code: 'PRESET_UNKNOWN',
@@ -88,7 +96,13 @@ function configured(preset: Preset, config: SeedConfig): Preset {
  * the preset runs in real time. Quotas shrink where so many members would not fit. Throws PRESET_UNKNOWN,
  * CONFIG_KEY_UNKNOWN, CONFIG_INVALID.
  */
-export function presetOf({ preset, config }: { preset: string; config: string | null }): Preset {
-  const named = requirePreset(preset);
+export function presetOf(given: {
+  preset: string;
+  config: string | null;
+  protocol?: number | undefined;
+}): Preset {
+  const { preset, config, protocol } = given;
+  // A configuration file asks for the rules of the Prosumers project, which are those of version 5.
+  const named = requirePreset(preset, protocol ?? (config === null ? undefined : BASE_VERSION));
   return config === null ? named : configured(named, parseSeedConfig(config));
 }

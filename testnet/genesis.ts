@@ -1,5 +1,6 @@
 /** The genesis that a manifest stands for. */
 import type { Genesis, Member } from '../node/protocol/types.ts';
+import { versionField } from '../node/protocol/versions.ts';
 import { presetOf } from './configured.ts';
 import { deriveKeySeed, publicKeyOf } from './keys.ts';
 import type { Manifest, ManifestNode } from './manifest.ts';
@@ -58,6 +59,7 @@ export function buildGenesis(manifest: Manifest): Genesis {
   return {
     name: new TextEncoder().encode(chainNameOf(manifest)),
     timeMs: manifest.timeMs,
+    ...versionField(preset.protocol),
     params: preset.params,
     policy: preset.policy,
     members,

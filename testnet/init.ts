@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { NodeConfig } from '../node/config/node-config.ts';
 import type { Genesis } from '../node/protocol/types.ts';
+import { versionField } from '../node/protocol/versions.ts';
 import { toHex } from '../node/util/bytes.ts';
 import { drawHomes } from './community.ts';
 import { requirePreset } from './configured.ts';
@@ -39,6 +40,7 @@ export async function initNode(options: InitOptions): Promise<{ dataDir: string;
   const genesis: Genesis = {
     name: new TextEncoder().encode(`${preset.name}-dev`),
     timeMs: Date.now(),
+    ...versionField(preset.protocol),
     params: preset.params,
     policy: preset.policy,
     members: [member],

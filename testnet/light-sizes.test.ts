@@ -74,7 +74,7 @@ describe('what a light node is told', () => {
     'of %s members, all of them changed, is proven by %s bytes, and by 2646 when none has',
     (members, bytes) => {
       const light = { nodesPerProcess: 20, prosumers: members - 10 };
-      const given = { preset: 'turin-100', seed: '42', timeMs: 1e12, portBase: 1, light };
+      const given = { preset: 'turin-100', protocol: 5, seed: '42', timeMs: 1e12, portBase: 1, light };
       const genesis = buildGenesis(createManifest(given));
       const state = createGenesisState(genesis);
       const known = { members: genesis.members, root: State.fields.members.hashTreeRoot(genesis.members) };
@@ -84,8 +84,10 @@ describe('what a light node is told', () => {
       const short = tell(known.root);
       expect(encode(StateFacts, short)).toHaveLength(2646);
       const stateRoot = state.root();
-      expect(readState(short, SCOPE, { stateRoot, members: known })?.members).toBe(known);
-      expect(readState(short, { ...SCOPE, account: 4 }, { stateRoot, members: known })).toBeNull();
+      expect(readState(short, SCOPE, { version: 5, stateRoot, members: known })?.members).toBe(known);
+      expect(
+        readState(short, { ...SCOPE, account: 4 }, { version: 5, stateRoot, members: known }),
+      ).toBeNull();
     },
   );
 });

@@ -5,7 +5,10 @@ import { dataFolder } from '../node/config/data-folder.ts';
 import { NodeConfig } from '../node/config/node-config.ts';
 import { writeFileAtomic } from '../node/files/atomic-write.ts';
 import { identityFromSeed } from '../node/p2p/identity.ts';
+import { genesisFromJson } from '../node/protocol/genesis-file.ts';
+import { genesisVersion } from '../node/protocol/versions.ts';
 import { WattmeshError } from '../node/util/errors.ts';
+import { presetOf } from './configured.ts';
 import {
   configOf,
   genesisFileText,
@@ -18,10 +21,12 @@ import {
   writeNodeFolder,
 } from './folders.ts';
 import { buildGenesis, chainNameOf, keySeedsOf } from './genesis.ts';
-import { createManifest, type Manifest, type ManifestNode } from './manifest.ts';
+import { createManifest, type Manifest, type ManifestNode, parseManifest } from './manifest.ts';
 
 export interface MachineFolderOptions {
   preset: string;
+  /** Protocol version of the genesis; default: that of an existing folder, else the preset's newest. */
+  protocol?: number | undefined;
   /** Text of a configuration file. */
   config: string | null;
   seed: string;
@@ -139,8 +144,19 @@ function complete(root: string, files: NodeFiles): void {
   if (!existsSync(folder.keys)) writeFileAtomic(folder.keys, keys, { mode: 0o600 });
 }
 
-function manifestOf({ preset, config, seed, timeMs }: MachineFolderOptions): Manifest {
-  return createManifest({ preset, config, seed, timeMs, portBase: 1 });
+/** The genesis version of the node or community that a folder already holds. */
+function storedProtocol(dataDir: string): number | undefined {
+  const { genesis } = dataFolder(dataDir);
+  if (existsSync(genesis)) return genesisVersion(genesisFromJson(readFileSync(genesis, 'utf8')).genesis);
+  const path = manifestPath(dataDir);
+  return existsSync(path) ? parseManifest(readFileSync(path, 'utf8'), path).protocol : undefined;
+}
+
+function manifestOf(options: MachineFolderOptions): Manifest {
+  const { preset, config, seed, timeMs } = options;
+  const newest = presetOf({ preset, config }).protocol;
+  const protocol = options.protocol ?? Math.min(newest, storedProtocol(options.dataDir) ?? newest);
+  return createManifest({ protocol, preset, config, seed, timeMs, portBase: 1 });
 }
 
 /** Throws USAGE for an address that opens JSON-RPC to others without saying so. */

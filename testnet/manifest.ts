@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { PRICE_READ_FIELDS } from '../node/config/feeds-config.ts';
 import { ROLES } from '../node/config/node-config.ts';
 import type { Preset } from '../node/protocol/presets/interface.ts';
+import { BASE_VERSION } from '../node/protocol/versions.ts';
 import { WattmeshError } from '../node/util/errors.ts';
 import { drawHashPowers, drawHomes } from './community.ts';
 import { presetOf } from './configured.ts';
@@ -48,6 +49,8 @@ export function portsOf({ rpcPort, p2pPort, mqttPort }: ManifestNode): number[] 
 export const Manifest = z.strictObject({
   version: z.literal(1),
   preset: z.string(),
+  /** Protocol version of the genesis. */
+  protocol: count.default(BASE_VERSION),
   /** Text of the configuration file that lies over the preset. */
   config: z.string().nullable().default(null),
   /** Keys, homes, weather and hash powers follow from it. */
@@ -71,6 +74,8 @@ export type Manifest = z.infer<typeof Manifest>;
 
 export interface ManifestOptions {
   preset: string;
+  /** Protocol version of the genesis; default: the preset's newest. */
+  protocol?: number | undefined;
   /** Text of a configuration file. */
   config?: string | null;
   seed: string;
@@ -136,7 +141,7 @@ function oracleAt(index: number, total: number, oracles: number): number | null 
  */
 export function createManifest(options: ManifestOptions): Manifest {
   const config = options.config ?? null;
-  const preset = presetOf({ preset: options.preset, config });
+  const preset = presetOf({ preset: options.preset, config, protocol: options.protocol });
   const { community } = preset;
   const { light = lightOf({ preset, config }) } = options;
   const seed = BigInt(options.seed);
@@ -169,6 +174,7 @@ export function createManifest(options: ManifestOptions): Manifest {
   return {
     version: 1,
     preset: options.preset,
+    protocol: preset.protocol,
     config,
     seed: options.seed,
     timeMs: options.timeMs,

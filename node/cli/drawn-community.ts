@@ -5,6 +5,7 @@ import { createManifest, type Manifest } from '../../testnet/manifest.ts';
 import { requireGenesis } from '../consensus/genesis.ts';
 import type { Preset } from '../protocol/presets/interface.ts';
 import type { Genesis } from '../protocol/types.ts';
+import { BASE_VERSION } from '../protocol/versions.ts';
 
 /** First of the ports in the manifest; nothing listens. */
 const NO_PORTS = 1;
@@ -17,10 +18,11 @@ export function drawCommunity(
   presetName: string,
   seed: string,
   config: string | null,
+  protocol = BASE_VERSION,
 ): { preset: Preset; manifest: Manifest; genesis: Genesis } {
-  const preset = presetOf({ preset: presetName, config });
+  const preset = presetOf({ preset: presetName, config, protocol });
   const timeMs = preset.params.calendarStartMs;
-  const drawn = { preset: preset.name, config, seed, timeMs, portBase: NO_PORTS, light: null };
+  const drawn = { preset: preset.name, protocol, config, seed, timeMs, portBase: NO_PORTS, light: null };
   const manifest = createManifest(drawn);
   const genesis = buildGenesis(manifest);
   requireGenesis(genesis, { development: false });

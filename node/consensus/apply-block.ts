@@ -2,6 +2,7 @@
 
 import type { BlockInput } from '../market/context.ts';
 import { executeBlock } from '../market/pipeline.ts';
+import { checkSupported } from '../market/upgrade.ts';
 import { type Violation, violation } from '../market/violation.ts';
 import {
   blockId,
@@ -22,6 +23,7 @@ import {
   type Transaction,
   Transactions,
 } from '../protocol/types.ts';
+import { stateVersion } from '../protocol/versions.ts';
 import { equalBytes, toHex } from '../util/bytes.ts';
 import type { ChainRules } from './header.ts';
 import { signersName, signersOf } from './signers.ts';
@@ -162,7 +164,9 @@ export function executeBody(
   input: ExecutionInput,
   body: { transactions: readonly Transaction[]; isKnown: KnownSignatures },
 ): Execution | Violation {
-  const malformed = checkBody(rules, input.parentState, body);
+  const malformed =
+    checkSupported(rules.genesis, input.parentState, input.clockMs) ??
+    checkBody(rules, input.parentState, body);
   if (malformed) return malformed;
   const executed = executeBlock(forkParent(rules, input), (apply) => {
     for (const [i, transaction] of body.transactions.entries()) {
@@ -236,6 +240,10 @@ export function bodyBytes(transactions: readonly Transaction[]): number {
 /** The body's roots against the header's. Null: the block is valid. */
 export function checkExecution(block: Block, execution: Execution): Violation | null {
   const { body } = block.signedHeader.header;
+  const version = stateVersion(execution.state);
+  if (body.version !== version) {
+    return violation('BLOCK_VERSION', `version ${body.version}, execution gives ${version}`);
+  }
   for (const name of ['transactionsRoot', 'receiptsRoot', 'stateRoot', 'minersRoot'] as const) {
     if (!equalBytes(body[name], execution[name])) {
       return violation(

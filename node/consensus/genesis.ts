@@ -8,6 +8,7 @@ import { MAX_TEMPERATURE_CENTI_C, MAX_WHOLESALE_MICRO_EUR_PER_KWH } from '../mar
 import { checkPredictionParams, startErrorsBps } from '../market/prediction/params.ts';
 import { checkPolicy } from '../market/regulator.ts';
 import { openAccount } from '../market/rules/joining.ts';
+import { upgradeState } from '../market/upgrade.ts';
 import { type Violation, violation } from '../market/violation.ts';
 import { connectionLimitWh } from '../market/windows.ts';
 import { NOBODY } from '../protocol/accounts.ts';
@@ -25,10 +26,10 @@ import {
   MAX_STEP_ENTRIES,
   MAX_TRANSACTIONS,
   MAX_ZONES,
-  PROTOCOL_VERSION,
   STEP_RING,
   Transactions,
 } from '../protocol/types.ts';
+import { BASE_VERSION, genesisVersion, isKnownVersion, rulesOfVersion } from '../protocol/versions.ts';
 import { toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { NO_CONFLICTS } from './conflicts.ts';
@@ -73,12 +74,27 @@ export function checkGenesis(genesis: GenesisValue, options: { development: bool
     return violation('GENESIS_MINERS', 'a miner is listed twice');
   }
   return (
+    checkVersion(genesis) ??
     checkSizes(genesis) ??
     checkRanges(genesis) ??
     checkPolicy(genesis.policy) ??
     checkChoices(genesis) ??
     checkPrediction(genesis)
   );
+}
+
+function checkVersion(genesis: GenesisValue): Violation | null {
+  const version = genesisVersion(genesis);
+  if (!isKnownVersion(version)) {
+    return violation('GENESIS_VERSION', `this release does not support protocol ${version}`);
+  }
+  const isExtended = genesis.version !== undefined || genesis.policy.tariff.sharing !== undefined;
+  return isExtended && !rulesOfVersion(version).hasExtensions
+    ? violation(
+        'GENESIS_VERSION',
+        `a genesis of protocol ${BASE_VERSION} has no version field or sharing terms`,
+      )
+    : null;
 }
 
 /** The tables and weights of the price prediction. */
@@ -190,7 +206,7 @@ function checkSizes({ params, members }: GenesisValue): Violation | null {
 export function createGenesisState(genesis: GenesisValue): StateStore {
   const nothing = { creditNanoEur: 0n, debitNanoEur: 0n };
   const granted = genesis.grantNanoEur;
-  return createStateStore({
+  const state = createStateStore({
     genesisRoot: genesisRoot(genesis),
     market: {
       nextToClear: 0,
@@ -217,6 +233,7 @@ export function createGenesisState(genesis: GenesisValue): StateStore {
     policy: genesis.policy,
     prediction: { errorsBps: startErrorsBps(genesis.params.prediction) },
   });
+  return upgradeState(state, { version: genesisVersion(genesis), fromStep: 0 });
 }
 
 /**
@@ -225,7 +242,7 @@ export function createGenesisState(genesis: GenesisValue): StateStore {
  */
 export function createGenesisBlock(genesis: GenesisValue, state: StateStore, knownNonce?: Uint8Array): Block {
   const body = {
-    version: PROTOCOL_VERSION,
+    version: genesisVersion(genesis),
     height: 0,
     parent: genesisRoot(genesis),
     timestampMs: genesis.timeMs,
@@ -241,7 +258,7 @@ export function createGenesisBlock(genesis: GenesisValue, state: StateStore, kno
   if (!isBelowTarget(blockId(header), FLOOR_TARGET)) {
     throw new WattmeshError({
       code: 'GENESIS_NONCE',
-      message: `the genesis was changed, or made for another version of the protocol than ${PROTOCOL_VERSION}`,
+      message: `the genesis was changed, or made for another version of the protocol than ${body.version}`,
       remedy: 'run the release of wattmesh that made this chain, or start a new chain with this one',
     });
   }

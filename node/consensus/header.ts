@@ -3,13 +3,8 @@
 import { type Violation, violation } from '../market/violation.ts';
 import { blockId } from '../protocol/codec.ts';
 import { headerMessage, type Verifier, verifySignature } from '../protocol/signing.ts';
-import {
-  type Genesis,
-  type Header,
-  type Miner,
-  PROTOCOL_VERSION,
-  type SignedHeader,
-} from '../protocol/types.ts';
+import type { Genesis, Header, Miner, SignedHeader } from '../protocol/types.ts';
+import { isKnownVersion } from '../protocol/versions.ts';
 import { equalBytes } from '../util/bytes.ts';
 import { earliestAuthorMs } from './author-spacing.ts';
 import type { HeaderNode } from './header-chain.ts';
@@ -58,7 +53,10 @@ export function checkHeader(
 ): Violation | null {
   const { body } = signed.header;
   const { spacingMs, authorSpacing } = rules.genesis.params;
-  if (body.version !== PROTOCOL_VERSION) return violation('BLOCK_VERSION', `version ${body.version}`);
+  // Execution decides whether a higher version was authorised.
+  if (!isKnownVersion(body.version) || body.version < parent.signed.header.body.version) {
+    return violation('BLOCK_VERSION', `version ${body.version}`);
+  }
   if (!equalBytes(body.parent, parent.id))
     return violation('BLOCK_PARENT', 'the header names another parent');
   if (body.height !== parent.height + 1) {

@@ -25,11 +25,11 @@ import {
   type Block,
   type Header,
   HeaderBody,
-  PROTOCOL_VERSION,
   type SignedHeader,
   type Transaction,
   type TransactionBody,
 } from '../protocol/types.ts';
+import { BASE_VERSION, stateVersion } from '../protocol/versions.ts';
 import { bytesFromBigint } from '../util/bytes.ts';
 import { buildBody, type Execution } from './apply-block.ts';
 import { conflictsAt, NO_CONFLICTS, type SignedAgainst } from './conflicts.ts';
@@ -72,6 +72,7 @@ function signersOf({ genesis }: ChainRules, body: TransactionBody): Signer[] {
     case 'expel':
     case 'policy':
     case 'rotateKey':
+    case 'upgrade':
       return Array.from({ length: genesis.regulatorThreshold }, (_, index) => regulatorSigner(index));
     default:
       return [accountSigner(account)];
@@ -111,7 +112,7 @@ export function mineHeader(
 ): SignedHeader {
   const { spacingMs } = rules.genesis.params;
   const body = {
-    version: PROTOCOL_VERSION,
+    version: parent.signed.header.body.version,
     height: parent.height + 1,
     parent: parent.id,
     timestampMs: Math.max(parent.timestampMs + spacingMs, earliestTimestampMs(parent, spacingMs)),
@@ -134,7 +135,7 @@ export function fakeNode(
 ): HeaderNode {
   const height = parent === null ? 0 : parent.height + 1;
   const body = {
-    version: PROTOCOL_VERSION,
+    version: BASE_VERSION,
     height,
     parent: parent?.id ?? new Uint8Array(32),
     timestampMs: fields.timestampMs ?? (parent?.timestampMs ?? 0) + 2000,
@@ -171,7 +172,12 @@ export function mineBlock(
   const { transactionsRoot, receiptsRoot, stateRoot, minersRoot } = execution;
   const roots = { transactionsRoot, receiptsRoot, stateRoot, minersRoot };
   const time = on.timestampMs === undefined ? {} : { timestampMs: on.timestampMs };
-  const signedHeader = mineHeader(rules, parent, { author, ...time, ...roots });
+  const signedHeader = mineHeader(rules, parent, {
+    version: stateVersion(execution.state),
+    author,
+    ...time,
+    ...roots,
+  });
   return { block: { signedHeader, transactions }, node: linkHeader(parent, signedHeader), execution };
 }
 

@@ -19,7 +19,8 @@ import {
 import type { Violation } from '../market/violation.ts';
 import { violation } from '../market/violation.ts';
 import { blockId, transactionsRoot } from '../protocol/codec.ts';
-import type { Block, SignedHeader, Transaction } from '../protocol/types.ts';
+import { type Block, PROTOCOL_VERSION, type SignedHeader, type Transaction } from '../protocol/types.ts';
+import { rulesOfVersion } from '../protocol/versions.ts';
 import { equalBytes, toHex } from '../util/bytes.ts';
 import { assert } from '../util/errors.ts';
 import {
@@ -123,6 +124,8 @@ interface ChainData {
   readonly execute: ExecuteBlock;
 }
 
+const PARENT_INVALID = violation('BLOCK_PARENT_INVALID', 'an ancestor broke a rule');
+
 export function createChain(rules: ChainRules, start: ChainStart, options: ChainOptions = {}): Chain {
   const { params, miners } = rules.genesis;
   const finality = createFinality({ depth: params.finalityDepth, minerCount: miners.length });
@@ -165,11 +168,9 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
       if (parent === undefined) return { outcome: 'orphan' };
       if (ancestorAt(parent, tree.final.height) !== tree.final) return { outcome: 'stale' };
       if (tree.invalid.has(parent.idHex)) {
-        return {
-          outcome: 'invalid',
-          violation: violation('BLOCK_PARENT_INVALID', 'an ancestor broke a rule'),
-        };
+        return { outcome: 'invalid', violation: PARENT_INVALID };
       }
+      if (mayBeUpgrade(parent, signed)) return { outcome: 'stale' };
       const refused = checkHeader(rules, parent, miners, signed);
       if (refused) return { outcome: 'invalid', violation: refused };
       const { timestampMs } = signed.header.body;
@@ -212,6 +213,12 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
     forget: () => forget(tree),
     hasChildBy: (parent, author) => hasChildBy(tree, parent, author),
   };
+}
+
+/** A header of the next version may be valid: its sender must stay a peer until this node has executed the schedule. */
+function mayBeUpgrade(parent: HeaderNode, { header }: SignedHeader): boolean {
+  const { schedulesUpgrades } = rulesOfVersion(parent.signed.header.body.version);
+  return schedulesUpgrades && header.body.version === PROTOCOL_VERSION + 1;
 }
 
 function createDiskFinality(tree: BlockTree): Pick<Chain, 'finalOnDisk' | 'persisting' | 'persisted'> {

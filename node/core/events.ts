@@ -28,6 +28,8 @@ export type CoreEvent =
   | { type: 'mined'; jobId: number; timestampMs: number; nonce: Uint8Array }
   | { type: 'persisted'; batch: number }
   | { type: 'submit'; requestId: number; transaction: Transaction }
+  /** The transaction of a signed upgrade file, after every start of a miner; answered by `submitted`. */
+  | { type: 'upgradeFile'; requestId: number; transaction: Transaction }
   /** The host found the record of a block of the main chain damaged. */
   | { type: 'damaged'; height: number }
   /** `once`: until the next own block, or until it is set again. */

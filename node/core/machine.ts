@@ -62,6 +62,8 @@ export interface Machine {
   toldSafeMode: boolean;
   /** Grows when the pending transactions change. */
   poolVersion: number;
+  /** The signed upgrade of a version 5 chain; never gossiped. */
+  upgradeFile: Transaction | null;
   /** Local transactions that wait to be published together. */
   outbox: Transaction[];
   outboxDueMs: number;

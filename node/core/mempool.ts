@@ -3,6 +3,7 @@ import { checkSignatures, type KnownSignatures, transactionBytes } from '../cons
 import type { ChainRules } from '../consensus/header.ts';
 import { signersName } from '../consensus/signers.ts';
 import { isAdministrative } from '../market/rules/admin.ts';
+import { checkTransactionVersion } from '../market/rules/upgrade.ts';
 import { type Violation, violation } from '../market/violation.ts';
 import { commitWindow, orderWindow, readingWindow, revealWindow } from '../market/windows.ts';
 import { compareTransactions, kindOf, payloadOf, slotKey, transactionIdHex } from '../protocol/codec.ts';
@@ -59,6 +60,8 @@ export function windowOf(rules: ChainRules, body: TransactionBody): { fromMs: nu
   }
 }
 
+const SLOT_INCLUDED = violation('TX_DUPLICATE', 'the chain holds a transaction of this slot');
+
 export function createMempool(rules: ChainRules, limits: CoreLimits = DEFAULT_LIMITS): Mempool {
   const entries = new Map<string, PendingTransaction>();
   const slots = new Map<string, string>();
@@ -89,6 +92,8 @@ export function createMempool(rules: ChainRules, limits: CoreLimits = DEFAULT_LI
     add(transaction, { state, clockMs, nowMs }) {
       const idHex = transactionIdHex(transaction);
       if (entries.has(idHex)) return { outcome: 'known' };
+      const tooNew = checkTransactionVersion(state, transaction.body);
+      if (tooNew) return { outcome: 'refused', violation: tooNew };
       // What every node would refuse comes first: a peer that relays the rest of a batch must not answer for it.
       const signers = signersName(rules.genesis, state, transaction.body);
       const isChecked = known.get(idHex)?.signers === signers || wasChecked(rules, transaction, signers);
@@ -102,9 +107,7 @@ export function createMempool(rules: ChainRules, limits: CoreLimits = DEFAULT_LI
       const slot = slotKey(transaction.body);
       const refused =
         outsideWindow(rules, transaction.body, clockMs) ??
-        (included.has(slot)
-          ? violation('TX_DUPLICATE', 'the chain holds a transaction of this slot')
-          : null) ??
+        (included.has(slot) ? SLOT_INCLUDED : null) ??
         (slots.has(slot) ? violation('TX_DUPLICATE', 'another transaction waits for this slot') : null) ??
         (isFull ? violation('MEMPOOL_FULL', 'too many transactions wait') : null);
       if (refused) return { outcome: 'refused', violation: refused };

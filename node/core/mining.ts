@@ -1,10 +1,16 @@
 /** From pending transactions to a published block of one's own. */
+
+import { checkSignatures } from '../consensus/apply-block.ts';
 import { earliestTimestampMs, latestTimestampMs } from '../consensus/header.ts';
+import { checkUpgradeFileBody } from '../market/rules/upgrade.ts';
+import { checkSupported } from '../market/upgrade.ts';
+import type { Violation } from '../market/violation.ts';
 import { announce, BlockAnnouncement } from '../protocol/announcement.ts';
 import { encodeOnce, transactionIdHex } from '../protocol/codec.ts';
 import type { Transaction } from '../protocol/types.ts';
+import { rulesOfState } from '../protocol/versions.ts';
 import { MAX_REORG_DEPTH } from './block-tree.ts';
-import { advance, emit, type Machine } from './machine.ts';
+import { advance, emit, type Machine, nextClockMs } from './machine.ts';
 
 /** Its window may open soon, or a step be settled; what is too late is dropped by the clock. */
 const MAY_PASS_LATER: ReadonlySet<string> = new Set([
@@ -17,9 +23,17 @@ const MAY_PASS_LATER: ReadonlySet<string> = new Set([
 export function produce(machine: Machine): void {
   const { producer, mempool, now } = machine;
   if (!machine.mining || producer === null || isListening(machine) || isTooEarly(machine)) return;
+  const { chain, upgradeFile } = machine;
+  const { state } = chain.execution(chain.tip());
   const before = producer.job();
+  if (checkSupported(chain.rules.genesis, state, nextClockMs(machine)) !== null) {
+    producer.cancel();
+    if (before !== null) emit(machine, { type: 'stopMining' });
+    return;
+  }
+  const upgrades = upgradeFile === null || rulesOfState(state).schedulesUpgrades ? [] : [upgradeFile];
   const refreshed = producer.refresh({
-    candidates: () => mempool.list().map((entry) => entry.transaction),
+    candidates: () => [...mempool.list().map((entry) => entry.transaction), ...upgrades],
     isKnown: mempool.isKnown,
     version: machine.poolVersion,
     nowMs: now.wallMs,
@@ -36,6 +50,17 @@ export function produce(machine: Machine): void {
     emit(machine, { type: 'notify', notice: { type: 'dropped', transaction, violation } });
   }
   emit(machine, { type: 'mine', jobId, body, earliestMs });
+}
+
+/** Keeps a valid upgrade file for the block templates. It stays after activation, which a reorganisation may undo. */
+export function setUpgradeFile(machine: Machine, upgrade: Transaction): Violation | null {
+  const { chain } = machine;
+  const { state } = chain.execution(chain.tip());
+  const refused = checkUpgradeFileBody(upgrade.body) ?? checkSignatures(chain.rules, state, upgrade);
+  if (refused) return refused;
+  machine.upgradeFile = upgrade;
+  machine.poolVersion++;
+  return null;
 }
 
 /** A node that lost records listens this long at most: with no peer to ask, somebody must go on. */

@@ -4,7 +4,7 @@
  */
 import type { ChainRules } from '../consensus/header.ts';
 import { violation } from '../market/violation.ts';
-import { decode } from '../protocol/codec.ts';
+import { decode, transactionIdHex } from '../protocol/codec.ts';
 import type { Signer } from '../protocol/signing.ts';
 import type { Block } from '../protocol/types.ts';
 import { Status } from '../protocol/wire.ts';
@@ -25,7 +25,7 @@ import {
   tellSafeMode,
 } from './machine.ts';
 import { createMempool, type Mempool } from './mempool.ts';
-import { onMined, onPersisted, produce, setMining } from './mining.ts';
+import { onMined, onPersisted, produce, setMining, setUpgradeFile } from './mining.ts';
 import { type AuthorOmissions, createOmissions } from './omissions.ts';
 import { createProducer, type Signed } from './producer.ts';
 import { answerRequest } from './server.ts';
@@ -145,6 +145,7 @@ function createMachine(options: CoreOptions): Machine {
     listenUntilMs: Number.POSITIVE_INFINITY,
     toldSafeMode: false,
     poolVersion: 0,
+    upgradeFile: null,
     outbox: [],
     outboxDueMs: Number.POSITIVE_INFINITY,
     outboxSentMs: Number.NEGATIVE_INFINITY,
@@ -194,6 +195,16 @@ function handle(machine: Machine, event: CoreEvent): void {
       return onPersisted(machine, event.batch);
     case 'submit':
       return onSubmit(machine, event.requestId, event.transaction);
+    case 'upgradeFile': {
+      const { requestId, transaction } = event;
+      const refused = setUpgradeFile(machine, transaction);
+      return emit(machine, {
+        type: 'submitted',
+        requestId,
+        idHex: transactionIdHex(transaction),
+        violation: refused,
+      });
+    }
     case 'damaged':
       return onDamaged(machine, event.height);
     case 'setMining':

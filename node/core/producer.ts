@@ -7,7 +7,8 @@ import { commonAncestor, type HeaderNode, marketClockMs } from '../consensus/hea
 import type { Violation } from '../market/violation.ts';
 import { blockId } from '../protocol/codec.ts';
 import { headerMessage, type Signer } from '../protocol/signing.ts';
-import { type Block, type HeaderBody, PROTOCOL_VERSION, type Transaction } from '../protocol/types.ts';
+import type { Block, HeaderBody, Transaction } from '../protocol/types.ts';
+import { stateVersion } from '../protocol/versions.ts';
 import { equalBytes, toHex } from '../util/bytes.ts';
 import { FORGOTTEN_AT_ONCE, MAX_REORG_DEPTH } from './block-tree.ts';
 import type { Chain } from './chain.ts';
@@ -176,7 +177,7 @@ function build(
     authorSpacing === 1 ? earliestAuthorMs(parent, member, { minerCount: miners.length, spacingMs }) : 0;
   const earliestMs = Math.max(earliestTimestampMs(parent, spacingMs), authorMs);
   const body: HeaderBody = {
-    version: PROTOCOL_VERSION,
+    version: stateVersion(execution.state),
     height: parent.height + 1,
     parent: parent.id,
     timestampMs: Math.max(nowMs, earliestMs),

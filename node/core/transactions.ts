@@ -23,6 +23,11 @@ export function onTransactionGossip(
       verdict = 'reject';
       break;
     }
+    // Older peers cannot decode such a batch, and would penalise whoever relays it.
+    if (admission.outcome === 'refused' && admission.violation.code === 'TX_VERSION') {
+      verdict = 'ignore';
+      break;
+    }
     if (admission.outcome === 'added') verdict = 'accept';
   }
   emit(machine, { type: 'verdict', messageId, from, verdict });

@@ -52,10 +52,10 @@ describe('a genesis that is offered', () => {
   });
 
   it('is of the own version of the protocol, or of no use', () => {
-    const old = { ...JSON.parse(textOf(document)), protocolVersion: PROTOCOL_VERSION - 1 };
+    const old = { ...JSON.parse(textOf(document)), protocolVersion: 4 };
     expect(failure(JSON.stringify(old))).toMatchObject({
       code: 'JOIN_VERSION',
-      message: expect.stringContaining(`speaks version ${PROTOCOL_VERSION - 1}`),
+      message: expect.stringContaining(`speaks version 4`),
     });
   });
 

@@ -3,12 +3,13 @@ import { checkGenesis } from '../consensus/genesis.ts';
 import { MAX_GENESIS_BYTES } from '../p2p/genesis-protocol.ts';
 import { type GenesisDocument, genesisFromJson, genesisToJson } from '../protocol/genesis-file.ts';
 import { PROTOCOL_VERSION } from '../protocol/types.ts';
+import { genesisVersion, isKnownVersion } from '../protocol/versions.ts';
 import { WattmeshError } from '../util/errors.ts';
 
 /** The document with the version of its protocol; null: larger than peers take. */
 export function encodeOffer(document: GenesisDocument): Uint8Array | null {
   const text = JSON.stringify({
-    protocolVersion: PROTOCOL_VERSION,
+    protocolVersion: genesisVersion(document.genesis),
     ...(JSON.parse(genesisToJson(document)) as object),
   });
   const bytes = new TextEncoder().encode(text);
@@ -31,7 +32,7 @@ export function readOffer(bytes: Uint8Array, options: { development: boolean }):
   const text = new TextDecoder().decode(bytes);
   const version = versionOf(text);
   if (typeof version !== 'number') throw noGenesis('it is not a genesis document');
-  if (version !== PROTOCOL_VERSION) {
+  if (!isKnownVersion(version)) {
     throw new WattmeshError({
       code: 'JOIN_VERSION',
       message: `that community speaks version ${version} of the protocol, this program version ${PROTOCOL_VERSION}`,

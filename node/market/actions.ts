@@ -15,6 +15,8 @@ export const ACTION_KINDS = [
   'appeal',
   'equivocation',
   'suspended-by-policy',
+  'upgrade',
+  'upgrade-in-force',
 ] as const;
 export type ActionKind = (typeof ACTION_KINDS)[number];
 

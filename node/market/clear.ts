@@ -1,10 +1,12 @@
 /** Gate closure of a step: observations close, the call auction clears, agreed trades become receipts and move money. */
 import { FUND, NETWORK_OPERATOR } from '../protocol/accounts.ts';
 import { TRADE_KINDS, type TradeKind } from '../protocol/receipts.ts';
-import type { OrderEntry, Position } from '../protocol/state.ts';
+import type { Agreement, ClearedStep, OrderEntry, Position } from '../protocol/state.ts';
 import { BPS_ONE, ceilDiv, floorDiv, valueNanoEur } from '../protocol/units.ts';
+import { rulesOfStep } from '../protocol/versions.ts';
 import { getOrInsert } from '../util/maps.ts';
-import type { Auction } from './clearing/auction.ts';
+import type { Auction, AuctionTerms } from './clearing/auction.ts';
+import { ASK } from './clearing/interface.ts';
 import { addTrade, type BlockContext } from './context.ts';
 import { closeObservations, referencePrice } from './observations.ts';
 import { bookOf, callAuction, mayTrade, termsOf } from './order-book.ts';
@@ -35,12 +37,26 @@ export function clearStep(context: BlockContext, step: number): void {
   const wholesaleMicroEurPerKwh = referencePrice(context, step, observedMicroEurPerKwh);
   state.setStepScalars(step, { wholesaleMicroEurPerKwh, observedMicroEurPerKwh, temperatureCentiC });
   const unrevealed = forfeitDeposits(context, step);
-  const contracts = releaseContracts(context, step);
+  const rules = rulesOfStep(state, step);
+  const departed = rules.billsExpelled ? [] : expelledMembers(context);
+  const contracts = releaseContracts(context, step).filter(
+    ({ seller, buyer }) => !departed.includes(seller) && !departed.includes(buyer),
+  );
   const orders = releaseOrders(context, step);
-  const { auction, rule } = runAuction(context, step, orders);
+  const { auction, rule, terms } = runAuction(context, step, orders);
   const trades = [...contracts, ...auctionTrades(orders, auction)];
   const costs = settleTrades(context, step, trades);
   recordPositions(context, step, { trades, costs });
+  if (rules.settlesOnDelivery) {
+    const offers = unmatchedOffers(context, orders, auction, terms);
+    state.pushClearedStep({
+      step,
+      policy: state.policy(),
+      departed,
+      agreements: trades.map(agreementOf),
+      offers,
+    });
+  }
   context.receipts.clearings.push({
     step,
     wholesaleMicroEurPerKwh,
@@ -54,6 +70,36 @@ export function clearStep(context: BlockContext, step: number): void {
       price === null ? [] : [{ zone, priceMicroEurPerKwh: price }],
     ),
   });
+}
+
+function expelledMembers({ state }: BlockContext): number[] {
+  return [...Array(state.memberCount()).keys()].filter((member) => state.member(member).status !== 0);
+}
+
+function agreementOf(trade: AgreedTrade): Agreement {
+  const { seller, buyer, energyWh, priceMicroEurPerKwh: price } = trade;
+  const buyerMicroEurPerKwh = price + trade.networkFeeMicroEurPerKwh + trade.fundMicroEurPerKwh;
+  return { seller, buyer, energyWh, sellerMicroEurPerKwh: price, buyerMicroEurPerKwh };
+}
+
+/** By seller, what is left of asks that were cheaper than the aggregator in every zone. */
+function unmatchedOffers(
+  { state }: BlockContext,
+  orders: readonly OrderEntry[],
+  auction: Auction,
+  terms: AuctionTerms,
+): ClearedStep['offers'] {
+  const legs = Array.from(terms.tariff.feeMicroEurPerKwh);
+  const ceiling = terms.gridBuyMicroEurPerKwh - Math.max(...legs);
+  const leftWh = orders.map(({ energyWh }) => energyWh);
+  for (const fill of auction.fills) leftWh[fill.sellerIndex]! -= fill.energyWh;
+  const offers = new Map<number, number>();
+  for (const [i, { account, side, limitMicroEurPerKwh }] of orders.entries()) {
+    const isCheaper = limitMicroEurPerKwh + legs[state.member(account).neighbourhood]! < ceiling;
+    if (side === ASK && isCheaper && leftWh[i]! > 0)
+      offers.set(account, (offers.get(account) ?? 0) + leftWh[i]!);
+  }
+  return [...offers].map(([seller, energyWh]) => ({ seller, energyWh }));
 }
 
 /** What a sealed order that stayed hidden costs; the deposit was reserved with it. */
@@ -101,7 +147,7 @@ function runAuction(context: BlockContext, step: number, orders: readonly OrderE
   const zoneOf = (account: number) => state.member(account).neighbourhood;
   const given = { step, wholesaleMicroEurPerKwh, zones: zoneCount(context) };
   const terms = termsOf(genesis, state.policy(), { ...given, orders });
-  return callAuction(genesis.params, bookOf(orders, step, zoneOf), terms);
+  return { ...callAuction(genesis.params, bookOf(orders, step, zoneOf), terms), terms };
 }
 
 function zoneCount(context: BlockContext): number {
@@ -157,7 +203,10 @@ function settleTrades(context: BlockContext, step: number, trades: readonly Agre
   const { ledger } = context;
   const { wholesaleMicroEurPerKwh } = context.state.stepScalars(step);
   const terms = stepPrices(context.genesis, context.state.policy(), { step, wholesaleMicroEurPerKwh });
-  const promised = trades.map((trade) => promisedBonuses(context, trade, terms.buyMicroEurPerKwh));
+  const { settlesOnDelivery } = rulesOfStep(context.state, step);
+  const promised = trades.map((trade) =>
+    settlesOnDelivery ? { seller: 0n, buyer: 0n } : promisedBonuses(context, trade, terms.buyMicroEurPerKwh),
+  );
   const due = promised.reduce((sum, bonus) => sum + bonus.seller + bonus.buyer, 0n);
   context.bonusesDueNanoEur += due;
   const fund = ledger.balanceNanoEur(FUND);

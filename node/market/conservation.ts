@@ -37,12 +37,13 @@ export function checkEnergyConservation(receipts: Receipts): void {
   const perStep = new Map<number, { boughtWh: number; soldWh: number }>();
   for (const line of receipts.settlements) {
     const sums = perStep.get(line.step) ?? { boughtWh: 0, soldWh: 0 };
-    sums.boughtWh += line.boughtWh;
-    sums.soldWh += line.soldWh;
+    const boughtWh = line.boughtWh + (line.sharing?.nettedBoughtWh ?? 0);
+    const soldWh = line.soldWh + (line.sharing?.nettedSoldWh ?? 0);
+    sums.boughtWh += boughtWh;
+    sums.soldWh += soldWh;
     perStep.set(line.step, sums);
     const grid = gridWh.get(`${line.step}/${line.member}`) ?? 0;
-    const residualWh =
-      line.importWh - line.exportWh - line.correctedWh - (line.boughtWh - line.soldWh) - grid;
+    const residualWh = line.importWh - line.exportWh - line.correctedWh - (boughtWh - soldWh) - grid;
     assert(residualWh === 0, `step ${line.step}, member ${line.member}: ${residualWh} Wh without a trade`);
   }
   for (const [step, sums] of perStep)

@@ -4,6 +4,7 @@ import type { Genesis, Member, Policy } from '../protocol/types.ts';
 import { AUCTION_RULES, type Auction, type AuctionRule, type AuctionTerms } from './clearing/auction.ts';
 import { ASK, BID, type Book } from './clearing/interface.ts';
 import { legFees } from './fees.ts';
+import { poolPrices } from './sharing/terms.ts';
 import { stepPrices } from './tariff.ts';
 
 const RULES: readonly AuctionRule[] = Object.values(AUCTION_RULES);
@@ -65,11 +66,12 @@ export function termsOf(
   },
 ): AuctionTerms {
   const { wholesaleMicroEurPerKwh, zones, orders } = given;
-  const { buyMicroEurPerKwh, sellMicroEurPerKwh } = stepPrices(genesis, policy, given);
+  const prices = stepPrices(genesis, policy, given);
   return {
     tariff: { feeMicroEurPerKwh: legFees(policy, zones, wholesaleMicroEurPerKwh) },
-    gridBuyMicroEurPerKwh: buyMicroEurPerKwh,
-    gridSellMicroEurPerKwh: sellMicroEurPerKwh,
+    // Limits exclude the charges on shared energy, which are due at settlement.
+    gridBuyMicroEurPerKwh: prices.buyMicroEurPerKwh - poolPrices(policy.tariff, prices).chargesMicroEurPerKwh,
+    gridSellMicroEurPerKwh: prices.sellMicroEurPerKwh,
     owner: Uint32Array.from(orders, ({ account }) => account),
   };
 }

@@ -3,7 +3,7 @@
 import type { Policy } from '../protocol/types.ts';
 import { BPS_ONE } from '../protocol/units.ts';
 import { OBJECTIVE_RULES } from './policies/objectives.ts';
-import { isSoundTariff } from './tariff.ts';
+import { isSoundSharing, isSoundTariff } from './tariff.ts';
 import { type Violation, violation } from './violation.ts';
 
 /** Names of the objectives; the position is the number in a policy. */
@@ -14,6 +14,12 @@ export const MAX_ZONE_FEE_MICRO_EUR_PER_KWH = 10_000_000;
 
 /** Whether a policy can be applied without a negative payment or a number out of range. */
 export function checkPolicy(policy: Policy): Violation | null {
+  if (policy.tariff.sharing !== undefined && !isSoundSharing(policy.tariff.sharing)) {
+    return violation(
+      'POLICY_RANGE',
+      'sharing needs a known key, charges in range, and static shares that sum to between 0.01 % and 100 %',
+    );
+  }
   const shares = [policy.aggregatorFeeBps, policy.networkFeeBps, policy.minerFeeShareBps];
   const tiers = [...policy.bonusTiers, ...policy.penaltyTiers];
   const sound =

@@ -1,6 +1,12 @@
 /** What the aggregator asks and pays per kWh in a step, by the community's tariff. */
-import type { Genesis, Policy, Tariff } from '../protocol/types.ts';
-import { BPS_ONE, scalePriceUp } from '../protocol/units.ts';
+import {
+  type Genesis,
+  type Policy,
+  SHARING_KEYS,
+  type SharingTerms,
+  type Tariff,
+} from '../protocol/types.ts';
+import { BPS_ONE, scalePriceUp, valueNanoEur } from '../protocol/units.ts';
 import { centralEuropeanTime } from '../util/calendar.ts';
 import { calendarMs } from './windows.ts';
 
@@ -24,6 +30,12 @@ export function aggregatorPrices(referenceMicroEurPerKwh: number, feeBps: number
 /** What a member pays per kWh after its penalty factor; the surcharge goes to the fund. A price below 0 is not scaled. */
 export function penalisedPrice(buyMicroEurPerKwh: number, penaltyBps: number): number {
   return buyMicroEurPerKwh > 0 ? scalePriceUp(buyMicroEurPerKwh, penaltyBps) : buyMicroEurPerKwh;
+}
+
+/** The surcharge of a penalty factor on a purchase from the aggregator. */
+export function penaltyNanoEur(energyWh: number, prices: AggregatorPrices, penaltyBps: number): bigint {
+  const price = prices.buyMicroEurPerKwh;
+  return valueNanoEur(energyWh, penalisedPrice(price, penaltyBps) - price);
 }
 
 /** Energy, network charge and levies of a band with VAT on all of it, rounded up. */
@@ -62,6 +74,18 @@ export function stepPrices(
 
 /** Largest price of a tariff's part: 10 EUR/kWh. */
 const MAX_PART_MICRO_EUR_PER_KWH = 10_000_000;
+
+/** Whether the key exists, charges are in range, and shares sum to at most 1 (above 0 for a static key). */
+export function isSoundSharing(terms: SharingTerms): boolean {
+  const totalBps = terms.sharesBps.reduce((total, share) => total + share, 0);
+  return (
+    terms.key < SHARING_KEYS.length &&
+    totalBps <= BPS_ONE &&
+    (totalBps > 0 || SHARING_KEYS[terms.key] === 'dynamic') &&
+    Math.max(terms.networkMicroEurPerKwh, terms.leviesMicroEurPerKwh) <= MAX_PART_MICRO_EUR_PER_KWH &&
+    terms.vatBps <= BPS_ONE
+  );
+}
 
 /** Whether a tariff has sound bands, and none that pays for buying and selling back. */
 export function isSoundTariff(tariff: Tariff): boolean {

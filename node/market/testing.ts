@@ -16,11 +16,13 @@ import {
   type Policy,
   type TransactionBody,
 } from '../protocol/types.ts';
+import { BASE_VERSION, genesisVersion, versionField } from '../protocol/versions.ts';
 import { assert } from '../util/errors.ts';
 import { executeBlock } from './pipeline.ts';
 import { startErrorsBps } from './prediction/params.ts';
 import { openAccount, registrantOf } from './rules/joining.ts';
 import { commitmentOf } from './rules/sealed.ts';
+import { upgradeState } from './upgrade.ts';
 import type { Violation } from './violation.ts';
 import { deliveryStartMs } from './windows.ts';
 
@@ -113,6 +115,8 @@ export const TEST_POLICY: Policy = {
 };
 
 export interface TestCommunity {
+  /** Protocol version of the genesis; 5. */
+  version?: number;
   members?: number;
   miners?: number;
   oracles?: number;
@@ -157,6 +161,7 @@ export function createTestGenesis(given: TestCommunity = {}): GenesisValue {
     createTestMember(index, { neighbourhood: index % zones, ...given.member }),
   );
   return {
+    ...versionField(given.version ?? BASE_VERSION),
     name: new TextEncoder().encode('test'),
     timeMs: 1_755_250_000_000,
     params: { ...TEST_PARAMS, ...given.params },
@@ -179,7 +184,7 @@ export function createTestState(genesis: GenesisValue, given: TestAccount = {}):
   const { reservedNanoEur = 0n, ...account } = given;
   const empty = State.defaultValue();
   const nothing = { creditNanoEur: 0n, debitNanoEur: 0n };
-  return createStateStore({
+  const state = createStateStore({
     ...empty,
     genesisRoot: Genesis.hashTreeRoot(genesis),
     market: {
@@ -200,6 +205,7 @@ export function createTestState(genesis: GenesisValue, given: TestAccount = {}):
     policy: genesis.policy,
     prediction: { errorsBps: startErrorsBps(genesis.params.prediction) },
   });
+  return upgradeState(state, { version: genesisVersion(genesis), fromStep: 0 });
 }
 
 /** A market without headers: every `block` is what applyBlock does to the state. */
@@ -316,7 +322,7 @@ export function sealed(genesisRoot: Uint8Array, body: TransactionBody, salt = SA
   };
 }
 
-type Decree = 'admit' | 'suspend' | 'expel' | 'policy' | 'rotateKey';
+type Decree = 'admit' | 'suspend' | 'expel' | 'policy' | 'rotateKey' | 'upgrade';
 
 /** A transaction of the regulator. */
 export function decree<K extends Decree>(

@@ -17,6 +17,7 @@ import {
 } from './rules/sanctions.ts';
 import { revealRule, sealedOrderRule } from './rules/sealed.ts';
 import type { Rule } from './rules/shared.ts';
+import { upgradeRule } from './rules/upgrade.ts';
 import type { Violation } from './violation.ts';
 
 const RULES: Readonly<Record<TransactionKind, Rule>> = {
@@ -35,6 +36,7 @@ const RULES: Readonly<Record<TransactionKind, Rule>> = {
   reading: readingRule,
   evidence: evidenceRule,
   appeal: appealRule,
+  upgrade: upgradeRule,
 };
 
 /** Which rule a transaction breaks; changes nothing. Signatures are checked by the caller. */

@@ -1,5 +1,6 @@
 /** Canonical bytes and ids of protocol objects. */
 import { digest64 } from '@chainsafe/as-sha256';
+import type { Node } from '@chainsafe/persistent-merkle-tree';
 import type { CompositeType } from '@chainsafe/ssz';
 import { ListCompositeType } from '@chainsafe/ssz';
 import { concatBytes, equalBytes, toHex } from '../util/bytes.ts';
@@ -23,6 +24,12 @@ const TransactionIds = new ListCompositeType(Bytes32, MAX_TRANSACTIONS);
 
 export function encode<V>(type: AnyType<V>, value: V): Uint8Array {
   return type.serialize(value);
+}
+
+export function encodeTree<V>(type: AnyType<V>, node: Node): Uint8Array {
+  const bytes = new Uint8Array(type.tree_serializedSize(node));
+  type.tree_serializeToBytes({ uint8Array: bytes, dataView: new DataView(bytes.buffer) }, 0, node);
+  return bytes;
 }
 
 /** Encodings by object: blocks, headers and receipts are never changed after they were decoded or made. */

@@ -27,11 +27,11 @@ import {
   Miner,
   type Miner as MinerValue,
   Policy,
-  PROTOCOL_VERSION,
   SignedHeader,
   type SignedHeader as SignedHeaderValue,
   Transaction,
 } from './types.ts';
+import { isKnownVersion } from './versions.ts';
 
 export interface ProofRules {
   verifier: Verifier;
@@ -152,7 +152,7 @@ function checkHeaders(
     const signed: SignedHeaderValue | null = decode(SignedHeader, bytes);
     if (signed === null) return failure('header', where, 'is no signed header');
     const { version, height, author, timestampMs, parent } = signed.header.body;
-    if (version !== PROTOCOL_VERSION) return failure('header', `${where}.version`, `is ${version}`);
+    if (!isKnownVersion(version)) return failure('header', `${where}.version`, `is ${version}`);
     if (height === 0) return failure('header', `${where}.height`, 'is 0: nobody signs that block');
     const last = headers.at(-1);
     if (last !== undefined && height <= last.height) {

@@ -1,6 +1,7 @@
 /** What a block decides: receipts, under `receiptsRoot`. */
 import type { ValueOf } from '@chainsafe/ssz';
 import { ContainerNodeStructType, ContainerType, ListBasicType, ListCompositeType } from '@chainsafe/ssz';
+import { extensible, extensibleList } from './extensible.ts';
 import { PREDICTION_STEPS } from './prediction-params.ts';
 import { Int32, Uint8, Uint16, Uint32, Uint53, Uint64 } from './ssz-basic.ts';
 import { PriceRow } from './state.ts';
@@ -55,7 +56,42 @@ export const ClearingReceipt = new ContainerType(
   { typeName: 'ClearingReceipt' },
 );
 
-export const SettlementLine = new ContainerType(
+export const METERINGS = ['exact', 'substituted', 'catch-up'] as const;
+
+/** A member's netting and rewards in a step of version 6. None of this money appears in a `Trade`. */
+const Sharing = new ContainerType(
+  {
+    /** Position in `METERINGS`. */
+    metering: Uint8,
+    /** Bought from and sold to the pool. */
+    nettedBoughtWh: Uint32,
+    nettedSoldWh: Uint32,
+    /** The member's part of the shared energy by the meters alone, as consumer or producer. */
+    sharedWh: Uint32,
+    /** Agreed energy that the meters of both parties cover. */
+    deliveredWh: Uint32,
+    /** The part of the purchase from the aggregator that a penalty applies to. */
+    avoidableWh: Uint32,
+    poolMicroEurPerKwh: Int32,
+    /** The aggregator's prices for this member, and that of `correctedWh`. */
+    buyMicroEurPerKwh: Int32,
+    sellMicroEurPerKwh: Int32,
+    correctionMicroEurPerKwh: Int32,
+    /** Paid to the network operator on energy from members. */
+    chargesNanoEur: Uint64,
+    /** From the fund, on `deliveredWh` and on a consumer's `sharedWh`. */
+    bonusNanoEur: Uint64,
+    incentiveNanoEur: Uint64,
+    /** Loss protection: received from and paid to trading partners. */
+    reliefNanoEur: Uint64,
+    reliefPaidNanoEur: Uint64,
+    /** Share of the fund's surplus. */
+    refundNanoEur: Uint64,
+  },
+  { typeName: 'Sharing' },
+);
+
+export const SettlementLine = extensible(
   {
     step: Uint32,
     member: Uint32,
@@ -74,6 +110,7 @@ export const SettlementLine = new ContainerType(
     /** Why counts moved, as bits (docs/protocol.md, section 12). */
     reasons: Uint32,
   },
+  { sharing: Sharing },
   { typeName: 'SettlementLine' },
 );
 
@@ -172,7 +209,7 @@ export const Receipts = new ContainerType(
   {
     trades: new ListCompositeType(Trade, MAX_STEP_ENTRIES),
     clearings: new ListCompositeType(ClearingReceipt, 8),
-    settlements: new ListCompositeType(SettlementLine, MAX_STEP_ENTRIES),
+    settlements: extensibleList(SettlementLine, MAX_STEP_ENTRIES),
     predictions: new ListCompositeType(Prediction, MAX_STEP_ENTRIES),
     feederChecks: new ListCompositeType(FeederCheck, 8),
     actions: new ListCompositeType(RegulatorAction, MAX_ACTIONS),
@@ -186,6 +223,7 @@ export const Receipts = new ContainerType(
   { typeName: 'Receipts' },
 );
 
+export type Sharing = ValueOf<typeof Sharing>;
 export type Trade = ValueOf<typeof Trade>;
 export type ClearingReceipt = ValueOf<typeof ClearingReceipt>;
 export type Prediction = ValueOf<typeof Prediction>;

@@ -3,6 +3,7 @@ import type { Node } from '@chainsafe/persistent-merkle-tree';
 import type {
   Account,
   Balance,
+  ClearedStep,
   ContractEntry,
   MarketScalars,
   ObservationEntry,
@@ -15,11 +16,27 @@ import type {
   ReadingEntry,
   Registration,
   SealedEntry,
+  VersionSchedule,
 } from './state.ts';
 import type { Member, Miner, Policy } from './types.ts';
 
+/** `State.extension`. It reads as empty in a version 5 state, and may be written only after `extend`. */
+export interface ExtensionMethods {
+  extend(): void;
+  schedule(): Readonly<VersionSchedule>;
+  setSchedule(schedule: VersionSchedule): void;
+  /** Null unless the step has cleared under version 6 and is not settled. */
+  clearedStep(step: number): ClearedStep | null;
+  pushClearedStep(cleared: ClearedStep): void;
+  /** Removes the records of steps below `end`. */
+  dropClearedSteps(end: number): void;
+  /** Total saving of every member; a copy. */
+  savingsNanoEur(): bigint[];
+  setSavingsNanoEur(savings: readonly bigint[]): void;
+}
+
 /** A mutable state. `fork()` is cheap: the tree is shared until it is written. */
-export interface StateStore {
+export interface StateStore extends ExtensionMethods {
   readonly genesisRoot: Uint8Array;
   /** An independent copy. */
   fork(): StateStore;

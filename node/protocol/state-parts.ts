@@ -2,11 +2,12 @@
 import { getNode, LeafNode, type Node } from '@chainsafe/persistent-merkle-tree';
 import type { CompositeType } from '@chainsafe/ssz';
 import { equalBytes } from '../util/bytes.ts';
-import { decode } from './codec.ts';
+import { decode, encodeTree } from './codec.ts';
 import type { StateFacts } from './follow-wire.ts';
 import { hashesBeside, joinParts } from './partial-tree.ts';
 import { type Account, type ObservationEntry, type SealedEntry, State } from './state.ts';
 import { Bytes32, type Member, STEP_RING } from './types.ts';
+import { rulesOfVersion } from './versions.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: view types play no part in plain values
 type AnyType = CompositeType<any, any, any>;
@@ -24,7 +25,7 @@ function placeOf(...path: (string | number)[]): Place {
   const name = path.join('.');
   let place = known.get(name);
   if (place === undefined) {
-    const { gindex, type } = State.getPathInfo(path);
+    const { gindex, type } = State.extended.getPathInfo(path);
     place = { name, gindex, type: type.isBasic ? (Bytes32 as AnyType) : (type as AnyType) };
     known.set(name, place);
   }
@@ -51,20 +52,15 @@ export interface StateScope {
   readonly steps: { readonly first: number; readonly end: number };
 }
 
-function placesOf({ account, steps }: StateScope): Place[] {
+function placesOf({ account, steps }: StateScope, isExtended: boolean): Place[] {
   const places = [...FOR_ALL];
   if (account !== null) places.push(placeOf('accounts', account), placeOf('reservedNanoEur', account));
   for (let step = steps.first; step < steps.end; step++) {
     const slot = step % STEP_RING;
     for (const field of ['step', 'observations', 'sealed']) places.push(placeOf('steps', slot, field));
   }
+  if (isExtended) places.push(placeOf('extension', 'schedule'));
   return places;
-}
-
-function bytesOf({ type }: Place, node: Node): Uint8Array {
-  const bytes = new Uint8Array(type.tree_serializedSize(node));
-  type.tree_serializeToBytes({ uint8Array: bytes, dataView: new DataView(bytes.buffer) }, 0, node);
-  return bytes;
 }
 
 /** The parts of a state; the members are left out where their root is the one given. */
@@ -73,12 +69,12 @@ export function tellState(
   scope: StateScope,
   given: { block: Uint8Array; membersRoot: Uint8Array },
 ): StateFacts {
-  const places = placesOf(scope);
+  const places = placesOf(scope, State.isExtendedTree(tree));
   const parts = places.map((place) => {
     const node = getNode(tree, place.gindex);
     return place === MEMBERS && equalBytes(node.root, given.membersRoot)
       ? new Uint8Array()
-      : bytesOf(place, node);
+      : encodeTree(place.type, node);
   });
   const hashes = hashesBeside(
     tree,
@@ -105,9 +101,9 @@ export interface ProvenParts {
 export function readState(
   facts: StateFacts,
   scope: StateScope,
-  given: { stateRoot: Uint8Array; members: KnownMembers },
+  given: { version: number; stateRoot: Uint8Array; members: KnownMembers },
 ): ProvenParts | null {
-  const places = placesOf(scope);
+  const places = placesOf(scope, rulesOfVersion(given.version).hasExtensions);
   if (facts.parts.length !== places.length) return null;
   const nodes = new Map<bigint, Node>();
   const values = new Map<string, unknown>();

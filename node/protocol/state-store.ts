@@ -1,11 +1,12 @@
 /**
- * The ledger's state. This is the only module that touches mutable SSZ views: every method fetches its child view
- * anew from the root, none leaves a method, and `fork` commits before it clones. (A child view written after a commit,
+ * The ledger's state. Only this module and `state-extension.ts` touch mutable SSZ views:
+ * every method fetches its child view anew from the root, none leaves a method, and `fork` commits before it
+ * clones. (A child view written after a commit,
  * obtained read-only, or held across a clone is read back changed while the root is not.)
  */
 import type { CompositeViewDU, ValueOf } from '@chainsafe/ssz';
 import { SYSTEM_ACCOUNT_BASE } from './accounts.ts';
-import { madeOnce } from './codec.ts';
+import { encodeTree, madeOnce } from './codec.ts';
 import { FORECAST_RING, PREDICTION_STEPS } from './prediction-params.ts';
 import {
   Account,
@@ -25,13 +26,15 @@ import {
   SealedEntry,
   State,
   StepBook,
+  type VersionSchedule,
 } from './state.ts';
+import { extensionMethods } from './state-extension.ts';
 import type { StateStore } from './state-interface.ts';
 import { Member, type Miner, Miners, Policy, STEP_RING } from './types.ts';
 
 export type { StateStore } from './state-interface.ts';
 
-type StateView = CompositeViewDU<typeof State>;
+type StateView = CompositeViewDU<typeof State.extended>;
 const EMPTY_STEP = StepBook.defaultValue();
 
 /** The tree keeps the very object it is given, so it gets one of its own; what it hands out is read-only by its type. */
@@ -41,7 +44,7 @@ function own<V extends object>(value: V): V {
 
 /** What a first state says; no step has a book yet. */
 export type InitialState = Omit<
-  ValueOf<typeof State>,
+  ValueOf<typeof State.base>,
   'steps' | 'usageWh' | 'registrations' | 'pendingPolicies' | 'pendingChanges' | 'prediction' | 'offences'
 > & {
   /** Nothing is remembered yet; errors before any was measured, by horizon. */
@@ -50,7 +53,7 @@ export type InitialState = Omit<
 
 export function createStateStore(initial: InitialState): StateStore {
   // From the default's shared nodes: the empty step books are one tree, hashed once.
-  const view = State.defaultViewDU();
+  const view = State.extended.getViewDU(State.defaultViewDU().node);
   view.genesisRoot = new Uint8Array(initial.genesisRoot);
   view.market = MarketScalars.toViewDU(own(initial.market));
   view.members = State.fields.members.toViewDU(initial.members.map(own));
@@ -70,8 +73,8 @@ export function deserializeState(bytes: Uint8Array): StateStore | null {
 
 function deserializeAnew(bytes: Uint8Array): StateStore | null {
   try {
-    const view = State.deserializeToViewDU(new Uint8Array(bytes));
-    const again = view.serialize();
+    const view = State.extended.getViewDU(State.deserializeToViewDU(new Uint8Array(bytes)).node);
+    const again = encodeTree(State, view.node);
     if (again.length !== bytes.length || again.some((byte, i) => byte !== bytes[i])) return null;
     return wrap(view);
   } catch {
@@ -86,9 +89,17 @@ interface Known {
   rows: readonly PriceRow[] | null;
   market: Readonly<MarketScalars> | null;
   policy: Readonly<Policy> | null;
+  schedule: Readonly<VersionSchedule> | null;
 }
 
-const NOTHING_KNOWN: Known = { members: null, accounts: null, rows: null, market: null, policy: null };
+const NOTHING_KNOWN: Known = {
+  members: null,
+  accounts: null,
+  rows: null,
+  market: null,
+  policy: null,
+  schedule: null,
+};
 
 /** Values are read from committed nodes only, hence the commit; it does not hash. */
 function all<V>(list: { commit(): void; getAllReadonlyValues(): V[] } | undefined): V[] {
@@ -305,7 +316,7 @@ function wrap(view: StateView, known: Known = { ...NOTHING_KNOWN }): StateStore 
       view.commit();
       const known = serialized.get(view.node);
       if (known !== undefined) return known;
-      const bytes = view.serialize();
+      const bytes = encodeTree(State, view.node);
       serialized.set(view.node, bytes);
       return bytes;
     },
@@ -347,6 +358,7 @@ function wrap(view: StateView, known: Known = { ...NOTHING_KNOWN }): StateStore 
       view.systemBalances.set(account - SYSTEM_ACCOUNT_BASE, Balance.toViewDU(own(balance))),
 
     ...governance(view, known),
+    ...extensionMethods(view, known),
     ...stepBooks(view),
     ...predictions(view, known),
 

@@ -8,6 +8,7 @@ import {
   VectorBasicType,
   VectorCompositeType,
 } from '@chainsafe/ssz';
+import { extensible } from './extensible.ts';
 import { FORECAST_RING, MAX_PRICE_ROWS, PREDICTION_STEPS } from './prediction-params.ts';
 import { Int32, Uint8, Uint16, Uint32, Uint53, Uint64 } from './ssz-basic.ts';
 import {
@@ -22,6 +23,7 @@ import {
   Miners,
   Policy,
   STEP_RING,
+  Upgrade,
   USAGE_SLOTS,
 } from './types.ts';
 
@@ -214,9 +216,54 @@ export const PredictionState = new ContainerType(
   { typeName: 'PredictionState' },
 );
 
+export const VersionSchedule = new ContainerType(
+  { activated: new ListCompositeType(Upgrade, 64), pending: new ListCompositeType(Upgrade, 1) },
+  { typeName: 'VersionSchedule' },
+);
+/** The schedule of a version 5 state. */
+export const NO_UPGRADES: Readonly<VersionSchedule> = { activated: [], pending: [] };
+
+/** A cleared contract or auction fill; the buyer's price includes fees. */
+const Agreement = new ContainerNodeStructType(
+  {
+    seller: Uint32,
+    buyer: Uint32,
+    energyWh: Uint32,
+    sellerMicroEurPerKwh: Int32,
+    buyerMicroEurPerKwh: Int32,
+  },
+  { typeName: 'Agreement' },
+);
+const Offer = new ContainerNodeStructType({ seller: Uint32, energyWh: Uint32 }, { typeName: 'Offer' });
+
+/** The terms of a step as they were at clearing, kept until it settles. */
+export const ClearedStep = new ContainerType(
+  {
+    step: Uint32,
+    policy: Policy,
+    /** Members that no longer take part. */
+    departed: new ListBasicType(Uint32, MAX_STEP_ENTRIES),
+    agreements: new ListCompositeType(Agreement, MAX_STEP_ENTRIES),
+    /** By seller, unmatched asks that were cheaper than the aggregator. */
+    offers: new ListCompositeType(Offer, MAX_STEP_ENTRIES),
+  },
+  { typeName: 'ClearedStep' },
+);
+
+/** What version 6 adds to the state. */
+export const StateExtension = new ContainerType(
+  {
+    schedule: VersionSchedule,
+    clearedSteps: new ListCompositeType(ClearedStep, STEP_RING),
+    /** Total saving against stand-alone by member; credit or debit is 0. */
+    savings: new ListCompositeType(Balance, MAX_MEMBERS),
+  },
+  { typeName: 'StateExtension' },
+);
+
 export const SYSTEM_ACCOUNT_COUNT = 4;
 
-export const State = new ContainerType(
+export const State = extensible(
   {
     genesisRoot: Bytes32,
     market: MarketScalars,
@@ -236,9 +283,13 @@ export const State = new ContainerType(
     prediction: PredictionState,
     offences: new ListCompositeType(Offence, MAX_MINERS * MAX_OFFENCES_OF_ONE),
   },
+  { extension: StateExtension },
   { typeName: 'State' },
 );
 
+export type VersionSchedule = ValueOf<typeof VersionSchedule>;
+export type Agreement = ValueOf<typeof Agreement>;
+export type ClearedStep = ValueOf<typeof ClearedStep>;
 export type Balance = ValueOf<typeof Balance>;
 export type Account = ValueOf<typeof Account>;
 export type OrderEntry = ValueOf<typeof OrderEntry>;

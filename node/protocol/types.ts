@@ -13,10 +13,12 @@ import {
   ListCompositeType,
   UnionType,
 } from '@chainsafe/ssz';
+import { extensible } from './extensible.ts';
 import { PredictionParams } from './prediction-params.ts';
 import { Int32, Uint8, Uint16, Uint32, Uint53, Uint64, Uint256 } from './ssz-basic.ts';
 
-export const PROTOCOL_VERSION = 5;
+/** The newest version that this software implements; `versions.ts` lists all of them. */
+export const PROTOCOL_VERSION = 6;
 
 /** Bounds of the v1 lists: consensus, part of every root. */
 export const MAX_TRANSACTIONS = 2048;
@@ -114,8 +116,30 @@ export const TariffBand = new ContainerNodeStructType(
   },
   { typeName: 'TariffBand' },
 );
+
+export const SHARING_KEYS = ['dynamic', 'static', 'static-redistributed'] as const;
+
+/** How energy is shared after metering; from version 6. */
+export const SharingTerms = new ContainerType(
+  {
+    /** Position in `SHARING_KEYS`. */
+    key: Uint8,
+    /** Static shares by member number; missing members have none. */
+    sharesBps: new ListBasicType(Uint16, MAX_STEP_ENTRIES),
+    /** Charges per kWh consumed from members, and VAT on these charges. */
+    networkMicroEurPerKwh: Uint32,
+    leviesMicroEurPerKwh: Uint32,
+    vatBps: Uint16,
+    /** Limits penalties and losses on undelivered energy to what a member has saved so far. */
+    lossProtection: new BooleanType(),
+    /** The fund refunds its balance above this amount once a day. */
+    fundReserveNanoEur: Uint64,
+  },
+  { typeName: 'SharingTerms' },
+);
+
 /** What the aggregator asks and pays, where it does not follow the reference price. */
-export const Tariff = new ContainerType(
+export const Tariff = extensible(
   {
     /** The first band that holds a step's begin counts. No bands: the reference price and the aggregator's margin. */
     bands: new ListCompositeType(TariffBand, 16),
@@ -127,6 +151,7 @@ export const Tariff = new ContainerType(
     /** Paid to the buyer of energy shared between members, from the fund. */
     sharedMicroEurPerKwh: Uint32,
   },
+  { sharing: SharingTerms },
   { typeName: 'Tariff' },
 );
 
@@ -197,7 +222,7 @@ export const Params = new ContainerType(
   { typeName: 'Params' },
 );
 
-export const Genesis = new ContainerType(
+export const Genesis = extensible(
   {
     name: new ByteListType(64),
     timeMs: Uint53,
@@ -213,6 +238,8 @@ export const Genesis = new ContainerType(
     /** Visible grant of the treasury to the community fund. */
     grantNanoEur: Uint64,
   },
+  // The protocol version of block 0; absent in version 5.
+  { version: Uint32 },
   { typeName: 'Genesis' },
 );
 
@@ -222,6 +249,9 @@ export const OrderPayload = new ContainerType(
   { side: Uint8, energyWh: Uint32, limitMicroEurPerKwh: Int32 },
   { typeName: 'OrderPayload' },
 );
+
+/** A protocol version and the first step under its rules. */
+export const Upgrade = new ContainerType({ version: Uint32, fromStep: Uint32 }, { typeName: 'Upgrade' });
 
 const payloads = {
   register: new ContainerType({ member: Member }, { typeName: 'RegisterPayload' }),
@@ -262,6 +292,7 @@ const payloads = {
   ),
   evidence: new ContainerType({ first: SignedHeader, second: SignedHeader }, { typeName: 'EvidencePayload' }),
   appeal: new ContainerType({ action: Bytes32, evidence: Bytes32 }, { typeName: 'AppealPayload' }),
+  upgrade: Upgrade,
 };
 
 /** Kinds in canonical block order: the number is the union's selector. */
@@ -281,6 +312,7 @@ export const TRANSACTION_KINDS = [
   'reading',
   'evidence',
   'appeal',
+  'upgrade',
 ] as const;
 export type TransactionKind = (typeof TRANSACTION_KINDS)[number];
 
@@ -311,6 +343,8 @@ export type SignedHeader = ValueOf<typeof SignedHeader>;
 export type Member = ValueOf<typeof Member>;
 export type Miner = ValueOf<typeof Miner>;
 export type Tariff = ValueOf<typeof Tariff>;
+export type SharingTerms = ValueOf<typeof SharingTerms>;
+export type Upgrade = ValueOf<typeof Upgrade>;
 export type Policy = ValueOf<typeof Policy>;
 export type Params = ValueOf<typeof Params>;
 export type Genesis = ValueOf<typeof Genesis>;
@@ -333,6 +367,7 @@ export interface Payloads {
   reading: ValueOf<(typeof payloads)['reading']>;
   evidence: ValueOf<(typeof payloads)['evidence']>;
   appeal: ValueOf<(typeof payloads)['appeal']>;
+  upgrade: Upgrade;
 }
 export type TransactionBody = ValueOf<typeof TransactionBody>;
 export type Transaction = ValueOf<typeof Transaction>;

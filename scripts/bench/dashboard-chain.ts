@@ -24,7 +24,6 @@ import type { StateStore } from '../../node/protocol/state-store.ts';
 import {
   type Genesis,
   HeaderBody,
-  PROTOCOL_VERSION,
   type Transaction,
   type TransactionBody,
 } from '../../node/protocol/types.ts';
@@ -143,7 +142,13 @@ async function writeBlocks(root: string, community: SimCommunity, blocks: number
     waiting = waiting.filter((transaction) => !done.has(transaction));
     const { transactionsRoot, receiptsRoot, stateRoot, minersRoot, receipts } = built.execution;
     const body = {
-      ...{ version: PROTOCOL_VERSION, height, parent: parent.id, author, conflicts: NO_CONFLICTS },
+      ...{
+        version: parent.signed.header.body.version,
+        height,
+        parent: parent.id,
+        author,
+        conflicts: NO_CONFLICTS,
+      },
       timestampMs: parent.timestampMs + SPACING_MS,
       target: targetAfter(parent, SPACING_MS),
       ...{ transactionsRoot, receiptsRoot, stateRoot, minersRoot },

@@ -14,7 +14,6 @@ import type { StateStore } from '../../node/protocol/state-store.ts';
 import {
   type Block,
   HeaderBody,
-  PROTOCOL_VERSION,
   type SignedHeader,
   type Transaction,
   type TransactionBody,
@@ -125,7 +124,7 @@ export function createForge(options: ForgeOptions): Forge {
 
   const headerOn: Forge['headerOn'] = (parent, change = {}) => ({
     ...HeaderBody.defaultValue(),
-    version: PROTOCOL_VERSION,
+    version: parent.signed.header.body.version,
     height: parent.height + 1,
     parent: parent.id,
     timestampMs: Math.max(earliestTimestampMs(parent, spacingMs), options.now()),

@@ -41,6 +41,7 @@ interface FolderArguments {
   rpcPort: number;
   rpcHost: string;
   insecureRpc: boolean;
+  protocol: number | undefined;
   allowedHosts: string | undefined;
   broker: string | undefined;
   json: boolean;
@@ -55,6 +56,7 @@ async function folder(args: FolderArguments): Promise<void> {
   checkAddress(broker ?? '', 'name them in node.json: metering.username, metering.passwordFile');
   const options = {
     ...{ preset, seed, hosts, rpcHost, insecureRpc },
+    protocol: args.protocol,
     config: readConfig(args.config),
     timeMs: genesisTimeMs(args.genesisTime),
     p2pPort: checkPort('p2p-port', args.p2pPort),
@@ -115,6 +117,11 @@ export function folderCommand(y: Argv): Argv {
           type: 'number',
           default: P2P_PORT,
           describe: 'port for peers on every machine',
+        })
+        .option('protocol', {
+          type: 'number',
+          describe:
+            'protocol version that the chain started with (default: as in the folder, else the newest)',
         })
         .option('rpc-port', { type: 'number', default: RPC_PORT, describe: 'port of JSON-RPC' })
         .option('rpc-host', { type: 'string', default: '127.0.0.1', describe: 'address of JSON-RPC' })

@@ -147,9 +147,9 @@ function learnState(machine: LightMachine, { peer, account }: Following, facts: 
   const known = blocks.get(toHex(facts.block));
   // Of a block from the future, or of one that was let go of.
   if (known === undefined || known.hasState) return true;
-  const { stateRoot } = known.node.signed.header.body;
+  const { version, stateRoot } = known.node.signed.header.body;
   const scope = scopeAfter(genesis, known.node, account);
-  const parts = readState(facts, scope, { stateRoot, members: machine.members });
+  const parts = readState(facts, scope, { version, stateRoot, members: machine.members });
   if (parts === null) {
     penalise(machine, peer, 100, violation('PEER_PROOF', 'the state is not that of the header'));
     return false;

@@ -1,4 +1,6 @@
 /** The state as a light node has it: what full nodes proved, and nothing else. */
+
+import { NO_UPGRADES } from '../../protocol/state.ts';
 import {
   accountParts,
   type KnownMembers,
@@ -68,6 +70,7 @@ export function provenState(
     reservedNanoEur: (index) => ofAccount(index).reservedNanoEur,
     // Fixed at genesis, whose root every header's signature covers.
     miners: () => [...genesis.miners],
+    schedule: () => parts.get('extension', 'schedule') ?? NO_UPGRADES,
     policy: () => parts.get('policy')!,
     registrations: () => parts.get('registrations')!,
     pendingPolicies: () => parts.get('pendingPolicies')!,

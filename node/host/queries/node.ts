@@ -1,5 +1,4 @@
 /** Handlers of `node_*`. */
-import { PROTOCOL_VERSION } from '../../protocol/types.ts';
 import type { Result, RpcHandlers } from '../../rpc/schema/methods.ts';
 import type { NodeAccess } from '../access.ts';
 import { genesisOf, memberName, type Queries } from './queries.ts';
@@ -54,7 +53,7 @@ export function nodeHandlers({ access }: Queries): NodeHandlers {
     node_info: () => ({
       name: config.name,
       version: access.version,
-      protocolVersion: PROTOCOL_VERSION,
+      protocolVersion: core.chain.tip().signed.header.body.version,
       chainName: chainName(access),
       genesisHash: core.chain.genesis.idHex,
       peerId: network.peerId,

@@ -35,7 +35,7 @@ interface Rules {
   readonly isRegulated: boolean;
 }
 
-const PRESET = findPreset('demo')!;
+const PRESET = findPreset('demo', 5)!;
 const PLAIN: Rules = { params: {}, policy: PRESET.policy, hasFeeder: false, isRegulated: false };
 /** Households that ask to join a regulated community. */
 const NEWCOMERS = 2;

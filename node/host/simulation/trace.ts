@@ -22,6 +22,7 @@ const TYPES: Readonly<Record<CoreEvent['type'], number>> = {
   submit: 9,
   setMining: 10,
   damaged: 11,
+  upgradeFile: 12,
 };
 
 /**

@@ -100,6 +100,11 @@ export function agreedNetWh({ soldWh, boughtWh }: AuditedMember): number {
   return soldWh - boughtWh;
 }
 
+/** Whether a member has trade that may be rewarded: delivered energy where that is measured, else agreed energy. */
+export function hasTraded({ sharing, boughtWh, soldWh }: AuditedMember): boolean {
+  return (sharing?.deliveredWh ?? boughtWh + soldWh) > 0;
+}
+
 /** Whether an energy is more than a tenth of what was agreed; without an agreement, whether it is more than 0. */
 export function exceedsTolerance(energyWh: number, agreedWh: number): boolean {
   return 10 * energyWh > agreedWh;

@@ -16,9 +16,11 @@ export interface AuditedMember {
   /** Agreed with members: contracts and auction fills. */
   readonly boughtWh: number;
   readonly soldWh: number;
-  /** Settled with the aggregator: deviation = gridSoldWh - gridBoughtWh; one of the two is 0, except in a catch-up. */
+  /** Deviation from the agreed position, before any netting; one of the two is 0, except in a catch-up. */
   readonly gridBoughtWh: number;
   readonly gridSoldWh: number;
+  /** Present where the step settles on delivery. */
+  readonly sharing?: { readonly deliveredWh: number; readonly avoidableWh: number } | undefined;
 }
 
 export interface AuditedStep {

@@ -6,6 +6,7 @@ import {
   communityNetWh,
   decide,
   exceedsTolerance,
+  hasTraded,
 } from './decisions.ts';
 import type { AuditedMember, AuditedStep, Objective, Reason } from './interface.ts';
 
@@ -38,7 +39,7 @@ function penaltiesOf(audited: AuditedMember, conditions: Conditions): Reason[] {
 function rewardsOf(audited: AuditedMember, { isDearShortage }: Conditions): Reason[] {
   if (audited.metering !== 'exact') return [];
   const reasons: Reason[] = [];
-  if (agreedNetWh(audited) !== 0) reasons.push('KEPT_AGREEMENT');
+  if (agreedNetWh(audited) !== 0 && hasTraded(audited)) reasons.push('KEPT_AGREEMENT');
   if (isDearShortage && audited.exportWh > audited.importWh) reasons.push('SUPPLIED_DEAR_STEP');
   return reasons;
 }

@@ -1,11 +1,11 @@
-import { decide, type Findings } from './decisions.ts';
+import { decide, type Findings, hasTraded } from './decisions.ts';
 import type { AuditedMember, Objective, Standing } from './interface.ts';
 
 function found(audited: AuditedMember, before: Standing): Findings {
-  const traded = audited.boughtWh > 0 || audited.soldWh > 0;
+  const penalisedWh = audited.sharing?.avoidableWh ?? audited.gridBoughtWh;
   return {
-    rewards: traded ? ['TRADED_WITH_MEMBER'] : [],
-    penalties: audited.gridBoughtWh > 0 ? ['BOUGHT_FROM_AGGREGATOR'] : [],
+    rewards: hasTraded(audited) ? ['TRADED_WITH_MEMBER'] : [],
+    penalties: penalisedWh > 0 ? ['BOUGHT_FROM_AGGREGATOR'] : [],
     suspension: null,
     brokenSteps: before.brokenSteps,
   };
@@ -14,6 +14,7 @@ function found(audited: AuditedMember, before: Standing): Findings {
 /**
  * Trade between members, as the Prosumers project counts: a reward per step with any trade between members, a penalty
  * per step with any purchase from the aggregator, whatever the reading rests on. That project suspends nobody.
+ * Where a step settles on delivery, only delivered trade and avoidable purchases count.
  */
 export const maximiseP2p: Objective = (tiers, step, before) =>
   step.members.map((audited) => {

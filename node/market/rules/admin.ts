@@ -22,7 +22,14 @@ function checkAdmin(context: BlockContext, body: TransactionBody): Violation | n
   );
 }
 
-const KINDS: ReadonlySet<TransactionKind> = new Set(['admit', 'suspend', 'expel', 'policy', 'rotateKey']);
+const KINDS: ReadonlySet<TransactionKind> = new Set([
+  'admit',
+  'suspend',
+  'expel',
+  'policy',
+  'rotateKey',
+  'upgrade',
+]);
 
 /** Whether the regulator signs transactions of this kind. */
 export function isAdministrative(kind: TransactionKind): boolean {

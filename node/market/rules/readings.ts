@@ -49,12 +49,20 @@ function checkFeeder(context: BlockContext, body: TransactionBody): Violation | 
   return checkRegisters(last, payloadOf(body, 'reading'), 2 * limitWh * steps);
 }
 
+/** An expelled member still reports the steps that cleared while it took part. */
+function checkMetered(context: BlockContext, { step, account }: TransactionBody): Violation | null {
+  const refused = checkMember(context, account);
+  if (refused?.code !== 'TX_EXPELLED') return refused;
+  const cleared = context.state.clearedStep(step);
+  return cleared === null || cleared.departed.includes(account) ? refused : null;
+}
+
 function checkReading(context: BlockContext, body: TransactionBody): Violation | null {
   const { step, account, sequence } = body;
   const isFeeder = account === NETWORK_OPERATOR;
   const refused =
     checkWindow(context, step, readingWindow(context.genesis, step)) ??
-    (isFeeder ? null : checkMember(context, account));
+    (isFeeder ? null : checkMetered(context, body));
   if (refused) return refused;
   if (sequence !== 0) return violation('TX_OVER_QUOTA', 'one reading per meter and step, with sequence 0');
   if (context.hasReading(step, account)) return violation('TX_DUPLICATE', `account ${account} has a reading`);

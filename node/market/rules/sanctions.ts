@@ -14,6 +14,7 @@ import { orderWindow } from '../windows.ts';
 import { adminRule, lockedUntilStep } from './admin.ts';
 import { isKeyTaken, isKeyWaiting } from './joining.ts';
 import { checkMember, checkWindow, type Rule } from './shared.ts';
+import { checkTransactionVersion } from './upgrade.ts';
 
 /** The longest suspension, in steps from now. */
 export const MAX_SUSPENSION_STEPS = 672;
@@ -126,7 +127,7 @@ export const policyRule: Rule = adminRule({
     if (fromStep < earliest) {
       return violation('POLICY_TIME_LOCK', `from step ${fromStep}, step ${earliest} is the earliest`);
     }
-    return checkRoom(context) ?? checkPolicy(policy);
+    return checkTransactionVersion(context.state, body) ?? checkRoom(context) ?? checkPolicy(policy);
   },
   apply(context, body) {
     const { policy, fromStep } = payloadOf(body, 'policy');

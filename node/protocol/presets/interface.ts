@@ -41,6 +41,8 @@ export interface StudyMode {
 export interface Preset {
   name: string;
   description: string;
+  /** Protocol version of its genesis. */
+  protocol: number;
   params: Params;
   policy: Policy;
   community: CommunityRanges;

@@ -3,7 +3,7 @@ import type { Params, Tariff } from '../types.ts';
 import type { Preset } from './interface.ts';
 import { NEIGHBOURHOODS } from './neighbourhoods.ts';
 import { HOURLY_PREDICTION, QUARTER_HOURLY_PREDICTION } from './prediction.ts';
-import { SEED_POLICY } from './seed-policy.ts';
+import { DEFAULT_SHARING, SEED_POLICY } from './seed-policy.ts';
 
 const HOUR_MS = 3_600_000;
 /** 2025-08-15T00:00 in Turin. */
@@ -98,11 +98,13 @@ const PILOT_TARIFF: Tariff = {
   sharedMicroEurPerKwh: 110_000,
 };
 
-export const PRESETS: readonly Preset[] = [
+/** Running chains rebuild their genesis from these, so `params`, `policy`, `community` and the grant never change. */
+const VERSION_5_PRESETS: readonly Preset[] = [
   {
     name: 'demo',
     description:
       '12 prosumers, ten of them mining; a step of one hour lasts 12 s, from 09:00 of a summer day',
+    protocol: 5,
     params: {
       ...BASE,
       spacingMs: 2000,
@@ -131,6 +133,7 @@ export const PRESETS: readonly Preset[] = [
     name: 'turin-100',
     description:
       '100 prosumers in 5 of 10 neighbourhoods of Turin, ten mining; a step of one hour lasts 30 s',
+    protocol: 5,
     params: BASE,
     policy: SEED_POLICY,
     community: TURIN_COMMUNITY,
@@ -143,6 +146,7 @@ export const PRESETS: readonly Preset[] = [
     name: 'polito-2025',
     description:
       'turin-100 with the rules of the Prosumers project: pairwise-midpoint, its prices (the forecast is the reference), battery rule and fees',
+    protocol: 5,
     params: { ...BASE, clearingRule: 1, referencePrice: 1 },
     // 2 % of the price on each side; the policy counts both legs together.
     policy: { ...SEED_POLICY, networkFeeBps: 400 },
@@ -164,6 +168,7 @@ export const PRESETS: readonly Preset[] = [
     name: 'pilot-15min',
     description:
       'template of a real community: 15-minute steps in real time, sealed orders, a posted rate while fewer than three members stand on a side',
+    protocol: 5,
     params: {
       ...BASE,
       stepMs: HOUR_MS / 4,
@@ -186,6 +191,50 @@ export const PRESETS: readonly Preset[] = [
   },
 ];
 
-export function findPreset(name: string): Preset | null {
-  return PRESETS.find((preset) => preset.name === name) ?? null;
+const { networkMicroEurPerKwh, leviesMicroEurPerKwh, vatBps } = PILOT_TARIFF;
+
+/** What differs under version 6. `polito-2025` stays at version 5, which has the rules of the Prosumers project. */
+const VERSION_6_CHANGES: Readonly<Record<string, Partial<Preset>>> = {
+  // A household tariff without subsidy; shared energy pays the network charge but no levies.
+  demo: {
+    policy: {
+      ...SEED_POLICY,
+      tariff: {
+        ...PILOT_TARIFF,
+        sharedMicroEurPerKwh: 0,
+        sharing: { ...DEFAULT_SHARING, networkMicroEurPerKwh, vatBps },
+      },
+    },
+    grantNanoEur: 0n,
+  },
+  'turin-100': { grantNanoEur: 0n },
+  // As in Italy, shared energy pays all charges and earns the incentive.
+  'pilot-15min': {
+    policy: {
+      ...SEED_POLICY,
+      objective: 0,
+      tariff: {
+        ...PILOT_TARIFF,
+        sharing: {
+          ...DEFAULT_SHARING,
+          networkMicroEurPerKwh,
+          leviesMicroEurPerKwh,
+          vatBps,
+          fundReserveNanoEur: 200n * EUR,
+        },
+      },
+    },
+  },
+};
+
+/** The presets of new chains. */
+export const PRESETS: readonly Preset[] = VERSION_5_PRESETS.map((preset) => {
+  const changes = VERSION_6_CHANGES[preset.name];
+  return changes === undefined ? preset : { ...preset, ...changes, protocol: 6 };
+});
+
+/** A preset at a protocol version; by default at the newest that it has. */
+export function findPreset(name: string, protocol?: number): Preset | null {
+  const named = [...PRESETS, ...VERSION_5_PRESETS].filter((preset) => preset.name === name);
+  return named.find((preset) => protocol === undefined || preset.protocol === protocol) ?? null;
 }

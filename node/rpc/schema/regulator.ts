@@ -42,6 +42,8 @@ export const ACTION_NAMES = [
   'appeal',
   'equivocation',
   'suspended-by-policy',
+  'upgrade',
+  'upgrade-in-force',
 ] as const;
 
 /** What waits for its step. */

@@ -6,7 +6,8 @@ import { conflictsAt, NO_CONFLICTS, type SignedAgainst, VOICE_REACH } from '../.
 import { earliestTimestampMs, latestTimestampMs } from '../../../consensus/header.ts';
 import { ancestorAt, commonAncestor, type HeaderNode, linkHeader } from '../../../consensus/header-chain.ts';
 import { workOf } from '../../../consensus/target.ts';
-import { PROTOCOL_VERSION, type SignedHeader } from '../../../protocol/types.ts';
+import type { SignedHeader } from '../../../protocol/types.ts';
+import { BASE_VERSION } from '../../../protocol/versions.ts';
 import { createRng, type Rng } from '../../../util/rng.ts';
 import { createScheduler, type Scheduler } from '../../../util/scheduler.ts';
 import type { FinalityRule } from './finality-rules.ts';
@@ -164,7 +165,7 @@ export function linkSerial(
   const nonce = new Uint8Array(32);
   new DataView(nonce.buffer).setUint32(28, serial);
   const body = {
-    version: PROTOCOL_VERSION,
+    version: BASE_VERSION,
     height: parent === null ? 0 : parent.height + 1,
     parent: parent?.id ?? NOTHING,
     conflicts: NO_CONFLICTS,

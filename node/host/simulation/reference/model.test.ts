@@ -298,7 +298,7 @@ describe('the reference model and the node', () => {
       ...['feeder inside', 'feeder outside', 'late member', 'true-up over'],
       ...[...numbered('trade of kind', 4), ...numbered('action of kind', 12), ...reasons],
       ...[...numbered('trade under rule', 4), 'trade under rule 255', ...numbered('objective', 5)],
-      ...TRANSACTION_KINDS.map((kind) => `mined ${kind}`),
+      ...TRANSACTION_KINDS.filter((kind) => kind !== 'upgrade').map((kind) => `mined ${kind}`),
       ...['TX_WINDOW_CLOSED', 'TX_STEP_TOO_FAR', 'TX_UNKNOWN_ACCOUNT', 'TX_EXPELLED', 'TX_OVER_QUOTA'],
       ...['TX_DUPLICATE', 'TX_SUSPENDED', 'ORDER_SIDE', 'ORDER_BOTH_SIDES', 'ORDER_NOT_SEALED'],
       ...['ORDER_ENERGY', 'ORDER_CREDIT', 'CANCEL_SEQUENCE', 'ORDER_NOT_OPEN', 'OBSERVATION_RANGE'],

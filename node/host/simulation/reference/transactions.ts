@@ -92,6 +92,8 @@ function checksOf(progress: Progress, body: TransactionBody): Check[] {
       return [...admin.adminChecks(progress, body), ...admin.expelChecks(progress, body)];
     case 'policy':
       return [...admin.adminChecks(progress, body), ...admin.policyChecks(progress, body)];
+    case 'upgrade':
+      throw new Error('the reference model implements protocol 5 only');
     case 'rotateKey':
       return [...admin.adminChecks(progress, body), ...admin.rotateChecks(progress, body)];
     case 'observation':

@@ -1,0 +1,70 @@
+/** Golden vectors of protocol 6. `WATTMESH_WRITE_VECTORS=1` rewrites them. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import type { Type } from '@chainsafe/ssz';
+import { expect, it } from 'vitest';
+import { flatTariff, runSteps } from '../market/sharing/testing/community.ts';
+import { ask, contract, EUR, testVerifier } from '../market/testing.ts';
+import { upgradeFileBody } from '../market/upgrade.ts';
+import { blockId, decode, encode, encodeTree } from '../protocol/codec.ts';
+import { proveReceipt, verifyBranch } from '../protocol/proof.ts';
+import { Receipts, SettlementLine } from '../protocol/receipts.ts';
+import { State, StateExtension } from '../protocol/state.ts';
+import { Genesis, Header, Transaction } from '../protocol/types.ts';
+import { toHex } from '../util/bytes.ts';
+import { createGenesisBlock, createGenesisState, genesisRoot } from './genesis.ts';
+import { signTransaction } from './testing.ts';
+
+const FILE = new URL('../protocol/vectors/version-6.json', import.meta.url);
+const sharing = { key: 2, sharesBps: [0, 6000, 4000], networkMicroEurPerKwh: 12_000, vatBps: 1000 };
+const tariff = { ...flatTariff(sharing), sharedMicroEurPerKwh: 50_000 };
+const bodies = [0, 1].flatMap((step) => [
+  ask({ step, account: 0, energyWh: 900, limit: 250_000 }),
+  contract({ step, seller: 0, buyer: 1, energyWh: 400, price: 180_000 }),
+]);
+const { genesis, state, receipts } = runSteps([{ flowsWh: [-1001, 700, 900], bodies }], {
+  policy: { tariff },
+  grantNanoEur: EUR,
+});
+const { header } = createGenesisBlock(genesis, createGenesisState(genesis)).signedHeader;
+const { sharing: _, ...baseLine } = receipts.settlements[0]!;
+const mixed = { ...receipts, settlements: [baseLine, ...receipts.settlements] };
+
+function vector<V>(type: Type<V>, value: V) {
+  return {
+    value: type.toJson(value),
+    bytes: toHex(type.serialize(value)),
+    root: toHex(type.hashTreeRoot(value)),
+  };
+}
+
+it('matches the golden vectors', () => {
+  const rules = { genesis, genesisRoot: genesisRoot(genesis), verifier: testVerifier };
+  const vectors = {
+    genesis: vector(Genesis, genesis),
+    genesisHeader: vector(Header, header),
+    upgrade: vector(Transaction, signTransaction(rules, upgradeFileBody({ version: 6, fromStep: 96 }))),
+    receipts: vector(Receipts, mixed),
+    stateExtension: vector(StateExtension, decode(State, state.serialize())!.extension!),
+  };
+  if (process.env.WATTMESH_WRITE_VECTORS === '1')
+    writeFileSync(FILE, `${JSON.stringify(vectors, null, 2)}\n`);
+  expect(vectors).toEqual(JSON.parse(readFileSync(FILE, 'utf8')));
+  expect(Genesis.fromJson(vectors.genesis.value)).toEqual(genesis);
+});
+
+it('values and trees agree', () => {
+  expect(State.hashTreeRoot(decode(State, state.serialize())!)).toEqual(state.root());
+  expect(decode(Receipts, encode(Receipts, mixed))).toEqual(mixed);
+  expect(encodeTree(Receipts, Receipts.value_toTree(mixed))).toEqual(encode(Receipts, mixed));
+});
+
+it('proves lines of both versions in one block at the same indices', () => {
+  const block = { ...header, body: { ...header.body, receiptsRoot: Receipts.hashTreeRoot(mixed) } };
+  for (const [index, line] of mixed.settlements.entries()) {
+    const { branch } = proveReceipt(block, mixed, { subject: 'settlement', index });
+    const leaf = SettlementLine.hashTreeRoot(decode(SettlementLine, encode(SettlementLine, line))!);
+    expect(verifyBranch({ leaf, branch, gindex: 5_144_576n + BigInt(index), root: blockId(block) })).toBe(
+      true,
+    );
+  }
+});

@@ -1,0 +1,174 @@
+/** A member's energies in a step: read from its meter or substituted, and compared with its agreed position. */
+import type { Account, Position, ReadingEntry } from '../protocol/state.ts';
+import { USAGE_SLOTS } from '../protocol/types.ts';
+import { rulesOfStep } from '../protocol/versions.ts';
+import type { BlockContext } from './context.ts';
+import { meterLimitWh } from './limits.ts';
+import type { Metering } from './policies/interface.ts';
+import type { AggregatorPrices } from './tariff.ts';
+import { calendarMs, connectionLimitWh, stepsPerDay, trueUpEndMs } from './windows.ts';
+
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
+const WEEKS = 4;
+
+interface Metered {
+  importWh: number;
+  exportWh: number;
+  /** Import that earlier substitutions had settled already. */
+  correctedWh: number;
+  metering: Metering;
+  /** At which deviations and corrections settle; never better for a member than a reading in time would have been. */
+  prices: MemberPrices;
+}
+
+interface MemberPrices extends AggregatorPrices {
+  refundMicroEurPerKwh: number;
+}
+
+export interface MeteredMember extends Metered {
+  member: number;
+  boughtWh: number;
+  soldWh: number;
+  /** Cost of `boughtWh`, paid at clearing. */
+  paidNanoEur: bigint;
+  /** Deviation from the agreed position; one of the two is 0, except in a catch-up. */
+  shortWh: number;
+  longWh: number;
+}
+
+/** Meters one member and advances the registers of its account. */
+export function meterMember(
+  context: BlockContext,
+  given: { step: number; member: number; prices: AggregatorPrices; position: Omit<Position, 'account'> },
+  reading: ReadingEntry | undefined,
+): MeteredMember {
+  const { member, position } = given;
+  const { boughtWh, soldWh } = position;
+  const metered = meter(context, given, reading);
+  const paidNanoEur = position.paidNanoEur - position.returnedNanoEur;
+  return Object.assign(metered, { member, boughtWh, soldWh, paidNanoEur }, deviation(metered, position));
+}
+
+/**
+ * The deviation from the agreed position. A reading over several steps settles both
+ * directions, for what went in and what came out at different times does not cancel.
+ */
+function deviation(
+  { importWh, exportWh, metering }: Metered,
+  { boughtWh, soldWh }: { boughtWh: number; soldWh: number },
+): { shortWh: number; longWh: number } {
+  const shortWh = importWh - boughtWh;
+  const spareWh = exportWh - soldWh;
+  if (metering === 'catch-up') {
+    return {
+      shortWh: Math.max(0, shortWh) + Math.max(0, -spareWh),
+      longWh: Math.max(0, spareWh) + Math.max(0, -shortWh),
+    };
+  }
+  return { shortWh: Math.max(0, shortWh - spareWh), longWh: Math.max(0, spareWh - shortWh) };
+}
+
+/** Reads the member's meter for a step, or substitutes the reading, never to the member's advantage. */
+function meter(
+  context: BlockContext,
+  given: {
+    step: number;
+    member: number;
+    prices: AggregatorPrices;
+    position: { boughtWh: number; soldWh: number };
+  },
+  reading: { importRegisterWh: number; exportRegisterWh: number } | undefined,
+): Metered {
+  const { step, member } = given;
+  const account = { ...context.ledger.account(member) };
+  const prices = pricesSince(account, given);
+  if (
+    reading === undefined ||
+    reading.importRegisterWh < account.importRegisterWh ||
+    reading.exportRegisterWh < account.exportRegisterWh
+  ) {
+    const roomWh = Number.MAX_SAFE_INTEGER - account.substitutedWh;
+    const importWh = Math.min(largestImportWh(context, step, member), roomWh);
+    context.ledger.change(member, {
+      substitutedWh: account.substitutedWh + importWh,
+      worstBuyMicroEurPerKwh: prices.buyMicroEurPerKwh,
+      worstSellMicroEurPerKwh: prices.sellMicroEurPerKwh,
+      // What purchases from members have covered would have been sold: more than that it never comes back at.
+      worstRefundMicroEurPerKwh:
+        given.position.boughtWh > given.position.soldWh
+          ? Math.min(prices.refundMicroEurPerKwh, given.prices.sellMicroEurPerKwh)
+          : prices.refundMicroEurPerKwh,
+    });
+    const now = { ...given.prices, refundMicroEurPerKwh: 0 };
+    return { importWh, exportWh: 0, correctedWh: 0, metering: 'substituted', prices: now };
+  }
+  const isExact = account.nextMeteredStep === step;
+  const importWh = reading.importRegisterWh - account.importRegisterWh;
+  const exportWh = reading.exportRegisterWh - account.exportRegisterWh;
+  const isFinal =
+    rulesOfStep(context.state, step).trueUpExpires &&
+    context.clockMs >= trueUpEndMs(context.genesis, account.nextMeteredStep);
+  // What exceeds the limit waits for the next reading: a trade of 32 bits must hold it.
+  const limitWh = meterLimitWh(context.state.memberCount());
+  const correctedWh = isFinal ? 0 : Math.min(account.substitutedWh, limitWh);
+  if (isExact) rememberImport(context, step, member, importWh);
+  context.ledger.change(member, {
+    importRegisterWh: reading.importRegisterWh,
+    exportRegisterWh: reading.exportRegisterWh,
+    substitutedWh: isFinal ? 0 : account.substitutedWh - correctedWh,
+    nextMeteredStep: step + 1,
+  });
+  return { importWh, exportWh, correctedWh, metering: isExact ? 'exact' : 'catch-up', prices };
+}
+
+/** Of this step and those since the last reading: the dearest to buy at, the cheapest to sell at and to be refunded. */
+function pricesSince(
+  account: Readonly<Account>,
+  { step, prices }: { step: number; prices: AggregatorPrices },
+): MemberPrices {
+  const { buyMicroEurPerKwh, sellMicroEurPerKwh } = prices;
+  // An older substitution may still wait to be refunded: its price goes on.
+  const refundMicroEurPerKwh =
+    account.substitutedWh === 0
+      ? buyMicroEurPerKwh
+      : Math.min(buyMicroEurPerKwh, account.worstRefundMicroEurPerKwh);
+  if (account.nextMeteredStep === step)
+    return { buyMicroEurPerKwh, sellMicroEurPerKwh, refundMicroEurPerKwh };
+  return {
+    buyMicroEurPerKwh: Math.max(buyMicroEurPerKwh, account.worstBuyMicroEurPerKwh),
+    sellMicroEurPerKwh: Math.min(sellMicroEurPerKwh, account.worstSellMicroEurPerKwh),
+    refundMicroEurPerKwh,
+  };
+}
+
+function usageSlot(context: BlockContext, step: number, member: number, week: number): number {
+  const hour = Math.floor((calendarMs(context.genesis, step) % DAY_MS) / HOUR_MS);
+  return member * USAGE_SLOTS + (week % WEEKS) * 24 + hour;
+}
+
+function weekOf(context: BlockContext, step: number): number {
+  return Math.floor((step * context.genesis.params.stepNominalMs) / (7 * DAY_MS));
+}
+
+/** The member's largest import in this hour of the day over four weeks; 0 before anything was metered. */
+function largestImportWh(context: BlockContext, step: number, member: number): number {
+  let largest = 0;
+  for (let week = 0; week < WEEKS; week++) {
+    largest = Math.max(largest, context.state.usageWh(usageSlot(context, step, member, week)));
+  }
+  return largest;
+}
+
+function rememberImport(context: BlockContext, step: number, member: number, importWh: number): void {
+  const slot = usageSlot(context, step, member, weekOf(context, step));
+  const stepsPerWeek = 7 * stepsPerDay(context.genesis);
+  // The first day of a week starts its maximum anew: what stood there is four weeks old.
+  const firstDay = step % stepsPerWeek < stepsPerDay(context.genesis);
+  const firstInHour = calendarMs(context.genesis, step) % HOUR_MS < context.genesis.params.stepNominalMs;
+  const before = context.state.usageWh(slot);
+  // A reading may carry what earlier ones of the same outage left out; an hour never holds more than the connection.
+  const limitWh = connectionLimitWh(context.genesis, context.state.member(member).connectionW);
+  const largest = Math.max(firstDay && firstInHour ? 0 : before, Math.min(importWh, limitWh));
+  if (largest !== before) context.state.setUsageWh(slot, largest);
+}

@@ -1,0 +1,95 @@
+/** The regulator's upgrade transaction, and which transactions a version admits. */
+import { NOBODY } from '../../protocol/accounts.ts';
+import { bodyRoot, kindOf, payloadOf } from '../../protocol/codec.ts';
+import type { StateStore } from '../../protocol/state-store.ts';
+import type { TransactionBody, Upgrade } from '../../protocol/types.ts';
+import { BASE_VERSION, rulesOfState, rulesOfStep, stateVersion } from '../../protocol/versions.ts';
+import { type ActionKind, addAction } from '../actions.ts';
+import type { BlockContext } from '../context.ts';
+import { activationMs, upgradeState } from '../upgrade.ts';
+import { type Violation, violation } from '../violation.ts';
+import { openSteps } from '../windows.ts';
+import { adminRule } from './admin.ts';
+import type { Rule } from './shared.ts';
+
+/** Refuses what peers of the state's version cannot decode, so that it is never relayed to them. */
+export function checkTransactionVersion(state: StateStore, body: TransactionBody): Violation | null {
+  if (kindOf(body) === 'upgrade' && !rulesOfState(state).schedulesUpgrades) {
+    return violation('TX_VERSION', `protocol ${stateVersion(state)} is upgraded by a signed upgrade file`);
+  }
+  if (kindOf(body) !== 'policy') return null;
+  const { policy, fromStep } = payloadOf(body, 'policy');
+  return policy.tariff.sharing === undefined || rulesOfStep(state, fromStep).hasExtensions
+    ? null
+    : violation('TX_VERSION', `the protocol version of step ${fromStep} has no sharing terms`);
+}
+
+/** The rules of an upgrade file that hold at any time, signatures aside. */
+export function checkUpgradeFileBody(body: TransactionBody): Violation | null {
+  if (kindOf(body) !== 'upgrade') return violation('UPGRADE_FILE', 'the transaction is not an upgrade');
+  const { version, fromStep } = payloadOf(body, 'upgrade');
+  if (body.step !== fromStep || body.account !== 0 || body.sequence !== 0) {
+    return violation('UPGRADE_FILE', `expected step ${fromStep}, account 0 and sequence 0`);
+  }
+  return version === BASE_VERSION + 1
+    ? null
+    : violation('UPGRADE_VERSION', `an upgrade file activates version ${BASE_VERSION + 1}, not ${version}`);
+}
+
+function record(context: BlockContext, kind: ActionKind, body: TransactionBody, upgrade: Upgrade): void {
+  const { fromStep, version } = upgrade;
+  addAction(context, { kind, member: NOBODY, fromStep, untilStep: version, transaction: bodyRoot(body) });
+}
+
+const firstUnopenedStep = ({ genesis, clockMs }: BlockContext): number => openSteps(genesis, clockMs).end;
+
+/** The block that carries the signed file activates it, so nobody else needs the file to validate the chain. */
+const activateFromFile: Rule = {
+  check(context, body) {
+    const dueMs = activationMs(context.genesis, payloadOf(body, 'upgrade'));
+    if (context.clockMs >= dueMs) return checkUpgradeFileBody(body);
+    return violation(
+      'TX_WINDOW_CLOSED',
+      `the upgrade is due at ${dueMs}, the market clock is ${context.clockMs}`,
+    );
+  },
+  apply(context, body) {
+    const { version, fromStep } = payloadOf(body, 'upgrade');
+    const upgrade = { version, fromStep: Math.max(fromStep, firstUnopenedStep(context)) };
+    upgradeState(context.state, upgrade);
+    record(context, 'upgrade-in-force', body, upgrade);
+  },
+};
+
+/** Schedules the next version, replacing a pending upgrade; naming the current version cancels it. */
+const schedule: Rule = adminRule({
+  check(context, body) {
+    const { version, fromStep } = payloadOf(body, 'upgrade');
+    const current = stateVersion(context.state);
+    if (version === current && fromStep === 0 && context.state.schedule().pending.length > 0) return null;
+    if (version !== current + 1) {
+      return violation('UPGRADE_VERSION', `version ${version}, the next is ${current + 1}`);
+    }
+    const earliest = firstUnopenedStep(context) + 1 + context.genesis.params.timeLockSteps;
+    return fromStep < earliest
+      ? violation('UPGRADE_TIME_LOCK', `from step ${fromStep}, step ${earliest} is the earliest`)
+      : null;
+  },
+  apply(context, body) {
+    const { state } = context;
+    const upgrade = payloadOf(body, 'upgrade');
+    state.setSchedule({
+      ...state.schedule(),
+      pending: upgrade.version === stateVersion(state) ? [] : [upgrade],
+    });
+    record(context, 'upgrade', body, upgrade);
+  },
+});
+
+const ruleOf = ({ state }: BlockContext): Rule =>
+  rulesOfState(state).schedulesUpgrades ? schedule : activateFromFile;
+
+export const upgradeRule: Rule = {
+  check: (context, body) => ruleOf(context).check(context, body),
+  apply: (context, body) => ruleOf(context).apply(context, body),
+};

@@ -1,0 +1,123 @@
+/** The energies of a metered step: what was netted, delivered and avoidable. No money moves here. */
+import { METERINGS, type Sharing } from '../../protocol/receipts.ts';
+import type { Agreement, ClearedStep } from '../../protocol/state.ts';
+import type { SharingTerms } from '../../protocol/types.ts';
+import { valueNanoEur } from '../../protocol/units.ts';
+import type { MeteredMember } from '../meter.ts';
+import { allocate, fraction, proRata, sum } from './keys.ts';
+import type { PoolPrices } from './terms.ts';
+
+/** A member during settlement; `sharing` becomes part of its line. */
+export interface Participant {
+  readonly metered: MeteredMember;
+  readonly isExact: boolean;
+  /** Both are 0 without a reading of exactly this step. */
+  readonly netImportWh: number;
+  readonly netExportWh: number;
+  readonly sharing: Sharing;
+  penaltyNanoEur: bigint;
+}
+
+/** An agreement with the part of it that each party's meter covers. */
+export interface Delivery {
+  readonly agreement: Agreement;
+  readonly seller: Participant;
+  readonly buyer: Participant;
+  readonly exportedWh: number;
+  readonly importedWh: number;
+}
+
+export function participantOf(metered: MeteredMember, pool: PoolPrices): Participant {
+  const isExact = metered.metering === 'exact';
+  const netWh = isExact ? metered.importWh - metered.exportWh : 0;
+  const sharing: Sharing = {
+    metering: METERINGS.indexOf(metered.metering),
+    nettedBoughtWh: 0,
+    nettedSoldWh: 0,
+    sharedWh: 0,
+    deliveredWh: 0,
+    avoidableWh: 0,
+    poolMicroEurPerKwh: pool.poolMicroEurPerKwh,
+    buyMicroEurPerKwh: metered.prices.buyMicroEurPerKwh,
+    sellMicroEurPerKwh: metered.prices.sellMicroEurPerKwh,
+    correctionMicroEurPerKwh: metered.correctedWh > 0 ? metered.prices.refundMicroEurPerKwh : 0,
+    chargesNanoEur: 0n,
+    bonusNanoEur: 0n,
+    incentiveNanoEur: 0n,
+    reliefNanoEur: 0n,
+    reliefPaidNanoEur: 0n,
+    refundNanoEur: 0n,
+  };
+  const [netImportWh, netExportWh] = [Math.max(0, netWh), Math.max(0, -netWh)];
+  return { metered, isExact, netImportWh, netExportWh, sharing, penaltyNanoEur: 0n };
+}
+
+/** Nets the deviations of members with an exact reading, and sets everyone's charges on energy from members. */
+export function net(participants: readonly Participant[], terms: SharingTerms, pool: PoolPrices): void {
+  const exact = participants.filter(({ isExact }) => isExact);
+  const netted = allocate(
+    terms,
+    exact.map(({ metered: { member, shortWh, longWh }, netImportWh }) => ({
+      member,
+      shortWh,
+      longWh,
+      netImportWh,
+    })),
+  );
+  // The same key on the meters alone: no agreement can change the base of the incentive.
+  const shared = allocate(
+    terms,
+    exact.map(({ metered: { member }, netImportWh, netExportWh }) => ({
+      member,
+      shortWh: netImportWh,
+      longWh: netExportWh,
+      netImportWh,
+    })),
+  );
+  for (const [i, { sharing }] of exact.entries()) {
+    sharing.nettedBoughtWh = netted.boughtWh[i]!;
+    sharing.nettedSoldWh = netted.soldWh[i]!;
+    sharing.sharedWh = shared.boughtWh[i]! + shared.soldWh[i]!;
+  }
+  for (const { metered, sharing, isExact, netImportWh } of participants) {
+    // Without an exact reading all purchases count: withholding it must not save the charges.
+    const chargedWh = isExact
+      ? Math.max(0, netImportWh - (metered.shortWh - sharing.nettedBoughtWh))
+      : metered.boughtWh;
+    sharing.chargesNanoEur = valueNanoEur(chargedWh, pool.chargesMicroEurPerKwh);
+  }
+}
+
+/** An agreement is delivered as far as both meters cover it; a member's agreements share its flow pro rata. */
+export function measureDeliveries(
+  byMember: ReadonlyMap<number, Participant>,
+  agreements: readonly Agreement[],
+): Delivery[] {
+  return agreements.map((agreement) => {
+    const seller = byMember.get(agreement.seller)!;
+    const buyer = byMember.get(agreement.buyer)!;
+    const covered = (flowWh: number, agreedWh: number) =>
+      fraction(agreement.energyWh, Math.min(flowWh, agreedWh), agreedWh);
+    const exportedWh = covered(seller.netExportWh, seller.metered.soldWh);
+    const importedWh = covered(buyer.netImportWh, buyer.metered.boughtWh);
+    for (const { sharing } of [seller, buyer]) sharing.deliveredWh += Math.min(exportedWh, importedWh);
+    return { agreement, seller, buyer, exportedWh, importedWh };
+  });
+}
+
+/**
+ * Purchases from the aggregator were avoidable as far as cheaper offers went unmatched. An offer does not count if its
+ * energy was exported anyway, or if its seller ran short itself.
+ */
+export function measureAvoidable(
+  byMember: ReadonlyMap<number, Participant>,
+  offers: ClearedStep['offers'],
+): void {
+  const unusedWh = offers.map(({ seller, energyWh }) => {
+    const { isExact, metered } = byMember.get(seller)!;
+    return isExact && metered.shortWh === 0 ? Math.max(0, energyWh - metered.longWh) : 0;
+  });
+  const buyers = [...byMember.values()].filter(({ metered }) => metered.metering !== 'catch-up');
+  const purchasesWh = buyers.map(({ metered, sharing }) => metered.shortWh - sharing.nettedBoughtWh);
+  for (const [i, wh] of proRata(sum(unusedWh), purchasesWh).entries()) buyers[i]!.sharing.avoidableWh = wh;
+}

@@ -1,0 +1,25 @@
+/** The terms and prices of shared energy. */
+import { DEFAULT_SHARING } from '../../protocol/presets/seed-policy.ts';
+import type { Genesis, SharingTerms, Tariff } from '../../protocol/types.ts';
+import { BPS_ONE, scalePriceUp } from '../../protocol/units.ts';
+import type { AggregatorPrices } from '../tariff.ts';
+
+/** A tariff without terms has the defaults, and keeps the genesis grant as the fund's reserve. */
+export function sharingTerms(genesis: Pick<Genesis, 'grantNanoEur'>, tariff: Tariff): SharingTerms {
+  return tariff.sharing ?? { ...DEFAULT_SHARING, fundReserveNanoEur: genesis.grantNanoEur };
+}
+
+export interface PoolPrices {
+  /** What sellers get from the pool and buyers pay to it. */
+  readonly poolMicroEurPerKwh: number;
+  /** What a consumer pays in addition on all energy from members; at most the aggregator's spread. */
+  readonly chargesMicroEurPerKwh: number;
+}
+
+export function poolPrices(tariff: Tariff, prices: AggregatorPrices): PoolPrices {
+  const { buyMicroEurPerKwh: buy, sellMicroEurPerKwh: sell } = prices;
+  const { networkMicroEurPerKwh, leviesMicroEurPerKwh, vatBps } = tariff.sharing ?? DEFAULT_SHARING;
+  const gross = scalePriceUp(networkMicroEurPerKwh + leviesMicroEurPerKwh, BPS_ONE + vatBps);
+  const charges = Math.min(gross, buy - sell);
+  return { poolMicroEurPerKwh: Math.floor((buy - charges + sell) / 2), chargesMicroEurPerKwh: charges };
+}

@@ -1,0 +1,60 @@
+/** Access to `State.extension` for `state-store.ts`, under the same rules for views. */
+import type { CompositeViewDU } from '@chainsafe/ssz';
+import { Balance, ClearedStep, NO_UPGRADES, State, StateExtension, VersionSchedule } from './state.ts';
+import type { ExtensionMethods } from './state-interface.ts';
+
+export function extensionMethods(
+  view: CompositeViewDU<typeof State.extended>,
+  known: { schedule: Readonly<VersionSchedule> | null },
+): ExtensionMethods {
+  const isExtended = () => State.isExtendedTree(view.node);
+  const clearedSteps = () => {
+    const list = view.extension.clearedSteps;
+    list.commit();
+    return list;
+  };
+  return {
+    extend() {
+      if (isExtended()) return;
+      view.extension = StateExtension.defaultViewDU();
+      view.commit();
+    },
+    schedule() {
+      known.schedule ??= isExtended() ? view.extension.schedule.toValue() : NO_UPGRADES;
+      return known.schedule;
+    },
+    setSchedule(schedule) {
+      view.extension.schedule = VersionSchedule.toViewDU(schedule);
+      known.schedule = null;
+    },
+    clearedStep(step) {
+      if (!isExtended()) return null;
+      const found = clearedSteps()
+        .getAllReadonly()
+        .find((cleared) => cleared.step === step);
+      return found?.toValue() ?? null;
+    },
+    pushClearedStep: (cleared) => view.extension.clearedSteps.push(ClearedStep.toViewDU(cleared)),
+    dropClearedSteps(end) {
+      if (!isExtended()) return;
+      const kept = StateExtension.fields.clearedSteps.defaultViewDU();
+      for (const cleared of clearedSteps().getAllReadonly()) if (cleared.step >= end) kept.push(cleared);
+      view.extension.clearedSteps = kept;
+    },
+    savingsNanoEur() {
+      const savings = isExtended() ? view.extension.savings.getAllReadonlyValues() : [];
+      return Array.from({ length: view.members.length }, (_, member) => {
+        const { creditNanoEur, debitNanoEur } = savings[member] ?? Balance.defaultValue();
+        return creditNanoEur - debitNanoEur;
+      });
+    },
+    setSavingsNanoEur(savings) {
+      view.extension.savings = StateExtension.fields.savings.toViewDU(
+        savings.map((saving) => ({
+          creditNanoEur: saving > 0n ? saving : 0n,
+          debitNanoEur: saving < 0n ? -saving : 0n,
+        })),
+      );
+    },
+  };
+}

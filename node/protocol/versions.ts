@@ -1,0 +1,80 @@
+/** The table of protocol versions, and a chain's schedule of them (docs/protocol.md, section 16). */
+import { assert } from '../util/errors.ts';
+import type { VersionSchedule } from './state.ts';
+import type { Genesis } from './types.ts';
+
+/** The version of a genesis or state that names none. */
+export const BASE_VERSION = 5;
+
+/** Everything that differs between versions. Rules read these fields and never compare version numbers. */
+export interface VersionRules {
+  /** Codec: `State.extension` is present and `Tariff.sharing` is allowed. */
+  readonly hasExtensions: boolean;
+  /** An upgrade is a gossiped decree that waits in the state; otherwise miners take it from a signed file. */
+  readonly schedulesUpgrades: boolean;
+  /** Steps settle under the terms recorded at clearing, with netting and rewards on delivery (`SettlementLine.sharing`). */
+  readonly settlesOnDelivery: boolean;
+  /** A reading no longer corrects substitutions after `trueUpMs`. */
+  readonly trueUpExpires: boolean;
+  /** Expelled members keep their contracts and are still settled. */
+  readonly billsExpelled: boolean;
+}
+
+const VERSIONS: Readonly<Record<number, VersionRules>> = {
+  5: {
+    hasExtensions: false,
+    schedulesUpgrades: false,
+    settlesOnDelivery: false,
+    trueUpExpires: true,
+    billsExpelled: true,
+  },
+  6: {
+    hasExtensions: true,
+    schedulesUpgrades: true,
+    settlesOnDelivery: true,
+    trueUpExpires: false,
+    billsExpelled: false,
+  },
+};
+
+export function isKnownVersion(version: number): boolean {
+  return version in VERSIONS;
+}
+
+/** Throws for an unknown version. */
+export function rulesOfVersion(version: number): VersionRules {
+  const rules = VERSIONS[version];
+  assert(rules !== undefined, `protocol version ${version} is unknown`);
+  return rules;
+}
+
+/** The version that a chain starts with. */
+export function genesisVersion(genesis: Pick<Genesis, 'version'>): number {
+  return genesis.version ?? BASE_VERSION;
+}
+
+/** The `version` field of a genesis, which the base version does not have. */
+export function versionField(version: number): Pick<Genesis, 'version'> {
+  return version === BASE_VERSION ? {} : { version };
+}
+
+interface Scheduled {
+  schedule(): Readonly<VersionSchedule>;
+}
+
+/** The version of a state, and of the header that commits to it. */
+export function stateVersion(state: Scheduled): number {
+  return state.schedule().activated.at(-1)?.version ?? BASE_VERSION;
+}
+
+/** The version under which a step clears and settles. */
+export function stepVersion(state: Scheduled, step: number): number {
+  let version = BASE_VERSION;
+  for (const upgrade of state.schedule().activated) if (upgrade.fromStep <= step) version = upgrade.version;
+  return version;
+}
+
+export const rulesOfState = (state: Scheduled): VersionRules => rulesOfVersion(stateVersion(state));
+
+export const rulesOfStep = (state: Scheduled, step: number): VersionRules =>
+  rulesOfVersion(stepVersion(state, step));
