@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Battery, powerLimitWh } from '../household/battery.ts';
 import { createRng, type Rng } from '../util/rng.ts';
+import { HOUR_MS } from '../util/time.ts';
 import {
   type DispatchInterval,
   type DispatchOptions,
@@ -9,7 +10,6 @@ import {
   greedyDispatch,
   planDispatch,
 } from './dispatch.ts';
-import { HOUR_MS } from '../util/time.ts';
 
 interface Case {
   battery: Battery;

@@ -10,8 +10,8 @@ import { calendarMs, stepAt } from '../market/windows.ts';
 import type { Genesis } from '../protocol/types.ts';
 import { centralEuropeanTime } from '../util/calendar.ts';
 import { getOrInsert } from '../util/maps.ts';
-import type { MarketView } from './interface.ts';
 import { HOUR_MS, QUARTER_MS } from '../util/time.ts';
+import type { MarketView } from './interface.ts';
 
 /** What is usual of an instant, UTC ms: neither is a forecast. */
 export interface UsualCourse {

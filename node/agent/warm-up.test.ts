@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { HOUR_MS } from '../util/time.ts';
 import type { ExpectedStep } from './forecast-errors.ts';
 import { rehearse } from './warm-up.ts';
-import { HOUR_MS } from '../util/time.ts';
 
 const NO_BATTERY = { capacityWh: 0, powerW: 0, efficiencyBps: 9000 };
 

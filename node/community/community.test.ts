@@ -6,9 +6,9 @@ import { createPower } from '../household/power.ts';
 import { HEATING_TYPES } from '../protocol/households.ts';
 import { centralEuropeanTime } from '../util/calendar.ts';
 import { deriveSeed } from '../util/rng.ts';
+import { HOUR_MS } from '../util/time.ts';
 import { connectionSizeW, drawHomes, type Home } from './community.ts';
 import { requirePreset } from './configured.ts';
-import { HOUR_MS } from '../util/time.ts';
 
 const { community } = requirePreset('turin-100');
 

@@ -8,9 +8,8 @@ import { MAX_WHOLESALE_MICRO_EUR_PER_KWH } from '../market/observations.ts';
 import type { Preset } from '../protocol/presets/interface.ts';
 import { firstInstantAt, offsetMsAt } from '../tables/time-zone.ts';
 import { WattmeshError } from '../util/errors.ts';
-import { COMMUNITY_TIME_ZONE } from '../util/time.ts';
+import { COMMUNITY_TIME_ZONE, DAY_MS } from '../util/time.ts';
 import type { Manifest } from './manifest.ts';
-import { DAY_MS } from '../util/time.ts';
 
 interface ReplayOptions extends PriceReadOptions {
   readonly file: string;

@@ -4,9 +4,8 @@ import type { Neighbourhood } from '../protocol/presets/neighbourhoods.ts';
 import { MAX_MEMBERS, MAX_MINERS, MAX_ZONES, type Policy } from '../protocol/types.ts';
 import { BPS_ONE } from '../protocol/units.ts';
 import { WattmeshError } from '../util/errors.ts';
-import { COMMUNITY_TIME_ZONE } from '../util/time.ts';
+import { COMMUNITY_TIME_ZONE, HOUR_MS } from '../util/time.ts';
 import { FLOOR_HEX_ZEROS, MAX_TIERS, MICRO_DEG, MIN_MINERS, SEED_CONFIG_KEYS } from './seed-config-keys.ts';
-import { HOUR_MS } from '../util/time.ts';
 
 const MAX_UINT32 = 2 ** 32 - 1;
 const MAX_UINT16 = 65_535;

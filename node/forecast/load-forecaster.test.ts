@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { createLoadForecaster } from './load-forecaster.ts';
 import { HOUR_MS } from '../util/time.ts';
+import { createLoadForecaster } from './load-forecaster.ts';
 
 const START_MS = Date.UTC(2025, 5, 2);
 const HOME = { residents: 3, areaM2: 100, heating: 'natural_gas', yearBuilt: 1990 } as const;

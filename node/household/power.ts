@@ -1,4 +1,5 @@
 import { createRng, deriveSeed } from '../util/rng.ts';
+import { HOUR_MS, MINUTE_MS } from '../util/time.ts';
 import type { BatteryInterval, BatteryResult } from './battery.ts';
 import { LONGEST_CYCLE_HOURS } from './home/appliances.ts';
 import type { HouseholdAttributes, LoadMoment } from './home/attributes.ts';
@@ -7,7 +8,6 @@ import { fillNoise } from './home/random.ts';
 import { drawResident } from './home/resident.ts';
 import { runningAt, type Thermostat } from './home/thermal.ts';
 import type { Vehicle } from './home/vehicle.ts';
-import { HOUR_MS, MINUTE_MS } from '../util/time.ts';
 
 /**
  * The world a house stands in. Handed in by the host, so that this adapter knows neither the forecasts nor the feeds:

@@ -4,6 +4,7 @@ import { createClimate } from '../feeds/climate.ts';
 import { expectedLoadW, type HomeAttributes } from '../forecast/load-profile.ts';
 import { centralEuropeanTime } from '../util/calendar.ts';
 import { mean } from '../util/statistics.ts';
+import { HOUR_MS } from '../util/time.ts';
 import {
   correlation,
   dayShape,
@@ -14,7 +15,6 @@ import {
   sum,
 } from './home/testing/statistics.ts';
 import { createPower, SLOTS_PER_HOUR } from './power.ts';
-import { HOUR_MS } from '../util/time.ts';
 
 const DATA = new URL('../../../shared/data/', import.meta.url);
 const fileOf = (name: string): string => new URL(name, DATA).pathname;

@@ -22,7 +22,6 @@ import type { StateStore } from '../../node/protocol/state-store.ts';
 import {
   type Genesis,
   HeaderBody,
-  PROTOCOL_VERSION,
   type Transaction,
   type TransactionBody,
 } from '../../node/protocol/types.ts';
@@ -147,7 +146,7 @@ async function writeBlocks(root: string, community: SimCommunity, blocks: number
     waiting = waiting.filter((transaction) => !done.has(transaction));
     const { transactionsRoot, receiptsRoot, stateRoot, minersRoot, receipts } = built.execution;
     const body = {
-      version: PROTOCOL_VERSION,
+      version: parent.signed.header.body.version,
       height,
       parent: parent.id,
       author,

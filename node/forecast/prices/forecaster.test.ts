@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { createSyntheticYear } from '../../feeds/synthetic-year.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { createPriceForecaster, type ObservedPrice, type PriceForecaster } from './forecaster.ts';
 import { DAY_AHEAD_OPTIONS } from './model.ts';
-import { HOUR_MS } from '../../util/time.ts';
 
 const START = Date.UTC(2024, 6, 31, 22);
 const models = DAY_AHEAD_OPTIONS.slice(0, 1).map((one) => ({

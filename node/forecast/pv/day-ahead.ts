@@ -1,10 +1,10 @@
 /** The next day: an autoregression of daily clearness, and the weather service's word where there is one. */
 
+import { HOUR_MS } from '../../util/time.ts';
 import { runningClearness, withoutGaps } from './clearness.ts';
 import { DAY_HOURS, type PvHistory } from './history.ts';
 import { seasonAngle } from './hour-ahead.ts';
 import { createPvModel, type HourInputs, type PvModel } from './model.ts';
-import { HOUR_MS } from '../../util/time.ts';
 
 const DAY_INPUTS = 13;
 const WEATHER_INPUTS = 6;

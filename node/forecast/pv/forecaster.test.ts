@@ -2,9 +2,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import { clearSkyPvWh } from '../solar.ts';
 import { createPvForecaster, type PvForecaster } from './forecaster.ts';
-import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 
 const SYSTEM = { latitudeMicroDeg: 45_073_900, longitudeMicroDeg: 7_676_900, pvWp: 5000 };
 const START_MS = Date.UTC(2023, 4, 1);

@@ -1,9 +1,9 @@
 /** What one roof will give in the next day, learnt from its own meter step by step. */
 
 import { assert } from '../../util/errors.ts';
+import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import { clearSkyAt, type Panel, type Place, type PvSystem, panelShare } from '../solar.ts';
 import { LEADS, leadOf } from './leads.ts';
-import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 
 /** Cloudless output is averaged over instants this far apart at most. */
 const INSTANT_MS = 900_000;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { MINUTE_MS } from '../../util/time.ts';
 import { clearSkyPvWh } from '../solar.ts';
 import { clearSkyShares, sunHeights } from './history.ts';
-import { MINUTE_MS } from '../../util/time.ts';
 
 const SITE = {
   latitudeMicroDeg: 45_073_900,

@@ -1,8 +1,8 @@
 /** Hourly output of roofs that see one sky, and the cloudless output it is compared with. */
 import { utcTime } from '../../util/calendar.ts';
 import { assert } from '../../util/errors.ts';
-import { clearSkyAt, type Panel, type Place, panelShare } from '../solar.ts';
 import { HOUR_MS } from '../../util/time.ts';
+import { clearSkyAt, type Panel, type Place, panelShare } from '../solar.ts';
 
 export const DAY_HOURS = 24;
 

@@ -1,10 +1,10 @@
 /** The next hour: ridge on the clearness of the last hours, here and at the other roofs under the same sky. */
 import { utcTime } from '../../util/calendar.ts';
 import { createRng } from '../../util/rng.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { hourlyClearness, runningClearness, withoutGaps } from './clearness.ts';
 import { type PvHistory, type PvSite, sunHeights } from './history.ts';
 import { createPvModel, type HourInputs, type PvModel } from './model.ts';
-import { HOUR_MS } from '../../util/time.ts';
 
 const PLAIN_INPUTS = 25;
 /** Enough waves to bend by; twice as many were no better. */

@@ -1,7 +1,7 @@
 /** What runs in a home: appliances as cycles of constant power, more likely at some hours of the day than at others. */
 import type { Rng } from '../../util/rng.ts';
-import { gaussian, logNormal, poisson } from './random.ts';
 import { HOUR_MS, MINUTE_MS } from '../../util/time.ts';
+import { gaussian, logNormal, poisson } from './random.ts';
 
 /** One run of something, in ms since 1970; power is constant in it. */
 export interface Cycle {

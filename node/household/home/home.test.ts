@@ -3,13 +3,13 @@ import { expectedLoadW, type HomeAttributes } from '../../forecast/load-profile.
 import { centralEuropeanTime } from '../../util/calendar.ts';
 import { createRng } from '../../util/rng.ts';
 import { mean } from '../../util/statistics.ts';
+import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import { createPower } from '../power.ts';
 import { APPLIANCES, createKitchen, drawCycles } from './appliances.ts';
 import { fillNoise, gaussian, logNormal, poisson } from './random.ts';
 import { deviation, sum } from './testing/statistics.ts';
 import { applianceLimitW, householdPeakW, ratedThermal, runningAt, thermalNeed } from './thermal.ts';
 import { drawSession, LONGEST_SESSION_HOURS } from './vehicle.ts';
-import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 
 const GAS: HomeAttributes = { residents: 3, areaM2: 100, heating: 'natural_gas', yearBuilt: 1990 };
 const world = {

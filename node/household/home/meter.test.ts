@@ -5,10 +5,10 @@ import { createClimate } from '../../feeds/climate.ts';
 import { expectedLoadW, type HomeAttributes } from '../../forecast/load-profile.ts';
 import { clearSkyPvW } from '../../forecast/solar.ts';
 import { centralEuropeanTime } from '../../util/calendar.ts';
+import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import { createHousehold } from '../household.ts';
 import type { HouseholdOptions } from '../power.ts';
 import { createHomeMeter, type HomeMeter, type HomeMeterSnapshot } from './meter.ts';
-import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 
 const SLOT_MS = 10_000;
 const START_MS = Date.UTC(2024, 5, 12, 3);

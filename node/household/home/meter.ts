@@ -1,4 +1,5 @@
 import { WattmeshError } from '../../util/errors.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { type BatteryBounds, type BatteryLimits, batteryFlow, DEFAULT_EFFICIENCY_BPS } from '../battery.ts';
 import {
   createPower,
@@ -9,7 +10,6 @@ import {
 } from '../power.ts';
 import { checkSnapshot, requireSnapshot } from '../snapshot.ts';
 import type { HouseholdAttributes } from './attributes.ts';
-import { HOUR_MS } from '../../util/time.ts';
 
 /** What a home's devices show at an instant. Registers are cumulative since the meter was built and never fall. */
 export interface HomeReading {

@@ -1,5 +1,6 @@
 /** What makes one home differ from another with the same attributes: drawn once, from the home's seed. */
 import type { Rng } from '../../util/rng.ts';
+import { MINUTE_MS } from '../../util/time.ts';
 import { createKitchen, type Kitchen } from './appliances.ts';
 import type { ExpectedLoad, HouseholdAttributes } from './attributes.ts';
 import { NEUTRAL_CENTI_C } from './attributes.ts';
@@ -11,7 +12,6 @@ import {
   type ThermalNeed,
   type Thermostat,
 } from './thermal.ts';
-import { MINUTE_MS } from '../../util/time.ts';
 
 /** A refrigerator: its compressor runs for a share of every period. */
 export interface Fridge extends Thermostat {

@@ -1,8 +1,8 @@
 /** An electric car that charges at home, on most evenings. */
 import type { Rng } from '../../util/rng.ts';
+import { HOUR_MS, MINUTE_MS } from '../../util/time.ts';
 import type { Cycle } from './appliances.ts';
 import { gaussian, logNormal } from './random.ts';
-import { HOUR_MS, MINUTE_MS } from '../../util/time.ts';
 
 export interface Vehicle {
   /** Charged at home in a year, kWh; 1 800 is 10 000 km at 18 kWh per 100 km. */

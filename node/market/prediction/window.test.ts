@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { createWindow, isWeekend, ringLength, rowAt, usualOf, type Window } from './window.ts';
 import { HOUR_MS } from '../../util/time.ts';
+import { createWindow, isWeekend, ringLength, rowAt, usualOf, type Window } from './window.ts';
 
 /** Monday 13 January 2025, 00:00 in Turin. */
 const MONDAY_MS = Date.parse('2025-01-12T23:00:00Z');

@@ -6,7 +6,6 @@
  */
 import { HOUR_MS } from '../../util/time.ts';
 
-
 export interface Point {
   readonly valueWh: number;
   readonly receivedMs: number;

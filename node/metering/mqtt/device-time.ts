@@ -1,7 +1,7 @@
 /** Timestamps in device messages. */
 import { tzOffset } from '@date-fns/tz';
-import { scaledFloor } from './decimal.ts';
 import { DAY_MS } from '../../util/time.ts';
+import { scaledFloor } from './decimal.ts';
 
 export interface DeviceTime {
   /** UTC ms; null: absent, or a local time in an unknown zone. */

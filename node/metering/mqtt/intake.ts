@@ -1,10 +1,10 @@
 /** Takes readings into the store: each sequence once. */
 
+import { HOUR_MS } from '../../util/time.ts';
 import { IMPLAUSIBLE_SLACK_WH } from './counter.ts';
 import { isSameReading, type Outcome, type Reading, type Stored, type StoredReading } from './reading.ts';
 import { decodeReading, encodeReading, readingKey } from './records.ts';
 import { type Flight, findReading, type MeterState, type StoreParts } from './store-parts.ts';
-import { HOUR_MS } from '../../util/time.ts';
 
 /** How a reading reached the gateway. */
 export interface Arrival {

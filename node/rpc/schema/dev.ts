@@ -1,7 +1,7 @@
 import * as z from 'zod';
+import { DAY_MS } from '../../util/time.ts';
 import { text, uint } from './common.ts';
 import { method } from './method.ts';
-import { DAY_MS } from '../../util/time.ts';
 
 const MAX_RULES = 16;
 const MAX_PEERS = 1024;

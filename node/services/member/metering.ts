@@ -30,8 +30,8 @@ import { type Verifier, verifySignature } from '../../protocol/signing.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { fromHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
-import { FEEDER_METER } from './feeder-meter.ts';
 import { DAY_MS } from '../../util/time.ts';
+import { FEEDER_METER } from './feeder-meter.ts';
 
 export interface Metering {
   readonly store: ReadingStore;

@@ -7,11 +7,11 @@ import { stepAt } from '../../market/windows.ts';
 import type { BatteryBounds, HomeFigures } from '../../metering/mqtt/home-link.ts';
 import { eachRegister, type Reading } from '../../metering/mqtt/reading.ts';
 import type { Genesis, TransactionBody } from '../../protocol/types.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import type { Meter } from './household-meter.ts';
 import { settledMeter } from './meter-anchor.ts';
 import type { Metering } from './metering.ts';
 import { createStepReader } from './step-reader.ts';
-import { HOUR_MS } from '../../util/time.ts';
 
 /** Figures may come so long after a step's end and still count for it, in hundredths of the step. */
 const MOST_LATE_PERCENT = 10;

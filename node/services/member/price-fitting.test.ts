@@ -3,10 +3,10 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { createPriceForecaster, type ObservedPrice } from '../../forecast/prices/forecaster.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { createFittedPrices, type FittedPrices } from './price-fitting.ts';
 import { USUAL_COURSE } from './priors.ts';
 import { bundleWorker } from './testing/worker.ts';
-import { HOUR_MS } from '../../util/time.ts';
 
 const START_MS = Date.UTC(2024, 0, 1, -1);
 const DAYS = 90;

@@ -13,9 +13,9 @@ import { createTestGenesis, TEST_PARAMS } from '../../market/testing/helpers.ts'
 import { deliveryStartMs } from '../../market/windows.ts';
 import { payloadOf } from '../../protocol/codec.ts';
 import type { TransactionBody } from '../../protocol/types.ts';
+import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import { createOracle, type ObservationSource } from './oracle.ts';
 import { createWeatherObservations } from './weather.ts';
-import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 
 const genesis = createTestGenesis({ members: 2, miners: 2, oracles: 3 });
 const { calendarStartMs, stepNominalMs } = TEST_PARAMS;

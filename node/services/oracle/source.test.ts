@@ -7,9 +7,9 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { NodeConfig } from '../../config/node-config.ts';
 import { hourlyAnswer } from '../../feeds/weather/testing/service.ts';
 import { createTestGenesis } from '../../market/testing/helpers.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { createSyntheticObservations } from './oracle.ts';
 import { openObservations } from './source.ts';
-import { HOUR_MS } from '../../util/time.ts';
 
 const NOW_MS = Date.UTC(2024, 5, 1, 9);
 const genesis = createTestGenesis();

@@ -1,8 +1,8 @@
 /** An oracle's thermometer: the weather service, looked up beforehand, because an oracle cannot wait for an answer. */
 import type { WeatherClient, WeatherReport } from '../../feeds/weather/client.ts';
 import type { WeatherHour } from '../../feeds/weather/open-meteo.ts';
-import type { ObservationSource } from './oracle.ts';
 import { DAY_MS, HOUR_MS } from '../../util/time.ts';
+import type { ObservationSource } from './oracle.ts';
 
 /** The service's forecast begins yesterday and ends with the day after tomorrow. */
 const FORECAST_FROM_MS = DAY_MS;

@@ -6,6 +6,7 @@ import { requirePreset } from '../../community/configured.ts';
 import { publicKeyOf } from '../../community/keys.ts';
 import { NodeConfig } from '../../config/node-config.ts';
 import type { Genesis } from '../../protocol/types.ts';
+import { versionField } from '../../protocol/versions.ts';
 import { toHex } from '../../util/bytes.ts';
 
 export interface InitOptions {
@@ -39,6 +40,7 @@ export async function initNode(options: InitOptions): Promise<{ dataDir: string;
   const genesis: Genesis = {
     name: new TextEncoder().encode(`${preset.name}-dev`),
     timeMs: Date.now(),
+    ...versionField(preset.protocol),
     params: preset.params,
     policy: preset.policy,
     members: [member],

@@ -10,9 +10,9 @@ import type { SimulateMetersArguments } from '../../cli/commands/meters/simulate
 import { createManifest } from '../../community/manifest.ts';
 import type { MeterFigures } from '../../metering/mqtt/publisher.ts';
 import { homesPath, readHomes } from '../../reports/chain/homes.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { createStepNotes, MOST_STEPS } from './steps.ts';
 import { testnetHomes } from './testnet.ts';
-import { HOUR_MS } from '../../util/time.ts';
 
 const GENESIS_MS = Date.UTC(2026, 0, 5);
 /** Of the counters, which are rounded down at both ends of a step. */

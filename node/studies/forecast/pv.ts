@@ -8,9 +8,9 @@ import { type NaiveForecasts, naiveForecasts } from '../../forecast/pv/naive.ts'
 import { DEFAULT_PLACE } from '../../forecast/pv/site.ts';
 import type { Place } from '../../forecast/solar.ts';
 import { WattmeshError } from '../../util/errors.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { type PvFile, readPvFile } from './pv-file.ts';
 import { outlookOf, readWeatherFile } from './pv-weather.ts';
-import { HOUR_MS } from '../../util/time.ts';
 
 export interface EvaluatePvOptions {
   /** File of hourly output, see `readPvFile`. */

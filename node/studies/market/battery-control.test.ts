@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { HomeEnergy } from '../../agent/home-forecast.ts';
-import { createBatteryControl, NODE_BATTERY, type StudyBattery } from './battery-control.ts';
 import { HOUR_MS } from '../../util/time.ts';
+import { createBatteryControl, NODE_BATTERY, type StudyBattery } from './battery-control.ts';
 
 const SURPLUS = { loadWh: 0, pvWh: 4000 };
 const DEFICIT = { loadWh: 300, pvWh: 0 };

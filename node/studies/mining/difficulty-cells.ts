@@ -2,10 +2,10 @@
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { FLOOR_TARGET, workOf } from '../../consensus/target.ts';
 import { upperRankQuantile } from '../../util/statistics.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { type Retarget, WTEMA } from './retargets.ts';
 import { overSeeds, type Summary, summarise } from './statistics.ts';
 import { createWorld, type MinerOptions, type MiningWorld, type Stamp } from './world.ts';
-import { HOUR_MS } from '../../util/time.ts';
 
 /** Hashes that ten miners at full power make in one spacing, by the hash unit of the presets. */
 const WORK_PER_SPACING = 450_000;

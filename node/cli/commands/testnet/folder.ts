@@ -41,6 +41,7 @@ interface FolderArguments {
   rpcPort: number;
   rpcHost: string;
   insecureRpc: boolean;
+  protocol: number | undefined;
   allowedHosts: string | undefined;
   broker: string | undefined;
   json: boolean;
@@ -59,6 +60,7 @@ async function folder(args: FolderArguments): Promise<void> {
     hosts,
     rpcHost,
     insecureRpc,
+    protocol: args.protocol,
     config: readConfig(args.config),
     timeMs: genesisTimeMs(args.genesisTime),
     p2pPort: checkPort('p2p-port', args.p2pPort),
@@ -119,6 +121,11 @@ export function folderCommand(y: Argv): Argv {
           type: 'number',
           default: P2P_PORT,
           describe: 'port for peers on every machine',
+        })
+        .option('protocol', {
+          type: 'number',
+          describe:
+            'protocol version that the chain started with (default: as in the folder, else the newest)',
         })
         .option('rpc-port', { type: 'number', default: RPC_PORT, describe: 'port of JSON-RPC' })
         .option('rpc-host', { type: 'string', default: '127.0.0.1', describe: 'address of JSON-RPC' })

@@ -7,9 +7,9 @@ import { gatewayOf, openStore, sourceOf, withFolder } from '../../../metering/mq
 import type { Receipts } from '../../../protocol/receipts.ts';
 import type { Params, TransactionBody } from '../../../protocol/types.ts';
 import type { WattmeshError } from '../../../util/errors.ts';
+import { MINUTE_MS } from '../../../util/time.ts';
 import { settledMeter } from '../meter-anchor.ts';
 import { createStepReader } from '../step-reader.ts';
-import { MINUTE_MS } from '../../../util/time.ts';
 
 const BLOCK_MINUTES = 2.5;
 export const START_MS = Date.UTC(2026, 4, 12, 9);
