@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Summary } from '../testnet/checks/summary.ts';
+import type { Summary } from '../node/reports/chain/summary.ts';
 import { rowOf, tableOf } from './scaling.ts';
 
 const SUMMARY = {

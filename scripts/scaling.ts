@@ -1,7 +1,7 @@
 /** What runs of testnets of several sizes cost, as rows of one table. */
 import { presetOf } from '../node/community/configured.ts';
 import { staleRateAt } from '../testnet/checks/stale.ts';
-import type { Summary } from '../testnet/checks/summary.ts';
+import type { Summary } from '../node/reports/chain/summary.ts';
 import type { RoleUsage } from '../testnet/launcher/usage.ts';
 
 interface RoleCosts {

@@ -3,7 +3,7 @@ import type { Violation } from '../market/violation.ts';
 import { openSteps } from '../market/windows.ts';
 import { rejected } from '../rpc/errors.ts';
 import { WattmeshError } from '../util/errors.ts';
-import type { NodeAccess } from './access.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf } from './queries.ts';
 
 /** What to do next, by the rule that was broken. */

@@ -7,7 +7,7 @@ import { invalidParams, limitExceeded, notFound } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import type { ChainVerification } from '../services/chain/verify-chain.ts';
 import { toHex } from '../util/bytes.ts';
-import type { NodeAccess, ReorgRecord } from './access.ts';
+import type { NodeAccess, ReorgRecord } from '../services/node-access.ts';
 import { blockBytes, headerOf, leadingZeros, readBlock, readSummary, receiptsOf } from './blocks.ts';
 import { chainName } from './node.ts';
 import { getProof } from './proofs.ts';

@@ -6,7 +6,7 @@ import type { StateStore } from '../protocol/state-store.ts';
 import { BPS_ONE, floorDiv } from '../protocol/units.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import type { NodeAccess } from './access.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import { addTotals, closes, residualWh, type Totals, zeroTotals } from './digest.ts';
 import { asOf, genesisOf, type Queries, tipState } from './queries.ts';
 import { clockOf, firstHeightAt, mainChainFrom } from './receipt-walk.ts';

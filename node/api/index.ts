@@ -1,6 +1,6 @@
 /** The handlers of every method that the node answers, over one view of the running node. */
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
-import type { NodeAccess } from './access.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import { auditHandlers } from './audit.ts';
 import { bookHandlers } from './book.ts';
 import { chainHandlers } from './chain.ts';

@@ -2,7 +2,7 @@
 import { notHeld } from '../core/light/proven-state.ts';
 import { accountName } from '../protocol/accounts.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
-import type { NodeAccess } from './access.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 
 /** Answered as on a full node: everything that these read is here, and proven. */
 const ANSWERED: ReadonlySet<string> = new Set<keyof RpcHandlers>([

@@ -11,7 +11,7 @@ import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { foreseeReveal } from '../services/member/sealed-orders.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { getOrInsert } from '../util/maps.ts';
-import type { NodeAccess } from './access.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import { getCertificate } from './certificate.ts';
 import { asOf, genesisOf, type Queries, tipState } from './queries.ts';
 import { deliveringStep, stepStateOf } from './steps.ts';

@@ -9,7 +9,7 @@ import type { Member, TransactionBody } from '../protocol/types.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { equalBytes, fromHex, toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
-import type { NodeAccess } from './access.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import { lastOpenStep, refusedAct } from './admin-transactions.ts';
 import { asOf, genesisOf, type Queries, tipState } from './queries.ts';
 import { waitingRegistrations } from './regulator.ts';

@@ -2,7 +2,7 @@
 import { accountName } from '../protocol/accounts.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
 import { WattmeshError } from '../util/errors.ts';
-import type { NodeAccess } from './access.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import { asOf, genesisOf, type Queries } from './queries.ts';
 
 type MiningHandlers = Pick<

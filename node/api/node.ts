@@ -1,7 +1,7 @@
 /** Handlers of `node_*`. */
 import { PROTOCOL_VERSION } from '../protocol/types.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import type { NodeAccess } from './access.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf, memberName, type Queries } from './queries.ts';
 
 type NodeHandlers = Pick<

@@ -6,7 +6,7 @@ import { moneyToJson } from '../rpc/codec.ts';
 import { invalidParams, notFound } from '../rpc/errors.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { toHex } from '../util/bytes.ts';
-import type { NodeAccess } from './access.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import { accountOf, asOf, genesisOf, type Queries, tipState } from './queries.ts';
 
 type ProsumerHandlers = Pick<RpcHandlers, 'prosumer_list' | 'prosumer_get'>;

@@ -6,7 +6,7 @@ import type { Genesis } from '../protocol/types.ts';
 import { notFound } from '../rpc/errors.ts';
 import type { Result } from '../rpc/schema/methods.ts';
 import { createLru, type Lru } from '../util/lru.ts';
-import type { NodeAccess } from './access.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import { createReceiptWalk, type ReceiptWalk } from './receipt-walk.ts';
 
 /** Ids whose block is remembered. */

@@ -8,7 +8,7 @@ import type { StateStore } from '../protocol/state-store.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
 import { toHex } from '../util/bytes.ts';
 import { createLru } from '../util/lru.ts';
-import type { NodeAccess } from './access.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import { readBlock } from './blocks.ts';
 import { accountOf, asOf, isFinal, type Queries, tipState } from './queries.ts';
 import { mainChainFrom } from './receipt-walk.ts';

@@ -9,7 +9,7 @@ import { invalidParams, rejected } from '../rpc/errors.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
 import { equalBytes, fromHex, toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
-import type { NodeAccess } from './access.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import { lastOpenStep, refusedAct } from './admin-transactions.ts';
 import { changedPolicy, policyAt } from './policy-json.ts';
 import { accountOf, asOf, genesisOf, tipState } from './queries.ts';

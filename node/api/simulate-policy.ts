@@ -12,7 +12,7 @@ import { jsonOf, moneyToJson } from '../rpc/codec.ts';
 import { invalidParams, limitExceeded } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { equalBytes } from '../util/bytes.ts';
-import type { NodeAccess } from './access.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import { readBlock } from './blocks.ts';
 import { changedPolicy, policyRow } from './policy-json.ts';
 import { genesisOf, type Queries, tipState } from './queries.ts';

@@ -13,7 +13,7 @@ import {
   type Periods,
   readSimulatedPeriods,
 } from '../services/warnings/simulated-home.ts';
-import type { NodeAccess } from './access.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import { readBlock } from './blocks.ts';
 import { genesisOf } from './queries.ts';
 import { firstHeightAt } from './receipt-walk.ts';

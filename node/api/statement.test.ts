@@ -8,7 +8,7 @@ import { transactionIdHex } from '../protocol/codec.ts';
 import type { Transaction } from '../protocol/types.ts';
 import { toHex } from '../util/bytes.ts';
 import { createRng } from '../util/rng.ts';
-import type { NodeAccess } from './access.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import { queriesOf } from './queries.ts';
 import { statementHandlers } from './statement.ts';
 import { createFixture, type Fixture } from './testing/access.ts';

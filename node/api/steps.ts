@@ -4,7 +4,7 @@ import type { ClearingReceipt, FeederCheck } from '../protocol/receipts.ts';
 import { invalidParams } from '../rpc/errors.ts';
 import type { TopicData } from '../rpc/schema/rpc.ts';
 import type { StepPhase } from '../rpc/schema/shared.ts';
-import type { NodeAccess } from './access.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import { feederCheckOf } from './blocks.ts';
 import { addTotals, zeroTotals } from './digest.ts';
 import { genesisOf, queriesOf, tipState } from './queries.ts';

@@ -3,7 +3,7 @@ import type { Notice } from '../core/events.ts';
 import { openSteps } from '../market/windows.ts';
 import type { StepPhase } from '../rpc/schema/shared.ts';
 import type { RpcServer } from '../rpc/server.ts';
-import type { NodeAccess } from './access.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import { readSummary } from './blocks.ts';
 import { reorganisationOf } from './chain.ts';
 import { queriesOf, tipState } from './queries.ts';

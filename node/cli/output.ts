@@ -1,6 +1,6 @@
 /** What commands print: answers on stdout, everything else on stderr. */
 import { WattmeshError } from '../util/errors.ts';
-import { colorsOf } from './colors.ts';
+import { colorsOf } from '../reports/terminal/colors.ts';
 
 export function printLine(text: string): void {
   process.stdout.write(`${text}\n`);

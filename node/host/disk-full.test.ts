@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { NodeAccess } from '../api/access.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import { healthOf } from '../api/node.ts';
 import { installHasher } from '../crypto/hasher.ts';
 import { announce, BlockAnnouncement } from '../protocol/announcement.ts';

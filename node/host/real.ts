@@ -1,6 +1,6 @@
 /** The composition root of the daemon: one process, one node. Started in this order, stopped in the reverse. */
 import { randomBytes } from 'node:crypto';
-import type { NodeAccess } from '../api/access.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import { lacksState, unready } from '../api/readiness.ts';
 import { dataFolder } from '../config/data-folder.ts';
 import { readNodeConfig } from '../config/layers.ts';

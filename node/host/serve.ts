@@ -1,7 +1,7 @@
 /** What a running node offers to others on its machine: the RPC with its subscriptions, the dashboard, the running file. */
 
 import { rmSync } from 'node:fs';
-import type { NodeAccess } from '../api/access.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import { createHandlers } from '../api/index.ts';
 import { lightHandlers } from '../api/light.ts';
 import { meterEvent } from '../api/meters.ts';

@@ -1,6 +1,6 @@
 /** A running node as its RPC handlers see it, without processes: a core on the trunk, and a store in memory. */
 
-import type { NodeAccess } from '../../node/api/access.ts';
+import type { NodeAccess } from '../../node/services/node-access.ts';
 import type { CoreEvent } from '../../node/core/events.ts';
 import { createCore } from '../../node/core/node.ts';
 import { accountSigner } from '../../node/market/testing/helpers.ts';

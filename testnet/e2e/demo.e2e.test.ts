@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
 import { loadWholesaleFile } from '../../node/feeds/wholesale/load.ts';
 import { priceSeries } from '../../node/feeds/wholesale/series.ts';
-import type { Summary } from '../checks/summary.ts';
+import type { Summary } from '../../node/reports/chain/summary.ts';
 import { birthOf } from '../launcher/processes.ts';
 import { wattmesh } from '../testing/daemon.ts';
 import { makeTestnetHome, pidsOf } from '../testing/testnet.ts';

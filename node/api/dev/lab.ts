@@ -9,7 +9,7 @@ import { dataFolder } from '../../config/data-folder.ts';
 import { createRpcClient } from '../../rpc/client.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
 import { WattmeshError } from '../../util/errors.ts';
-import type { NodeAccess } from '../access.ts';
+import type { NodeAccess } from '../../services/node-access.ts';
 import type { Queries } from '../queries.ts';
 
 type LabHandlers = Pick<RpcHandlers, 'lab_getNodes' | 'lab_act'>;

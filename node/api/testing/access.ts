@@ -22,7 +22,7 @@ import { GOOD_LINKS } from '../../simulation/engine/network.ts';
 import { createSimulation, type Simulation } from '../../simulation/engine/simulation.ts';
 import { createMemoryStore } from '../../storage/memory-store.ts';
 import { toHex } from '../../util/bytes.ts';
-import type { ArrivalRecord, DamageRecord, NodeAccess, ReorgRecord, TransactionStatus } from '../access.ts';
+import type { ArrivalRecord, DamageRecord, NodeAccess, ReorgRecord, TransactionStatus } from '../../services/node-access.ts';
 import { createHandlers } from '../index.ts';
 
 const NODES = 5;

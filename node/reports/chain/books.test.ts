@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { summarise, summaryLines } from '../../../testnet/checks/summary.ts';
+import { summarise, summaryLines } from './summary.ts';
 import type { ChainData, TradeReceipt } from './collect.ts';
 import {
   BLOCKCHAIN_COLUMNS,

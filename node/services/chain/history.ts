@@ -1,6 +1,6 @@
 /** What a running node remembers of its own chain's life: reorganisations and where transactions went. */
 
-import type { ArrivalRecord, ReorgRecord, TransactionStatus } from '../../api/access.ts';
+import type { ArrivalRecord, ReorgRecord, TransactionStatus } from '../node-access.ts';
 import type { Notice } from '../../core/events.ts';
 import type { Core } from '../../core/node.ts';
 import { transactionIdHex } from '../../protocol/codec.ts';

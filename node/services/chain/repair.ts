@@ -1,6 +1,6 @@
 /** What is damaged on disk, how it is mended while the node runs, and what verification has to say about it. */
 
-import type { DamageRecord } from '../../api/access.ts';
+import type { DamageRecord } from '../node-access.ts';
 import type { CoreEvent } from '../../core/events.ts';
 import type { Core } from '../../core/node.ts';
 import type { Logger } from '../../log/logger.ts';

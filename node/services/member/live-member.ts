@@ -1,6 +1,6 @@
 /** A member's services in the daemon: their own time, their words to other members, their transactions. */
 
-import type { NodeAccess } from '../../api/access.ts';
+import type { NodeAccess } from '../node-access.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { Core } from '../../core/node.ts';
 import type { Logger } from '../../log/logger.ts';

@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import * as z from 'zod';
-import { nextBlock } from '../../api/next-block.ts';
+import { nextBlock } from '../chain/next-block.ts';
 import type { Core } from '../../core/node.ts';
 import { removeTemporaryFiles, writeFileAtomic } from '../../files/atomic-write.ts';
 import { checkOrderTerms, enterOrder } from '../../market/rules/orders.ts';

@@ -1,6 +1,6 @@
 /** The single source of warnings for RPC, metrics and the log. They are derived from current state, never stored. */
 
-import type { NodeAccess } from '../../api/access.ts';
+import type { NodeAccess } from '../node-access.ts';
 import { genesisOf, tipState } from '../../api/queries.ts';
 import { isProven } from '../../core/light/proven-state.ts';
 import type { Logger } from '../../log/logger.ts';

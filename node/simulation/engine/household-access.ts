@@ -1,6 +1,6 @@
 /** The RPC handlers over a simulated node: reading only. */
 
-import type { NodeAccess } from '../../api/access.ts';
+import type { NodeAccess } from '../../services/node-access.ts';
 import { createHandlers } from '../../api/index.ts';
 import type { Miner } from '../../miner/miner.ts';
 import type { Network } from '../../p2p/interface.ts';

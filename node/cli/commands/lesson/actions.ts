@@ -1,7 +1,7 @@
 /** What `wattmesh lesson list|start|check` does; loaded when it is called. */
 import { installHasher } from '../../../crypto/hasher.ts';
 import { WattmeshError } from '../../../util/errors.ts';
-import { colorsOf } from '../../colors.ts';
+import { colorsOf } from '../../../reports/terminal/colors.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printResult, tableLines } from '../../output.ts';

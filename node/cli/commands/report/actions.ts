@@ -1,8 +1,8 @@
 /** Implements `wattmesh report`. */
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { reportPage } from '../../../reports/html/page.ts';
-import { readReportInput } from '../../../reports/html/read.ts';
+import { reportPage } from '../../../studies/report/page.ts';
+import { readReportInput } from '../../../studies/report/read.ts';
 import { makeOutFolder, writeOutFiles } from '../../../studies/market/files.ts';
 import { printLine } from '../../output.ts';
 import { nodeScriptPath } from '../../paths.ts';

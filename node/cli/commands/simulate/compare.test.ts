@@ -8,7 +8,7 @@ import { installHasher } from '../../../crypto/hasher.ts';
 import { findPreset } from '../../../protocol/presets/presets.ts';
 import { parseCsv } from '../../../reports/html/chain.ts';
 import { notebookFigures } from '../../../reports/html/figures.ts';
-import { readReportInput } from '../../../reports/html/read.ts';
+import { readReportInput } from '../../../studies/report/read.ts';
 import { compareFigures } from '../../../studies/compare/figures.ts';
 import { loadRuleFile } from '../../../studies/compare/rule-file.ts';
 import { type CompareChoice, runComparison } from '../../../studies/compare/run.ts';

@@ -1,8 +1,8 @@
 /** What the simulate verbs do; loaded when one is called. */
 
-import { type Summary, summarise, summaryLines } from '../../../../testnet/checks/summary.ts';
+import { type Summary, summarise, summaryLines } from '../../../reports/chain/summary.ts';
 import type { Check, NodeVerdict } from '../../../../testnet/checks/verify.ts';
-import { expectedMs } from '../../../../testnet/launcher/run.ts';
+import { expectedMs } from '../../../../testnet/run/run.ts';
 import { FLOOR_TARGET, workOf } from '../../../consensus/target.ts';
 import { installHasher } from '../../../crypto/hasher.ts';
 import { accountFromName, accountName } from '../../../protocol/accounts.ts';

@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { createScreen } from '../../../../testnet/launcher/view.ts';
 import type { RpcClient } from '../../../rpc/client.ts';
-import { colorsOf } from '../../colors.ts';
+import { colorsOf } from '../../../reports/terminal/colors.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine } from '../../output.ts';
 import { findNode } from '../../target.ts';

@@ -1,10 +1,10 @@
 /** What a run of a testnet amounted to, as a document and as text. */
-import { TRADE_KINDS, type TradeKind } from '../../node/protocol/receipts.ts';
-import type { BlockSeen, ChainData } from '../../node/reports/chain/collect.ts';
-import { eurText } from '../../node/reports/chain/csv.ts';
-import type { Usage } from '../launcher/usage.ts';
-import { staleRateAt } from './stale.ts';
-import type { Check, NodeVerdict, Verdict } from './verify.ts';
+import { TRADE_KINDS, type TradeKind } from '../../protocol/receipts.ts';
+import type { BlockSeen, ChainData } from './collect.ts';
+import { eurText } from './csv.ts';
+import type { Usage } from '../../../testnet/launcher/usage.ts';
+import { staleRateAt } from '../../../testnet/checks/stale.ts';
+import type { Check, NodeVerdict, Verdict } from '../../../testnet/checks/verify.ts';
 
 export interface TierSummary {
   trades: number;

@@ -6,16 +6,16 @@ import { KPI_CATALOGUE, KPI_KEYS } from '../../analytics/kpi/kpi-table.ts';
 import type { Table } from '../../charts/spec.ts';
 import { chartTable, escapeText, numberText } from '../../charts/text.ts';
 import { kwhText, moneyText } from '../../cli/output.ts';
-import { compareFigures } from '../../studies/compare/figures.ts';
+import { compareFigures } from '../compare/figures.ts';
 import {
   type CompareDocument,
   emptyNotes,
   readable,
   type SchemeTable,
   summaryText,
-} from '../../studies/compare/table.ts';
-import type { FigureData } from './data.ts';
-import { type Figure, notebookFigures } from './figures.ts';
+} from '../compare/table.ts';
+import type { FigureData } from '../../reports/html/data.ts';
+import { type Figure, notebookFigures } from '../../reports/html/figures.ts';
 import type { KpiRow, ReportInput } from './read.ts';
 
 const STYLE = `body{font:16px/1.5 sans-serif;max-width:60rem;margin:2rem auto;padding:0 1rem;color:#222;overflow-wrap:break-word}

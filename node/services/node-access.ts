@@ -10,12 +10,12 @@ import type { LinkRule } from '../p2p/link-rules.ts';
 import type { Signer } from '../protocol/signing.ts';
 import type { Transaction } from '../protocol/types.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
-import type { ChainStore } from '../services/chain/chain-store.ts';
-import type { Damage } from '../services/chain/stored-records.ts';
-import type { ChainVerification } from '../services/chain/verify-chain.ts';
-import type { Metering } from '../services/member/metering.ts';
-import type { SealedOrders } from '../services/member/sealed-orders.ts';
-import type { SubmittedReading } from '../services/warnings/readings.ts';
+import type { ChainStore } from './chain/chain-store.ts';
+import type { Damage } from './chain/stored-records.ts';
+import type { ChainVerification } from './chain/verify-chain.ts';
+import type { Metering } from './member/metering.ts';
+import type { SealedOrders } from './member/sealed-orders.ts';
+import type { SubmittedReading } from './warnings/readings.ts';
 
 /** A reorganisation as this node lived it. */
 export interface ReorgRecord {

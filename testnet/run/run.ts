@@ -27,17 +27,17 @@ import { feederCheck } from '../checks/feeder.ts';
 import { readLoggedRun } from '../checks/from-logs.ts';
 import { type Expired, lostCheck } from '../checks/lost.ts';
 import { staleCheck } from '../checks/stale.ts';
-import { meanBlockMsOf, type Summary, summarise, summaryLines } from '../checks/summary.ts';
+import { meanBlockMsOf, type Summary, summarise, summaryLines } from '../../node/reports/chain/summary.ts';
 import { type Check, type Verdict, verifyTestnet } from '../checks/verify.ts';
 import { readManifest } from '../setup/folders.ts';
-import { type DownResult, stopTestnet } from './control.ts';
-import { type StartOptions, startNode } from './launcher.ts';
-import { startMeters } from './meters.ts';
-import { type NodeAddress, nodeCall, observe, settledHeight, type TestnetView } from './observe.ts';
-import { METERS, runningNodes, type Testnet, takeStartRequest } from './state.ts';
-import { bringUp, dashboardLine, type Opened, openTestnet, STOP_GRACE_MS, type UpOptions } from './up.ts';
-import { type Counters, readCounters, usageLines, usageSince } from './usage.ts';
-import { durationText, type ViewFrame } from './view.ts';
+import { type DownResult, stopTestnet } from '../launcher/control.ts';
+import { type StartOptions, startNode } from '../launcher/launcher.ts';
+import { startMeters } from '../launcher/meters.ts';
+import { type NodeAddress, nodeCall, observe, settledHeight, type TestnetView } from '../launcher/observe.ts';
+import { METERS, runningNodes, type Testnet, takeStartRequest } from '../launcher/state.ts';
+import { bringUp, dashboardLine, type Opened, openTestnet, STOP_GRACE_MS, type UpOptions } from '../launcher/up.ts';
+import { type Counters, readCounters, usageLines, usageSince } from '../launcher/usage.ts';
+import { durationText, type ViewFrame } from '../launcher/view.ts';
 
 export interface RunOptions extends UpOptions {
   keep: boolean;

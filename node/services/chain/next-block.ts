@@ -1,10 +1,10 @@
 /** What the next block would say of a transaction, before it holds it. */
-import type { HeaderNode } from '../consensus/header-chain.ts';
-import type { Core } from '../core/node.ts';
-import { type BlockContext, createBlockContext } from '../market/context.ts';
-import { checkTransaction } from '../market/transactions.ts';
-import type { Violation } from '../market/violation.ts';
-import type { TransactionBody } from '../protocol/types.ts';
+import type { HeaderNode } from '../../consensus/header-chain.ts';
+import type { Core } from '../../core/node.ts';
+import { type BlockContext, createBlockContext } from '../../market/context.ts';
+import { checkTransaction } from '../../market/transactions.ts';
+import type { Violation } from '../../market/violation.ts';
+import type { TransactionBody } from '../../protocol/types.ts';
 
 /** By core, for its tip: a step's book is read once per block, not once per transaction. */
 const unchanged = new WeakMap<Core, { tip: HeaderNode; context: BlockContext }>();
