@@ -1,8 +1,7 @@
 /** What runs of testnets of several sizes cost, as rows of one table. */
 import { presetOf } from '../node/community/configured.ts';
-import { staleRateAt } from '../testnet/checks/stale.ts';
-import type { Summary } from '../node/reports/chain/summary.ts';
-import type { RoleUsage } from '../testnet/launcher/usage.ts';
+import { staleRateAt } from '../node/reports/chain/stale-rate.ts';
+import type { RoleUsage, Summary } from '../node/reports/chain/summary.ts';
 
 interface RoleCosts {
   nodes: number;

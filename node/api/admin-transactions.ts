@@ -2,9 +2,9 @@
 import type { Violation } from '../market/violation.ts';
 import { openSteps } from '../market/windows.ts';
 import { rejected } from '../rpc/errors.ts';
-import { WattmeshError } from '../util/errors.ts';
 import type { NodeAccess } from '../services/node-access.ts';
-import { genesisOf } from './queries.ts';
+import { genesisOf } from '../services/node-access.ts';
+import { WattmeshError } from '../util/errors.ts';
 
 /** What to do next, by the rule that was broken. */
 const NEXT: Readonly<Record<string, string>> = {

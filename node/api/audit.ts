@@ -4,9 +4,10 @@ import { notFound } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { exportPredictions } from '../services/chain/audit-bundle.ts';
 import { verifyPredictions } from '../services/chain/verify-predictions.ts';
+import { genesisOf } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
 import { newestIssues } from './price-log.ts';
-import { accountOf, asOf, genesisOf, isFinal, nameOf, type Queries } from './queries.ts';
+import { accountOf, asOf, isFinal, nameOf, type Queries } from './queries.ts';
 import { mainChainFrom } from './receipt-walk.ts';
 
 type AuditHandlers = Pick<RpcHandlers, 'audit_list' | 'audit_verify' | 'audit_export'>;

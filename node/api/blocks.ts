@@ -16,8 +16,8 @@ import { moneyToJson, targetToHex } from '../rpc/codec.ts';
 import { notFound } from '../rpc/errors.ts';
 import type { Result } from '../rpc/schema/methods.ts';
 import { CLEARING_RULES } from '../rpc/schema/shared.ts';
-import { toHex } from '../util/bytes.ts';
 import type { NodeAccess } from '../services/node-access.ts';
+import { toHex } from '../util/bytes.ts';
 import { type BlockSummary, nameOf, type Queries } from './queries.ts';
 import { requireKept } from './retention.ts';
 

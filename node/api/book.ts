@@ -1,5 +1,6 @@
 /** Handlers of `market_getOrders` and `market_compareRules`. */
-import { AUCTION_RULES, type Auction, type AuctionRule } from '../market/clearing/auction.ts';
+import type { Auction, AuctionRule } from '../market/clearing/auction.ts';
+import { AUCTION_RULES } from '../market/clearing/auction-rules.ts';
 import { BID, type Book } from '../market/clearing/interface.ts';
 import { type BookOrder, bookOf, callAuction, termsOf } from '../market/order-book.ts';
 import { orderWindow } from '../market/windows.ts';
@@ -11,9 +12,10 @@ import { valueNanoEur } from '../protocol/units.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { CLEARING_RULES } from '../rpc/schema/shared.ts';
+import { genesisOf, tipState } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
 import { readBlock } from './blocks.ts';
-import { asOf, genesisOf, type Queries, tipState } from './queries.ts';
+import { asOf, type Queries } from './queries.ts';
 import { firstHeightAt, mainChainFrom } from './receipt-walk.ts';
 import { createPolicyHistory } from './statement-policies.ts';
 

@@ -11,8 +11,9 @@ import type { StateStore } from '../protocol/state-store.ts';
 import { Policy, STEP_RING } from '../protocol/types.ts';
 import { invalidParams, notFound } from '../rpc/errors.ts';
 import type { Result } from '../rpc/schema/methods.ts';
+import { tipState } from '../services/node-access.ts';
 import { type Proven, proofRow } from './proofs.ts';
-import { asOf, type Queries, tipState } from './queries.ts';
+import { asOf, type Queries } from './queries.ts';
 
 /** Throws CERTIFICATE_NOT_FOUND, and RPC_INVALID_PARAMS for a step that another rule than `kda` cleared. */
 export async function getCertificate(

@@ -7,8 +7,9 @@ import { BPS_ONE, floorDiv } from '../protocol/units.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import type { NodeAccess } from '../services/node-access.ts';
+import { genesisOf, tipState } from '../services/node-access.ts';
 import { addTotals, closes, residualWh, type Totals, zeroTotals } from './digest.ts';
-import { asOf, genesisOf, type Queries, tipState } from './queries.ts';
+import { asOf, type Queries } from './queries.ts';
 import { clockOf, firstHeightAt, mainChainFrom } from './receipt-walk.ts';
 
 type CommunityHandlers = Pick<RpcHandlers, 'community_getKpis'>;

@@ -2,8 +2,8 @@
 import type { Decision } from '../agent/interface.ts';
 import type { NegotiationDecision } from '../agent/negotiation/decisions.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import { WattmeshError } from '../util/errors.ts';
 import type { NodeAccess } from '../services/node-access.ts';
+import { WattmeshError } from '../util/errors.ts';
 import { asOf, nameOf, type Queries } from './queries.ts';
 
 type DecisionHandlers = Pick<RpcHandlers, 'prosumer_getDecisions'>;

@@ -7,11 +7,12 @@ import { HEATING_TYPES } from '../protocol/households.ts';
 import { type Signer, transactionMessage } from '../protocol/signing.ts';
 import type { Member, TransactionBody } from '../protocol/types.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import type { NodeAccess } from '../services/node-access.ts';
+import { genesisOf, tipState } from '../services/node-access.ts';
 import { equalBytes, fromHex, toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
-import type { NodeAccess } from '../services/node-access.ts';
 import { lastOpenStep, refusedAct } from './admin-transactions.ts';
-import { asOf, genesisOf, type Queries, tipState } from './queries.ts';
+import { asOf, type Queries } from './queries.ts';
 import { waitingRegistrations } from './regulator.ts';
 import { foresee } from './submit.ts';
 

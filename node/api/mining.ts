@@ -1,9 +1,10 @@
 /** Handlers of `mining_*`. */
 import { accountName } from '../protocol/accounts.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
-import { WattmeshError } from '../util/errors.ts';
 import type { NodeAccess } from '../services/node-access.ts';
-import { asOf, genesisOf, type Queries } from './queries.ts';
+import { genesisOf } from '../services/node-access.ts';
+import { WattmeshError } from '../util/errors.ts';
+import { asOf, type Queries } from './queries.ts';
 
 type MiningHandlers = Pick<
   RpcHandlers,

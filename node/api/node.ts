@@ -2,7 +2,8 @@
 import { PROTOCOL_VERSION } from '../protocol/types.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import type { NodeAccess } from '../services/node-access.ts';
-import { genesisOf, memberName, type Queries } from './queries.ts';
+import { genesisOf } from '../services/node-access.ts';
+import { memberName, type Queries } from './queries.ts';
 
 type NodeHandlers = Pick<
   RpcHandlers,

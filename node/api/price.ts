@@ -8,9 +8,10 @@ import { PREDICTION_STEPS } from '../protocol/prediction-params.ts';
 import { FACTOR_NAMES, type FactorName, type Prediction } from '../protocol/receipts.ts';
 import { notFound } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import { genesisOf } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
 import { type Issue, newestIssues, predictionOf, realisedOf } from './price-log.ts';
-import { accountOf, asOf, genesisOf, nameOf, type Queries } from './queries.ts';
+import { accountOf, asOf, nameOf, type Queries } from './queries.ts';
 import { deliveringStep } from './steps.ts';
 
 type PriceHandlers = Pick<

@@ -5,9 +5,10 @@ import type { StateStore } from '../protocol/state-store.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import { invalidParams, notFound } from '../rpc/errors.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import { toHex } from '../util/bytes.ts';
 import type { NodeAccess } from '../services/node-access.ts';
-import { accountOf, asOf, genesisOf, type Queries, tipState } from './queries.ts';
+import { genesisOf, tipState } from '../services/node-access.ts';
+import { toHex } from '../util/bytes.ts';
+import { accountOf, asOf, type Queries } from './queries.ts';
 
 type ProsumerHandlers = Pick<RpcHandlers, 'prosumer_list' | 'prosumer_get'>;
 type Prosumer = Result<'prosumer_list'>['items'][number];

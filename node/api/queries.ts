@@ -1,12 +1,11 @@
 /** What the handlers of all namespaces share. */
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { accountFromName, accountName, isSystemAccount, NOBODY } from '../protocol/accounts.ts';
-import type { StateStore } from '../protocol/state-store.ts';
-import type { Genesis } from '../protocol/types.ts';
 import { notFound } from '../rpc/errors.ts';
 import type { Result } from '../rpc/schema/methods.ts';
-import { createLru, type Lru } from '../util/lru.ts';
 import type { NodeAccess } from '../services/node-access.ts';
+import { tipState } from '../services/node-access.ts';
+import { createLru, type Lru } from '../util/lru.ts';
 import { createReceiptWalk, type ReceiptWalk } from './receipt-walk.ts';
 
 /** Ids whose block is remembered. */
@@ -38,16 +37,6 @@ export function queriesOf(access: NodeAccess): Queries {
     known.set(access, queries);
   }
   return queries;
-}
-
-export function genesisOf(access: NodeAccess): Genesis {
-  return access.core.chain.rules.genesis;
-}
-
-/** State after the present tip. */
-export function tipState(access: NodeAccess): StateStore {
-  const { chain } = access.core;
-  return chain.execution(chain.tip()).state;
 }
 
 export function asOf(access: NodeAccess): { height: number; hash: string } {

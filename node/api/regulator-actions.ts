@@ -6,11 +6,12 @@ import { bodyRoot, transactionIdHex } from '../protocol/codec.ts';
 import type { RegulatorAction } from '../protocol/receipts.ts';
 import type { StateStore } from '../protocol/state-store.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
+import type { NodeAccess } from '../services/node-access.ts';
+import { tipState } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
 import { createLru } from '../util/lru.ts';
-import type { NodeAccess } from '../services/node-access.ts';
 import { readBlock } from './blocks.ts';
-import { accountOf, asOf, isFinal, type Queries, tipState } from './queries.ts';
+import { accountOf, asOf, isFinal, type Queries } from './queries.ts';
 import { mainChainFrom } from './receipt-walk.ts';
 import { decodeCursor, encodeCursor } from './trades.ts';
 

@@ -7,12 +7,13 @@ import { type Signer, transactionMessage, verifySignature } from '../protocol/si
 import { Transaction, type TransactionBody } from '../protocol/types.ts';
 import { invalidParams, rejected } from '../rpc/errors.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
+import type { NodeAccess } from '../services/node-access.ts';
+import { genesisOf, tipState } from '../services/node-access.ts';
 import { equalBytes, fromHex, toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
-import type { NodeAccess } from '../services/node-access.ts';
 import { lastOpenStep, refusedAct } from './admin-transactions.ts';
 import { changedPolicy, policyAt } from './policy-json.ts';
-import { accountOf, asOf, genesisOf, tipState } from './queries.ts';
+import { accountOf, asOf } from './queries.ts';
 import { foresee } from './submit.ts';
 
 type Act = Result<'regulator_propose'>;

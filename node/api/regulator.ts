@@ -6,9 +6,10 @@ import type { Registration } from '../protocol/state.ts';
 import type { StateStore } from '../protocol/state-store.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import { genesisOf, tipState } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
 import { policyRow } from './policy-json.ts';
-import { asOf, genesisOf, type Queries, tipState } from './queries.ts';
+import { asOf, type Queries } from './queries.ts';
 import { createActionList } from './regulator-actions.ts';
 import { cosign, propose } from './regulator-transactions.ts';
 

@@ -11,11 +11,12 @@ import type { Policy } from '../protocol/types.ts';
 import { jsonOf, moneyToJson } from '../rpc/codec.ts';
 import { invalidParams, limitExceeded } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import { equalBytes } from '../util/bytes.ts';
 import type { NodeAccess } from '../services/node-access.ts';
+import { genesisOf, tipState } from '../services/node-access.ts';
+import { equalBytes } from '../util/bytes.ts';
 import { readBlock } from './blocks.ts';
 import { changedPolicy, policyRow } from './policy-json.ts';
-import { genesisOf, type Queries, tipState } from './queries.ts';
+import type { Queries } from './queries.ts';
 import { clockOf, mainChainFrom } from './receipt-walk.ts';
 
 type Asked = Params<'regulator_simulatePolicy'>;

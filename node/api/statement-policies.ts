@@ -4,10 +4,11 @@ import { ACTION_KINDS } from '../market/actions.ts';
 import { bodyRoot, kindOf, payloadOf } from '../protocol/codec.ts';
 import type { RegulatorAction } from '../protocol/receipts.ts';
 import type { Policy } from '../protocol/types.ts';
+import { genesisOf } from '../services/node-access.ts';
 import { equalBytes } from '../util/bytes.ts';
 import { createLru, type Lru } from '../util/lru.ts';
 import { readBlock } from './blocks.ts';
-import { genesisOf, type Queries } from './queries.ts';
+import type { Queries } from './queries.ts';
 
 /** Blocks of which is remembered whether they hold actions: few do. */
 const MAX_COUNTS = 65_536;

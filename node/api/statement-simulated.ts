@@ -7,15 +7,15 @@ import type { HeaderNode } from '../consensus/header-chain.ts';
 import { readingWindow } from '../market/windows.ts';
 import { kindOf, payloadOf } from '../protocol/codec.ts';
 import type { Result } from '../rpc/schema/methods.ts';
+import type { NodeAccess } from '../services/node-access.ts';
+import { genesisOf } from '../services/node-access.ts';
 import {
   isOpen,
   isSimulatedInNode,
   type Periods,
   readSimulatedPeriods,
 } from '../services/warnings/simulated-home.ts';
-import type { NodeAccess } from '../services/node-access.ts';
 import { readBlock } from './blocks.ts';
-import { genesisOf } from './queries.ts';
 import { firstHeightAt } from './receipt-walk.ts';
 
 type Statement = Result<'prosumer_getStatement'>;

@@ -5,9 +5,10 @@ import { invalidParams } from '../rpc/errors.ts';
 import type { TopicData } from '../rpc/schema/rpc.ts';
 import type { StepPhase } from '../rpc/schema/shared.ts';
 import type { NodeAccess } from '../services/node-access.ts';
+import { genesisOf, tipState } from '../services/node-access.ts';
 import { feederCheckOf } from './blocks.ts';
 import { addTotals, zeroTotals } from './digest.ts';
-import { genesisOf, queriesOf, tipState } from './queries.ts';
+import { queriesOf } from './queries.ts';
 
 export type StepState = TopicData<'newStep'>;
 

@@ -2,8 +2,8 @@
 import type { Violation } from '../market/violation.ts';
 import type { Transaction, TransactionBody } from '../protocol/types.ts';
 import { rejected } from '../rpc/errors.ts';
-import type { NodeAccess } from '../services/node-access.ts';
 import { checkNext } from '../services/chain/next-block.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 
 /**
  * What the next block would say of a transaction, so that a client hears it at once. A window that is not open now is

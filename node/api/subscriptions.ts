@@ -4,9 +4,10 @@ import { openSteps } from '../market/windows.ts';
 import type { StepPhase } from '../rpc/schema/shared.ts';
 import type { RpcServer } from '../rpc/server.ts';
 import type { NodeAccess } from '../services/node-access.ts';
+import { tipState } from '../services/node-access.ts';
 import { readSummary } from './blocks.ts';
 import { reorganisationOf } from './chain.ts';
-import { queriesOf, tipState } from './queries.ts';
+import { queriesOf } from './queries.ts';
 import { phaseOf, stepStateOf } from './steps.ts';
 
 export interface Events {

@@ -2,6 +2,7 @@
 import type { Argv } from 'yargs';
 import { holdsUser } from '../util/addresses.ts';
 import { WattmeshError } from '../util/errors.ts';
+import { usageError } from '../util/usage-error.ts';
 
 export interface NodeOptions {
   rpc: string | undefined;
@@ -34,11 +35,6 @@ export function withTestnetOptions<T>(y: Argv<T>): Argv<T & TestnetOptions> {
     type: 'string',
     describe: 'folder of the testnet (default: the one started last)',
   }) as unknown as Argv<T & TestnetOptions>;
-}
-
-/** What was asked for makes no sense: the caller ends with the code for wrong usage. */
-export function usageError(message: string, remedy: string): WattmeshError {
-  return new WattmeshError({ code: 'USAGE', message, remedy });
 }
 
 /** Throws USAGE, without repeating the address, when a user or a password is in it. */

@@ -1,9 +1,11 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import { moneyText } from '../reports/format.ts';
+import { tableLines } from '../reports/terminal/table.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { proofRoot } from './commands/proof/verify.ts';
 import { exitCodeOf } from './exit-codes.ts';
-import { errorLines, moneyText, tableLines } from './output.ts';
+import { errorLines } from './output.ts';
 
 const failure = (code: string, details: Record<string, unknown> = {}) =>
   new WattmeshError({ code, message: 'cause', remedy: 'remedy', details });

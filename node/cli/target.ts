@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { requireNode } from '../../testnet/launcher/control.ts';
 import { currentTestnet, findTestnet } from '../../testnet/launcher/state.ts';
-import { nodeFolder } from '../../testnet/setup/folders.ts';
+import { nodeFolder } from '../community/folder.ts';
 import { readRunningFile, readToken } from '../config/running-file.ts';
 import type { RpcClient } from '../rpc/client.ts';
 import { clientOf } from '../rpc/client-pool.ts';

@@ -91,3 +91,10 @@ export function presetOf({ preset, config }: { preset: string; config: string | 
   const named = requirePreset(preset);
   return config === null ? named : configured(named, parseSeedConfig(config));
 }
+
+/** Wall time from genesis until the last step is settled and that block final, as the preset promises it. */
+export function expectedMs({ params }: Preset, steps: number): number {
+  const { firstStepDelayMs, stepMs, readingWindowMs, finalityDepth, spacingMs } = params;
+  // The market clock runs behind by the median of five blocks.
+  return firstStepDelayMs + steps * stepMs + readingWindowMs + (finalityDepth + 3) * spacingMs;
+}

@@ -17,7 +17,7 @@ interface ReplayOptions extends PriceReadOptions {
   readonly steps: number;
 }
 
-interface PriceReplay {
+export interface PriceReplay {
   /** What a testnet's manifest records. */
   readonly source: NonNullable<Manifest['prices']>;
   /** Mean price of the step that starts at a calendar instant, integer microEUR/kWh; null outside the file. */

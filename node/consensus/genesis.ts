@@ -1,7 +1,7 @@
 /** The first block and the state it commits to, both functions of the genesis alone. */
 
 import { digest64 } from '@chainsafe/as-sha256';
-import { AUCTION_RULES } from '../market/clearing/auction.ts';
+import { AUCTION_RULES } from '../market/clearing/auction-rules.ts';
 import { emptyReceipts } from '../market/context.ts';
 import { fitsStep, leastStepMs, MAX_GENESIS_NANO_EUR, meterLimitWh } from '../market/limits.ts';
 import { MAX_TEMPERATURE_CENTI_C, MAX_WHOLESALE_MICRO_EUR_PER_KWH } from '../market/observations.ts';

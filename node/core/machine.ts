@@ -11,7 +11,7 @@ import type { CoreLimits } from './limits.ts';
 import type { Admission, Mempool } from './mempool.ts';
 import type { Omissions } from './omissions.ts';
 import type { Producer } from './producer.ts';
-import type { Transfer } from './snapshot-sync.ts';
+import type { Transfer } from './snapshot-transfer.ts';
 import type { Snapshots } from './snapshots.ts';
 import type { Sync } from './sync.ts';
 

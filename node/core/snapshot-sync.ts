@@ -11,42 +11,13 @@ import { SNAPSHOT_PART_BYTES, type SnapshotAnswer, SnapshotRequest } from '../pr
 import { concatBytes, equalBytes } from '../util/bytes.ts';
 import type { Chain } from './chain.ts';
 import { advance, emit, type Machine, penalise } from './machine.ts';
+import type { SnapshotWish, Transfer } from './snapshot-transfer.ts';
 import { SNAPSHOT_INTERVAL } from './snapshots.ts';
 
 /** Largest state that is taken from a peer. */
 const MAX_STATE_BYTES = 256 * 1024 * 1024;
 /** A node that gets no state for so long executes the chain from its beginning. */
 const GIVE_UP_MS = 60_000;
-
-/** A state on its way. */
-export interface Transfer {
-  target: HeaderNode | null;
-  parts: Uint8Array[];
-  receivedBytes: number;
-  /** Of the whole state; 0: nobody has said. */
-  sizeBytes: number;
-  /** Who gave parts. */
-  sources: Set<string>;
-  /** Who has nothing to give of this target. */
-  refused: Set<string>;
-  /** Parts of several peers made a wrong state once: from now on all are of one, who answers for them. */
-  isStrict: boolean;
-  giveUpMs: number;
-}
-
-export function createTransfer(): Transfer {
-  return {
-    target: null,
-    ...{ parts: [], receivedBytes: 0, sizeBytes: 0 },
-    ...{ sources: new Set(), refused: new Set(), isStrict: false, giveUpMs: Number.POSITIVE_INFINITY },
-  };
-}
-
-/** What peers are to be asked for now; null: nothing yet. */
-export interface SnapshotWish {
-  bytes: Uint8Array;
-  mayGive(peer: string): boolean;
-}
 
 /** The next part to ask for; ends the transfer where a state would save nothing, or nobody gives one. */
 export function nextPart(machine: Machine): SnapshotWish | null {

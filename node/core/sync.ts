@@ -15,7 +15,7 @@ import type { Chain } from './chain.ts';
 import { type CoreLimits, DEFAULT_LIMITS } from './limits.ts';
 import { askFrom, locatorOf } from './locator.ts';
 import { createRefusals, REFUSED, type Refusals } from './refusals.ts';
-import type { SnapshotWish } from './snapshot-sync.ts';
+import type { SnapshotWish } from './snapshot-transfer.ts';
 import { type Answer, ownStatus, type Pending, parseAnswer } from './sync-messages.ts';
 
 export const REQUEST_TIMEOUT_MS = 5000;

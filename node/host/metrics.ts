@@ -1,9 +1,9 @@
 /** The node's figures for a scrape. Loaded at the first one: a node that nobody scrapes does not pay for it. */
 
-import type { NodeAccess } from '../services/node-access.ts';
 import { createMetrics, type MetricValues } from '../metrics/registry.ts';
 import { accountName, FUND } from '../protocol/accounts.ts';
 import { NOTICE_CODES, WARNING_CODES, type Warning, type WarningReport } from '../rpc/schema/warnings.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import type { WattmeshError } from '../util/errors.ts';
 
 const metrics = createMetrics();

@@ -1,6 +1,5 @@
 /** The composition root of the daemon: one process, one node. Started in this order, stopped in the reverse. */
 import { randomBytes } from 'node:crypto';
-import type { NodeAccess } from '../services/node-access.ts';
 import { lacksState, unready } from '../api/readiness.ts';
 import { dataFolder } from '../config/data-folder.ts';
 import { readNodeConfig } from '../config/layers.ts';
@@ -32,6 +31,7 @@ import { withMember } from '../services/member/member-services.ts';
 import { calendarNow, type Metering, startMetering } from '../services/member/metering.ts';
 import { openSealedOrders } from '../services/member/sealed-orders.ts';
 import { withStrategyFile } from '../services/member/strategy-file.ts';
+import type { NodeAccess } from '../services/node-access.ts';
 import { openObservations } from '../services/oracle/source.ts';
 import { addressesKey } from '../storage/layout.ts';
 import { fromHex } from '../util/bytes.ts';

@@ -1,17 +1,17 @@
 /** What a running node offers to others on its machine: the RPC with its subscriptions, the dashboard, the running file. */
 
 import { rmSync } from 'node:fs';
-import type { NodeAccess } from '../services/node-access.ts';
 import { createHandlers } from '../api/index.ts';
 import { lightHandlers } from '../api/light.ts';
 import { meterEvent } from '../api/meters.ts';
 import { healthOf } from '../api/node.ts';
-import { tipState } from '../api/queries.ts';
 import { createEvents } from '../api/subscriptions.ts';
 import type { dataFolder } from '../config/data-folder.ts';
 import { writeFileAtomic } from '../files/atomic-write.ts';
 import type { Logger } from '../log/logger.ts';
 import { createRpcServer } from '../rpc/server.ts';
+import type { NodeAccess } from '../services/node-access.ts';
+import { tipState } from '../services/node-access.ts';
 import { startWarningMonitor, withWarnings } from '../services/warnings/monitor.ts';
 
 export interface Served {

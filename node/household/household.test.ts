@@ -10,7 +10,7 @@ import { HOUR_MS } from '../util/time.ts';
 import { greedyBattery } from './battery.ts';
 import { correlation, sum } from './home/testing/statistics.ts';
 import { createHousehold, type Delivery, type Household } from './household.ts';
-import type { HouseholdOptions, HouseholdWorld } from './power.ts';
+import type { HouseholdOptions, HouseholdWorld } from './options.ts';
 
 const TURIN = { latitudeMicroDeg: 45_073_900, longitudeMicroDeg: 7_676_900 };
 /** 09:00 in Turin on Ferragosto 2024. */

@@ -2,7 +2,8 @@ import { WattmeshError } from '../util/errors.ts';
 import { HOUR_MS } from '../util/time.ts';
 import { DEFAULT_EFFICIENCY_BPS } from './battery.ts';
 import type { HouseholdAttributes } from './home/attributes.ts';
-import { createPower, type HouseholdOptions, type HouseholdWorld, integratePower } from './power.ts';
+import type { HouseholdOptions, HouseholdWorld } from './options.ts';
+import { createPower, integratePower } from './power.ts';
 import { checkSnapshot } from './snapshot.ts';
 
 /** A delivery interval of the nominal UTC calendar, `[startMs, startMs + durationMs)`. */

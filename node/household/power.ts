@@ -1,63 +1,12 @@
 import { createRng, deriveSeed } from '../util/rng.ts';
 import { HOUR_MS, MINUTE_MS } from '../util/time.ts';
-import type { BatteryInterval, BatteryResult } from './battery.ts';
 import { LONGEST_CYCLE_HOURS } from './home/appliances.ts';
-import type { HouseholdAttributes, LoadMoment } from './home/attributes.ts';
+import type { HouseholdAttributes } from './home/attributes.ts';
 import { createDrafts, type Draft } from './home/drafts.ts';
 import { fillNoise } from './home/random.ts';
 import { drawResident } from './home/resident.ts';
 import { runningAt, type Thermostat } from './home/thermal.ts';
-import type { Vehicle } from './home/vehicle.ts';
-
-/**
- * The world a house stands in. Handed in by the host, so that this adapter knows neither the forecasts nor the feeds:
- * all functions must be pure, or a restored house would not continue as it was.
- */
-export interface HouseholdWorld<Attributes> {
-  /** Mean load of such a home, W (forecast/load-profile). */
-  expectedLoadW(home: Attributes, moment: LoadMoment): number;
-  /** Local civil time; `weekday` 1 Monday .. 7 (forecast/calendar). */
-  localTime(utcMs: number): {
-    readonly hour: number;
-    readonly weekday: number;
-    readonly month: number;
-    readonly offsetMs: number;
-  };
-  /** Cloudless PV power, W (forecast/solar). */
-  clearSkyPvW(
-    system: HouseholdLocation & {
-      readonly utcMs: number;
-      readonly pvWp: number;
-      readonly temperatureCentiC: number;
-    },
-  ): number;
-  /** Share of it that the community's sky lets through, seeded for the community (feeds/clearness). */
-  clearnessBpsAt(utcMs: number): number;
-  temperatureAt(utcMs: number): number;
-  /** Battery control for a realised interval. */
-  battery(interval: BatteryInterval): BatteryResult;
-}
-
-export interface HouseholdLocation {
-  readonly latitudeMicroDeg: number;
-  readonly longitudeMicroDeg: number;
-  readonly tiltDeg?: number;
-  readonly azimuthDeg?: number;
-}
-
-export interface HouseholdOptions<Attributes> {
-  readonly attributes: Attributes;
-  readonly location: HouseholdLocation;
-  readonly pvWp: number;
-  readonly batteryWh: number;
-  readonly batteryPowerW: number;
-  /** Round trip, default 9 000. */
-  readonly batteryEfficiencyBps?: number;
-  /** Charged at home; absent: none. */
-  readonly vehicle?: Vehicle | undefined;
-  /** The home's own seed: equal seeds live equal lives. */
-  readonly seed: bigint;
-}
+import type { HouseholdOptions, HouseholdWorld } from './options.ts';
 
 const BPS_ONE = 10_000;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { AUCTION_RULES } from './clearing/auction.ts';
+import { AUCTION_RULES } from './clearing/auction-rules.ts';
 import { ask, bid, createTestGenesis, createTestMarket, createTestState } from './testing/helpers.ts';
 
 const orders = [

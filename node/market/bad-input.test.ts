@@ -5,7 +5,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import type { TransactionBody } from '../protocol/types.ts';
-import { AUCTION_RULES } from './clearing/auction.ts';
+import { AUCTION_RULES } from './clearing/auction-rules.ts';
 import {
   ask,
   bid,

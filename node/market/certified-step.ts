@@ -6,7 +6,7 @@ import { type ClearingReceipt, TRADE_KINDS, type Trade } from '../protocol/recei
 import type { MarketScalars, OrderEntry, StepBook } from '../protocol/state.ts';
 import type { Member, Policy } from '../protocol/types.ts';
 import { valueNanoEur } from '../protocol/units.ts';
-import { AUCTION_RULES } from './clearing/auction.ts';
+import { AUCTION_RULES } from './clearing/auction-rules.ts';
 import {
   type Certificate,
   type CertificateFault,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Genesis } from '../protocol/types.ts';
-import { AUCTION_RULES } from './clearing/auction.ts';
+import { AUCTION_RULES } from './clearing/auction-rules.ts';
 import { ASK, BID } from './clearing/interface.ts';
 import { bookOf, termsOf } from './clearing/testing/markets.ts';
 import { callAuction } from './order-book.ts';

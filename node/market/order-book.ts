@@ -1,7 +1,8 @@
 /** The orders of a step as the book of its call auction, the terms it runs under, and the rule that a genesis chose. */
 import type { OrderEntry } from '../protocol/state.ts';
 import type { Genesis, Member, Policy } from '../protocol/types.ts';
-import { AUCTION_RULES, type Auction, type AuctionRule, type AuctionTerms } from './clearing/auction.ts';
+import type { Auction, AuctionRule, AuctionTerms } from './clearing/auction.ts';
+import { AUCTION_RULES } from './clearing/auction-rules.ts';
 import { ASK, BID, type Book } from './clearing/interface.ts';
 import { legFees } from './fees.ts';
 import { stepPrices } from './tariff.ts';

@@ -8,47 +8,16 @@ import type { Miner } from '../miner/miner.ts';
 import type { Network } from '../p2p/interface.ts';
 import type { LinkRule } from '../p2p/link-rules.ts';
 import type { Signer } from '../protocol/signing.ts';
-import type { Transaction } from '../protocol/types.ts';
+import type { StateStore } from '../protocol/state-store.ts';
+import type { Genesis, Transaction } from '../protocol/types.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 import type { ChainStore } from './chain/chain-store.ts';
-import type { Damage } from './chain/stored-records.ts';
+import type { ArrivalRecord, ReorgRecord, TransactionStatus } from './chain/history.ts';
+import type { DamageRecord } from './chain/stored-records.ts';
 import type { ChainVerification } from './chain/verify-chain.ts';
 import type { Metering } from './member/metering.ts';
 import type { SealedOrders } from './member/sealed-orders.ts';
 import type { SubmittedReading } from './warnings/readings.ts';
-
-/** A reorganisation as this node lived it. */
-export interface ReorgRecord {
-  atMs: number;
-  depth: number;
-  oldTip: { height: number; hash: string };
-  newTip: { height: number; hash: string };
-  /** The last block that both branches share. */
-  fork: { height: number; hash: string };
-  /** Transactions that left the chain, and those of them that the new branch holds. */
-  droppedTransactions: string[];
-  includedAgain: string[];
-}
-
-/** How long a block took from the time of its header until it was this node's tip. */
-export interface ArrivalRecord {
-  height: number;
-  hash: string;
-  author: number;
-  delayMs: number;
-}
-
-/** Where a transaction was last seen. */
-export type TransactionStatus =
-  | { status: 'pending' }
-  | { status: 'included'; height: number; blockHash: string }
-  | { status: 'dropped'; violation: Violation }
-  | { status: 'unknown' };
-
-/** Damage found at start or later, and whether it was mended. */
-export interface DamageRecord extends Damage {
-  repaired: boolean;
-}
 
 /** Faults that a development node imposes on itself. */
 export interface DevControls {
@@ -105,4 +74,14 @@ export interface NodeAccess {
   shutdown(): void;
   /** Absent: this node was not configured for development. */
   readonly dev?: DevControls;
+}
+
+export function genesisOf(access: NodeAccess): Genesis {
+  return access.core.chain.rules.genesis;
+}
+
+/** State after the present tip. */
+export function tipState(access: NodeAccess): StateStore {
+  const { chain } = access.core;
+  return chain.execution(chain.tip()).state;
 }

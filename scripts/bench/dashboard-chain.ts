@@ -27,11 +27,11 @@ import {
   type TransactionBody,
 } from '../../node/protocol/types.ts';
 import { createChainStore } from '../../node/services/chain/chain-store.ts';
+import { writeNodeFolder } from '../../node/services/setup/node-folder.ts';
 import { createSimCommunity, type SimCommunity } from '../../node/simulation/engine/community.ts';
 import { openLevelStore } from '../../node/storage/level-store.ts';
 import { bytesFromBigint, toHex } from '../../node/util/bytes.ts';
 import { createRng, deriveSeed, type Rng } from '../../node/util/rng.ts';
-import { writeNodeFolder } from '../../testnet/setup/folders.ts';
 
 export interface ChainSize {
   readonly members: number;

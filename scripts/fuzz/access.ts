@@ -1,6 +1,5 @@
 /** A running node as its RPC handlers see it, without processes: a core on the trunk, and a store in memory. */
 
-import type { NodeAccess } from '../../node/services/node-access.ts';
 import type { CoreEvent } from '../../node/core/events.ts';
 import { createCore } from '../../node/core/node.ts';
 import { accountSigner } from '../../node/market/testing/helpers.ts';
@@ -9,6 +8,7 @@ import { encode } from '../../node/protocol/codec.ts';
 import { createChainStore } from '../../node/services/chain/chain-store.ts';
 import { createHistory } from '../../node/services/chain/history.ts';
 import { verifyChain } from '../../node/services/chain/verify-chain.ts';
+import type { NodeAccess } from '../../node/services/node-access.ts';
 import { createMemoryStore } from '../../node/storage/memory-store.ts';
 import { createRng } from '../../node/util/rng.ts';
 import type { World } from './world.ts';

@@ -1,5 +1,6 @@
 /** Every clearing rule on one random book: limits, energy and money, anonymity, and individual rationality. */
-import { AUCTION_RULES, type Auction, type AuctionRule } from '../../node/market/clearing/auction.ts';
+import type { Auction, AuctionRule } from '../../node/market/clearing/auction.ts';
+import { AUCTION_RULES } from '../../node/market/clearing/auction-rules.ts';
 import { createBook } from '../../node/market/clearing/book.ts';
 import { BID } from '../../node/market/clearing/interface.ts';
 import type { Rng } from '../../node/util/rng.ts';

@@ -1,11 +1,11 @@
 /** Damage to the database of a node that is down. */
 import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { nodeFolder } from '../../node/community/folder.ts';
 import { dataFolder } from '../../node/config/data-folder.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
 import { createRng } from '../../node/util/rng.ts';
 import type { Testnet } from '../launcher/state.ts';
-import { nodeFolder } from '../setup/folders.ts';
 
 export interface Flip {
   file: string;

@@ -3,12 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseOffset } from '../../node/cli/commands/testnet/fault-actions.ts';
+import { nodeFolder, readManifest } from '../../node/community/folder.ts';
 import { createManifest } from '../../node/community/manifest.ts';
 import { dataFolder } from '../../node/config/data-folder.ts';
 import { NodeConfig } from '../../node/config/node-config.ts';
 import { addNode, newNodeName, removeNode } from '../launcher/members.ts';
 import type { Testnet } from '../launcher/state.ts';
-import { nodeFolder, readManifest, writeDataFolders } from '../setup/folders.ts';
+import { writeDataFolders } from '../setup/folders.ts';
 import { corruptFiles, drawFlips } from './corrupt.ts';
 import { halves, healLinks, partition, partitionSets, readFaults } from './faults.ts';
 

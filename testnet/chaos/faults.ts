@@ -1,6 +1,7 @@
 /** Faults that people impose on a running testnet; what stands is kept in `faults.json`, so that a restart brings it back. */
 import { readFileSync, rmSync } from 'node:fs';
 import * as z from 'zod';
+import { nodeFolder } from '../../node/community/folder.ts';
 import { keySeedsOf } from '../../node/community/genesis.ts';
 import type { Manifest } from '../../node/community/manifest.ts';
 import { readRunningFile, readToken } from '../../node/config/running-file.ts';
@@ -19,7 +20,6 @@ import {
   runningNodes,
   type Testnet,
 } from '../launcher/state.ts';
-import { nodeFolder } from '../setup/folders.ts';
 
 const ANSWER_LIMIT_MS = 10_000;
 

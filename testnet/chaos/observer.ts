@@ -1,7 +1,7 @@
 /** Watches every node by RPC alone and tells the ledger; a node that does not answer is left out until it does. */
 import { setTimeout as delay } from 'node:timers/promises';
+import type { NodeAddress } from '../../node/reports/chain/collect.ts';
 import { callOf, type RpcCall } from '../../node/rpc/client-pool.ts';
-import type { NodeAddress } from '../launcher/observe.ts';
 import type { BlockRef, Ledger } from './ledger.ts';
 
 const PERIOD_MS = 600;

@@ -1,9 +1,9 @@
 /** What the nodes say of transactions that are not in the chain. */
 
 import type { ManifestNode } from '../../node/community/manifest.ts';
+import type { NodeAddress } from '../../node/reports/chain/collect.ts';
 import { callOf } from '../../node/rpc/client-pool.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
-import type { NodeAddress } from '../launcher/observe.ts';
 import type { TransactionOutside } from './ledger.ts';
 
 /** `expired`: it was dropped and the node says why; `silent`: nobody asked knows it. */

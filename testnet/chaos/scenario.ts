@@ -1,6 +1,7 @@
 /** What a chaos scenario is, and what it may do. */
+
+import type { NodeAddress } from '../../node/reports/chain/collect.ts';
 import type { Rng } from '../../node/util/rng.ts';
-import type { NodeAddress } from '../launcher/observe.ts';
 import type { Testnet } from '../launcher/state.ts';
 import type { Violation } from './ledger.ts';
 

@@ -1,7 +1,7 @@
 /** Whether nodes share one tip, asked of them by RPC. */
 import { setTimeout as delay } from 'node:timers/promises';
+import type { NodeAddress } from '../../node/reports/chain/collect.ts';
 import { callOf } from '../../node/rpc/client-pool.ts';
-import type { NodeAddress } from '../launcher/observe.ts';
 import type { BlockRef } from './ledger.ts';
 
 /** A node this much behind the highest one has caught up: blocks travel while we ask. */

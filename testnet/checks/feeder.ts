@@ -2,7 +2,7 @@
 
 import type { Manifest } from '../../node/community/manifest.ts';
 import type { ChainData } from '../../node/reports/chain/collect.ts';
-import type { Check } from './verify.ts';
+import type { Check } from '../../node/reports/chain/verdict.ts';
 
 /**
  * Only steps are judged in which every home of the testnet was read, and in the step before, so that nothing is caught up:

@@ -1,8 +1,8 @@
 /** What only the nodes' own logs tell of a run: how fast blocks travelled, and which transactions no block took in time. */
 import { readFileSync } from 'node:fs';
+import { nodeFolder } from '../../node/community/folder.ts';
 import { dataFolder } from '../../node/config/data-folder.ts';
 import type { Testnet } from '../launcher/state.ts';
-import { nodeFolder } from '../setup/folders.ts';
 import type { Expired } from './lost.ts';
 
 export interface LoggedRun {

@@ -8,7 +8,7 @@ import {
 } from '../../node/market/windows.ts';
 import type { Genesis, TransactionKind } from '../../node/protocol/types.ts';
 import type { BlockSeen } from '../../node/reports/chain/collect.ts';
-import type { Check } from './verify.ts';
+import type { Check } from '../../node/reports/chain/verdict.ts';
 
 export interface Expired {
   id: string;

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { staleRateAt } from '../../node/reports/chain/stale-rate.ts';
 import { createRng } from '../../node/util/rng.ts';
-import { staleCheck, staleRateAt } from './stale.ts';
+import { staleCheck } from './stale.ts';
 
 const MAX = 0.08;
 /** Blocks every 5 s that take so long to the others. */

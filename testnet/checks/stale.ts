@@ -1,17 +1,12 @@
 /** Stale blocks of a run beside those that follow from how long blocks travel. */
-import type { Check } from './verify.ts';
 
-/** Share of the hash power that is not a block's author's, with ten miners of about the same power. */
-const OTHERS_SHARE = 0.9;
+import { staleRateAt } from '../../node/reports/chain/stale-rate.ts';
+import type { Check } from '../../node/reports/chain/verdict.ts';
+
 /** How far the rate may be from the one that the delay explains. */
 const TOLERANCE = 0.03;
 /** Standard errors that chance may add: a run at the very limit fails once in some hundreds. */
 const STANDARD_ERRORS = 3;
-
-/** Share of blocks that is stale when blocks take so long to reach the other miners. */
-export function staleRateAt(propagationMs: number, spacingMs: number): number {
-  return 1 - Math.exp((-OTHERS_SHARE * propagationMs) / spacingMs);
-}
 
 export interface StaleFigures {
   mined: number;

@@ -1,39 +1,9 @@
 /** The verdict on a testnet, by RPC alone: every node verifies its whole chain, and all must agree. */
 import { availableParallelism } from 'node:os';
+import type { NodeAddress } from '../../node/reports/chain/collect.ts';
+import type { Check, NodeVerdict, Verdict } from '../../node/reports/chain/verdict.ts';
 import { callOf } from '../../node/rpc/client-pool.ts';
 import { mapPool } from '../../node/rpc/concurrency.ts';
-import type { NodeAddress } from '../launcher/observe.ts';
-
-export interface NodeVerdict {
-  name: string;
-  peerId: string | null;
-  /** It holds headers and proofs alone. */
-  isLight: boolean;
-  /** Common final height, and the block and state there. */
-  height: number;
-  hash: string | null;
-  stateRoot: string | null;
-  /** Every block up to the height was read back and executed again without a difference. */
-  verified: boolean;
-  /** Why not, in words. */
-  problem: string | null;
-  /** The block that failed, where one did. */
-  failedHeight: number | null;
-}
-
-export interface Check {
-  name: string;
-  ok: boolean;
-  detail: string;
-  /** Where it failed; absent: it did not, or in no place of its own. */
-  nodes?: readonly string[];
-  heights?: readonly number[];
-}
-
-export interface Verdict {
-  nodes: NodeVerdict[];
-  checks: Check[];
-}
 
 /** Re-execution of a long chain takes its time. */
 const VERIFY_LIMIT_MS = 300_000;

@@ -9,10 +9,10 @@ import { deriveKeySeed, publicKeyOf } from '../../node/community/keys.ts';
 import { NodeConfig } from '../../node/config/node-config.ts';
 import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
 import type { Genesis } from '../../node/protocol/types.ts';
+import { genesisFileText, writeNodeFolder } from '../../node/services/setup/node-folder.ts';
 import { toHex } from '../../node/util/bytes.ts';
 import type { AttackReport } from '../byzantine/attack.ts';
 import { ATTACKS, runByzantinePeer } from '../byzantine/index.ts';
-import { genesisFileText, writeNodeFolder } from '../setup/folders.ts';
 import { build, type Daemon, startDaemon, until } from '../testing/daemon.ts';
 
 const NODES = 4;

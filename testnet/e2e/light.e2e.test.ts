@@ -3,24 +3,18 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { manifestPath, nodeFolder } from '../../node/community/folder.ts';
 import { buildGenesis } from '../../node/community/genesis.ts';
 import { createManifest, type Manifest } from '../../node/community/manifest.ts';
 import { readRunningFile, readToken } from '../../node/config/running-file.ts';
 import { clientOf, type RpcCall } from '../../node/rpc/client-pool.ts';
+import { genesisFileText, writeNodeFolder } from '../../node/services/setup/node-folder.ts';
 import { pauseNode } from '../chaos/faults.ts';
 import { killNode, startDownNode } from '../launcher/control.ts';
 import { type StartOptions, startNodes } from '../launcher/launcher.ts';
 import { stopProcesses } from '../launcher/processes.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
-import {
-  configOf,
-  genesisFileText,
-  keysOf,
-  manifestPath,
-  nodeFolder,
-  peerAddress,
-  writeNodeFolder,
-} from '../setup/folders.ts';
+import { configOf, keysOf, peerAddress } from '../setup/folders.ts';
 import { reservePorts } from '../setup/ports.ts';
 import { build, until } from '../testing/daemon.ts';
 

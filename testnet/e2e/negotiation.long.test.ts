@@ -8,8 +8,8 @@ import { buildGenesis, keySeedsOf } from '../../node/community/genesis.ts';
 import { createManifest, type Manifest } from '../../node/community/manifest.ts';
 import { NodeConfig } from '../../node/config/node-config.ts';
 import type { Result } from '../../node/rpc/schema/methods.ts';
+import { genesisFileText, writeNodeFolder } from '../../node/services/setup/node-folder.ts';
 import { toHex } from '../../node/util/bytes.ts';
-import { genesisFileText, writeNodeFolder } from '../setup/folders.ts';
 import { build, type Daemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
 
 const LIMIT_MS = 300_000;

@@ -7,7 +7,7 @@ import { dataFolder } from '../../node/config/data-folder.ts';
 import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
 import type { Result } from '../../node/rpc/schema/methods.ts';
 import { initNode } from '../../node/services/setup/init.ts';
-import { genesisFileText } from '../setup/folders.ts';
+import { genesisFileText } from '../../node/services/setup/node-folder.ts';
 import { build, type Daemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
 
 const LIMIT_MS = 300_000;

@@ -12,8 +12,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { SimulationSummary } from '../../node/cli/commands/simulate/run-actions.ts';
 import { BLOCKCHAIN_COLUMNS, PROSUMER_COLUMNS } from '../../node/reports/chain/csv.ts';
+import type { SimulationSummary } from '../../node/studies/community/run.ts';
 
 const COMMAND = fileURLToPath(new URL('../../scripts/wattmesh.mjs', import.meta.url));
 const LIMIT_MS = 300_000;

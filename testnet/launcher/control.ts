@@ -1,12 +1,12 @@
 /** Verbs on single nodes and the end of a testnet. */
 import { rmSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
+import { METERS, nodeFolder, processFolder } from '../../node/community/folder.ts';
 import { type ManifestNode, portsOf } from '../../node/community/manifest.ts';
 import { readRunningFile, readToken } from '../../node/config/running-file.ts';
 import { callOf } from '../../node/rpc/client-pool.ts';
 import { mapPool } from '../../node/rpc/concurrency.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
-import { nodeFolder } from '../setup/folders.ts';
 import { holdPorts, isPortFree } from '../setup/ports.ts';
 import { type StartOptions, startNode } from './launcher.ts';
 import { stopLegacyNodes } from './legacy-stop.ts';
@@ -24,8 +24,6 @@ import {
   faultsPath,
   forgetNodeProcess,
   livingSupervisor,
-  METERS,
-  processFolder,
   readNodeProcess,
   requestStart,
   runningNodes,

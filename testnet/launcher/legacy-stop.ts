@@ -3,12 +3,12 @@
  * verified, so no signal is sent: each node is shut down over JSON-RPC with its own token.
  */
 
+import { METERS, nodeFolder } from '../../node/community/folder.ts';
 import { readRunningFile, readToken } from '../../node/config/running-file.ts';
 import { callOf } from '../../node/rpc/client-pool.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
-import { nodeFolder } from '../setup/folders.ts';
 import { type ProcessRecord, type StopResult, waitForExit } from './processes.ts';
-import { METERS, readNodeProcess, type Testnet } from './state.ts';
+import { readNodeProcess, type Testnet } from './state.ts';
 
 /** As in `Fri Dec 25 05:36:44 2026`; the rest depends on the locale. */
 const START_TIME = /\s\d\d:\d\d:\d\d\b/;

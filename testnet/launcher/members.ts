@@ -1,12 +1,14 @@
 /** Nodes that join a testnet after its genesis, and nodes that leave it. */
 import { randomBytes } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
+import { nodeFolder, readManifest, writeManifest } from '../../node/community/folder.ts';
 import type { Manifest, ManifestNode } from '../../node/community/manifest.ts';
 import { dataFolder } from '../../node/config/data-folder.ts';
 import { NodeConfig, NodeKeys } from '../../node/config/node-config.ts';
+import { writeNodeFolder } from '../../node/services/setup/node-folder.ts';
 import { toHex } from '../../node/util/bytes.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
-import { nodeFolder, readManifest, seedAddresses, writeManifest, writeNodeFolder } from '../setup/folders.ts';
+import { seedAddresses } from '../setup/folders.ts';
 import { reservePorts } from '../setup/ports.ts';
 import { requireNode } from './control.ts';
 import { stopProcesses } from './processes.ts';

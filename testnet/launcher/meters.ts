@@ -1,9 +1,10 @@
 /** The process that simulates every home of a testnet: each meter publishes to the broker of its own node. */
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { METERS, processFolder } from '../../node/community/folder.ts';
 import type { StartOptions } from './launcher.ts';
 import { isRunning, type ProcessRecord, spawnProcess } from './processes.ts';
-import { METERS, processFolder, readNodeProcess, type Testnet, writeNodeProcess } from './state.ts';
+import { readNodeProcess, type Testnet, writeNodeProcess } from './state.ts';
 
 /** The process, if it runs. */
 export function runningMeters(dir: string): ProcessRecord | null {

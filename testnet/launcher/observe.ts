@@ -1,15 +1,9 @@
 /** What a testnet looks like from outside: everything here was asked of the nodes by RPC. */
 
+import type { NodeAddress } from '../../node/reports/chain/collect.ts';
 import type { Outcome } from '../../node/rpc/client-errors.ts';
 import { callOf, clientOf, type RpcCall } from '../../node/rpc/client-pool.ts';
 import type { Result } from '../../node/rpc/schema/methods.ts';
-
-export interface NodeAddress {
-  name: string;
-  url: string;
-  /** It knows its own member alone; left out: it holds the chain. */
-  isLight?: boolean;
-}
 
 export interface NodeView {
   name: string;

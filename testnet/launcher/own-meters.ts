@@ -1,10 +1,10 @@
 /** `testnet up --meter`: members that read the user's own device instead of a simulated home. */
 
+import { nodeFolder } from '../../node/community/folder.ts';
 import type { Manifest } from '../../node/community/manifest.ts';
 import { MeterConfig } from '../../node/config/metering-config.ts';
 import { accountName } from '../../node/protocol/accounts.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
-import { nodeFolder } from '../setup/folders.ts';
 import type { Testnet } from './state.ts';
 
 function invalid(option: string, cause: string): WattmeshError {

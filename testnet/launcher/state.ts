@@ -3,10 +3,10 @@ import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import * as z from 'zod';
+import { processFolder, readManifest } from '../../node/community/folder.ts';
 import type { Manifest } from '../../node/community/manifest.ts';
 import { writeFileAtomic } from '../../node/files/atomic-write.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
-import { nodeFolder, readManifest } from '../setup/folders.ts';
 import { isRunning, type ProcessRecord } from './processes.ts';
 
 const Process = z.object({ pid: z.int().min(1), birth: z.string() });
@@ -40,12 +40,6 @@ function writeJson(path: string, value: unknown): void {
 const statePath = (dir: string): string => join(dir, 'testnet.json');
 /** What `faults.ts` keeps. */
 export const faultsPath = (dir: string): string => join(dir, 'faults.json');
-/** What the process of the simulated meters is called where nodes are named. */
-export const METERS = 'meters';
-/** Folder of a node, or of the simulated meters. */
-export function processFolder(dir: string, name: string): string {
-  return name === METERS ? join(dir, METERS) : nodeFolder(dir, name);
-}
 const processPath = (dir: string, name: string): string => join(processFolder(dir, name), 'process.json');
 
 export function readState(dir: string): TestnetState | null {

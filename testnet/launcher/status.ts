@@ -1,7 +1,7 @@
 /** `testnet status`: which processes live, and what the nodes say. */
 
+import { nodeFolder } from '../../node/community/folder.ts';
 import { readRunningFile } from '../../node/config/running-file.ts';
-import { nodeFolder } from '../setup/folders.ts';
 import { type CommunityView, type NodeView, observe } from './observe.ts';
 import { livingSupervisor, runningNodes, type Testnet } from './state.ts';
 import type { Colors } from './view.ts';

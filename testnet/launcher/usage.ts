@@ -2,31 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import type { Traffic } from '../../node/p2p/interface.ts';
+import type { NodeAddress } from '../../node/reports/chain/collect.ts';
+import type { RoleUsage, Usage } from '../../node/reports/chain/summary.ts';
 import { mapPool } from '../../node/rpc/concurrency.ts';
 import { runningMeters } from './meters.ts';
-import { type NodeAddress, nodeCall } from './observe.ts';
+import { nodeCall } from './observe.ts';
 import { birthOf } from './processes.ts';
 import { runningNodes, type Testnet } from './state.ts';
-
-/** The nodes of one role, or the process of all simulated homes, together. */
-export interface RoleUsage {
-  role: 'full' | 'light' | 'homes';
-  /** Nodes, or homes. */
-  count: number;
-  processes: number;
-  cpuSeconds: number;
-  /** Resident at the end. */
-  memoryMb: number;
-  /** Between nodes, encryption included; null: homes have no peers. */
-  receivedBytes: number | null;
-  sentBytes: number | null;
-}
-
-export interface Usage {
-  /** Time that the figures are of. */
-  seconds: number;
-  roles: RoleUsage[];
-}
 
 interface ProcessFigures {
   cpuSeconds: number;

@@ -1,7 +1,7 @@
 import pc from 'picocolors';
 import { describe, expect, it } from 'vitest';
+import { expectedMs } from '../../node/community/configured.ts';
 import { findPreset } from '../../node/protocol/presets/presets.ts';
-import { expectedMs } from '../run/run.ts';
 import {
   createScreen,
   durationText,

@@ -2,14 +2,16 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { nodeFolder, readManifest } from '../../node/community/folder.ts';
 import { buildGenesis } from '../../node/community/genesis.ts';
 import { createManifest } from '../../node/community/manifest.ts';
 import { dataFolder } from '../../node/config/data-folder.ts';
 import { NodeConfig } from '../../node/config/node-config.ts';
 import { parseAddress } from '../../node/p2p/addresses.ts';
+import { genesisFileText } from '../../node/services/setup/node-folder.ts';
 import { composeFiles } from '../deploy/compose/files.ts';
 import { openTestnet } from '../launcher/up.ts';
-import { genesisFileText, nodeFolder, readManifest, writeDataFolders } from './folders.ts';
+import { writeDataFolders } from './folders.ts';
 import {
   hostOf,
   type MachineFolderOptions,

@@ -1,24 +1,16 @@
 /** The data folder of one node of a testnet whose nodes run on machines apart: each makes its own, all the same chain. */
 import { existsSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
+import { manifestPath, nodeFolder, writeManifest } from '../../node/community/folder.ts';
 import { buildGenesis, chainNameOf, keySeedsOf } from '../../node/community/genesis.ts';
 import { createManifest, type Manifest, type ManifestNode } from '../../node/community/manifest.ts';
 import { dataFolder } from '../../node/config/data-folder.ts';
 import { NodeConfig } from '../../node/config/node-config.ts';
 import { writeFileAtomic } from '../../node/files/atomic-write.ts';
 import { identityFromSeed } from '../../node/p2p/identity.ts';
+import { genesisFileText, type NodeFiles, writeNodeFolder } from '../../node/services/setup/node-folder.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
-import {
-  configOf,
-  genesisFileText,
-  keysOf,
-  manifestPath,
-  type NodeFiles,
-  nodeFolder,
-  seedsOf,
-  writeManifest,
-  writeNodeFolder,
-} from './folders.ts';
+import { configOf, keysOf, seedsOf } from './folders.ts';
 
 export interface MachineFolderOptions {
   preset: string;

@@ -14,13 +14,13 @@ import { type GenesisDocument, genesisToJson } from '../../node/protocol/genesis
 import type { Block } from '../../node/protocol/types.ts';
 import { createChainStore } from '../../node/services/chain/chain-store.ts';
 import { beginningOf, restoreChain } from '../../node/services/chain/restore.ts';
+import { writeNodeFolder } from '../../node/services/setup/node-folder.ts';
 import { createSimCommunity } from '../../node/simulation/engine/community.ts';
 import { GOOD_LINKS } from '../../node/simulation/engine/network.ts';
 import { createSimulation } from '../../node/simulation/engine/simulation.ts';
 import { openLevelStore } from '../../node/storage/level-store.ts';
 import { encodeRecord } from '../../node/storage/record.ts';
 import { createRng } from '../../node/util/rng.ts';
-import { writeNodeFolder } from '../setup/folders.ts';
 
 const NODES = 5;
 const SPACING_MS = 2000;

@@ -1,7 +1,7 @@
 /** Handlers of `dev_*`: faults that a development node imposes on itself. */
 import type { RpcHandlers } from '../../rpc/schema/methods.ts';
-import { WattmeshError } from '../../util/errors.ts';
 import type { DevControls, NodeAccess } from '../../services/node-access.ts';
+import { WattmeshError } from '../../util/errors.ts';
 import type { Queries } from '../queries.ts';
 
 type DevHandlers = Pick<RpcHandlers, 'dev_getLinks' | 'dev_setLinks' | 'dev_setClockSkew'>;

@@ -8,8 +8,8 @@ import * as z from 'zod';
 import { dataFolder } from '../../config/data-folder.ts';
 import { createRpcClient } from '../../rpc/client.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
-import { WattmeshError } from '../../util/errors.ts';
 import type { NodeAccess } from '../../services/node-access.ts';
+import { WattmeshError } from '../../util/errors.ts';
 import type { Queries } from '../queries.ts';
 
 type LabHandlers = Pick<RpcHandlers, 'lab_getNodes' | 'lab_act'>;

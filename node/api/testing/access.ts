@@ -15,14 +15,16 @@ import { createDispatcher, type Dispatcher } from '../../rpc/dispatch.ts';
 import { DEFAULT_LIMITS } from '../../rpc/limits.ts';
 import type { HandlerName, ParamsInput, Result } from '../../rpc/schema/methods.ts';
 import { createChainStore } from '../../services/chain/chain-store.ts';
+import type { ArrivalRecord, ReorgRecord, TransactionStatus } from '../../services/chain/history.ts';
 import { createHistory } from '../../services/chain/history.ts';
+import type { DamageRecord } from '../../services/chain/stored-records.ts';
 import { verifyChain } from '../../services/chain/verify-chain.ts';
+import type { NodeAccess } from '../../services/node-access.ts';
 import { createSimCommunity, type SimCommunity } from '../../simulation/engine/community.ts';
 import { GOOD_LINKS } from '../../simulation/engine/network.ts';
 import { createSimulation, type Simulation } from '../../simulation/engine/simulation.ts';
 import { createMemoryStore } from '../../storage/memory-store.ts';
 import { toHex } from '../../util/bytes.ts';
-import type { ArrivalRecord, DamageRecord, NodeAccess, ReorgRecord, TransactionStatus } from '../../services/node-access.ts';
 import { createHandlers } from '../index.ts';
 
 const NODES = 5;

@@ -1,7 +1,7 @@
 /** What is drawn for every hour and day of a home before its power is known. */
 import { createRng, deriveSeed } from '../../util/rng.ts';
 import { DAY_MS, HOUR_MS } from '../../util/time.ts';
-import type { HouseholdOptions, HouseholdWorld } from '../power.ts';
+import type { HouseholdOptions, HouseholdWorld } from '../options.ts';
 import { type Cycle, drawCycles, LONGEST_CYCLE_HOURS } from './appliances.ts';
 import type { HouseholdAttributes, LoadMoment } from './attributes.ts';
 import { NEUTRAL_CENTI_C } from './attributes.ts';

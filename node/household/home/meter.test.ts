@@ -7,7 +7,7 @@ import { clearSkyPvW } from '../../forecast/solar.ts';
 import { centralEuropeanTime } from '../../util/calendar.ts';
 import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import { createHousehold } from '../household.ts';
-import type { HouseholdOptions } from '../power.ts';
+import type { HouseholdOptions } from '../options.ts';
 import { createHomeMeter, type HomeMeter, type HomeMeterSnapshot } from './meter.ts';
 
 const SLOT_MS = 10_000;

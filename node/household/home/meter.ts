@@ -1,13 +1,8 @@
 import { WattmeshError } from '../../util/errors.ts';
 import { HOUR_MS } from '../../util/time.ts';
 import { type BatteryBounds, type BatteryLimits, batteryFlow, DEFAULT_EFFICIENCY_BPS } from '../battery.ts';
-import {
-  createPower,
-  type HouseholdOptions,
-  type HouseholdWorld,
-  integratePower,
-  SLOT_MS,
-} from '../power.ts';
+import type { HouseholdOptions, HouseholdWorld } from '../options.ts';
+import { createPower, integratePower, SLOT_MS } from '../power.ts';
 import { checkSnapshot, requireSnapshot } from '../snapshot.ts';
 import type { HouseholdAttributes } from './attributes.ts';
 

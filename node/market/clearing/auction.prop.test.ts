@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Genesis } from '../../protocol/types.ts';
 import { callAuction } from '../order-book.ts';
 import type { AuctionRule } from './auction.ts';
-import { AUCTION_RULES } from './auction.ts';
+import { AUCTION_RULES } from './auction-rules.ts';
 import { createBook } from './book.ts';
 import { ASK, BID } from './interface.ts';
 import { payAsBid } from './pay-as-bid.ts';

@@ -1,9 +1,5 @@
 /** The auction of a step: what every rule takes and gives, and the rules a genesis can choose from. */
 import type { Book, ZoneTariff } from './interface.ts';
-import { kda } from './kda-rule.ts';
-import { midMarketRate } from './mid-market-rate.ts';
-import { pairwiseMidpoint } from './pairwise-midpoint.ts';
-import { tradeReduction } from './trade-reduction.ts';
 
 /** What the aggregator asks and pays in the step, microEUR/kWh, before penalties. */
 export interface AuctionTerms {
@@ -45,11 +41,3 @@ export interface Auction {
 
 /** A pure rule: the same book and terms give the same auction on every machine. */
 export type AuctionRule = (book: Book, terms: AuctionTerms) => Auction;
-
-/** The rules by name, in the order of the genesis parameter `clearingRule`: 0, 1, 2, 3. */
-export const AUCTION_RULES = {
-  kda,
-  'pairwise-midpoint': pairwiseMidpoint,
-  'trade-reduction': tradeReduction,
-  'mid-market-rate': midMarketRate,
-} satisfies Record<string, AuctionRule>;

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { createRng } from '../../util/rng.ts';
 import type { AuctionRule } from './auction.ts';
-import { AUCTION_RULES } from './auction.ts';
+import { AUCTION_RULES } from './auction-rules.ts';
 import type { Book } from './interface.ts';
 import { payAsBid } from './pay-as-bid.ts';
 import { randomBook, termsOf, welfareOf } from './testing/markets.ts';

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { summarise, summaryLines } from './summary.ts';
 import type { ChainData, TradeReceipt } from './collect.ts';
 import {
   BLOCKCHAIN_COLUMNS,
@@ -9,6 +8,7 @@ import {
   PROSUMER_COLUMNS,
   prosumerCsv,
 } from './csv.ts';
+import { summarise, summaryLines } from './summary.ts';
 
 /** The header lines of the Prosumers project's files. */
 const SEED_PROSUMER_COLUMNS =

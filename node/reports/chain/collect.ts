@@ -1,6 +1,5 @@
 /** Everything that a testnet's chain says about a range of steps, read from its blocks by RPC. */
 
-import type { NodeAddress } from '../../../testnet/launcher/observe.ts';
 import { callOf, type RpcCall } from '../../rpc/client-pool.ts';
 import { mapPool } from '../../rpc/concurrency.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
@@ -127,4 +126,11 @@ export async function collectFrom(
     prosumers: await listProsumers(call),
     complete: blocks.every((block) => block.receipts !== null),
   };
+}
+
+export interface NodeAddress {
+  name: string;
+  url: string;
+  /** It knows its own member alone; left out: it holds the chain. */
+  isLight?: boolean;
 }

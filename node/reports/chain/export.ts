@@ -1,8 +1,8 @@
 /** The CSV files of a running node's chain. */
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { readManifest } from '../../../testnet/setup/folders.ts';
 import { presetOf } from '../../community/configured.ts';
+import { readManifest } from '../../community/folder.ts';
 import { CONFIGURED_MARK, chainNameOf } from '../../community/genesis.ts';
 import { writeFileAtomic } from '../../files/atomic-write.ts';
 import { NEIGHBOURHOODS, type Neighbourhood } from '../../protocol/presets/neighbourhoods.ts';

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { METERS, processFolder } from '../../../testnet/launcher/state.ts';
+import { METERS, processFolder } from '../../community/folder.ts';
 import type { Settlement } from './collect.ts';
 import { homesCheck, homesPath, readHomes } from './homes.ts';
 

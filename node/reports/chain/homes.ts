@@ -2,10 +2,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import type { Check } from '../../../testnet/checks/verify.ts';
-import { METERS, processFolder } from '../../../testnet/launcher/state.ts';
+import { METERS, processFolder } from '../../community/folder.ts';
 import type { ChainData } from './collect.ts';
 import type { FlowsOf } from './csv.ts';
+import type { Check } from './verdict.ts';
 
 const wh = z.int().min(0);
 /** Since step 0 began, but for the battery's charge: whole Wh, each rounded down. */

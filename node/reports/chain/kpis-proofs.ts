@@ -1,6 +1,5 @@
 /** Proofs of a finished chain, checked with nothing but their own text, whole and damaged. */
 
-import type { Check } from '../../../testnet/checks/verify.ts';
 import type { AuditOutcome } from '../../analytics/kpi/quality-kpis.ts';
 import { FLOOR_TARGET, isBelowTarget } from '../../consensus/target.ts';
 import { loadVerifier } from '../../crypto/ed25519.ts';
@@ -12,6 +11,7 @@ import { proofTextOf } from '../../rpc/proof-text.ts';
 import type { ParamsInput } from '../../rpc/schema/methods.ts';
 import { assert } from '../../util/errors.ts';
 import type { ChainData } from './collect.ts';
+import type { Check } from './verdict.ts';
 
 /** Characters that are changed in each proof, one at a time, evenly spread. */
 const CHANGES = 32;

@@ -1,8 +1,8 @@
 /** What a finished chain lets one say of its market: the bonuses due, its proofs, and why a figure is missing. */
 import { beforeAll, describe, expect, it } from 'vitest';
-import { simulateCommunity } from '../../cli/commands/simulate/run-actions.ts';
 import { createTestGenesis } from '../../market/testing/helpers.ts';
 import { deliveryStartMs, readingWindow } from '../../market/windows.ts';
+import { simulateCommunity } from '../../studies/community/run.ts';
 import type { ChainData } from './collect.ts';
 import type { FlowsOf } from './csv.ts';
 import { kpisCsv, runKpis } from './kpis.ts';

@@ -2,9 +2,8 @@
 import { TRADE_KINDS, type TradeKind } from '../../protocol/receipts.ts';
 import type { BlockSeen, ChainData } from './collect.ts';
 import { eurText } from './csv.ts';
-import type { Usage } from '../../../testnet/launcher/usage.ts';
-import { staleRateAt } from '../../../testnet/checks/stale.ts';
-import type { Check, NodeVerdict, Verdict } from '../../../testnet/checks/verify.ts';
+import { staleRateAt } from './stale-rate.ts';
+import type { Check, NodeVerdict, Verdict } from './verdict.ts';
 
 export interface TierSummary {
   trades: number;
@@ -173,4 +172,24 @@ export function summaryLines(summary: Summary): string[] {
     `  ${miners.join('  ')}`,
     ...propagationLines(summary),
   ];
+}
+
+/** The nodes of one role, or the process of all simulated homes, together. */
+export interface RoleUsage {
+  role: 'full' | 'light' | 'homes';
+  /** Nodes, or homes. */
+  count: number;
+  processes: number;
+  cpuSeconds: number;
+  /** Resident at the end. */
+  memoryMb: number;
+  /** Between nodes, encryption included; null: homes have no peers. */
+  receivedBytes: number | null;
+  sentBytes: number | null;
+}
+
+export interface Usage {
+  /** Time that the figures are of. */
+  seconds: number;
+  roles: RoleUsage[];
 }

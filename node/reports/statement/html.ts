@@ -1,5 +1,5 @@
 /** A statement as one page of HTML, for the screen and the printer: nothing is loaded and no script runs. */
-import { kwhText, moneyText } from '../../cli/output.ts';
+import { kwhText, moneyText } from '../format.ts';
 import {
   balanceFields,
   cellsOf,

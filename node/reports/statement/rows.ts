@@ -1,7 +1,7 @@
 /** A statement as people read it: which rows it has and what stands in them. */
 
-import { kwhText, moneyText, priceText, timeText } from '../../cli/output.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
+import { kwhText, moneyText, priceText, timeText } from '../format.ts';
 
 export type Statement = Result<'prosumer_getStatement'>;
 export type Line = Statement['lines'][number];

@@ -1,8 +1,9 @@
 /** A statement as text and as comma-separated values. */
 
-import { fieldLines, kwhText, moneyText, tableLines } from '../../cli/output.ts';
 import { csvText } from '../../files/csv-output.ts';
 import { TARIFF_PARTS } from '../../rpc/schema/statement.ts';
+import { kwhText, moneyText } from '../format.ts';
+import { fieldLines, tableLines } from '../terminal/table.ts';
 import {
   balanceFields,
   cellsOf,

@@ -1,8 +1,8 @@
 /** What a running node remembers of its own chain's life: reorganisations and where transactions went. */
 
-import type { ArrivalRecord, ReorgRecord, TransactionStatus } from '../node-access.ts';
 import type { Notice } from '../../core/events.ts';
 import type { Core } from '../../core/node.ts';
+import type { Violation } from '../../market/violation.ts';
 import { transactionIdHex } from '../../protocol/codec.ts';
 import { createLru } from '../../util/lru.ts';
 import type { DroppedFile } from './dropped-file.ts';
@@ -87,3 +87,31 @@ export function createHistory(file: DroppedFile | null = null): History {
     },
   };
 }
+
+/** A reorganisation as this node lived it. */
+export interface ReorgRecord {
+  atMs: number;
+  depth: number;
+  oldTip: { height: number; hash: string };
+  newTip: { height: number; hash: string };
+  /** The last block that both branches share. */
+  fork: { height: number; hash: string };
+  /** Transactions that left the chain, and those of them that the new branch holds. */
+  droppedTransactions: string[];
+  includedAgain: string[];
+}
+
+/** How long a block took from the time of its header until it was this node's tip. */
+export interface ArrivalRecord {
+  height: number;
+  hash: string;
+  author: number;
+  delayMs: number;
+}
+
+/** Where a transaction was last seen. */
+export type TransactionStatus =
+  | { status: 'pending' }
+  | { status: 'included'; height: number; blockHash: string }
+  | { status: 'dropped'; violation: Violation }
+  | { status: 'unknown' };

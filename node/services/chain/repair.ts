@@ -1,11 +1,11 @@
 /** What is damaged on disk, how it is mended while the node runs, and what verification has to say about it. */
 
-import type { DamageRecord } from '../node-access.ts';
 import type { CoreEvent } from '../../core/events.ts';
 import type { Core } from '../../core/node.ts';
 import type { Logger } from '../../log/logger.ts';
 import { fromHex } from '../../util/bytes.ts';
 import type { ChainStore } from './chain-store.ts';
+import type { DamageRecord } from './stored-records.ts';
 import { checkRecords, type Damage, type Unread, unreadOf } from './stored-records.ts';
 import { type ChainVerification, verifyChain } from './verify-chain.ts';
 

@@ -147,3 +147,8 @@ export function noteMissing(
     }
   }
 }
+
+/** Damage found at start or later, and whether it was mended. */
+export interface DamageRecord extends Damage {
+  repaired: boolean;
+}

@@ -7,8 +7,9 @@ import { NETWORK_OPERATOR } from '../../protocol/accounts.ts';
 import { payloadOf } from '../../protocol/codec.ts';
 import { findPreset } from '../../protocol/presets/presets.ts';
 import type { Genesis, TransactionBody } from '../../protocol/types.ts';
-import { createFeederMeter, FEEDER_METER } from './feeder-meter.ts';
+import { createFeederMeter } from './feeder-meter.ts';
 import type { Metering } from './metering.ts';
+import { FEEDER_METER } from './metering.ts';
 import { createTestReadings } from './testing/readings.ts';
 
 const genesis = { timeMs: 0, params: findPreset('demo')!.params } as Genesis;

@@ -2,12 +2,10 @@
 import { NETWORK_OPERATOR } from '../../protocol/accounts.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import type { TransactionBody } from '../../protocol/types.ts';
-import type { MemberServicesOptions } from './member-services.ts';
 import type { SettledMeter } from './meter-anchor.ts';
+import { FEEDER_METER } from './metering.ts';
+import type { MemberServicesOptions } from './options.ts';
 import { createStepReader, type StepReader } from './step-reader.ts';
-
-/** Its id, also in the topic and as its user at the broker. */
-export const FEEDER_METER = 'feeder';
 
 type FeederOptions = Pick<MemberServicesOptions, 'config' | 'genesis' | 'core' | 'metering' | 'onError'>;
 

@@ -1,6 +1,5 @@
 /** A member's services in the daemon: their own time, their words to other members, their transactions. */
 
-import type { NodeAccess } from '../node-access.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { Core } from '../../core/node.ts';
 import type { Logger } from '../../log/logger.ts';
@@ -11,17 +10,14 @@ import { kindOf, payloadOf } from '../../protocol/codec.ts';
 import { MAX_FRAME_BYTES, NEGOTIATE_PROTOCOL } from '../../protocol/negotiation-wire.ts';
 import type { Verifier } from '../../protocol/signing.ts';
 import type { Genesis, Transaction } from '../../protocol/types.ts';
+import type { NodeAccess } from '../node-access.ts';
 import type { ObservationSource } from '../oracle/oracle.ts';
 import type { SubmittedReading } from '../warnings/readings.ts';
 import type { HouseholdFile } from './household-file.ts';
 import type { TipNotice } from './market-events.ts';
-import {
-  createMemberServices,
-  intentTopics,
-  type MemberKeys,
-  type MemberServices,
-} from './member-services.ts';
+import { createMemberServices, intentTopics, type MemberServices } from './member-services.ts';
 import type { Metering } from './metering.ts';
+import type { MemberKeys } from './options.ts';
 import { configuredPrices } from './price-fitting.ts';
 import type { SealedOrders } from './sealed-orders.ts';
 import { configuredStrategy } from './strategy-file.ts';

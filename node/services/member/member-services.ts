@@ -1,35 +1,32 @@
 /** What runs beside the core on a member's node: the agent and its dialogues, the meters, the oracle. */
 import { contractBody } from '../../agent/bargaining.ts';
-import type { Surroundings } from '../../agent/beliefs.ts';
 import type { Agent, AgentEffect } from '../../agent/interface.ts';
-import type { ContractSigner, NegotiationStrategy } from '../../agent/negotiation/interface.ts';
+import type { ContractSigner } from '../../agent/negotiation/interface.ts';
 import { NEGOTIATION_STRATEGIES } from '../../agent/negotiation/strategies.ts';
 import { PRICING } from '../../agent/pricing.ts';
 import { createProsumer } from '../../agent/prosumer.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import { genesisRoot } from '../../consensus/genesis.ts';
 import type { Core } from '../../core/node.ts';
-import type { Violation } from '../../market/violation.ts';
 import { stepAt } from '../../market/windows.ts';
 import { intentTopic } from '../../protocol/negotiation-wire.ts';
-import { type Signer, transactionMessage, type Verifier, verifySignature } from '../../protocol/signing.ts';
+import { type Signer, transactionMessage, verifySignature } from '../../protocol/signing.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import type { Genesis, Transaction, TransactionBody } from '../../protocol/types.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
-import { createOracle, type ObservationSource } from '../oracle/oracle.ts';
+import { createOracle } from '../oracle/oracle.ts';
 import { guardAgent } from './agent-guard.ts';
 import { createFeederMeter } from './feeder-meter.ts';
-import type { HouseholdFile } from './household-file.ts';
 import { pastOf } from './household-history.ts';
 import { createMeter, homeOf, type Meter } from './household-meter.ts';
 import { newsOf, type TipNotice, viewOf } from './market-events.ts';
-import type { Metering } from './metering.ts';
 import { createMqttMeter } from './mqtt-meter.ts';
-import { createTalks, type FrameOutcome, type TalkPorts, type Talks } from './negotiation-transport.ts';
+import { createTalks, type FrameOutcome, type Talks } from './negotiation-transport.ts';
+import type { MemberServicesOptions } from './options.ts';
 import { createMemberFinder } from './own-member.ts';
 import { USUAL_COURSE } from './priors.ts';
-import { foreseeReveal, type SealedOrders } from './sealed-orders.ts';
+import { foreseeReveal } from './sealed-orders.ts';
 
 export interface MemberServices {
   /** Null: no household, or nobody has admitted it yet. */
@@ -45,44 +42,6 @@ export interface MemberServices {
   /** Verdict on a gossiped intent. */
   onIntent(topic: string, bytes: Uint8Array): 'accept' | 'ignore' | 'reject';
   onFrame(peerId: string, bytes: Uint8Array): FrameOutcome;
-}
-
-export interface MemberKeys {
-  account: Signer | null;
-  meter: Signer | null;
-  oracle: Signer | null;
-  /** Absent: this node does not act for the network operator. */
-  feeder?: Signer | null;
-}
-
-export interface MemberServicesOptions {
-  config: NodeConfig;
-  genesis: Genesis;
-  keys: MemberKeys;
-  verifier: Verifier;
-  file: HouseholdFile;
-  /** Absent: the community takes open orders. */
-  sealed?: SealedOrders | undefined;
-  core: () => Core;
-  ports: TalkPorts;
-  /** Negotiates instead of the strategy that the configuration names; absent: none. */
-  strategy?: NegotiationStrategy | undefined;
-  /** How its agent forecasts wholesale prices; absent: with the shipped weights. */
-  forecastPrices?: Surroundings['forecastPrices'];
-  /** Of the tip when this node started: what it signed before, it has forgotten. Absent: it starts for the first time. */
-  startHeight?: number;
-  /** Takes what did not follow from a tip: answers to peers, readings that arrived. */
-  submit: (transactions: Transaction[]) => void;
-  /** What this node's oracle looks at; absent: the price file and the seeded feeds of the configuration. */
-  observations?: ObservationSource | undefined;
-  /** Readings come by MQTT; absent: from the simulated household of the configuration. */
-  metering?: Metering | undefined;
-  /** Told what went wrong outside a call; absent: nobody is. */
-  onError?: ((error: unknown) => void) | undefined;
-  /** Told what the agent would have ordered against the rules; absent: nobody is. */
-  onRefused?: (violation: Violation, step: number) => void;
-  /** Told when the agent throws, or its order cannot be sealed: its turn ends with that. Absent: it throws on. */
-  onAgentFailure?: (error: WattmeshError) => void;
 }
 
 /** A member's agent with all that serves it. */

@@ -31,7 +31,6 @@ import type { Genesis } from '../../protocol/types.ts';
 import { fromHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { DAY_MS } from '../../util/time.ts';
-import { FEEDER_METER } from './feeder-meter.ts';
 
 export interface Metering {
   readonly store: ReadingStore;
@@ -300,3 +299,6 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
     },
   };
 }
+
+/** Its id, also in the topic and as its user at the broker. */
+export const FEEDER_METER = 'feeder';

@@ -5,7 +5,6 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import * as z from 'zod';
-import { nextBlock } from '../chain/next-block.ts';
 import type { Core } from '../../core/node.ts';
 import { removeTemporaryFiles, writeFileAtomic } from '../../files/atomic-write.ts';
 import { checkOrderTerms, enterOrder } from '../../market/rules/orders.ts';
@@ -17,6 +16,7 @@ import { createBody, kindOf, payloadOf } from '../../protocol/codec.ts';
 import { Genesis, type OrderPayload, type TransactionBody } from '../../protocol/types.ts';
 import { equalBytes, fromHex, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
+import { nextBlock } from '../chain/next-block.ts';
 
 /** Blocks after which a reveal that is not on the chain is sent again. */
 const REPEAT_BLOCKS = 3;

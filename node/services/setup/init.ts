@@ -1,12 +1,12 @@
 /** A single development node: a chain whose only miner it is. */
 import { randomBytes } from 'node:crypto';
-import { genesisFileText, writeNodeFolder } from '../../../testnet/setup/folders.ts';
 import { drawHomes } from '../../community/community.ts';
 import { requirePreset } from '../../community/configured.ts';
 import { publicKeyOf } from '../../community/keys.ts';
 import { NodeConfig } from '../../config/node-config.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { toHex } from '../../util/bytes.ts';
+import { genesisFileText, writeNodeFolder } from './node-folder.ts';
 
 export interface InitOptions {
   preset: string;

@@ -1,7 +1,6 @@
 /** The data folder of a household that joins a community through one of its nodes. */
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { genesisFileText, writeNodeFolder } from '../../../testnet/setup/folders.ts';
 import { publicKeyOf } from '../../community/keys.ts';
 import { dataFolder } from '../../config/data-folder.ts';
 import { type HomeConfig, LOCATION_GRID_MICRO_DEG, NodeConfig } from '../../config/node-config.ts';
@@ -14,6 +13,7 @@ import type { Genesis } from '../../protocol/types.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { readOffer } from '../chain/genesis-offer.ts';
+import { genesisFileText, writeNodeFolder } from './node-folder.ts';
 
 /** What somebody says of a home; the rest is filled in. Degrees may be exact: they are rounded before they are kept. */
 export interface HomeOptions {

@@ -1,7 +1,5 @@
 /** The single source of warnings for RPC, metrics and the log. They are derived from current state, never stored. */
 
-import type { NodeAccess } from '../node-access.ts';
-import { genesisOf, tipState } from '../../api/queries.ts';
 import { isProven } from '../../core/light/proven-state.ts';
 import type { Logger } from '../../log/logger.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
@@ -9,6 +7,8 @@ import type { RpcHandlers } from '../../rpc/schema/methods.ts';
 import type { Warning, WarningReport } from '../../rpc/schema/warnings.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { calendarNow } from '../member/metering.ts';
+import type { NodeAccess } from '../node-access.ts';
+import { genesisOf, tipState } from '../node-access.ts';
 import { type MeterWarning, meteringWarnings, trackRefusals } from './gateway.ts';
 import { priceNotices, priceWarnings } from './prices.ts';
 import { readingWarnings, type SubmittedReading } from './readings.ts';

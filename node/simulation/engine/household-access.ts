@@ -1,6 +1,5 @@
 /** The RPC handlers over a simulated node: reading only. */
 
-import type { NodeAccess } from '../../services/node-access.ts';
 import { createHandlers } from '../../api/index.ts';
 import type { Miner } from '../../miner/miner.ts';
 import type { Network } from '../../p2p/interface.ts';
@@ -10,8 +9,9 @@ import { createDispatcher } from '../../rpc/dispatch.ts';
 import { DEFAULT_LIMITS } from '../../rpc/limits.ts';
 import { verifyChain } from '../../services/chain/verify-chain.ts';
 import { type MemberServices, withMember } from '../../services/member/member-services.ts';
+import type { NodeAccess } from '../../services/node-access.ts';
 import { assert, WattmeshError } from '../../util/errors.ts';
-import type { HouseholdNode } from './household-run.ts';
+import type { HouseholdNode } from './members.ts';
 import { type Machine, wallMs } from './world.ts';
 
 /** What such a node says that it is. */

@@ -3,34 +3,21 @@
  * work, a virtual clock. What is known of a node afterwards comes from its own RPC handlers.
  */
 import type { DeliveredStep } from '../../agent/interface.ts';
-import type { NegotiationStrategy } from '../../agent/negotiation/interface.ts';
 import type { NegotiationEffort } from '../../analytics/kpi/welfare-kpis.ts';
-import type { NodeConfig } from '../../config/node-config.ts';
 import { loadVerifier } from '../../crypto/ed25519.ts';
 import { installHasher } from '../../crypto/hasher.ts';
 import type { GenesisDocument } from '../../protocol/genesis-file.ts';
 import type { RpcClient } from '../../rpc/client.ts';
-import type { MemberKeys, MemberServices } from '../../services/member/member-services.ts';
-import type { ObservationSource } from '../../services/oracle/oracle.ts';
+import type { MemberServices } from '../../services/member/member-services.ts';
 import type { Rng } from '../../util/rng.ts';
 import { createAccess, createCall } from './household-access.ts';
 import { recognisingVerifier } from './household-keys.ts';
 import { rememberingVerifier } from './keys.ts';
+import type { HouseholdNode } from './members.ts';
 import { createSimMembers } from './members.ts';
 import { GOOD_LINKS } from './network.ts';
 import { createSimulation, type Simulation } from './simulation.ts';
 import { realWork, type WorkPort } from './work.ts';
-
-/** One node as the daemon would find it in its data folder. */
-export interface HouseholdNode {
-  config: NodeConfig;
-  keys: MemberKeys;
-  peerId: string;
-  /** Negotiates for this member; absent: what its configuration names. */
-  strategy?: NegotiationStrategy | undefined;
-  /** Source of this node's oracle reports. Default: the seeded climate and prices. */
-  observations?: ObservationSource;
-}
 
 export interface HouseholdRunOptions {
   /** Links, delays and the times at which work succeeds follow from it. */

@@ -1,5 +1,6 @@
 /** The members' services of a simulated community: the daemon's own, over simulated links and time. */
 import type { DeliveredStep } from '../../agent/interface.ts';
+import type { NegotiationStrategy } from '../../agent/negotiation/interface.ts';
 import type { NegotiationEffort } from '../../analytics/kpi/welfare-kpis.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { Notice } from '../../core/events.ts';
@@ -13,10 +14,11 @@ import {
   intentTopics,
   type MemberServices,
 } from '../../services/member/member-services.ts';
+import type { MemberKeys } from '../../services/member/options.ts';
 import { createSealedOrders, type SealedOrders } from '../../services/member/sealed-orders.ts';
+import type { ObservationSource } from '../../services/oracle/oracle.ts';
 import { getOrInsert } from '../../util/maps.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
-import type { HouseholdNode } from './household-run.ts';
 import { createNegotiationMeter } from './negotiation-meter.ts';
 import type { Simulation } from './simulation.ts';
 import { type Machine, wallMs } from './world.ts';
@@ -195,4 +197,15 @@ export function createSimMembers(given: SimMembersOptions): SimMembers {
     onGossip: (machine, topic, bytes) =>
       topic.startsWith(intentTopic(0).slice(0, -1)) ? hear(machine, topic, bytes) : 'ignore',
   };
+}
+
+/** One node as the daemon would find it in its data folder. */
+export interface HouseholdNode {
+  config: NodeConfig;
+  keys: MemberKeys;
+  peerId: string;
+  /** Negotiates for this member; absent: what its configuration names. */
+  strategy?: NegotiationStrategy | undefined;
+  /** Source of this node's oracle reports. Default: the seeded climate and prices. */
+  observations?: ObservationSource;
 }

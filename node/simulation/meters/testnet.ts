@@ -1,6 +1,6 @@
 /** The homes of nodes: each meter with the broker of its own node, its key, and the calendar of the chain. */
 
-import { nodeFolder, readManifest } from '../../../testnet/setup/folders.ts';
+import { nodeFolder, readManifest } from '../../community/folder.ts';
 import { dataFolder } from '../../config/data-folder.ts';
 import { readJsonFile } from '../../config/json-file.ts';
 import type { MeteringConfig } from '../../config/metering-config.ts';
@@ -16,9 +16,8 @@ import { accountName } from '../../protocol/accounts.ts';
 import type { Signer } from '../../protocol/signing.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { readGenesis } from '../../services/chain/open-chain.ts';
-import { FEEDER_METER } from '../../services/member/feeder-meter.ts';
 import { homeOf } from '../../services/member/household-meter.ts';
-import { meteringSecret } from '../../services/member/metering.ts';
+import { FEEDER_METER, meteringSecret } from '../../services/member/metering.ts';
 import { fromHex } from '../../util/bytes.ts';
 import { centralEuropeanTime } from '../../util/calendar.ts';
 import { WattmeshError } from '../../util/errors.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { AUCTION_RULES } from '../../market/clearing/auction.ts';
+import { AUCTION_RULES } from '../../market/clearing/auction-rules.ts';
 import { createBook } from '../../market/clearing/book.ts';
 import type { AuditedMember, Standing } from '../../market/policies/interface.ts';
 import { auditStep } from '../../market/policies/objectives.ts';

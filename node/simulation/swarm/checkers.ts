@@ -10,29 +10,10 @@ import { decodeCommit } from '../../storage/commit.ts';
 import { authoredKey, blockKey, tipKey } from '../../storage/layout.ts';
 import { decodeRecord } from '../../storage/record.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
-import type { Machine, Observer, World } from '../engine/world.ts';
+import type { Machine, World } from '../engine/world.ts';
+import type { Checkers, Violation } from './checker-types.ts';
 import { isAgainst } from './finality-checker.ts';
 import { createLedgerChecker, type LedgerChecker } from './ledger-checker.ts';
-
-export interface Violation {
-  checker: string;
-  atMs: number;
-  /** Null: no node in particular. */
-  node: number | null;
-  detail: string;
-}
-
-export interface Checkers {
-  readonly observer: Observer;
-  readonly violations: readonly Violation[];
-  /** Virtual time at which honest miners first published their blocks, by id. */
-  readonly publishedMs: ReadonlyMap<string, number>;
-  report(checker: string, machine: Machine, detail: string): void;
-  /** Distinct blocks that the reference model executed. */
-  blocksChecked(): number;
-  /** The disk of this node loses what it promised. */
-  damage(node: number): void;
-}
 
 /** Violations kept: the first ones say what happened. */
 const MAX_VIOLATIONS = 20;

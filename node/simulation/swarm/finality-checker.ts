@@ -1,5 +1,5 @@
 /** Justified and settled heights once more, from the specification (docs/protocol.md, section 7), once per block. */
-import type { Standing } from './ledger-checker.ts';
+import type { Standing } from './checker-types.ts';
 
 const WINDOW = 720;
 

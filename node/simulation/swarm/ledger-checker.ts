@@ -10,13 +10,8 @@ import {
   referenceGenesis,
   referenceInvariants,
 } from '../reference/model.ts';
-import type { Checkers } from './checkers.ts';
+import type { Checkers, Standing } from './checker-types.ts';
 import { type Link, standingOf } from './finality-checker.ts';
-
-export interface Standing {
-  readonly justified: number;
-  readonly settled: number;
-}
 
 export interface LedgerChecker {
   /** A block that an honest node connected; its parent was connected before. */

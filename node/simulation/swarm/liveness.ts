@@ -3,7 +3,7 @@ import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
 import { drawLinks } from '../engine/network.ts';
 import type { Simulation } from '../engine/simulation.ts';
-import type { Checkers } from './checkers.ts';
+import type { Checkers } from './checker-types.ts';
 import { hashRate } from './faults.ts';
 import type { Plan } from './plan.ts';
 

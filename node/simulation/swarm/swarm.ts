@@ -1,7 +1,7 @@
 /** Many seeds, one after the other, and what came of them. */
 
 import { upperRankQuantile } from '../../util/statistics.ts';
-import type { Violation } from './checkers.ts';
+import type { Violation } from './checker-types.ts';
 import { type DrawOptions, drawPlan } from './draw-plan.ts';
 import { FAULT_CLASSES, type FaultClass, type FaultCounts, noFaults, plannedClasses } from './faults.ts';
 import type { Plan } from './plan.ts';

@@ -7,7 +7,7 @@ import { signerFromSeed } from '../../crypto/ed25519.ts';
 import { identityFromSeed } from '../../p2p/identity.ts';
 import type { GenesisDocument } from '../../protocol/genesis-file.ts';
 import type { Preset } from '../../protocol/presets/interface.ts';
-import type { HouseholdNode } from '../../simulation/engine/household-run.ts';
+import type { HouseholdNode } from '../../simulation/engine/members.ts';
 import { deriveSeed } from '../../util/rng.ts';
 import { drawCommunity } from './drawn-community.ts';
 

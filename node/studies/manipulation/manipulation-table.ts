@@ -1,6 +1,7 @@
 /** The table of manipulation gains: every clearing rule, markets of several sizes. */
 
-import { AUCTION_RULES, type AuctionRule } from '../../market/clearing/auction.ts';
+import type { AuctionRule } from '../../market/clearing/auction.ts';
+import { AUCTION_RULES } from '../../market/clearing/auction-rules.ts';
 import { ASK, BID } from '../../market/clearing/interface.ts';
 import { createRng, deriveSeed, type Rng } from '../../util/rng.ts';
 import { bestResponse, FULL_GRID, LIMIT_GRID, type ReportGrid, type TrueMarket } from './best-response.ts';

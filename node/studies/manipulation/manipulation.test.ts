@@ -1,6 +1,6 @@
 /** Gains worked out by hand in a market of three bids and three asks of 1 kWh each. */
 import { describe, expect, it } from 'vitest';
-import { AUCTION_RULES } from '../../market/clearing/auction.ts';
+import { AUCTION_RULES } from '../../market/clearing/auction-rules.ts';
 import { ASK, BID } from '../../market/clearing/interface.ts';
 import { createRng } from '../../util/rng.ts';
 import { bestResponse, LIMIT_GRID, surplusNanoEur, type TrueMarket } from './best-response.ts';

@@ -3,7 +3,7 @@ import { PRICING, type PricingStrategy } from '../../agent/pricing.ts';
 import { SIZINGS, type SizingName } from '../../agent/sizing.ts';
 import { expectedLoadW } from '../../forecast/load-profile.ts';
 import { householdPeakW } from '../../household/home/thermal.ts';
-import { AUCTION_RULES } from '../../market/clearing/auction.ts';
+import { AUCTION_RULES } from '../../market/clearing/auction-rules.ts';
 import { OBJECTIVE_RULES } from '../../market/policies/objectives.ts';
 import { calendarMs } from '../../market/windows.ts';
 import type { Preset } from '../../protocol/presets/interface.ts';

@@ -5,7 +5,7 @@ import { createSyntheticYear } from '../../feeds/synthetic-year.ts';
 import { expectedLoadW, type HomeAttributes } from '../../forecast/load-profile.ts';
 import { clearSkyPvW, solarPosition, sunAt } from '../../forecast/solar.ts';
 import { createHousehold, type Household } from '../../household/household.ts';
-import type { HouseholdWorld } from '../../household/power.ts';
+import type { HouseholdWorld } from '../../household/options.ts';
 import { calendarMs } from '../../market/windows.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { homeOf } from '../../services/member/household-meter.ts';

@@ -5,7 +5,7 @@ import { kpisOf } from '../../analytics/kpi/kpi-table.ts';
 import { communityStepOf } from '../../analytics/kpi/settled-step.ts';
 import { createGenesisState } from '../../consensus/genesis.ts';
 import { installHasher } from '../../crypto/hasher.ts';
-import { AUCTION_RULES } from '../../market/clearing/auction.ts';
+import { AUCTION_RULES } from '../../market/clearing/auction-rules.ts';
 import { NODE_BATTERY, type StudyBattery } from './battery-control.ts';
 import { createSavingBook } from './bill-breakdown.ts';
 import { genesisUnder, RULE_NAMES, type RuleName, studyCommunity } from './community.ts';

@@ -5,7 +5,9 @@ import { whyEmpty } from '../../analytics/kpi/empty-kpis.ts';
 import { KPI_CATALOGUE, KPI_KEYS } from '../../analytics/kpi/kpi-table.ts';
 import type { Table } from '../../charts/spec.ts';
 import { chartTable, escapeText, numberText } from '../../charts/text.ts';
-import { kwhText, moneyText } from '../../cli/output.ts';
+import { kwhText, moneyText } from '../../reports/format.ts';
+import type { FigureData } from '../../reports/html/data.ts';
+import { type Figure, notebookFigures } from '../../reports/html/figures.ts';
 import { compareFigures } from '../compare/figures.ts';
 import {
   type CompareDocument,
@@ -14,8 +16,6 @@ import {
   type SchemeTable,
   summaryText,
 } from '../compare/table.ts';
-import type { FigureData } from '../../reports/html/data.ts';
-import { type Figure, notebookFigures } from '../../reports/html/figures.ts';
 import type { KpiRow, ReportInput } from './read.ts';
 
 const STYLE = `body{font:16px/1.5 sans-serif;max-width:60rem;margin:2rem auto;padding:0 1rem;color:#222;overflow-wrap:break-word}

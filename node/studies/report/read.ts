@@ -1,12 +1,12 @@
 /** Reads what a finished testnet run, simulate run or simulate compare has written. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import type { MarketOnlySummary } from '../../cli/commands/simulate/market-only-actions.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../files/read-file.ts';
-import type { CompareDocument } from '../compare/table.ts';
-import { WattmeshError } from '../../util/errors.ts';
 import { chainFigures, parseCsv } from '../../reports/html/chain.ts';
 import { damaged, type FigureData } from '../../reports/html/data.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import type { CompareDocument } from '../compare/table.ts';
+import type { MarketOnlySummary } from '../market/summary.ts';
 
 /** What a testnet's summary.json says, as far as the report tells it. */
 export interface RunSummary {

@@ -1,9 +1,10 @@
 /** A hostile peer that speaks the protocol, against one node of a community that goes on trading. */
 import { readFileSync } from 'node:fs';
+import { nodeFolder } from '../../../node/community/folder.ts';
 import { keySeedsOf } from '../../../node/community/genesis.ts';
 import { dataFolder } from '../../../node/config/data-folder.ts';
 import { genesisFromJson } from '../../../node/protocol/genesis-file.ts';
-import { nodeFolder, peerAddress } from '../../setup/folders.ts';
+import { peerAddress } from '../../setup/folders.ts';
 import { type ChaosContext, count, draw, type Scenario } from '../scenario.ts';
 
 /** One of each sort, where a short run is asked for. */

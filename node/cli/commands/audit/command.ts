@@ -1,16 +1,10 @@
 /** `wattmesh audit list|verify|export`. */
 import type { Argv } from 'yargs';
+import { priceText, timeText } from '../../../reports/format.ts';
+import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { withNodeOptions } from '../../options.ts';
-import {
-  fieldLines,
-  priceText,
-  printLine,
-  printNote,
-  printResult,
-  tableLines,
-  timeText,
-} from '../../output.ts';
+import { printLine, printNote, printResult } from '../../output.ts';
 
 function listCommand(y: Argv): Argv {
   return y.command(

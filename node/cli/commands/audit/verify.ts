@@ -3,10 +3,11 @@ import { installHasher } from '../../../crypto/hasher.ts';
 import { type BundleFailure, type CheckedBundle, checkBundle } from '../../../market/prediction/bundle.ts';
 import { proofRules } from '../../../proofs/verify.ts';
 import { accountName, NOBODY } from '../../../protocol/accounts.ts';
+import { fieldLines } from '../../../reports/terminal/table.ts';
 import { toHex } from '../../../util/bytes.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { genesisRootFrom, readText } from '../../document-files.ts';
-import { fieldLines, printResult } from '../../output.ts';
+import { printResult } from '../../output.ts';
 
 interface ShownFailure {
   readonly check: string;

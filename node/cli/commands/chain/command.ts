@@ -1,8 +1,10 @@
 /** `wattmesh chain info|block|verify|proof`. */
 import type { Argv } from 'yargs';
+import { kwhText, priceText, timeText } from '../../../reports/format.ts';
+import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { withNodeOptions } from '../../options.ts';
-import { fieldLines, kwhText, priceText, printResult, tableLines, timeText } from '../../output.ts';
+import { printResult } from '../../output.ts';
 
 function infoCommand(y: Argv): Argv {
   return y.command(

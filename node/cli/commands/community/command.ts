@@ -1,7 +1,9 @@
 /** `wattmesh community kpis`. */
 import type { Argv } from 'yargs';
+import { kwhText, moneyText, priceText } from '../../../reports/format.ts';
+import { fieldLines } from '../../../reports/terminal/table.ts';
 import { withNodeOptions } from '../../options.ts';
-import { fieldLines, kwhText, moneyText, priceText, printResult } from '../../output.ts';
+import { printResult } from '../../output.ts';
 
 function kpisCommand(y: Argv): Argv {
   return y.command(

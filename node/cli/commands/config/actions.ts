@@ -9,7 +9,8 @@ import {
   SETTINGS,
   variableOf,
 } from '../../../config/layers.ts';
-import { printNote, printResult, tableLines } from '../../output.ts';
+import { tableLines } from '../../../reports/terminal/table.ts';
+import { printNote, printResult } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 
 export interface ConfigArguments {

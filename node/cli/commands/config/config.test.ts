@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { rememberTestnet } from '../../../../testnet/launcher/state.ts';
-import { writeManifest } from '../../../../testnet/setup/folders.ts';
+import { writeManifest } from '../../../community/folder.ts';
 import { createManifest } from '../../../community/manifest.ts';
 import { dataFolder } from '../../../config/data-folder.ts';
 import { initNode } from '../../../services/setup/init.ts';

@@ -2,8 +2,8 @@
 
 import { resolve } from 'node:path';
 import { readRunningFile } from '../../../config/running-file.ts';
-import { WattmeshError } from '../../../util/errors.ts';
 import { colorsOf } from '../../../reports/terminal/colors.ts';
+import { WattmeshError } from '../../../util/errors.ts';
 import { printJson, printLine } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 import {

@@ -1,7 +1,8 @@
 /** `wattmesh forecast evaluate`: declarations and the table; the work is in forecast-prices and forecast-pv. */
 import type { Argv } from 'yargs';
+import { tableLines } from '../../../reports/terminal/table.ts';
 import { WattmeshError } from '../../../util/errors.ts';
-import { printNote, printResult, tableLines } from '../../output.ts';
+import { printNote, printResult } from '../../output.ts';
 import { type PriceReadArguments, priceReadOptions, withPriceReadOptions } from '../../price-options.ts';
 
 interface Figures {

@@ -2,7 +2,8 @@
 import type { WholesalePrice } from '../../../feeds/wholesale/interface.ts';
 import { readPriceFile } from '../../../feeds/wholesale/load.ts';
 import type { PriceReadOptions } from '../../../feeds/wholesale/options.ts';
-import { fieldLines, printResult } from '../../output.ts';
+import { fieldLines } from '../../../reports/terminal/table.ts';
+import { printResult } from '../../output.ts';
 
 const MAX_GAPS_SHOWN = 10;
 

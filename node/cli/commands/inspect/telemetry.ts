@@ -7,10 +7,11 @@ import { isPower, mappingOf } from '../../../metering/mqtt/mappings.ts';
 import type { MeterSource } from '../../../metering/mqtt/meter-source.ts';
 import { OUTCOME_CAUSES } from '../../../metering/mqtt/outcome-causes.ts';
 import type { Outcome, StoredReading } from '../../../metering/mqtt/reading.ts';
+import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import { meterSources } from '../../../services/member/metering.ts';
 import { replayTelemetry } from '../../../services/member/replay-telemetry.ts';
 import { WattmeshError } from '../../../util/errors.ts';
-import { fieldLines, printNote, printResult, tableLines } from '../../output.ts';
+import { printNote, printResult } from '../../output.ts';
 
 export interface TelemetryOptions {
   readonly payload: string;

@@ -3,10 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import { type DataFolder, dataFolder } from '../../../config/data-folder.ts';
 import type { Kdf } from '../../../config/keystore.ts';
-import type { NodeKeys } from '../../../config/node-config.ts';
-import { readRunningFile } from '../../../config/running-file.ts';
-import { writeFileAtomic } from '../../../files/atomic-write.ts';
-import { clientOf } from '../../../rpc/client-pool.ts';
+import { tableLines } from '../../../reports/terminal/table.ts';
 import {
   type KeysFile,
   keystoreOfKey,
@@ -15,13 +12,12 @@ import {
   readKeystoreOfKey,
   writeKeysFile,
 } from '../../../services/keys/keys-file.ts';
+import { advanceRotation, type KeyName, storeKey, writeNewKeyFile } from '../../../services/keys/manage.ts';
 import { findPassword } from '../../../services/keys/password.ts';
 import { toHex } from '../../../util/bytes.ts';
 import { WattmeshError } from '../../../util/errors.ts';
-import { printResult, tableLines } from '../../output.ts';
+import { printResult } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
-
-export type KeyName = Exclude<keyof NodeKeys, 'nextAccount'>;
 
 interface FolderArguments {
   dataDir: string | undefined;
@@ -62,22 +58,6 @@ async function newPassword(file: string | undefined, what: string): Promise<stri
   });
 }
 
-/** Never over another file: it may be somebody's only copy. */
-function writeNew(path: string, text: string): void {
-  try {
-    writeFileAtomic(path, text, { exclusive: true, mode: 0o600 });
-  } catch (cause) {
-    const { code } = cause as NodeJS.ErrnoException;
-    throw new WattmeshError({
-      code: 'KEYS_FILE',
-      message: code === 'EEXIST' ? `${path} is there already` : `${path} cannot be written (${code})`,
-      remedy: 'name a new file in a folder that this user may write',
-      details: { path },
-      cause,
-    });
-  }
-}
-
 export async function listKeys(args: FolderArguments): Promise<void> {
   const { keys, password, folder } = await openKeys(args);
   const rows = KEY_NAMES.flatMap((name) => {
@@ -108,7 +88,7 @@ interface OutArguments {
 async function writeKey(name: string, seedHex: string, args: OutArguments): Promise<void> {
   const path = resolve(args.out);
   const password = await newPassword(args.keyPasswordFile, path);
-  writeNew(path, keystoreOfKey(name, seedHex, password, args.kdf));
+  writeNewKeyFile(path, keystoreOfKey(name, seedHex, password, args.kdf));
   const publicKey = publicKeyHex(seedHex);
   printResult(args.json, { path, publicKey }, () => [`${publicKey} is in ${path}`]);
 }
@@ -137,20 +117,12 @@ interface ImportArguments extends FolderArguments {
 
 export async function importKey(args: ImportArguments): Promise<void> {
   const { folder, ...file } = await openKeys(args);
-  const { keys } = file;
   const { name } = args;
   const path = resolve(args.file);
   const seed = await readKeystoreOfKey(path, () =>
     findPassword(fileOf(args.keyPasswordFile), `Password of ${path}: `),
   );
-  if ((keys[name] ?? seed) !== seed && !args.replace) {
-    throw new WattmeshError({
-      code: 'KEYS_FILE',
-      message: `${folder.keys} has another ${name} key`,
-      remedy: `save it first: wattmesh key export ${name} --out FILE; then give --replace`,
-    });
-  }
-  writeKeysFile(folder.keys, { ...file, keys: { ...keys, [name]: seed } });
+  storeKey(folder, file, { name, seed, replace: args.replace });
   const publicKey = publicKeyHex(seed);
   printResult(args.json, { name, publicKey }, () => [
     `${name} is ${publicKey} from the next start of the node on.`,
@@ -177,41 +149,18 @@ export async function decryptKeys(args: FolderArguments): Promise<void> {
   ]);
 }
 
-/** The key by which a running node is known; null: none runs here. */
-async function runningKey(folder: DataFolder): Promise<{ key: string | null; member: string | null } | null> {
-  const running = readRunningFile(folder.root);
-  if (running === null) return null;
-  try {
-    return await clientOf({ url: running.url, timeoutMs: 5000 }).call('member_status');
-  } catch (error) {
-    if (error instanceof WattmeshError && error.code === 'NODE_UNREACHABLE') return null;
-    throw error;
-  }
-}
-
-/**
- * Makes the next account key, or looks how far it has come. A node takes it at its first start after the regulator's change
- * is in force; then the old one is dropped.
- */
 export async function rotateKey(args: FolderArguments): Promise<void> {
   const { folder, ...file } = await openKeys(args);
-  const { keys } = file;
-  const { nextAccount = toHex(randomBytes(32)), ...others } = keys;
-  const publicKey = publicKeyHex(nextAccount);
-  const now = await runningKey(folder);
-  if (now?.key === publicKey) {
-    writeKeysFile(folder.keys, { ...file, keys: { ...others, account: nextAccount } });
+  const { isDone, publicKey, member } = await advanceRotation(folder, file);
+  if (isDone) {
     printResult(args.json, { status: 'done', publicKey }, () => [
       `The node signs with ${publicKey}; the old key is gone from ${folder.keys}.`,
     ]);
     return;
   }
-  if (keys.nextAccount === undefined) {
-    writeKeysFile(folder.keys, { ...file, keys: { ...keys, nextAccount } });
-  }
   printResult(args.json, { status: 'waiting', publicKey }, () => [
     `The next key is ${publicKey}. Until the regulator has put it in force the old one counts.`,
-    `1. A regulator: wattmesh regulator rotate-key ${now?.member ?? 'MEMBER'} ${publicKey}`,
+    `1. A regulator: wattmesh regulator rotate-key ${member ?? 'MEMBER'} ${publicKey}`,
     '2. When "wattmesh member status" says unknown, start the node again: it takes the new key.',
     '3. wattmesh key rotate, once more: drops the old key.',
   ]);

@@ -1,10 +1,11 @@
 /** What `wattmesh lesson list|start|check` does; loaded when it is called. */
 import { installHasher } from '../../../crypto/hasher.ts';
-import { WattmeshError } from '../../../util/errors.ts';
 import { colorsOf } from '../../../reports/terminal/colors.ts';
+import { tableLines } from '../../../reports/terminal/table.ts';
+import { WattmeshError } from '../../../util/errors.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import type { NodeOptions } from '../../options.ts';
-import { printResult, tableLines } from '../../output.ts';
+import { printResult } from '../../output.ts';
 import { findNode } from '../../target.ts';
 import { LESSONS, requireLesson } from './lessons/table.ts';
 

@@ -1,8 +1,9 @@
 /** `wattmesh lesson list|start|check|tamper`. */
 import type { Argv } from 'yargs';
+import { priceText } from '../../../reports/format.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { withNodeOptions } from '../../options.ts';
-import { priceText, printResult } from '../../output.ts';
+import { printResult } from '../../output.ts';
 
 interface LessonOptions {
   'data-dir': string | undefined;

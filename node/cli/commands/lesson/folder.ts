@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { requireNode } from '../../../../testnet/launcher/control.ts';
 import { findTestnet, runningNodes } from '../../../../testnet/launcher/state.ts';
-import { nodeFolder } from '../../../../testnet/setup/folders.ts';
+import { nodeFolder } from '../../../community/folder.ts';
 import { readRunningFile } from '../../../config/running-file.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { defaultDataDir } from '../../paths.ts';

@@ -1,10 +1,12 @@
 /** `wattmesh market step|book|order|trades|replay`. */
 import type { Argv } from 'yargs';
+import { kwhText, priceText, timeText } from '../../../reports/format.ts';
+import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { TRADE_KIND_NAMES } from '../../../rpc/schema/shared.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { withNodeOptions } from '../../options.ts';
-import { fieldLines, kwhText, priceText, printResult, tableLines, timeText } from '../../output.ts';
+import { printResult } from '../../output.ts';
 import { marketReplayCommand } from './replay.ts';
 
 function feederText(check: NonNullable<Result<'market_getStep'>['feederCheck']>): string {

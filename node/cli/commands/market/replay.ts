@@ -1,11 +1,13 @@
 /** `wattmesh market replay`: a published run of the Prosumers project, executed again. */
 import type { Argv } from 'yargs';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../files/read-file.ts';
+import { kwhText } from '../../../reports/format.ts';
+import { tableLines } from '../../../reports/terminal/table.ts';
 import type { ReplayHour } from '../../../studies/replay/interface.ts';
 import { replayHours } from '../../../studies/replay/replay.ts';
 import { parseHours } from '../../../studies/replay/run-file.ts';
 import { WattmeshError } from '../../../util/errors.ts';
-import { kwhText, printLine, printResult, tableLines } from '../../output.ts';
+import { printLine, printResult } from '../../output.ts';
 
 const SHAPE = `FILE is JSON: {"hours": [HOUR, ...]}, hours in a row, from any hour of the day.
 HOUR: "hour", "marketPriceMicroEurPerKwh", "orders" (each "member", "side" buy, sell or none, "energyWh",

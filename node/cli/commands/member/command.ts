@@ -1,7 +1,8 @@
 /** `wattmesh member register|status|appeal`. */
 import type { Argv } from 'yargs';
+import { fieldLines } from '../../../reports/terminal/table.ts';
 import { withNodeOptions } from '../../options.ts';
-import { fieldLines, printResult } from '../../output.ts';
+import { printResult } from '../../output.ts';
 
 function registerCommand(y: Argv): Argv {
   return y.command(

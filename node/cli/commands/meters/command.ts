@@ -1,10 +1,12 @@
 /** `wattmesh meters list|watch|password|simulate`. */
 
 import type { Argv } from 'yargs';
+import { timeText } from '../../../reports/format.ts';
+import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { withNodeOptions } from '../../options.ts';
-import { fieldLines, printLine, printNote, printResult, tableLines, timeText } from '../../output.ts';
+import { printLine, printNote, printResult } from '../../output.ts';
 import { warningLines } from '../../warning-lines.ts';
 import { withSimulateMetersOptions } from './simulate-options.ts';
 

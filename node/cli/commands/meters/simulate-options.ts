@@ -1,38 +1,7 @@
 /** `wattmesh meters simulate`: its options, apart from the work, so that the command is declared without loading it. */
 import type { Argv } from 'yargs';
+import type { SimulateMetersArguments } from '../../../simulation/meters/interface.ts';
 import { checkSeed } from '../../options.ts';
-
-export interface SimulateMetersArguments {
-  /** Of the broker, such as mqtt://127.0.0.1:1883. */
-  broker: string;
-  username: string | undefined;
-  /** Files: an argument can be read by everybody on the computer. */
-  passwordFile: string | undefined;
-  secretFile: string | undefined;
-  confirm: 'puback' | 'stored';
-  preset: string;
-  config: string | undefined;
-  meters: number | undefined;
-  seed: string;
-  /** Such as 2s. */
-  interval: string;
-  /** Simulated seconds in one; 0: as fast as possible. */
-  speed: number;
-  /** Simulated instant of the first reading, ISO 8601; undefined: now. */
-  from: string | undefined;
-  /** Simulated time after which it ends, such as 24h; undefined: until it is interrupted. */
-  for: string | undefined;
-  /** Of a hundred homes. */
-  cars: number;
-  /** Folder that lets the meters go on where they were. */
-  state: string | undefined;
-  stdout: boolean;
-  /** Folder of a testnet: its homes, each at the broker of its own node, by the calendar of its chain. */
-  testnet: string | undefined;
-  /** Data folder of a node: its own home, sent to `broker`, by the calendar of its chain. */
-  dataDir: string | undefined;
-  dieWithParent: boolean;
-}
 
 export function withSimulateMetersOptions<T>(y: Argv<T>): Argv<T & SimulateMetersArguments> {
   return y

@@ -2,46 +2,17 @@
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../files/read-file.ts';
-import type { HomeMeter } from '../../../household/home/meter.ts';
 import { brokerPassword } from '../../../metering/mqtt/credentials.ts';
-import type { HomeFigures } from '../../../metering/mqtt/home-link.ts';
 import { writePayload } from '../../../metering/mqtt/payload.ts';
-import type { MeterFigures } from '../../../metering/mqtt/publisher.ts';
-import type { SimulatedMeter } from '../../../simulation/meters/homes.ts';
-import type { HomeBroker } from '../../../simulation/meters/testnet.ts';
+import type {
+  ConnectedHome,
+  MeterPort,
+  SimulateMetersArguments,
+  SimulateMetersPorts,
+} from '../../../simulation/meters/interface.ts';
 import { fromHex } from '../../../util/bytes.ts';
-import { usageError } from '../../options.ts';
+import { usageError } from '../../../util/usage-error.ts';
 import { printNote } from '../../output.ts';
-import type { SimulateMetersArguments } from './simulate-options.ts';
-
-/** Where the readings of one meter go. */
-export interface MeterPort {
-  /** Never waits. */
-  publish(figures: MeterFigures): unknown;
-  /** What the home's devices show besides; absent: nobody asks. */
-  publishHome?(figures: HomeFigures): void;
-  /** Readings on their way. */
-  waiting(): number;
-  /** Resolves when none is, false: not within the time. */
-  settled(timeoutMs: number): Promise<boolean>;
-  close(): Promise<void>;
-}
-
-/** The world of a simulation of meters, for tests. */
-export interface SimulateMetersPorts {
-  nowMs(): number;
-  /** Rejects when the signal ends it. */
-  sleep(ms: number, signal: AbortSignal): Promise<void>;
-  connect(home: ConnectedHome): Promise<MeterPort>;
-  note(text: string): void;
-}
-
-/** A home with its broker, where it has one of its own. */
-export type ConnectedHome = Pick<SimulatedMeter, 'meterId'> & {
-  readonly broker?: HomeBroker;
-  /** Takes what the home's node tells its battery. */
-  readonly bound: HomeMeter['bound'];
-};
 
 /** Throws USAGE. */
 function lineIn(path: string, option: string): string {

@@ -3,16 +3,16 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { METERS, processFolder } from '../../../../testnet/launcher/state.ts';
 import { writeDataFolders } from '../../../../testnet/setup/folders.ts';
-import { simulateMeters } from './simulate.ts';
-import type { SimulateMetersArguments } from './simulate-options.ts';
+import { METERS, processFolder } from '../../../community/folder.ts';
 import { createManifest } from '../../../community/manifest.ts';
 import type { MeterFigures } from '../../../metering/mqtt/publisher.ts';
 import { homesPath, readHomes } from '../../../reports/chain/homes.ts';
-import { HOUR_MS } from '../../../util/time.ts';
+import type { SimulateMetersArguments } from '../../../simulation/meters/interface.ts';
 import { createStepNotes, MOST_STEPS } from '../../../simulation/meters/steps.ts';
 import { testnetHomes } from '../../../simulation/meters/testnet.ts';
+import { HOUR_MS } from '../../../util/time.ts';
+import { simulateMeters } from './simulate.ts';
 
 const GENESIS_MS = Date.UTC(2026, 0, 5);
 /** Of the counters, which are rounded down at both ends of a step. */

@@ -9,10 +9,10 @@ import { startBroker } from '../../../metering/mqtt/broker.ts';
 import { brokerPassword } from '../../../metering/mqtt/credentials.ts';
 import { readPayload } from '../../../metering/mqtt/payload.ts';
 import type { MeterFigures } from '../../../metering/mqtt/publisher.ts';
+import type { SimulateMetersArguments, SimulateMetersPorts } from '../../../simulation/meters/interface.ts';
+import { durationMs } from '../../../simulation/meters/prepare.ts';
 import { HOUR_MS } from '../../../util/time.ts';
-import { durationMs, simulateMeters } from './simulate.ts';
-import type { SimulateMetersArguments } from './simulate-options.ts';
-import type { SimulateMetersPorts } from './simulate-ports.ts';
+import { simulateMeters } from './simulate.ts';
 
 const START = '2025-08-15T07:00:00Z';
 const START_MS = Date.parse(START);

@@ -1,7 +1,8 @@
 /** `wattmesh mine start|stop|info|omissions`. */
 import type { Argv } from 'yargs';
+import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import { withNodeOptions } from '../../options.ts';
-import { fieldLines, printResult, tableLines } from '../../output.ts';
+import { printResult } from '../../output.ts';
 
 function switchCommand(y: Argv, verb: 'start' | 'stop'): Argv {
   return y.command(

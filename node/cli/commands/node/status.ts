@@ -1,8 +1,10 @@
 /** `wattmesh status` and `wattmesh peers`. */
 
 import type { Argv } from 'yargs';
+import { timeText } from '../../../reports/format.ts';
+import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import { withNodeOptions } from '../../options.ts';
-import { fieldLines, printResult, tableLines, timeText } from '../../output.ts';
+import { printResult } from '../../output.ts';
 import { warningLines } from '../../warning-lines.ts';
 
 export function statusCommand(y: Argv): Argv {

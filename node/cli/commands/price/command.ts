@@ -1,7 +1,9 @@
 /** `wattmesh price now|cheapest|history|accuracy`. */
 import type { Argv } from 'yargs';
+import { kwhText, priceText, timeText } from '../../../reports/format.ts';
+import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import { type NodeOptions, withNodeOptions } from '../../options.ts';
-import { fieldLines, kwhText, priceText, printResult, tableLines, timeText } from '../../output.ts';
+import { printResult } from '../../output.ts';
 
 interface PriceOptions extends NodeOptions {
   member: string | undefined;

@@ -5,8 +5,8 @@ import { accountName, NOBODY } from '../../../protocol/accounts.ts';
 import { kindOf } from '../../../protocol/codec.ts';
 import type { ProvenFact, ProvenFile } from '../../../protocol/proof-check.ts';
 import { TRADE_KINDS } from '../../../protocol/receipts.ts';
+import { kwhText, moneyText, priceText, timeText } from '../../../reports/format.ts';
 import { toHex } from '../../../util/bytes.ts';
-import { kwhText, moneyText, priceText, timeText } from '../../output.ts';
 
 /** A Merkle branch as `chain_getProof` gives it, in hex. */
 export interface Branch {

@@ -1,8 +1,10 @@
 /** `wattmesh prosumer decisions`: what a node's household decided, and why. */
 import type { Argv } from 'yargs';
+import { kwhText, priceText, timeText } from '../../../reports/format.ts';
+import { tableLines } from '../../../reports/terminal/table.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { withNodeOptions } from '../../options.ts';
-import { kwhText, priceText, printResult, tableLines, timeText } from '../../output.ts';
+import { printResult } from '../../output.ts';
 
 type Decisions = Result<'prosumer_getDecisions'>;
 

@@ -1,9 +1,11 @@
 /** `wattmesh regulator policy|registrations|actions|simulate-policy`; the acts of a regulator stand beside. */
 import type { Argv } from 'yargs';
+import { moneyText, priceText } from '../../../reports/format.ts';
+import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { ACTION_NAMES } from '../../../rpc/schema/regulator.ts';
 import { withNodeOptions } from '../../options.ts';
-import { fieldLines, moneyText, priceText, printResult, tableLines } from '../../output.ts';
+import { printResult } from '../../output.ts';
 import { simulatePolicyCommand } from './simulate.ts';
 import { actCommands } from './transactions.ts';
 

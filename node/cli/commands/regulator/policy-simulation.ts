@@ -2,11 +2,13 @@
 import { resolve } from 'node:path';
 import { readRunningFile } from '../../../config/running-file.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../files/read-file.ts';
+import { kwhText, moneyText } from '../../../reports/format.ts';
+import { tableLines } from '../../../reports/terminal/table.ts';
 import type { ParamsInput, Result } from '../../../rpc/schema/methods.ts';
 import { OBJECTIVE_NAMES } from '../../../rpc/schema/regulator.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import type { NodeOptions } from '../../options.ts';
-import { kwhText, moneyText, printResult, tableLines } from '../../output.ts';
+import { printResult } from '../../output.ts';
 import { findNode } from '../../target.ts';
 
 type Change = ParamsInput<'regulator_simulatePolicy'>['change'];

@@ -1,9 +1,9 @@
 /** Implements `wattmesh report`. */
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { makeOutFolder, writeOutFiles } from '../../../studies/market/files.ts';
 import { reportPage } from '../../../studies/report/page.ts';
 import { readReportInput } from '../../../studies/report/read.ts';
-import { makeOutFolder, writeOutFiles } from '../../../studies/market/files.ts';
 import { printLine } from '../../output.ts';
 import { nodeScriptPath } from '../../paths.ts';
 

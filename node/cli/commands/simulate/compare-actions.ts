@@ -4,6 +4,7 @@ import type { SizingName } from '../../../agent/sizing.ts';
 import { CONFIGURED_PRESET, presetOf, readConfig } from '../../../community/configured.ts';
 import { installHasher } from '../../../crypto/hasher.ts';
 import { notebookFigures } from '../../../reports/html/figures.ts';
+import { tableLines } from '../../../reports/terminal/table.ts';
 import { compareFigures } from '../../../studies/compare/figures.ts';
 import { loadRuleFile } from '../../../studies/compare/rule-file.ts';
 import { type CompareChoice, runComparison } from '../../../studies/compare/run.ts';
@@ -24,7 +25,7 @@ import { jsonText, makeOutFolder, writeOutFiles } from '../../../studies/market/
 import { WattmeshError } from '../../../util/errors.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { checkSteps } from '../../options.ts';
-import { printJson, printLine, printNote, tableLines } from '../../output.ts';
+import { printJson, printLine, printNote } from '../../output.ts';
 
 export interface CompareArguments {
   preset: string | undefined;

@@ -8,13 +8,13 @@ import { installHasher } from '../../../crypto/hasher.ts';
 import { findPreset } from '../../../protocol/presets/presets.ts';
 import { parseCsv } from '../../../reports/html/chain.ts';
 import { notebookFigures } from '../../../reports/html/figures.ts';
-import { readReportInput } from '../../../studies/report/read.ts';
 import { compareFigures } from '../../../studies/compare/figures.ts';
 import { loadRuleFile } from '../../../studies/compare/rule-file.ts';
 import { type CompareChoice, runComparison } from '../../../studies/compare/run.ts';
 import { compareCsv, compareDocument, compareMarkdown } from '../../../studies/compare/table.ts';
 import { knowledgeOf } from '../../../studies/market/community.ts';
 import { jsonText } from '../../../studies/market/files.ts';
+import { readReportInput } from '../../../studies/report/read.ts';
 import { report } from '../report/actions.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wattmesh-compare-'));

@@ -1,5 +1,6 @@
 /** Inputs shared by `simulate run` and `simulate run --market-only`, validated before any output is written. */
 import { CONFIGURED_PRESET, presetOf, readConfig } from '../../../community/configured.ts';
+import type { PriceReplay } from '../../../community/prices.ts';
 import { loadPriceReplay } from '../../../community/prices.ts';
 import { parseSeedConfig } from '../../../config/seed-config.ts';
 import { REFERENCE_PRICES } from '../../../market/observations.ts';
@@ -8,8 +9,6 @@ import { printNote } from '../../output.ts';
 import { type PriceReadArguments, priceReadOptions } from '../../price-options.ts';
 
 const DEFAULT_PRESET = 'turin-100';
-
-export type PriceReplay = Awaited<ReturnType<typeof loadPriceReplay>>;
 
 export interface SimulateArguments extends PriceReadArguments {
   /** Default: turin-100, or polito-2025 with a configuration file. */

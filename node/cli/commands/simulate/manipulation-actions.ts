@@ -1,7 +1,9 @@
 /** What `simulate manipulation` does; loaded when it is called. */
+
+import { tableLines } from '../../../reports/terminal/table.ts';
 import { type ManipulationRow, manipulationTable } from '../../../studies/manipulation/manipulation-table.ts';
 import { WattmeshError } from '../../../util/errors.ts';
-import { printJson, printLine, printNote, tableLines } from '../../output.ts';
+import { printJson, printLine, printNote } from '../../output.ts';
 
 export interface ManipulationArguments {
   markets: number;

@@ -1,246 +1,23 @@
 /** What `simulate run --market-only` does; loaded when it is called. */
-import type { SizingName } from '../../../agent/sizing.ts';
-import { type MemberBill, memberBills } from '../../../analytics/kpi/bills.ts';
-import type { CommunityStep } from '../../../analytics/kpi/community-step.ts';
-import { emptyKpis } from '../../../analytics/kpi/empty-kpis.ts';
-import { type KpiTable, kpisOf } from '../../../analytics/kpi/kpi-table.ts';
-import { createReferenceBook } from '../../../analytics/kpi/references.ts';
-import {
-  addTradeQuality,
-  communityStepOf,
-  emptyTradeQuality,
-  type TradeQuality,
-} from '../../../analytics/kpi/settled-step.ts';
+import type { KpiTable } from '../../../analytics/kpi/kpi-table.ts';
 import { installHasher } from '../../../crypto/hasher.ts';
-import { csvText } from '../../../files/csv-output.ts';
-import { stepsPerDay } from '../../../market/windows.ts';
-import { accountName } from '../../../protocol/accounts.ts';
-import type { FigureData } from '../../../reports/html/data.ts';
-import { createSavingBook, type SavingParts } from '../../../studies/market/bill-breakdown.ts';
-import {
-  type DispatcherName,
-  genesisUnder,
-  knowledgeOf,
-  POLICY_NAMES,
-  pricingOf,
-  RULE_NAMES,
-  type StudiedCommunity,
-  studyCommunity,
-} from '../../../studies/market/community.ts';
-import { createNatureThread, type NatureThread } from '../../../studies/market/exogenous-thread.ts';
-import { createFigureBook } from '../../../studies/market/figures.ts';
+import { kwhText, moneyText, priceText } from '../../../reports/format.ts';
+import { fieldLines } from '../../../reports/terminal/table.ts';
+import { studyCommunity } from '../../../studies/market/community.ts';
+import { createNatureThread } from '../../../studies/market/exogenous-thread.ts';
 import { jsonText, makeOutFolder, writeOutFiles } from '../../../studies/market/files.ts';
-import { createPredictionBook, type HorizonAccuracy } from '../../../studies/market/prediction-accuracy.ts';
-import { runStudy, type StudyResult } from '../../../studies/market/run.ts';
+import type { HorizonAccuracy } from '../../../studies/market/prediction-accuracy.ts';
+import {
+  type MarketOnlyOptions,
+  type MarketOnlySummary,
+  resultFiles,
+  summariseStudy,
+} from '../../../studies/market/summary.ts';
 import { withInterrupt } from '../../interrupt.ts';
-import { fieldLines, kwhText, moneyText, priceText, printJson, printLine, printNote } from '../../output.ts';
-import { loadSimulateInput, type PriceReplay, type SimulateArguments } from './input.ts';
+import { printJson, printLine, printNote } from '../../output.ts';
+import { loadSimulateInput, type SimulateArguments } from './input.ts';
 
-export interface MarketOnlyArguments extends SimulateArguments {
-  /** Undefined: as the preset's studies have it. */
-  forecast: 'own' | 'perfect' | undefined;
-  sizing: SizingName | undefined;
-  battery: DispatcherName | undefined;
-  replay: boolean;
-}
-
-/** What the folder's summary.json says; money is decimal nanoEUR. */
-export interface MarketOnlySummary {
-  kind: 'market-only';
-  preset: string;
-  seed: string;
-  steps: number;
-  members: number;
-  /** Present with `--prices`. */
-  priceSource?: PriceReplay['source'];
-  forecast: 'own' | 'perfect';
-  sizing: SizingName;
-  battery: DispatcherName;
-  /** The label of a study that assumes other than what nodes do. */
-  study: string | null;
-  pricing: string;
-  rule: string;
-  policy: string;
-  blocks: number;
-  transactions: number;
-  /** By code. */
-  refused: Record<string, number>;
-  stateRoot: string;
-  dailyRoots: StudyResult['dailyRoots'];
-  /** Blocks that were executed again with the same state root; 0 without `--replay`. */
-  replayedBlocks: number;
-  kpis: KpiTable;
-  /** Why some of them are null, by key. */
-  emptyKpis: Record<string, string>;
-  /** The chain's price predictions of the community, by horizon. */
-  predictions: HorizonAccuracy[];
-  trades: TradeQuality;
-  /** Members whose bill is at most what the aggregator alone would have cost. */
-  membersNotWorse: number;
-}
-
-interface Studied {
-  summary: MarketOnlySummary;
-  bills: MemberBill[];
-  parts: readonly SavingParts[];
-  figures: FigureData;
-}
-
-function countCodes(codes: readonly string[]): Record<string, number> {
-  const counts: Record<string, number> = {};
-  for (const code of codes) counts[code] = (counts[code] ?? 0) + 1;
-  return counts;
-}
-
-async function study(
-  community: StudiedCommunity,
-  asked: Pick<MarketOnlyArguments, 'forecast' | 'sizing' | 'battery' | 'replay'> &
-    Pick<NatureThread, 'reached'>,
-  signal: AbortSignal,
-): Promise<Studied> {
-  const { preset, seed, nature, agentSeeds } = community;
-  const { forecast, sizing, battery, label } = knowledgeOf(community, asked);
-  const genesis = genesisUnder(community, { rule: null, policy: null, grantNanoEur: null });
-  const pricing = pricingOf(community, null);
-  const steps: CommunityStep[] = [];
-  const quality = emptyTradeQuality();
-  const savings = createSavingBook(genesis.members.length);
-  const references = createReferenceBook(genesis);
-  const book = createFigureBook({ genesis, preset, seed });
-  const predicted = createPredictionBook(stepsPerDay(genesis));
-  const result = await runStudy(
-    {
-      genesis,
-      nature,
-      reached: asked.reached,
-      agentSeeds,
-      forecast,
-      pricing,
-      sizing,
-      battery,
-      replay: asked.replay,
-      onReceipts: predicted.add,
-      onStep(settled) {
-        const step = communityStepOf(settled);
-        steps.push(step);
-        addTradeQuality(quality, settled.trades, settled.prices);
-        savings.add(settled);
-        references.add(settled);
-        book.add(settled, step);
-      },
-    },
-    signal,
-  );
-  const bills = memberBills(steps);
-  const kpis = kpisOf(steps, { ...references.references(), priceForecasts: predicted.pairs() });
-  const summary: MarketOnlySummary = {
-    kind: 'market-only',
-    preset: preset.name,
-    seed,
-    steps: nature.steps,
-    members: genesis.members.length,
-    forecast,
-    sizing,
-    battery: battery.dispatcher,
-    study: label,
-    pricing: pricing.name,
-    rule: RULE_NAMES[genesis.params.clearingRule]!,
-    policy: POLICY_NAMES[genesis.policy.objective]!,
-    blocks: result.blocks,
-    transactions: result.transactions,
-    refused: countCodes(result.refusals.map(({ code }) => code)),
-    stateRoot: result.stateRoot,
-    dailyRoots: result.dailyRoots,
-    replayedBlocks: result.replayedBlocks,
-    kpis,
-    emptyKpis: emptyKpis(kpis),
-    predictions: predicted.accuracy(),
-    trades: quality,
-    membersNotWorse: bills.filter(({ savingsNanoEur }) => savingsNanoEur >= 0n).length,
-  };
-  return {
-    summary,
-    bills,
-    parts: savings.parts(),
-    figures: book.data(`${preset.name}, seed ${seed}, ${nature.steps} steps`),
-  };
-}
-
-const MEMBER_COLUMNS = [
-  'member',
-  'neighbourhood',
-  'pv_wp',
-  'battery_wh',
-  'cost_nano_eur',
-  'grid_only_nano_eur',
-  'savings_nano_eur',
-  'without_battery_nano_eur',
-  'market_gain_nano_eur',
-  'forecast_loss_nano_eur',
-  'bonus_nano_eur',
-  'penalty_nano_eur',
-  'bought_from_members_wh',
-  'bought_from_aggregator_wh',
-  'sold_to_aggregator_wh',
-] as const;
-
-const STEP_COLUMNS = [
-  'step',
-  'step_start_utc',
-  'local_wh',
-  'grid_bought_wh',
-  'grid_sold_wh',
-  'wholesale_micro_eur_per_kwh',
-  'grid_buy_micro_eur_per_kwh',
-  'grid_sell_micro_eur_per_kwh',
-  'bonus_nano_eur',
-  'penalty_nano_eur',
-  'mean_stored_wh',
-  'mean_pv_wh',
-  'mean_load_wh',
-] as const;
-
-function filesOf({ summary, bills, parts, figures }: Studied): Record<string, string> {
-  const members = bills.map((bill) => {
-    const { neighbourhood, pvWp, batteryWh, localBoughtWh, gridBoughtWh, gridSoldWh } =
-      figures.members[bill.member]!;
-    const { costNanoEur, gridOnlyNanoEur, savingsNanoEur, withoutBatteryNanoEur } = bill;
-    const { marketGainNanoEur, forecastLossNanoEur, bonusNanoEur, penaltyNanoEur } = parts[bill.member]!;
-    const money = [
-      costNanoEur,
-      gridOnlyNanoEur,
-      savingsNanoEur,
-      withoutBatteryNanoEur,
-      marketGainNanoEur,
-      forecastLossNanoEur,
-      bonusNanoEur,
-      penaltyNanoEur,
-    ];
-    const home = [accountName(bill.member), neighbourhood, pvWp, batteryWh];
-    return [...home, ...money, localBoughtWh, gridBoughtWh, gridSoldWh];
-  });
-  const steps = figures.steps.map((at) => [
-    at.step,
-    new Date(at.startMs).toISOString(),
-    at.localWh,
-    at.gridBoughtWh,
-    at.gridSoldWh,
-    at.wholesaleMicroEurPerKwh,
-    at.gridBuyMicroEurPerKwh,
-    at.gridSellMicroEurPerKwh,
-    at.bonusNanoEur,
-    at.penaltyNanoEur,
-    Math.round(at.storedWh?.mean ?? 0),
-    Math.round(at.pvMeanWh ?? 0),
-    Math.round(at.loadMeanWh ?? 0),
-  ]);
-  return {
-    'summary.json': jsonText(summary),
-    'members.csv': csvText(MEMBER_COLUMNS, members),
-    'steps.csv': csvText(STEP_COLUMNS, steps),
-    'figures.json': jsonText(figures),
-  };
-}
+export type MarketOnlyArguments = SimulateArguments & MarketOnlyOptions;
 
 /** Errors of the price prediction at some horizons, beside naive ones. */
 function predictionFields(horizons: readonly HorizonAccuracy[]): [string, string][] {
@@ -286,11 +63,11 @@ export async function runMarketOnly(args: MarketOnlyArguments): Promise<void> {
   const nature = createNatureThread();
   const community = studyCommunity({ ...args, preset, config, priceAt: prices?.stepPriceAt }, nature.draw);
   const studied = await withInterrupt((signal) =>
-    study(community, { ...args, reached: nature.reached }, signal),
+    summariseStudy(community, { ...args, reached: nature.reached }, signal),
   ).finally(nature.close);
   if (prices !== null) studied.summary.priceSource = prices.source;
   const print = args.json ? printNote : printLine;
-  const paths = writeOutFiles(folder, filesOf(studied));
+  const paths = writeOutFiles(folder, resultFiles(studied));
   for (const line of [...summaryLines(studied.summary), ...paths]) print(line);
   const cpu = process.cpuUsage();
   const seconds = (ms: number) => (ms / 1000).toFixed(1);

@@ -1,6 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { installHasher } from '../../../crypto/hasher.ts';
 import { studyCommunity } from '../../../studies/market/community.ts';
+import { rowOf } from '../../../studies/objectives/compare.ts';
 import {
   modelCommunity,
   type ObjectiveCommunity,
@@ -8,7 +9,7 @@ import {
   presetCommunity,
   runObjective,
 } from '../../../studies/objectives/run.ts';
-import { objectivesDocument, rowOf } from './objectives-actions.ts';
+import { objectivesDocument } from './objectives-actions.ts';
 
 const RUN: ObjectiveRun = {
   localShare: 0.4,

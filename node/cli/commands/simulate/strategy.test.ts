@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { type FileStrategy, loadSimulatedStrategy } from '../../../services/member/strategy-file.ts';
 import { bundleWorker } from '../../../services/member/testing/worker.ts';
-import { simulateCommunity } from './run-actions.ts';
+import { simulateCommunity } from '../../../studies/community/run.ts';
 
 const EXAMPLE = fileURLToPath(new URL('../../../../docs/examples/strategy-patient.mjs', import.meta.url));
 const MEMBER = 3;

@@ -1,14 +1,10 @@
 /** What `simulate swarm` and `simulate replay` do; loaded when one is called. */
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { installHasher } from '../../../crypto/hasher.ts';
-import { writeFileAtomic } from '../../../files/atomic-write.ts';
-import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../files/read-file.ts';
-import type { Violation } from '../../../simulation/swarm/checkers.ts';
+import type { Violation } from '../../../simulation/swarm/checker-types.ts';
 import { drawPlan, type Pace } from '../../../simulation/swarm/draw-plan.ts';
 import { minimise } from '../../../simulation/swarm/minimise.ts';
-import { Plan } from '../../../simulation/swarm/plan.ts';
+import { keepPlan, readPlan } from '../../../simulation/swarm/plan-file.ts';
 import { type RunResult, runPlan } from '../../../simulation/swarm/run-plan.ts';
 import { runSwarm, type SeedResult, type SwarmReport } from '../../../simulation/swarm/swarm.ts';
 import { WattmeshError } from '../../../util/errors.ts';
@@ -71,7 +67,7 @@ export async function swarm(args: SwarmArguments): Promise<void> {
   if (args.json) printJson(report);
   else for (const line of reportLines(report)) printLine(line);
   const kept: string[] = [];
-  for (const result of failed) kept.push(await keepPlan(result, args.keep));
+  for (const result of failed) kept.push(await keepPlan(result, args.keep, printNote));
   const failure = failureOf(report, kept);
   if (failure !== null) throw failure;
 }
@@ -117,18 +113,6 @@ function reportLines(report: SwarmReport): string[] {
   ];
 }
 
-/** Writes the smallest plan that still fails, and how to run it; the path of its file. */
-async function keepPlan({ plan, violations }: SeedResult, folder: string): Promise<string> {
-  const [{ checker }] = violations as [Violation];
-  const smallest = checker === 'determinism' ? { plan, runs: 0 } : await minimise(plan, checker);
-  mkdirSync(folder, { recursive: true });
-  const path = join(folder, `${checker}-${plan.seed}.json`);
-  writeFileAtomic(path, `${JSON.stringify(smallest.plan)}\n`);
-  const { nodes, faults } = smallest.plan;
-  printNote(`${nodes} nodes and ${faults.length} faults are enough: wattmesh simulate replay ${path}`);
-  return path;
-}
-
 export interface ReplayArguments {
   plan: string;
   nodes: number | undefined;
@@ -159,20 +143,6 @@ export async function replay(args: ReplayArguments): Promise<void> {
     remedy: 'the plan and this version fail every time: look at that node and that time',
     details: { seed: plan.seed, traceHash: result.traceHash },
   });
-}
-
-function readPlan(path: string): Plan {
-  try {
-    return Plan.parse(JSON.parse(readTextFile(path, MAX_BYTES.settings)));
-  } catch (cause) {
-    rethrowTooLarge(cause, 'PLAN_NOT_FOUND');
-    throw new WattmeshError({
-      code: 'PLAN_NOT_FOUND',
-      message: `${path} holds no plan of a simulation`,
-      remedy: 'give a file that `wattmesh simulate swarm` kept, or a seed',
-      cause,
-    });
-  }
 }
 
 function resultLines(result: RunResult): string[] {

@@ -7,7 +7,6 @@ import type { StartOptions } from '../../../../testnet/launcher/launcher.ts';
 import { formatLogLine, type LogLevel } from '../../../../testnet/launcher/log-lines.ts';
 import { readLogs } from '../../../../testnet/launcher/logs.ts';
 import { ownMeterLines } from '../../../../testnet/launcher/own-meters.ts';
-import { downLine, type RunOutput, runTestnet } from '../../../../testnet/run/run.ts';
 import { currentTestnet, findTestnet } from '../../../../testnet/launcher/state.ts';
 import { statusLines, testnetStatus } from '../../../../testnet/launcher/status.ts';
 import {
@@ -18,9 +17,11 @@ import {
   type UpOptions,
 } from '../../../../testnet/launcher/up.ts';
 import { createScreen, plainLine, renderFrame } from '../../../../testnet/launcher/view.ts';
+import { downLine, runTestnet } from '../../../../testnet/run/run.ts';
+import type { RunOutput } from '../../../../testnet/run/watch.ts';
 import { readConfig } from '../../../community/configured.ts';
-import { WattmeshError } from '../../../util/errors.ts';
 import { colorsOf } from '../../../reports/terminal/colors.ts';
+import { WattmeshError } from '../../../util/errors.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { checkCount, checkSteps } from '../../options.ts';
 import { printJson, printLine, printNote } from '../../output.ts';

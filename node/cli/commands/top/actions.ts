@@ -1,8 +1,8 @@
 /** `wattmesh top`: reads a node again and again and shows the community in place. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { createScreen } from '../../../../testnet/launcher/view.ts';
-import type { RpcClient } from '../../../rpc/client.ts';
 import { colorsOf } from '../../../reports/terminal/colors.ts';
+import type { RpcClient } from '../../../rpc/client.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine } from '../../output.ts';
 import { findNode } from '../../target.ts';

@@ -1,7 +1,7 @@
 /** The live picture of the dashboard as text: pure lines out of what a node answered. */
 import type pc from 'picocolors';
+import { kwhText, moneyText, priceText } from '../../../reports/format.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
-import { kwhText, moneyText, priceText } from '../../output.ts';
 
 export type Colors = ReturnType<typeof pc.createColors>;
 

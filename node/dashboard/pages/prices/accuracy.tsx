@@ -9,7 +9,7 @@ import { Lines } from '../../charts/lines.tsx';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
-import type { Whose } from './prices-page.tsx';
+import type { Whose } from './subject.ts';
 
 const text = messages.prices;
 

@@ -5,7 +5,7 @@ import { Await, Table } from '../../app/parts.tsx';
 import { calendar, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
-import type { Whose } from './prices-page.tsx';
+import type { Whose } from './subject.ts';
 
 const text = messages.prices;
 const ROWS = 5;

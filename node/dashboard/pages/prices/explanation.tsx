@@ -4,7 +4,7 @@ import { usePageQuery } from '../../app/urls.ts';
 import { calendar, factor, inWords, price, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
-import type { Whose } from './prices-page.tsx';
+import type { Whose } from './subject.ts';
 
 const text = messages.prices;
 

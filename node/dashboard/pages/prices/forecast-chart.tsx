@@ -8,7 +8,7 @@ import { Lines } from '../../charts/lines.tsx';
 import { calendar, count, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { readOf, useRpc } from '../../rpc/queries.ts';
-import type { Whose } from './prices-page.tsx';
+import type { Whose } from './subject.ts';
 
 const text = messages.prices;
 const HISTORY = 72;

@@ -10,11 +10,9 @@ import { Audit } from './audit.tsx';
 import { Cheapest } from './cheapest.tsx';
 import { Explanation } from './explanation.tsx';
 import { ForecastChart } from './forecast-chart.tsx';
+import type { Whose } from './subject.ts';
 
 const text = messages.prices;
-
-/** Undefined: the community. */
-export type Whose = string | undefined;
 
 export default function PricesPage() {
   const query = usePageQuery();

@@ -1,0 +1,20 @@
+/** Formats energy, prices, money and times for the CLI and reports. */
+
+export const kwhText = (wh: number): string => (wh / 1000).toFixed(3);
+export const priceText = (microEurPerKwh: number | null): string =>
+  microEurPerKwh === null ? '-' : (microEurPerKwh / 1_000_000).toFixed(4);
+
+/** EUR with four decimals, cut towards zero. */
+export function moneyText(nanoEur: string): string {
+  const negative = nanoEur.startsWith('-');
+  const digits = nanoEur.replace('-', '').padStart(10, '0');
+  return `${negative ? '-' : ''}${digits.slice(0, -9)}.${digits.slice(-9, -5)}`;
+}
+
+/** `2025-08-15 09:00:00Z` */
+export function timeText(utcMs: number): string {
+  return new Date(utcMs)
+    .toISOString()
+    .replace('T', ' ')
+    .replace(/\.\d+Z$/, 'Z');
+}

@@ -1,0 +1,72 @@
+/** Exports, imports and rotates a node's keys. */
+import { randomBytes } from 'node:crypto';
+import type { DataFolder } from '../../config/data-folder.ts';
+import type { NodeKeys } from '../../config/node-config.ts';
+import { readRunningFile } from '../../config/running-file.ts';
+import { writeFileAtomic } from '../../files/atomic-write.ts';
+import { clientOf } from '../../rpc/client-pool.ts';
+import { toHex } from '../../util/bytes.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import { type KeysFile, publicKeyHex, writeKeysFile } from './keys-file.ts';
+
+export type KeyName = Exclude<keyof NodeKeys, 'nextAccount'>;
+
+/** Never over another file: it may be somebody's only copy. */
+export function writeNewKeyFile(path: string, text: string): void {
+  try {
+    writeFileAtomic(path, text, { exclusive: true, mode: 0o600 });
+  } catch (cause) {
+    const { code } = cause as NodeJS.ErrnoException;
+    throw new WattmeshError({
+      code: 'KEYS_FILE',
+      message: code === 'EEXIST' ? `${path} is there already` : `${path} cannot be written (${code})`,
+      remedy: 'name a new file in a folder that this user may write',
+      details: { path },
+      cause,
+    });
+  }
+}
+
+/** The key by which a running node is known; null: none runs here. */
+async function runningKey(folder: DataFolder): Promise<{ key: string | null; member: string | null } | null> {
+  const running = readRunningFile(folder.root);
+  if (running === null) return null;
+  try {
+    return await clientOf({ url: running.url, timeoutMs: 5000 }).call('member_status');
+  } catch (error) {
+    if (error instanceof WattmeshError && error.code === 'NODE_UNREACHABLE') return null;
+    throw error;
+  }
+}
+
+/** Throws KEYS_FILE if a different key exists and `replace` is false. */
+export function storeKey(
+  folder: DataFolder,
+  file: KeysFile,
+  { name, seed, replace }: { name: KeyName; seed: string; replace: boolean },
+): void {
+  const { keys } = file;
+  if ((keys[name] ?? seed) !== seed && !replace) {
+    throw new WattmeshError({
+      code: 'KEYS_FILE',
+      message: `${folder.keys} has another ${name} key`,
+      remedy: `save it first: wattmesh key export ${name} --out FILE; then give --replace`,
+    });
+  }
+  writeKeysFile(folder.keys, { ...file, keys: { ...keys, [name]: seed } });
+}
+
+/** Creates the next account key, or drops the old one once the running node signs with the new one. */
+export async function advanceRotation(folder: DataFolder, file: KeysFile) {
+  const { keys } = file;
+  const { nextAccount = toHex(randomBytes(32)), ...others } = keys;
+  const publicKey = publicKeyHex(nextAccount);
+  const now = await runningKey(folder);
+  const isDone = now?.key === publicKey;
+  if (isDone) {
+    writeKeysFile(folder.keys, { ...file, keys: { ...others, account: nextAccount } });
+  } else if (keys.nextAccount === undefined) {
+    writeKeysFile(folder.keys, { ...file, keys: { ...keys, nextAccount } });
+  }
+  return { isDone, publicKey, member: now?.member ?? null };
+}

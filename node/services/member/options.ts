@@ -1,0 +1,52 @@
+/** Dependencies of a member's services. */
+import type { Surroundings } from '../../agent/beliefs.ts';
+import type { NegotiationStrategy } from '../../agent/negotiation/interface.ts';
+import type { NodeConfig } from '../../config/node-config.ts';
+import type { Core } from '../../core/node.ts';
+import type { Violation } from '../../market/violation.ts';
+import type { Signer, Verifier } from '../../protocol/signing.ts';
+import type { Genesis, Transaction } from '../../protocol/types.ts';
+import type { WattmeshError } from '../../util/errors.ts';
+import type { ObservationSource } from '../oracle/oracle.ts';
+import type { HouseholdFile } from './household-file.ts';
+import type { Metering } from './metering.ts';
+import type { TalkPorts } from './negotiation-transport.ts';
+import type { SealedOrders } from './sealed-orders.ts';
+
+export interface MemberKeys {
+  account: Signer | null;
+  meter: Signer | null;
+  oracle: Signer | null;
+  /** Absent: this node does not act for the network operator. */
+  feeder?: Signer | null;
+}
+
+export interface MemberServicesOptions {
+  config: NodeConfig;
+  genesis: Genesis;
+  keys: MemberKeys;
+  verifier: Verifier;
+  file: HouseholdFile;
+  /** Absent: the community takes open orders. */
+  sealed?: SealedOrders | undefined;
+  core: () => Core;
+  ports: TalkPorts;
+  /** Negotiates instead of the strategy that the configuration names; absent: none. */
+  strategy?: NegotiationStrategy | undefined;
+  /** How its agent forecasts wholesale prices; absent: with the shipped weights. */
+  forecastPrices?: Surroundings['forecastPrices'];
+  /** Of the tip when this node started: what it signed before, it has forgotten. Absent: it starts for the first time. */
+  startHeight?: number;
+  /** Takes what did not follow from a tip: answers to peers, readings that arrived. */
+  submit: (transactions: Transaction[]) => void;
+  /** What this node's oracle looks at; absent: the price file and the seeded feeds of the configuration. */
+  observations?: ObservationSource | undefined;
+  /** Readings come by MQTT; absent: from the simulated household of the configuration. */
+  metering?: Metering | undefined;
+  /** Told what went wrong outside a call; absent: nobody is. */
+  onError?: ((error: unknown) => void) | undefined;
+  /** Told what the agent would have ordered against the rules; absent: nobody is. */
+  onRefused?: (violation: Violation, step: number) => void;
+  /** Told when the agent throws, or its order cannot be sealed: its turn ends with that. Absent: it throws on. */
+  onAgentFailure?: (error: WattmeshError) => void;
+}

@@ -1,0 +1,147 @@
+/** Lists, exports, backs up and restores the contents of a data folder. */
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import * as z from 'zod';
+import type { DataFolder } from '../../config/data-folder.ts';
+import { readJsonFile } from '../../config/json-file.ts';
+import { readNodeConfig } from '../../config/layers.ts';
+import { createFiles, writeFileAtomic } from '../../files/atomic-write.ts';
+import { MAX_BYTES, readTextFile } from '../../files/read-file.ts';
+import type { StoredReading } from '../../metering/mqtt/reading.ts';
+import { openReadingStore } from '../../metering/mqtt/reading-store.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import { isKeystoreFile } from '../keys/keys-file.ts';
+import { meterSources } from '../member/metering.ts';
+
+const CONTENT = [
+  ['readings', 'each reading of the meters', 'metering.keepDays days'],
+  ['household', 'state of the simulated household', 'until deleted'],
+  ['sealed', 'sealed orders until they are shown', 'until the first order after their step'],
+  ['config', 'settings, among them what the household says of itself', 'until deleted'],
+  ['keys', 'secrets', 'until deleted'],
+  ['dropped', 'ids of transactions that no block took, with the reason', 'the newest 4096 at least'],
+  ['log', 'what the node did, with ids and addresses of peers', 'until rotated'],
+  ['chain', 'the chain, the same on every node', 'until deleted'],
+] as const satisfies readonly (readonly [keyof DataFolder, string, string])[];
+
+function bytesOf(path: string): number {
+  if (!existsSync(path)) return 0;
+  const stat = statSync(path);
+  if (!stat.isDirectory()) return stat.size;
+  return readdirSync(path).reduce((sum, name) => sum + bytesOf(join(path, name)), 0);
+}
+
+/** Every reading of a folder's meters, read from a copy: opening the store may repair it. */
+async function readingsOf(
+  folder: DataFolder,
+  warn: (message: string) => void,
+): Promise<Record<string, StoredReading[]>> {
+  const { config } = readNodeConfig({ path: folder.config, env: {}, settings: [] });
+  if (config.metering === null || !existsSync(folder.readings)) return {};
+  const meters = meterSources(config, config.metering, null).map(({ meterId }) => meterId);
+  const copy = mkdtempSync(join(tmpdir(), 'wattmesh-readings-'));
+  try {
+    const dir = join(copy, 'readings');
+    cpSync(folder.readings, dir, { recursive: true, dereference: true });
+    const log = { info() {}, warn: (_: object, message: string) => warn(message) };
+    const store = await openReadingStore({
+      dir,
+      meters,
+      log,
+      nowMs: Date.now,
+      monotonicMs: () => performance.now(),
+    });
+    try {
+      const found: Record<string, StoredReading[]> = {};
+      for (const id of meters) {
+        found[id] = [];
+        for await (const reading of store.readings(id, { after: -1 })) found[id].push(reading);
+      }
+      return found;
+    } finally {
+      await store.close();
+    }
+  } finally {
+    rmSync(copy, { recursive: true, force: true });
+  }
+}
+
+/** Never over another file. Throws DATA_FILE. */
+function writeNew(path: string, value: unknown): void {
+  try {
+    writeFileAtomic(path, `${JSON.stringify(value, null, 2)}\n`, { exclusive: true, mode: 0o600 });
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code !== 'EEXIST') throw cause;
+    throw new WattmeshError({
+      code: 'DATA_FILE',
+      message: `${path} is there already`,
+      remedy: 'name a new file with --out',
+      cause,
+    });
+  }
+}
+
+/** What `backup` writes; each file as it stands. */
+const Backup = z.strictObject({
+  format: z.literal('wattmesh-backup'),
+  version: z.literal(1),
+  genesis: z.string(),
+  config: z.string(),
+  keys: z.string(),
+});
+const SAVED = ['genesis', 'config', 'keys'] as const;
+
+export function folderContents(folder: DataFolder) {
+  return CONTENT.map(([name, what, kept]) => ({
+    path: folder[name],
+    bytes: bytesOf(folder[name]),
+    what,
+    kept,
+  }));
+}
+
+/** Writes the household's settings, state and readings to a new file; returns the number of readings. */
+export async function exportHousehold(
+  folder: DataFolder,
+  path: string,
+  warn: (message: string) => void,
+): Promise<number> {
+  const { config } = readNodeConfig({ path: folder.config, env: {}, settings: [] });
+  const state = existsSync(folder.household) ? JSON.parse(readFileSync(folder.household, 'utf8')) : null;
+  const readings = await readingsOf(folder, warn);
+  writeNew(path, { name: config.name, household: config.household, state, readings });
+  return Object.values(readings).reduce((sum, list) => sum + list.length, 0);
+}
+
+export function writeBackup(folder: DataFolder, path: string): { isEncrypted: boolean } {
+  const [genesis, config, keys] = SAVED.map((name) => readTextFile(folder[name], MAX_BYTES.document));
+  const isEncrypted = isKeystoreFile(folder.keys);
+  writeNew(path, { format: 'wattmesh-backup', version: 1, genesis, config, keys });
+  return { isEncrypted };
+}
+
+/** Throws DATA_FOLDER_IN_USE. */
+export function restoreBackup(folder: DataFolder, path: string): { isMiner: boolean } {
+  const backup = readJsonFile(path, Backup, MAX_BYTES.records);
+  if (existsSync(folder.genesis) || existsSync(folder.keys)) {
+    throw new WattmeshError({
+      code: 'DATA_FOLDER_IN_USE',
+      message: `${folder.root} already holds a node`,
+      remedy: 'choose an empty folder with --data-dir',
+    });
+  }
+  mkdirSync(folder.root, { recursive: true, mode: 0o700 });
+  createFiles(SAVED.map((name) => ({ path: folder[name], text: backup[name], mode: 0o600 })));
+  const { config } = readNodeConfig({ path: folder.config, env: {}, settings: [] });
+  return { isMiner: config.roles.includes('miner') };
+}

@@ -1,0 +1,178 @@
+/** Publishes the readings of simulated meters. */
+import { setImmediate } from 'node:timers/promises';
+import type { HomeMeter, HomeReading } from '../../household/home/meter.ts';
+import type { MeterFigures } from '../../metering/mqtt/publisher.ts';
+import { timeText } from '../../reports/format.ts';
+import { FEEDER_METER } from '../../services/member/metering.ts';
+import type { SimulatedMeter } from './homes.ts';
+import type { MeterPort, SimulateMetersArguments, SimulateMetersPorts } from './interface.ts';
+import { type Clock, prepare } from './prepare.ts';
+
+export interface MetersSummary {
+  readonly meters: number;
+  readonly readings: number;
+  /** Left out because the computer was late; their energy is in the next registers. */
+  readonly skipped: number;
+  /** Simulated instant of the last reading; null: there was none. */
+  readonly lastMs: number | null;
+  /** Of all registers together. */
+  readonly importWh: number;
+  readonly exportWh: number;
+  /** Whether everything has arrived where it was sent. */
+  readonly settled: boolean;
+}
+/** A computer that is later than this leaves readings out. */
+const MOST_LATE_MS = 5000;
+/** With `--speed 0`, so many readings on their way make the meters wait. */
+const MOST_WAITING = 2000;
+const WAIT_MS = 5;
+const SAVE_EVERY_MS = 30_000;
+const SETTLE_MS = 10_000;
+
+/** The figures of a reading that leave the home. */
+function figuresOf({ utcMs, importWh, exportWh, gridW, pvW, temperatureCentiC }: HomeReading): MeterFigures {
+  return { atMs: utcMs, importWh, exportWh, powerW: gridW, pvW, temperatureCentiC };
+}
+
+/** What a meter shows that all those homes hang on; nothing is lost on the way to them. */
+function feederFigures(atMs: number, homes: readonly HomeReading[]): MeterFigures {
+  const sum = (of: (reading: HomeReading) => number) => homes.reduce((total, home) => total + of(home), 0);
+  return {
+    atMs,
+    importWh: sum(({ importWh }) => importWh),
+    exportWh: sum(({ exportWh }) => exportWh),
+    powerW: sum(({ gridW }) => gridW),
+  };
+}
+
+interface Fleet {
+  readonly meters: readonly (SimulatedMeter & { readonly port: MeterPort })[];
+  /** Null: nobody reads the feeder's meter. */
+  readonly feeder: MeterPort | null;
+  readonly clock: Clock;
+  readonly intervalMs: number;
+  /** Simulated instants, the first reading and the last. */
+  readonly firstMs: number;
+  readonly untilMs: number;
+  save(nextMs: number): void;
+  /** Notes what the homes did in the steps that end by then; absent: nobody asks. */
+  noteSteps?(untilMs: number): void;
+  /** Whether a battery was told other bounds since this was asked last. */
+  isBoundAnew(): boolean;
+}
+
+interface Progress {
+  readings: number;
+  skipped: number;
+  lastMs: number | null;
+}
+
+/** Reads every meter at every instant that is a multiple of the interval, until the end or the signal. */
+async function readMeters(fleet: Fleet, ports: SimulateMetersPorts, signal: AbortSignal): Promise<Progress> {
+  const { meters, clock, intervalMs, untilMs } = fleet;
+  const progress: Progress = { readings: 0, skipped: 0, lastMs: null };
+  const mostLateMs = MOST_LATE_MS * clock.speed;
+  let savedMs = ports.nowMs();
+  let nextMs = fleet.firstMs;
+  while (nextMs <= untilMs && !signal.aborted) {
+    if (clock.speed > 0) {
+      const aheadMs = clock.wallMs(nextMs) - ports.nowMs();
+      if (aheadMs > 0) {
+        await ports.sleep(aheadMs, signal).catch(() => {});
+        continue;
+      }
+      const lateMs = Math.min(untilMs, clock.simulatedMs(ports.nowMs())) - nextMs;
+      if (lateMs > mostLateMs) {
+        const left = Math.floor(lateMs / intervalMs);
+        progress.skipped += left * meters.length;
+        nextMs += left * intervalMs;
+      }
+    } else if (meters.reduce((sum, { port }) => sum + port.waiting(), 0) > MOST_WAITING) {
+      await ports.sleep(WAIT_MS, signal).catch(() => {});
+      continue;
+    }
+    // What follows from bounds may not be published before they are on disk: after a kill registers would go back.
+    if (fleet.isBoundAnew() || ports.nowMs() - savedMs >= SAVE_EVERY_MS) {
+      fleet.save(nextMs);
+      savedMs = ports.nowMs();
+    }
+    fleet.noteSteps?.(nextMs);
+    const homes = meters.map(({ meter, port }) => {
+      const reading = meter.readAt(nextMs);
+      port.publish(figuresOf(reading));
+      const { utcMs: atMs, loadWh, pvWh, storedWh } = reading;
+      port.publishHome?.({ atMs, loadWh, pvWh, storedWh, simulated: true });
+      return reading;
+    });
+    fleet.feeder?.publish(feederFigures(nextMs, homes));
+    progress.readings += meters.length;
+    progress.lastMs = nextMs;
+    nextMs += intervalMs;
+    await setImmediate();
+  }
+  fleet.save(nextMs);
+  return progress;
+}
+
+function summaryOf(fleet: Fleet, progress: Progress, settled: boolean): MetersSummary {
+  const last =
+    progress.lastMs === null ? [] : fleet.meters.map(({ meter }) => meter.readAt(progress.lastMs!));
+  const total = (of: (reading: HomeReading) => number) => last.reduce((sum, reading) => sum + of(reading), 0);
+  return {
+    meters: fleet.meters.length,
+    ...progress,
+    importWh: total(({ importWh }) => importWh),
+    exportWh: total(({ exportWh }) => exportWh),
+    settled,
+  };
+}
+
+/** Connects the meters and publishes readings. `supervise` runs the publishing loop and supplies its stop signal. */
+export async function runMeters(
+  args: SimulateMetersArguments,
+  ports: SimulateMetersPorts,
+  supervise: (loop: (signal: AbortSignal) => Promise<Progress>) => Promise<Progress>,
+): Promise<MetersSummary> {
+  const prepared = prepare(args, ports);
+  prepared.noteSteps?.(prepared.firstMs);
+  let hasNewBounds = false;
+  const meters = await Promise.all(
+    prepared.meters.map(async (home) => {
+      const { meter } = home;
+      // The time since the last save passed under the bounds of then, not under those that come now.
+      meter.readAt(prepared.firstMs);
+      const bound: HomeMeter['bound'] = (bounds) => {
+        meter.bound(bounds);
+        hasNewBounds = true;
+      };
+      return { ...home, port: await ports.connect({ ...home, bound }) };
+    }),
+  );
+  const isBoundAnew = () => {
+    const isAnew = hasNewBounds;
+    hasNewBounds = false;
+    return isAnew;
+  };
+  const { feeder: broker } = prepared;
+  const feeder =
+    broker === null ? null : await ports.connect({ meterId: FEEDER_METER, broker, bound: () => {} });
+  const all = [...meters.map(({ port }) => port), ...(feeder === null ? [] : [feeder])];
+  const fleet = { ...prepared, meters, feeder, isBoundAnew };
+  const { intervalMs, firstMs, clock } = fleet;
+  ports.note(
+    `${meters.length} ${meters.length === 1 ? 'meter' : 'meters'} from ${timeText(firstMs)}, every ${intervalMs / 1000} s, ` +
+      (clock.speed === 0 ? 'as fast as possible' : `${clock.speed} times as fast as the clock`),
+  );
+  try {
+    const progress = await supervise((signal) => readMeters(fleet, ports, signal));
+    const settled = await Promise.all(all.map((port) => port.settled(SETTLE_MS)));
+    const summary = summaryOf(fleet, progress, settled.every(Boolean));
+    ports.note(
+      `${summary.readings} readings, ${summary.skipped} left out${summary.settled ? '' : ', not all of them delivered'}; ` +
+        `registers: ${summary.importWh} Wh from the grid, ${summary.exportWh} Wh into it`,
+    );
+    return summary;
+  } finally {
+    await Promise.all(all.map((port) => port.close()));
+  }
+}

@@ -1,0 +1,27 @@
+/** Types shared by the invariant checkers. */
+import type { Machine, Observer } from '../engine/world.ts';
+
+export interface Violation {
+  checker: string;
+  atMs: number;
+  /** Null: no node in particular. */
+  node: number | null;
+  detail: string;
+}
+
+export interface Checkers {
+  readonly observer: Observer;
+  readonly violations: readonly Violation[];
+  /** Virtual time at which honest miners first published their blocks, by id. */
+  readonly publishedMs: ReadonlyMap<string, number>;
+  report(checker: string, machine: Machine, detail: string): void;
+  /** Distinct blocks that the reference model executed. */
+  blocksChecked(): number;
+  /** The disk of this node loses what it promised. */
+  damage(node: number): void;
+}
+
+export interface Standing {
+  readonly justified: number;
+  readonly settled: number;
+}

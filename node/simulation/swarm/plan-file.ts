@@ -1,0 +1,40 @@
+/** Saves and loads the fault plan of a failing seed. */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { writeFileAtomic } from '../../files/atomic-write.ts';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../files/read-file.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import type { Violation } from './checker-types.ts';
+import { minimise } from './minimise.ts';
+import { Plan } from './plan.ts';
+import type { SeedResult } from './swarm.ts';
+
+/** Writes the smallest plan that still fails, and how to run it; the path of its file. */
+export async function keepPlan(
+  { plan, violations }: SeedResult,
+  folder: string,
+  onProgress: (line: string) => void,
+): Promise<string> {
+  const [{ checker }] = violations as [Violation];
+  const smallest = checker === 'determinism' ? { plan, runs: 0 } : await minimise(plan, checker);
+  mkdirSync(folder, { recursive: true });
+  const path = join(folder, `${checker}-${plan.seed}.json`);
+  writeFileAtomic(path, `${JSON.stringify(smallest.plan)}\n`);
+  const { nodes, faults } = smallest.plan;
+  onProgress(`${nodes} nodes and ${faults.length} faults are enough: wattmesh simulate replay ${path}`);
+  return path;
+}
+
+export function readPlan(path: string): Plan {
+  try {
+    return Plan.parse(JSON.parse(readTextFile(path, MAX_BYTES.settings)));
+  } catch (cause) {
+    rethrowTooLarge(cause, 'PLAN_NOT_FOUND');
+    throw new WattmeshError({
+      code: 'PLAN_NOT_FOUND',
+      message: `${path} holds no plan of a simulation`,
+      remedy: 'give a file that `wattmesh simulate swarm` kept, or a seed',
+      cause,
+    });
+  }
+}

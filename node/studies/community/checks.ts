@@ -1,0 +1,117 @@
+/** Runs a simulated community to finality and checks that its nodes agree. */
+
+import { expectedMs } from '../../community/configured.ts';
+import type { Preset } from '../../protocol/presets/interface.ts';
+import type { ChainData } from '../../reports/chain/collect.ts';
+import type { Check, NodeVerdict } from '../../reports/chain/verdict.ts';
+import type { HouseholdRun } from '../../simulation/engine/household-run.ts';
+
+/** Several times what a simulated disk takes for a block. */
+const DISK_REST_MS = 50;
+
+async function isFinalOnAll({ nodes }: HouseholdRun, height: number): Promise<boolean> {
+  for (const { call } of nodes) {
+    if ((await call('chain_getInfo')).finalHeight < height) return false;
+  }
+  return true;
+}
+
+/**
+ * Lets time pass until every node has written the block that it stands on: a question about one that is still being
+ * written waits for the disk, whose time is virtual and stands still while somebody asks.
+ */
+async function restDisks({ simulation }: HouseholdRun): Promise<void> {
+  const tips = () => simulation.machines.map(({ core }) => core?.chain.tip().idHex).join();
+  for (let before = ''; before !== tips(); ) {
+    before = tips();
+    await simulation.run(DISK_REST_MS);
+  }
+}
+
+/** Lets time pass until the last step is settled in a block that is final on every node; says what is missing. */
+export async function runUntilFinal(
+  run: HouseholdRun,
+  { preset, steps, signal }: { preset: Preset; steps: number; signal: AbortSignal },
+): Promise<Check> {
+  const name = `step ${steps - 1} settled and final`;
+  const limitMs = 2 * expectedMs(preset, steps) + 180_000;
+  const [first] = run.nodes;
+  const { firstStepDelayMs, stepMs, spacingMs } = preset.params;
+  let settledAt: number | null = null;
+  while (run.simulation.nowMs() < limitMs) {
+    signal.throwIfAborted();
+    await run.simulation.run(spacingMs);
+    // Before the end of the last delivery there is nothing to ask.
+    if (run.simulation.nowMs() < firstStepDelayMs + steps * stepMs) continue;
+    await restDisks(run);
+    if (settledAt === null) {
+      const step = await first!.call('market_getStep', { step: steps - 1 });
+      if (!step.settled) continue;
+      settledAt = step.asOf.height;
+    }
+    if (await isFinalOnAll(run, settledAt)) return { name, ok: true, detail: `by block ${settledAt}` };
+  }
+  const reached =
+    settledAt === null ? 'it was never settled' : `settled by block ${settledAt}, which is not final`;
+  return { name, ok: false, detail: `${reached} after ${limitMs / 1000} s` };
+}
+
+/** Every node at the highest block that is final on all; the first one executes its chain again. */
+export async function verdictsOf({ nodes }: HouseholdRun): Promise<NodeVerdict[]> {
+  const infos = await Promise.all(nodes.map(({ call }) => call('chain_getInfo')));
+  const height = Math.min(...infos.map((info) => info.finalHeight));
+  return Promise.all(
+    nodes.map(async ({ name, call }, i) => {
+      const { peerId } = await call('node_info');
+      const { hash, stateRoot } = await call('chain_getBlock', { height });
+      const verdict = {
+        name,
+        peerId,
+        isLight: false,
+        height,
+        hash,
+        stateRoot,
+        verified: false,
+        problem: null,
+        failedHeight: null,
+      };
+      if (i > 0) return verdict;
+      const { ok, checked, firstFailure } = await call('chain_verify', { to: height });
+      const verified = ok && checked === height + 1;
+      const problem = verified ? null : `${checked} blocks checked; ${firstFailure?.message ?? 'too few'}`;
+      return { ...verdict, verified, problem, failedHeight: firstFailure?.height ?? null };
+    }),
+  );
+}
+
+function isAgreed(verdicts: readonly NodeVerdict[], key: 'hash' | 'stateRoot'): boolean {
+  return verdicts.every((verdict) => verdict[key] !== null && verdict[key] === verdicts[0]![key]);
+}
+
+export function checksOf(run: HouseholdRun, verdicts: readonly NodeVerdict[]): Check[] {
+  const [first] = verdicts;
+  const { height, hash, stateRoot, verified, problem, name } = first!;
+  const bans = run.simulation.machines.flatMap((machine) => machine.bans);
+  return [
+    { name: 'some block is final', ok: height > 0, detail: `final on every node: block ${height}` },
+    {
+      name: 'every block executed again on one node',
+      ok: verified,
+      detail: verified ? `${height + 1} blocks on ${name}` : `${name}: ${problem}`,
+    },
+    { name: 'same final block', ok: isAgreed(verdicts, 'hash'), detail: `${hash}` },
+    { name: 'same state root', ok: isAgreed(verdicts, 'stateRoot'), detail: `${stateRoot}` },
+    { name: 'no node bans another', ok: bans.length === 0, detail: `${bans.length} bans` },
+  ];
+}
+
+/** The steps of the range that no final block has closed. */
+export function settlementCheck(data: ChainData, steps: number): Check {
+  const settled = new Set(data.settlements.map((line) => line.step));
+  const isEmpty = (step: number) =>
+    data.emptyRanges.some((range) => step >= range.firstStep && step < range.endStep);
+  const all = Array.from({ length: steps }, (_, step) => step);
+  const open = all.filter((step) => !settled.has(step) && !isEmpty(step));
+  const detail = open.length === 0 ? `${steps} steps` : `open: ${open.join(' ')}`;
+  return { name: 'the final blocks settle every step', ok: data.complete && open.length === 0, detail };
+}

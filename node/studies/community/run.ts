@@ -1,0 +1,201 @@
+/** Simulates a community of full nodes and builds its result files. */
+
+import type { PriceReplay } from '../../community/prices.ts';
+import { FLOOR_TARGET, workOf } from '../../consensus/target.ts';
+import { installHasher } from '../../crypto/hasher.ts';
+import { accountName } from '../../protocol/accounts.ts';
+import type { Preset } from '../../protocol/presets/interface.ts';
+import { collectFrom } from '../../reports/chain/collect.ts';
+import { blockchainCsv, type FlowsOf, type MinerPower, prosumerCsv } from '../../reports/chain/csv.ts';
+import { askCalendar } from '../../reports/chain/export.ts';
+import { kpisCsv, runKpis } from '../../reports/chain/kpis.ts';
+import { auditProofs } from '../../reports/chain/kpis-proofs.ts';
+import { askReferences } from '../../reports/chain/kpis-queries.ts';
+import { type Summary, summarise } from '../../reports/chain/summary.ts';
+import type { Check } from '../../reports/chain/verdict.ts';
+import type { FileStrategy } from '../../services/member/strategy-file.ts';
+import { createSyntheticObservations } from '../../services/oracle/oracle.ts';
+import { createHouseholdRun, type HouseholdRun } from '../../simulation/engine/household-run.ts';
+import type { HouseholdNode } from '../../simulation/engine/members.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import { deriveSeed } from '../../util/rng.ts';
+import { checksOf, runUntilFinal, settlementCheck, verdictsOf } from './checks.ts';
+import { communityOf } from './simulated-community.ts';
+
+/** The summary of a testnet's run, and what only a simulation can say. */
+export interface SimulationSummary extends Summary {
+  /** Present with `--prices`. */
+  priceSource?: PriceReplay['source'];
+  simulation: {
+    /** Virtual time that passed. */
+    durationMs: number;
+    /** Digest over every event on every node, in order. */
+    traceHash: string;
+    /** Hash rate of all miners together. */
+    hashesPerSecond: number;
+    /** Hashes performed: those of the search that found a block. */
+    hashes: number;
+    /** Blocks that a node executed first, took over from another, or executed again and compared. */
+    executions: { executed: number; shared: number; repeated: number };
+    residualWh: number;
+    residualNanoEur: string;
+  };
+}
+/** Part of a spacing that passes before a block may follow, and hash rate over what the floor then asks for. */
+const SPACING_LEFT = 0.9;
+const ABOVE_FLOOR = 2;
+
+export interface MemberStrategy {
+  readonly use: FileStrategy;
+  /** Null: every member. */
+  readonly member: number | null;
+}
+
+export function noMember(name: string | number): WattmeshError {
+  return new WattmeshError({
+    code: 'USAGE',
+    message: `${name} is no member of this community`,
+    remedy: 'name one as p-0003; members are counted from p-0000',
+  });
+}
+
+function withStrategy(nodes: HouseholdNode[], strategy: MemberStrategy | null): HouseholdNode[] {
+  if (strategy === null) return nodes;
+  const { use, member } = strategy;
+  const uses = (node: HouseholdNode) => member === null || node.config.member === member;
+  if (!nodes.some(uses)) throw noMember(member!);
+  return nodes.map((node) => (uses(node) ? { ...node, strategy: use } : node));
+}
+
+/** Oracles report the file's prices and the seeded climate. */
+function withPrices(nodes: HouseholdNode[], prices: PriceReplay | null): HouseholdNode[] {
+  if (prices === null) return nodes;
+  return nodes.map((node) => {
+    const synthetic = createSyntheticObservations(BigInt(node.config.feeds.seed));
+    return { ...node, observations: { ...synthetic, wholesaleMicroEurPerKwhAt: prices.stepPriceAt } };
+  });
+}
+
+/** What a member with an own strategy decided, and why. */
+async function decisionsOf(run: HouseholdRun, nodes: readonly HouseholdNode[], member: number) {
+  const { call } = run.nodes[nodes.findIndex(({ config }) => config.member === member)]!;
+  const { steps, negotiations } = await call('prosumer_getDecisions', { limit: 500 });
+  return { 'decisions.json': `${JSON.stringify({ steps, negotiations }, null, 2)}\n` };
+}
+
+/** Hash rate of all miners at which the target stays close to the floor. */
+function floorHashesPerSecond({ params }: Preset): number {
+  const atFloor = Number(workOf(FLOOR_TARGET)) / ((SPACING_LEFT * params.spacingMs) / 1000);
+  return Math.round(ABOVE_FLOOR * atFloor);
+}
+
+async function minersOf(run: HouseholdRun, { params }: Preset) {
+  const infos = await Promise.all(run.nodes.map(({ call }) => call('mining_getInfo')));
+  const miners = infos.filter((info) => info.declaredHashesPerSecond !== null);
+  const powers = miners.flatMap(({ member, declaredHashesPerSecond }): MinerPower[] => {
+    if (member === null || declaredHashesPerSecond === null) return [];
+    return [{ member, hashPower: Math.round((1000 * declaredHashesPerSecond) / params.hashUnit) / 1000 }];
+  });
+  return {
+    powers,
+    mined: miners.reduce((sum, info) => sum + info.blocksMined, 0),
+    stale: miners.reduce((sum, info) => sum + info.blocksStale, 0),
+  };
+}
+
+/** What lay behind the meters: this run plays the households itself. */
+function flowsOf({ deliveries }: HouseholdRun, nodes: readonly HouseholdNode[]): FlowsOf {
+  const known = new Map(
+    nodes.flatMap(({ config: { member } }, i) =>
+      member === null
+        ? []
+        : deliveries[i]!.map((delivered) => [`${accountName(member)} ${delivered.step}`, delivered] as const),
+    ),
+  );
+  return (member, step) => known.get(`${member} ${step}`) ?? null;
+}
+
+export interface SimulatedBooks {
+  summary: SimulationSummary;
+  /** Contents by file name. */
+  files: Record<string, string>;
+}
+
+/** Simulates a preset's community until its steps are settled and final; the same arguments give the same books. */
+export async function simulateCommunity(
+  given: {
+    preset: string;
+    /** Text of a configuration file. */
+    config?: string | null;
+    steps: number | undefined;
+    seed: string;
+    strategy?: MemberStrategy | null;
+    prices?: PriceReplay | null;
+  },
+  signal: AbortSignal,
+): Promise<SimulatedBooks> {
+  await installHasher();
+  const { preset, document, nodes: plain } = communityOf(given.preset, given.seed, given.config ?? null);
+  const nodes = withStrategy(withPrices(plain, given.prices ?? null), given.strategy ?? null);
+  const steps = given.steps ?? preset.steps;
+  const hashesPerSecond = floorHashesPerSecond(preset);
+  const seed = deriveSeed(BigInt(given.seed), 'simulation');
+  const run = await createHouseholdRun({ seed, document, nodes, hashesPerSecond });
+  const finished = await runUntilFinal(run, { preset, steps, signal });
+  const verdicts = await verdictsOf(run);
+  const { name, call } = run.nodes[0]!;
+  const data = await collectFrom({ url: name, call }, { height: verdicts[0]!.height, steps });
+  const { residualWh, balances } = await call('community_getKpis', {});
+  const { residualNanoEur } = balances;
+  const checks: Check[] = [
+    finished,
+    ...checksOf(run, verdicts),
+    {
+      name: 'energy and money balance',
+      ok: residualWh === 0 && residualNanoEur === '0',
+      detail: `residual ${residualWh} Wh, ${residualNanoEur} nanoEUR`,
+    },
+    settlementCheck(data, steps),
+  ];
+  const miners = await minersOf(run, preset);
+  const summary: SimulationSummary = {
+    ...summarise({
+      preset: preset.name,
+      seed: given.seed,
+      steps,
+      verdict: { nodes: verdicts, checks },
+      data,
+      blocksMined: miners.mined,
+      blocksStale: miners.stale,
+    }),
+    ...(given.prices && { priceSource: given.prices.source }),
+    simulation: {
+      durationMs: run.simulation.nowMs(),
+      traceHash: run.simulation.traceHash(),
+      hashesPerSecond,
+      hashes: run.hashes(),
+      executions: run.simulation.counts(),
+      residualWh,
+      residualNanoEur,
+    },
+  };
+  const calendar = await askCalendar(call);
+  const flows = flowsOf(run, nodes);
+  const { stepNominalMs: stepMs } = document.genesis.params;
+  const audit = await auditProofs(call, data, null);
+  const references = {
+    ...(await askReferences(call, { steps, stepMs })),
+    ...(audit === null ? {} : { audit }),
+    negotiation: run.negotiation(),
+  };
+  return {
+    summary,
+    files: {
+      'summary.json': `${JSON.stringify(summary, null, 2)}\n`,
+      'prosumer_stats.csv': prosumerCsv(data, calendar, preset.community.pool, flows),
+      'kpis.csv': kpisCsv(runKpis(data, { genesis: document.genesis, flowsOf: flows, references })),
+      'blockchain_stats.csv': blockchainCsv(data, calendar, miners.powers),
+      ...(given.strategy?.member == null ? {} : await decisionsOf(run, nodes, given.strategy.member)),
+    },
+  };
+}

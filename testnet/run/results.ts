@@ -1,0 +1,199 @@
+/** Checks a finished testnet run and writes its result files. */
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { buildGenesis } from '../../node/community/genesis.ts';
+import { writeFileAtomic } from '../../node/files/atomic-write.ts';
+import { type ChainData, collectChain } from '../../node/reports/chain/collect.ts';
+import {
+  blockchainCsv,
+  type FlowsOf,
+  type MinerPower,
+  prosumerCsv,
+  type StepCalendar,
+} from '../../node/reports/chain/csv.ts';
+import { askCalendar } from '../../node/reports/chain/export.ts';
+import { homesCheck, readHomes } from '../../node/reports/chain/homes.ts';
+import { kpisCsv, runKpis } from '../../node/reports/chain/kpis.ts';
+import { auditProofs, type ProofAudit, proofCheck } from '../../node/reports/chain/kpis-proofs.ts';
+import { askReferences } from '../../node/reports/chain/kpis-queries.ts';
+import { meanBlockMsOf, type Summary, summarise, summaryLines } from '../../node/reports/chain/summary.ts';
+import type { Check, Verdict } from '../../node/reports/chain/verdict.ts';
+import { callOf } from '../../node/rpc/client-pool.ts';
+import { mapPool } from '../../node/rpc/concurrency.ts';
+import { feederCheck } from '../checks/feeder.ts';
+import { readLoggedRun } from '../checks/from-logs.ts';
+import { type Expired, lostCheck } from '../checks/lost.ts';
+import { staleCheck } from '../checks/stale.ts';
+import { verifyTestnet } from '../checks/verify.ts';
+import { nodeCall } from '../launcher/observe.ts';
+import { usageLines, usageSince } from '../launcher/usage.ts';
+import type { Watch } from './watch.ts';
+
+/** A node that replays its chain under another policy executes it twice. */
+const REPLAY_LIMIT_MS = 600_000;
+
+/** The steps of the range that no final block has closed. */
+function unsettledSteps(data: ChainData, steps: number): number[] {
+  const closed = new Set(data.settlements.map((line) => line.step));
+  for (const { firstStep, endStep } of data.emptyRanges) {
+    for (let step = firstStep; step < endStep; step++) closed.add(step);
+  }
+  return Array.from({ length: steps }, (_, step) => step).filter((step) => !closed.has(step));
+}
+
+/** Declared hash powers and counters, as the miners state them. */
+async function askMiners(watch: Watch): Promise<{ powers: MinerPower[]; mined: number; stale: number }> {
+  const { hashUnit } = watch.preset.params;
+  const full = watch.addresses.filter(({ isLight }) => isLight !== true);
+  const answers = await mapPool(full, availableParallelism(), (address) =>
+    nodeCall(address)('mining_getInfo', {}).catch(() => null),
+  );
+  const miners = answers.flatMap((info) => (info === null || info.member === null ? [] : [info]));
+  const powers = miners.flatMap((info) => {
+    if (info.member === null || info.declaredHashesPerSecond === null) return [];
+    return [
+      { member: info.member, hashPower: Math.round((1000 * info.declaredHashesPerSecond) / hashUnit) / 1000 },
+    ];
+  });
+  return {
+    powers,
+    mined: miners.reduce((sum, info) => sum + info.blocksMined, 0),
+    stale: miners.reduce((sum, info) => sum + info.blocksStale, 0),
+  };
+}
+
+/** Reads the chain from the first node that can show all of it. */
+async function collect(watch: Watch, verdict: Verdict): Promise<ChainData | null> {
+  const height = verdict.nodes[0]?.height ?? 0;
+  for (const node of verdict.nodes.filter((candidate) => candidate.verified && !candidate.isLight)) {
+    const address = watch.addresses.find(({ name }) => name === node.name)!;
+    const data = await collectChain(address, { height, steps: watch.steps });
+    if (data.complete) return data;
+  }
+  return null;
+}
+
+const NO_DATA: ChainData = {
+  url: '',
+  blocks: [],
+  orders: [],
+  trades: [],
+  clearings: [],
+  settlements: [],
+  feederChecks: [],
+  emptyRanges: [],
+  prosumers: [],
+  complete: false,
+};
+
+/** Those of them that no block holds. */
+async function withoutBlock(watch: Watch, expired: readonly Expired[]): Promise<Expired[]> {
+  const full = watch.addresses.find(({ isLight }) => isLight !== true)!;
+  const held = await mapPool(expired, 4, ({ id }) =>
+    nodeCall(full)('tx_get', { id }).then(
+      ({ blockHash }) => blockHash !== null,
+      () => false,
+    ),
+  );
+  return expired.filter((_, i) => !held[i]);
+}
+
+export async function judge(watch: Watch, finished: Check): Promise<Summary> {
+  const { testnet, preset, steps, output } = watch;
+  // Before the verification, which is no part of a node's life.
+  const usage = await usageSince(watch.counters, testnet, watch.addresses);
+  output.line('Verifying the chain on every node ...');
+  const verdict = await verifyTestnet(watch.addresses);
+  const data = await collect(watch, verdict);
+  const open = unsettledSteps(data ?? NO_DATA, steps);
+  const checks: Check[] = [
+    finished,
+    ...verdict.checks,
+    {
+      name: 'the final blocks settle every step',
+      ok: data !== null && open.length === 0,
+      detail:
+        data === null
+          ? 'no node shows its whole chain'
+          : open.length === 0
+            ? `${steps} steps`
+            : `open: ${open.join(' ')}`,
+    },
+  ];
+  if (testnet.manifest.nodes.some(({ roles }) => roles.includes('network-operator')))
+    checks.push(feederCheck(data ?? NO_DATA, testnet.manifest));
+  const flowsOf = readHomes(testnet.dir);
+  checks.push(homesCheck(data ?? NO_DATA, flowsOf));
+  const miners = await askMiners(watch);
+  const logged = readLoggedRun(testnet);
+  // What light nodes hand to others must arrive; a full node's own word is in the log.
+  if (watch.addresses.some(({ isLight }) => isLight)) {
+    const expired = await withoutBlock(watch, logged.expired);
+    checks.push(lostCheck(buildGenesis(testnet.manifest), (data ?? NO_DATA).blocks, expired));
+  }
+  const audit = data === null ? null : await auditProofs(nodeCall(data), data, () => performance.now());
+  if (data !== null) checks.push(proofCheck(audit));
+  if (preset.maxStaleBps !== undefined) {
+    const meanBlockMs = meanBlockMsOf((data ?? NO_DATA).blocks);
+    const figures = { ...miners, propagationMs: logged.propagationMs, meanBlockMs };
+    checks.push(staleCheck(figures, preset.maxStaleBps / 10_000));
+  }
+  const summary = summarise({
+    preset: preset.name,
+    seed: testnet.manifest.seed,
+    steps,
+    verdict: { nodes: verdict.nodes, checks },
+    data: data ?? NO_DATA,
+    blocksMined: miners.mined,
+    blocksStale: miners.stale,
+    propagationMs: logged.propagationMs,
+    usage,
+  });
+  await writeBooks(watch, summary, { data: data ?? NO_DATA, flowsOf, powers: miners.powers, audit });
+  for (const line of usageLines(usage)) output.line(line);
+  return summary;
+}
+
+/** The calendar as some node states it; a chain that nobody showed has none. */
+async function calendarOf(data: ChainData): Promise<StepCalendar> {
+  if (!data.complete) return { startMs: 0, stepMs: 0 };
+  return askCalendar(nodeCall({ url: data.url }));
+}
+
+async function kpisOf({ testnet, steps }: Watch, { data, flowsOf, audit }: Books): Promise<string> {
+  const genesis = buildGenesis(testnet.manifest);
+  const call = callOf({ url: data.url, timeoutMs: REPLAY_LIMIT_MS });
+  const asked = await askReferences(call, { steps, stepMs: genesis.params.stepNominalMs });
+  const references = { ...asked, ...(audit === null ? {} : { audit }) };
+  return kpisCsv(runKpis(data, { genesis, flowsOf, references }));
+}
+
+/** What the files of a run are made of. */
+interface Books {
+  data: ChainData;
+  flowsOf: FlowsOf;
+  powers: readonly MinerPower[];
+  audit: ProofAudit | null;
+}
+
+async function writeBooks(watch: Watch, summary: Summary, books: Books): Promise<void> {
+  const { testnet, preset, output } = watch;
+  const { data, flowsOf, powers } = books;
+  const calendar = await calendarOf(data);
+  const files = {
+    'summary.json': `${JSON.stringify(summary, null, 2)}\n`,
+    'prosumer_stats.csv': prosumerCsv(data, calendar, preset.community.pool, flowsOf),
+    'blockchain_stats.csv': blockchainCsv(data, calendar, powers),
+    ...(data.complete ? { 'kpis.csv': await kpisOf(watch, books) } : {}),
+  };
+  for (const line of summaryLines(summary)) output.line(line);
+  output.line('Checks');
+  for (const check of summary.checks) {
+    output.line(`  ${check.ok ? 'ok    ' : 'FAILED'} ${check.name}: ${check.detail}`);
+  }
+  for (const [name, content] of Object.entries(files)) {
+    const path = join(testnet.dir, name);
+    writeFileAtomic(path, content);
+    output.line(path);
+  }
+}

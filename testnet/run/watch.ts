@@ -1,0 +1,117 @@
+/** Follows a running testnet until its last step is final. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { expectedMs } from '../../node/community/configured.ts';
+import { METERS, readManifest } from '../../node/community/folder.ts';
+import type { Preset } from '../../node/protocol/presets/interface.ts';
+import type { NodeAddress } from '../../node/reports/chain/collect.ts';
+import type { Check } from '../../node/reports/chain/verdict.ts';
+import { type StartOptions, startNode } from '../launcher/launcher.ts';
+import { startMeters } from '../launcher/meters.ts';
+import { observe, settledHeight, type TestnetView } from '../launcher/observe.ts';
+import { runningNodes, type Testnet, takeStartRequest } from '../launcher/state.ts';
+import type { Counters } from '../launcher/usage.ts';
+import { durationText, type ViewFrame } from '../launcher/view.ts';
+
+export interface RunOutput {
+  line(text: string): void;
+  /** How many of the nodes are there yet. */
+  progress(done: number, total: number, what: string): void;
+  frame(frame: ViewFrame): void;
+  /** The live view is over. */
+  frameEnd(): void;
+}
+
+const POLL_MS = 2000;
+/** Looking at many nodes must not cost them more than their work. */
+const POLL_MS_PER_NODE = 60;
+/** How long nodes behind the others may take to make the last block final. */
+const STRAGGLER_MS = 30_000;
+
+export interface Watch {
+  testnet: Testnet;
+  addresses: readonly NodeAddress[];
+  preset: Preset;
+  steps: number;
+  startOptions: StartOptions;
+  output: RunOutput;
+  /** As all nodes were ready. */
+  counters: Counters | null;
+}
+
+export function present({ dir, manifest }: Testnet): Testnet {
+  return { dir, manifest: readManifest(dir) ?? manifest };
+}
+
+/** Starts nodes that another terminal asked for: they must hang on this process like the others. */
+async function serveRequests({ testnet: begun, startOptions, output }: Watch): Promise<void> {
+  // Nodes may have joined since.
+  const testnet = present(begun);
+  const running = runningNodes(testnet.dir, testnet.manifest);
+  if (takeStartRequest(testnet.dir, METERS)) await startMeters(testnet, startOptions);
+  for (const node of testnet.manifest.nodes) {
+    if (!takeStartRequest(testnet.dir, node.name) || running.has(node.name)) continue;
+    try {
+      await startNode(testnet, node, startOptions);
+    } catch (error) {
+      startOptions.signal.throwIfAborted();
+      output.line(`node ${node.name} did not start again: ${(error as Error).message}`);
+    }
+  }
+}
+
+function frameOf(watch: Watch, view: TestnetView): ViewFrame {
+  const { testnet, preset, steps } = watch;
+  const totalMs = expectedMs(preset, steps);
+  const clockMs = view.community?.marketClockMs ?? testnet.manifest.timeMs;
+  const doneMs = Math.min(totalMs, Math.max(0, clockMs - testnet.manifest.timeMs));
+  return {
+    title: `wattmesh testnet ${preset.name}  (${testnet.dir})`,
+    view,
+    steps,
+    progress: doneMs / totalMs,
+    remainingMs: totalMs - doneMs,
+    roles: new Map(testnet.manifest.nodes.map((node) => [node.name, node.roles])),
+  };
+}
+
+/** Where the step is settled, asked of the nodes in turn. */
+async function findSettled(addresses: readonly NodeAddress[], step: number): Promise<number | null> {
+  for (const address of addresses) {
+    const height = await settledHeight(address, step);
+    if (height !== null) return height;
+  }
+  return null;
+}
+
+/** Waits until the last step is settled in a block that is final on every node that answers; says what is missing. */
+export async function watchUntilFinal(watch: Watch): Promise<Check> {
+  const { addresses, steps, preset, startOptions, output } = watch;
+  const name = `step ${steps - 1} settled and final`;
+  const limitMs = 2 * expectedMs(preset, steps) + 180_000;
+  const endMs = performance.now() + limitMs;
+  const full = addresses.filter(({ isLight }) => isLight !== true);
+  let settled: number | null = null;
+  let firstFinalMs: number | null = null;
+  while (performance.now() < endMs) {
+    startOptions.signal.throwIfAborted();
+    await serveRequests(watch);
+    const view = await observe(addresses);
+    output.frame(frameOf(watch, view));
+    if (settled === null) settled = await findSettled(full, steps - 1);
+    const finals = view.nodes.flatMap((node) => (node.up === null ? [] : [node.up.finalHeight]));
+    const height = settled;
+    if (height !== null && finals.length > 0 && Math.max(...finals) >= height) {
+      firstFinalMs ??= performance.now();
+      const everybody = finals.every((final) => final >= height);
+      if (everybody || performance.now() - firstFinalMs > STRAGGLER_MS) {
+        return { name, ok: true, detail: `by block ${height}` };
+      }
+    }
+    await delay(Math.max(POLL_MS, POLL_MS_PER_NODE * addresses.length), undefined, {
+      signal: startOptions.signal,
+    });
+  }
+  const reached =
+    settled === null ? 'it was never settled' : `settled by block ${settled}, which is not final`;
+  return { name, ok: false, detail: `${reached} after ${durationText(limitMs)}` };
+}
