@@ -71,6 +71,7 @@ export function baseOption({ text, line, surface, fontSize }: Theme, tooltip: ob
     tooltip: {
       className: 'chart-tooltip',
       confine: true,
+      extraCssText: 'white-space:normal',
       backgroundColor: surface,
       borderColor: line,
       textStyle: { color: text, fontSize },

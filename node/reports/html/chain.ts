@@ -12,25 +12,24 @@ type Row = Record<string, string>;
 
 /** Rows keyed by column name. Throws REPORT_INPUT for malformed CSV or if one of `columns` is missing. */
 export function parseCsv({ path, text }: CsvFile, columns: readonly string[]): Row[] {
+  // Spreadsheets in some locales save with semicolons or tabs.
+  const delimiter = /[,;\t]/.exec(text)?.[0] ?? ',';
   let records: string[][];
   try {
     records = parse(text, {
       record_delimiter: ['\r\n', '\n', '\r'],
-      // Spreadsheets in some locales save with semicolons or tabs.
-      delimiter: /[,;\t]/.exec(text)?.[0] ?? ',',
+      delimiter,
+      trim: delimiter !== '\t',
       skip_empty_lines: true,
       skip_records_with_empty_values: true,
     });
   } catch (cause) {
     throw damaged(path, `malformed CSV: ${(cause as Error).message}`, cause);
   }
-  const [first = [], ...rows] = records;
-  const header = first.map((name) => name.trim());
+  const [header = [], ...rows] = records;
   const missing = columns.find((name) => !header.includes(name));
   if (missing !== undefined) throw damaged(path, `missing column ${missing}`);
-  return rows.map((row) =>
-    Object.fromEntries(header.map((name, i) => [name, unescapeFormula(row[i]!.trim())])),
-  );
+  return rows.map((row) => Object.fromEntries(header.map((name, i) => [name, unescapeFormula(row[i]!)])));
 }
 
 /** Rejects cells that a spreadsheet has reformatted, which would otherwise give wrong figures. */
