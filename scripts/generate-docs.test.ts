@@ -3,9 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { findErrors } from './docs/errors.ts';
 import { referencePages, stalePages } from './docs/main.ts';
-import { branchesOf, literalText } from './docs/source.ts';
 // @ts-expect-error A script without types.
 import { PROMISED, quickstart } from './newcomer.mjs';
 
@@ -54,21 +52,6 @@ describe('the generated reference', () => {
     const rows = page.split('\n').filter((line) => line.startsWith('| `'));
     expect(rows.length).toBeGreaterThan(50);
     expect(rows.filter((row) => row.split(' | ').at(-1)!.trim().length < 3)).toEqual([]);
-  });
-
-  it('finds messages and what to do in source text', () => {
-    const text =
-      "fail(violation('A_B', `x #{toHex(y)}, #{f(1)}`)); notFound('C', 'no ' , 'look');".replaceAll(
-        '#{',
-        '${',
-      );
-    expect(findErrors([{ path: 'x.ts', text }])).toEqual([
-      { code: 'A_B', message: 'x {y}, {…}', remedy: null, path: 'x.ts' },
-      { code: 'C_NOT_FOUND', message: 'no ', remedy: 'look', path: 'x.ts' },
-    ]);
-    expect(branchesOf("a ? 'b?' : c ? `d:` : e")).toEqual(["'b?'", '`d:`', 'e']);
-    expect(literalText("'it\\'s'")).toBe("it's");
-    expect(literalText("'a' + 'b'")).toBeNull();
   });
 });
 

@@ -2,13 +2,14 @@ import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { moneyText } from '../reports/format.ts';
 import { tableLines } from '../reports/terminal/table.ts';
+import type { ErrorCode } from '../util/error-codes/registry.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { proofRoot } from './commands/proof/verify.ts';
 import { exitCodeOf } from './exit-codes.ts';
 import { errorLines } from './output.ts';
 
 const failure = (code: string, details: Record<string, unknown> = {}) =>
-  new WattmeshError({ code, message: 'cause', remedy: 'remedy', details });
+  new WattmeshError({ code: code as ErrorCode, message: 'cause', remedy: 'remedy', details });
 
 describe('exit codes', () => {
   it.each([

@@ -1,6 +1,7 @@
 /** Reads files that users supply: bounded in size, and in the encodings that their editors save. */
 import { isUtf8 } from 'node:buffer';
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import type { ErrorCode } from '../util/error-codes/registry.ts';
 import { WattmeshError } from '../util/errors.ts';
 
 export const MIB = 1024 * 1024;
@@ -39,7 +40,7 @@ export function isTooLarge(error: unknown): error is WattmeshError {
 }
 
 /** For a `catch` block: rethrows FILE_TOO_LARGE under the caller's own code, and returns for any other error. */
-export function rethrowTooLarge(error: unknown, code: string): void {
+export function rethrowTooLarge(error: unknown, code: ErrorCode): void {
   if (!isTooLarge(error)) return;
   const { message, remedy, details } = error;
   throw new WattmeshError({ code, message, remedy, details });

@@ -1,3 +1,4 @@
+import type { ErrorCode } from '../util/error-codes/registry.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { HOUR_MS } from '../util/time.ts';
 import { DEFAULT_EFFICIENCY_BPS } from './battery.ts';
@@ -57,7 +58,7 @@ export interface Household {
 const MAX_GAP_INTERVALS = 100_000;
 
 function invalid(
-  code: string,
+  code: ErrorCode,
   message: string,
   remedy: string,
   details: Record<string, unknown>,

@@ -1,11 +1,12 @@
+import type { ErrorCode } from '../util/error-codes/registry.ts';
+
 /** A rule that foreign data broke. Expected, hence a value and not an exception. */
 export interface Violation {
-  /** Stable UPPER_SNAKE code; docs/reference lists them. */
-  code: string;
+  code: ErrorCode;
   /** What was found and what the rule wants. */
   message: string;
 }
 
-export function violation(code: string, message: string): Violation {
+export function violation(code: ErrorCode, message: string): Violation {
   return { code, message };
 }

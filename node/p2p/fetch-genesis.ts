@@ -7,6 +7,7 @@ import { tcp } from '@libp2p/tcp';
 import { yamux } from '@libp2p/yamux';
 import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
+import type { ErrorCode } from '../util/error-codes/registry.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { parseAddress } from './addresses.ts';
 import { withDeadline } from './frames.ts';
@@ -167,6 +168,10 @@ async function refusal(
   });
 }
 
-function joinError(code: string, message: string, rest: { remedy: string; cause?: unknown }): WattmeshError {
+function joinError(
+  code: ErrorCode,
+  message: string,
+  rest: { remedy: string; cause?: unknown },
+): WattmeshError {
   return new WattmeshError({ code, message, ...rest });
 }

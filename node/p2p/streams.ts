@@ -1,4 +1,5 @@
 import type { Connection, Stream } from '@libp2p/interface';
+import type { ErrorCode } from '../util/error-codes/registry.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { asError, type Fault, faultOf, frameStream, withDeadline } from './frames.ts';
 import type { Log, ProtocolLimits, RequestOptions } from './interface.ts';
@@ -96,7 +97,7 @@ export async function ask(
   }
 }
 
-const REQUEST_ERRORS: Readonly<Record<Fault, [code: string, what: string, remedy: string]>> = {
+const REQUEST_ERRORS: Readonly<Record<Fault, [code: ErrorCode, what: string, remedy: string]>> = {
   timeout: ['P2P_REQUEST_TIMEOUT', 'did not answer in time', 'Ask another peer, or allow more time.'],
   stopped: ['P2P_NOT_RUNNING', 'was not asked to the end: the network is stopping', 'Start the node again.'],
   oversized: ['P2P_RESPONSE_TOO_LARGE', 'answered more than the limit', 'Ask for less, or ask another peer.'],

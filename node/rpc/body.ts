@@ -1,4 +1,6 @@
 /** From the text of a request to checked envelopes. */
+
+import type { ErrorCode } from '../util/error-codes/registry.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { limitExceeded } from './errors.ts';
 import type { RpcLimits } from './limits.ts';
@@ -77,7 +79,7 @@ function withIdSources(entries: ParsedEntry[], text: string): ParsedEntry[] {
   return entries.map((entry, i) => (isInexact(entry) ? { ...entry, idSource: sources[i]!.id } : entry));
 }
 
-function refusal(code: string, message: string, remedy: string): ParsedBody {
+function refusal(code: ErrorCode, message: string, remedy: string): ParsedBody {
   return { batch: false, entries: [{ id: null, error: new WattmeshError({ code, message, remedy }) }] };
 }
 

@@ -1,4 +1,6 @@
 /** Every way a call can fail, as a WattmeshError. */
+
+import type { ErrorCode } from '../util/error-codes/registry.ts';
 import { WattmeshError } from '../util/errors.ts';
 
 /** What one call of a batch came to. */
@@ -23,7 +25,7 @@ function serverError(error: Record<string, unknown>): WattmeshError {
     typeof error.data === 'object' && error.data !== null ? error.data : {}
   ) as Record<string, unknown>;
   return new WattmeshError({
-    code: typeof reason === 'string' ? reason : 'RPC_ERROR',
+    code: typeof reason === 'string' ? (reason as ErrorCode) : 'RPC_ERROR',
     message: String(error.message),
     remedy: typeof hint === 'string' ? hint : 'look into the log of the node',
     details: { ...details, rpcCode: error.code },

@@ -1,40 +1,10 @@
-/** One table from our error codes to JSON-RPC's numbers. Clients decide by `error.data.reason`. */
+/** Converts errors to JSON-RPC error objects. Clients match on `error.data.reason`. */
+
+import { categoryOf, type ErrorCode } from '../util/error-codes/registry.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { jsonOf } from './codec.ts';
 
-export const RPC_CODES = {
-  parse: -32700,
-  invalidRequest: -32600,
-  methodNotFound: -32601,
-  invalidParams: -32602,
-  internal: -32603,
-  /** Any other error of the node; `data.reason` names it. */
-  node: -32000,
-  notFound: -32001,
-  unauthorised: -32002,
-  transactionRejected: -32003,
-  limitExceeded: -32005,
-  disabled: -32006,
-  conflict: -32009,
-} as const;
-
-/** The first pattern that fits decides. */
-const CODE_OF_REASON: readonly (readonly [RegExp, number])[] = [
-  [/^RPC_PARSE$/, RPC_CODES.parse],
-  [/^RPC_INVALID_REQUEST$/, RPC_CODES.invalidRequest],
-  [/^RPC_METHOD_NOT_FOUND$/, RPC_CODES.methodNotFound],
-  [/^RPC_INVALID_PARAMS$/, RPC_CODES.invalidParams],
-  [/^RPC_INTERNAL$/, RPC_CODES.internal],
-  [/^RPC_(?:UNAUTHORISED|FORBIDDEN_HOST|FORBIDDEN_ORIGIN)$/, RPC_CODES.unauthorised],
-  [/_NOT_FOUND$/, RPC_CODES.notFound],
-  [/^TX_DUPLICATE$|_CONFLICT$/, RPC_CODES.conflict],
-  [/_FULL$|_LIMIT$|_TOO_LARGE$|_BUSY$/, RPC_CODES.limitExceeded],
-  [/_DISABLED$|^RPC_WEBSOCKET_ONLY$/, RPC_CODES.disabled],
-  [
-    /^(?:TX|ORDER|SEALED|REVEAL|CANCEL|CONTRACT|READING|OBSERVATION|EVIDENCE|REGISTER|ADMIT|ADMIN|SUSPEND|SANCTION|POLICY|ROTATE|COSIGN)_/,
-    RPC_CODES.transactionRejected,
-  ],
-];
+export { RPC_CODES } from '../util/error-codes/categories.ts';
 
 export interface RpcErrorObject {
   code: number;
@@ -44,7 +14,7 @@ export interface RpcErrorObject {
 
 /** JSON-RPC's number for one of our codes. */
 export function rpcCodeOf(reason: string): number {
-  return CODE_OF_REASON.find(([pattern]) => pattern.test(reason))?.[1] ?? RPC_CODES.node;
+  return categoryOf(reason).rpcCode;
 }
 
 /** What a client is told; anything but a WattmeshError is an internal error whose text stays in the log. */
@@ -73,8 +43,9 @@ function internalError(): WattmeshError {
   });
 }
 
-/** For handlers: `what` in upper snake case, as BLOCK, TX, TRADE, PROSUMER, STEP. */
-export function notFound(what: string, message: string, remedy: string): WattmeshError {
+type Subject<Code> = Code extends `${infer Name}_NOT_FOUND` ? Name : never;
+
+export function notFound(what: Subject<ErrorCode>, message: string, remedy: string): WattmeshError {
   return new WattmeshError({ code: `${what}_NOT_FOUND`, message, remedy });
 }
 
@@ -90,12 +61,12 @@ export function invalidParams(message: string, details: Record<string, unknown> 
 
 /** For a transaction that breaks a rule: the rule's own code becomes the reason. */
 export function rejected(
-  violation: { code: string; message: string },
+  violation: { code: ErrorCode; message: string },
   remedy = 'correct the transaction, sign it again and submit it again',
 ): WattmeshError {
   return new WattmeshError({ code: violation.code, message: violation.message, remedy });
 }
 
-export function limitExceeded(code: string, message: string, remedy: string): WattmeshError {
+export function limitExceeded(code: ErrorCode, message: string, remedy: string): WattmeshError {
   return new WattmeshError({ code, message, remedy });
 }

@@ -1,6 +1,7 @@
 /** Who may speak to the server at all: decided from the headers, before a body is read. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { isIP } from 'node:net';
+import type { ErrorCode } from '../util/error-codes/registry.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { bindHost, canonicalHost } from '../util/hosts.ts';
 import type { Access } from './schema/method.ts';
@@ -78,7 +79,7 @@ function checkToken(headers: IncomingHttpHeaders, token: Token): Verdict {
   });
 }
 
-function refuse(status: number, fields: { code: string; message: string; remedy: string }): Verdict {
+function refuse(status: number, fields: { code: ErrorCode; message: string; remedy: string }): Verdict {
   return { status, error: new WattmeshError(fields) };
 }
 

@@ -1,7 +1,8 @@
+import type { ErrorCode } from '../util/error-codes/registry.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { describeKey } from './layout.ts';
 
-type Kind = { code: string; words: string; remedy: string };
+type Kind = { code: ErrorCode; words: string; remedy: string };
 
 const DAMAGED: Kind = {
   code: 'STORE_DAMAGED',

@@ -1,14 +1,16 @@
+import type { ErrorCode } from './error-codes/registry.ts';
+
 /**
  * An operating error: a stable code, a cause in words, and what to do next.
  * Programmer errors are plain `Error`s thrown by `assert` and end the process.
  */
 export class WattmeshError extends Error {
-  readonly code: string;
+  readonly code: ErrorCode;
   readonly remedy: string;
   readonly details: Readonly<Record<string, unknown>>;
 
   constructor(fields: {
-    code: string;
+    code: ErrorCode;
     message: string;
     remedy: string;
     details?: Record<string, unknown>;

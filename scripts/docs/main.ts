@@ -5,24 +5,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { cliPage } from './cli.ts';
 import { configPage } from './config.ts';
-import { errorsPage, type SourceText } from './errors.ts';
+import { errorsPage } from './errors.ts';
 import { manPage } from './man.ts';
 import { metricsPage } from './metrics.ts';
 import { openRpcFile, rpcPage } from './rpc.ts';
-
-/** Helpers of tests; the same names as in the tidy test. */
-const TEST_FILE = /\.test\.tsx?$|\/testing\//;
-
-function* sourcesIn(root: string, folder: string): Generator<SourceText> {
-  const entries = readdirSync(join(root, folder), { withFileTypes: true });
-  for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
-    const path = `${folder}/${entry.name}`;
-    if (entry.isDirectory()) yield* sourcesIn(root, path);
-    else if (entry.name.endsWith('.ts') && !TEST_FILE.test(path)) {
-      yield { path, text: readFileSync(join(root, path), 'utf8') };
-    }
-  }
-}
 
 /** JSON as the project's formatter leaves it, so that a check of the format finds nothing to change. */
 function formatted(root: string, path: string, content: string): string {
@@ -35,11 +21,10 @@ function formatted(root: string, path: string, content: string): string {
 
 /** Path from the root of the checkout -> content, for every generated page. */
 export async function referencePages(root: string): Promise<Map<string, string>> {
-  const sources = [...sourcesIn(root, 'node'), ...sourcesIn(root, 'testnet')];
   const pages: [string, string][] = [
     ['docs/reference/rpc.md', rpcPage()],
     ['docs/reference/openrpc.json', openRpcFile()],
-    ['docs/reference/errors.md', errorsPage(sources)],
+    ['docs/reference/errors.md', errorsPage()],
     ['docs/reference/metrics.md', metricsPage()],
     ['docs/reference/config.md', configPage()],
     ['docs/reference/cli.md', await cliPage()],

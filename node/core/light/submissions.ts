@@ -4,6 +4,7 @@ import { decode, encode, transactionIdHex } from '../../protocol/codec.ts';
 import { SubmitAnswer } from '../../protocol/follow-wire.ts';
 import type { Transaction } from '../../protocol/types.ts';
 import { MAX_BATCH, TransactionBatch } from '../../protocol/wire.ts';
+import type { ErrorCode } from '../../util/error-codes/registry.ts';
 import { REQUEST_TIMEOUT_MS } from '../sync.ts';
 import { type Asked, ask, clockMs, emit, type FullPeer, type LightMachine, penalise } from './machine.ts';
 
@@ -77,7 +78,7 @@ export function onSubmitAnswer(
     }
     const code = text.decode(told.code);
     if (code === '' || IS_THERE.has(code)) heard(machine, idHex, null);
-    else refused(machine, idHex, violation(code, text.decode(told.message)));
+    else refused(machine, idHex, violation(code as ErrorCode, text.decode(told.message)));
   }
 }
 

@@ -17,7 +17,7 @@ const newPath = (): string => join(folder, `${files++}.jsonl`);
 const warnings: unknown[] = [];
 const open = (path: string) =>
   openDroppedFile(path, { warn: (...told: unknown[]) => void warnings.push(told) });
-const late = { code: 'TX_EXPIRED', message: 'late' };
+const late = { code: 'TX_EXPIRED', message: 'late' } as const;
 
 describe('after a restart', () => {
   it('a node says why a transaction was dropped, and nothing of one that was not', () => {

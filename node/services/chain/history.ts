@@ -4,6 +4,7 @@ import type { Notice } from '../../core/events.ts';
 import type { Core } from '../../core/node.ts';
 import type { Violation } from '../../market/violation.ts';
 import { transactionIdHex } from '../../protocol/codec.ts';
+import type { ErrorCode } from '../../util/error-codes/registry.ts';
 import { createLru } from '../../util/lru.ts';
 import type { DroppedFile } from './dropped-file.ts';
 
@@ -26,7 +27,7 @@ export function createHistory(file: DroppedFile | null = null): History {
   const statuses = createLru<string, TransactionStatus>(MAX_TRANSACTIONS);
 
   for (const { id, code, message } of file?.before ?? []) {
-    statuses.set(id, { status: 'dropped', violation: { code, message } });
+    statuses.set(id, { status: 'dropped', violation: { code: code as ErrorCode, message } });
   }
 
   const noteArrival = (core: Core, nowMs: number): void => {
