@@ -30,8 +30,8 @@ const DEFAULT_POOL = Object.fromEntries(
 type Row = readonly [key: string, meaning: string, unit: string, value: unknown, effect: string];
 
 const ROWS: readonly Row[] = [
-  ['hours', 'Simulated time', 'h, steps in whole numbers', 24, 'hours x 60 / step_minutes steps are traded'],
-  ['step_minutes', 'Length of a step (not in the seed)', 'min: 5, 15 or 60', 60, 'Length of a trading step'],
+  ['hours', 'Simulated time', 'h, a whole number of steps', 24, 'hours x 60 / step_minutes steps are traded'],
+  ['step_minutes', 'Step length (Wattmesh only)', 'min: 5, 15 or 60', 60, 'Length of a trading step'],
   ['date', 'First day', 'YYYY-MM-DD', '2025-08-15', 'Sun, weather and prices; advances over midnight'],
   ['community.num_prosumers', 'Prosumers', `1 to ${MAX_MEMBERS}`, 100, 'Members of the community'],
   [
@@ -39,14 +39,14 @@ const ROWS: readonly Row[] = [
     'Neighbourhoods with members',
     `1 to ${MAX_ZONES}, at most the pool`,
     5,
-    'That many are drawn from the pool; trades across them pay the network fee',
+    'Drawn from the pool; trades across them pay the network fee',
   ],
   [
     'community.pv_number_range',
     'Panels per roof',
-    '[least, end), the end is not reached',
+    '[min, end), end excluded',
     [0, 20],
-    'Each roof has a number of panels from this range, all equally likely',
+    'Drawn uniformly for each roof',
   ],
   ['community.pv_capacity', 'Size of a panel', 'kW, whole W', 0.25, 'Peak power = panels x size'],
   [
@@ -54,14 +54,14 @@ const ROWS: readonly Row[] = [
     'Sizes of batteries',
     'list of kWh, whole Wh',
     [0, 10, 15],
-    'Each home has one of these sizes, all equally likely; 0: no battery',
+    'Drawn uniformly for each home; 0: no battery',
   ],
   [
     'community.pv_losses',
     'Losses of a PV system',
     '% from 0 to 100, at most two decimals',
     14,
-    'The seed used it to fetch PV data only, and it changes no step of a run',
+    'Validated but unused; the Prosumers project needs it only to fetch PV data',
   ],
   [
     'community.neighbourhoods_pool',
@@ -75,7 +75,7 @@ const ROWS: readonly Row[] = [
     'Fee of a trade across neighbourhoods',
     'share from 0 to 0.5, a multiple of 0.00005',
     0.02,
-    'Share of the reference price that buyer and seller each pay on such a trade: 0.02 is 400 bps of both together',
+    'Share of the reference price that buyer and seller each pay on such a trade: 0.02 is 400 bps in total',
   ],
   [
     'grid.aggregator_fee',
@@ -89,29 +89,29 @@ const ROWS: readonly Row[] = [
     'Bonus for trades between members',
     `steps: factor from 1 to 6.5535, at most ${MAX_TIERS}`,
     { 1: 1.02, 5: 1.05, 10: 1.1 },
-    'After so many steps with a trade between members the factor applies',
+    'The factor applies after that many steps with a trade between members',
   ],
   [
     'regulator.grid_penalty_policy',
     'Penalty for purchases from the grid',
     `steps: factor from 1 to 6.5535, at most ${MAX_TIERS}`,
     { 5: 1.05, 10: 1.1 },
-    'After so many steps with a grid purchase the factor applies to its price',
+    'The factor applies to the grid price after that many steps with a grid purchase',
   ],
   [
     'price_forecaster.lookback_hours',
-    'Past prices that the forecaster saw',
+    'Price history length',
     'h, 1 to 8760',
     24,
-    'Read and checked; forecasts here choose their own history',
+    'Validated but unused; forecasters choose their own windows',
   ],
   ['price_forecaster.price_type', 'Market price', 'PUN or NORD', 'PUN', 'Column of the price file'],
   [
     'blockchain.difficulty',
-    'Zeros that a block hash begins with',
+    'Leading zeros of a block hash',
     `hex digits: ${FLOOR_HEX_ZEROS}`,
     FLOOR_HEX_ZEROS,
-    'The floor of the proof of work; the work above it adjusts itself to the miners',
+    'Minimum difficulty; the actual difficulty follows the hash rate',
   ],
   [
     'blockchain.number_of_miners',
