@@ -1,7 +1,8 @@
 /** Handlers of `node_*`. */
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import type { NodeAccess } from './access.ts';
-import { genesisOf, memberName, type Queries } from './queries.ts';
+import type { NodeAccess } from '../services/node-access.ts';
+import { genesisOf } from '../services/node-access.ts';
+import { memberName, type Queries } from './queries.ts';
 
 type NodeHandlers = Pick<
   RpcHandlers,

@@ -29,7 +29,8 @@ import { onMined, onPersisted, produce, setMining, setUpgradeFile } from './mini
 import { type AuthorOmissions, createOmissions } from './omissions.ts';
 import { createProducer, type Signed } from './producer.ts';
 import { answerRequest } from './server.ts';
-import { createTransfer, nextPart, onSnapshotAnswer } from './snapshot-sync.ts';
+import { nextPart, onSnapshotAnswer } from './snapshot-sync.ts';
+import { createTransfer } from './snapshot-transfer.ts';
 import { createSnapshots } from './snapshots.ts';
 import { createSync, type Sync } from './sync.ts';
 import { flushOutbox, onSubmit, onTransactionGossip } from './transactions.ts';

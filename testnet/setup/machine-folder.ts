@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { presetOf } from '../../node/community/configured.ts';
+import { manifestPath, nodeFolder, writeManifest } from '../../node/community/folder.ts';
 import { buildGenesis, chainNameOf, keySeedsOf } from '../../node/community/genesis.ts';
 import {
   createManifest,
@@ -15,18 +16,9 @@ import { writeFileAtomic } from '../../node/files/atomic-write.ts';
 import { identityFromSeed } from '../../node/p2p/identity.ts';
 import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
 import { genesisVersion } from '../../node/protocol/versions.ts';
+import { genesisFileText, type NodeFiles, writeNodeFolder } from '../../node/services/setup/node-folder.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
-import {
-  configOf,
-  genesisFileText,
-  keysOf,
-  manifestPath,
-  type NodeFiles,
-  nodeFolder,
-  seedsOf,
-  writeManifest,
-  writeNodeFolder,
-} from './folders.ts';
+import { configOf, keysOf, seedsOf } from './folders.ts';
 
 export interface MachineFolderOptions {
   preset: string;

@@ -2,9 +2,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connectAsync } from 'mqtt';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
-import { dataFolder } from '../node/config/data-folder.ts';
-import { build, type Daemon, startDaemon, until, wattmesh } from './testing/daemon.ts';
-import { ask, makeTestnetHome } from './testing/testnet.ts';
+import { dataFolder } from '../../node/config/data-folder.ts';
+import { build, type Daemon, startDaemon, until, wattmesh } from './test-daemon.ts';
+import { ask, makeTestnetHome } from './test-testnet.ts';
 
 beforeAll(build);
 

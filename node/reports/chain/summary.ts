@@ -1,10 +1,9 @@
 /** What a run of a testnet amounted to, as a document and as text. */
-import { TRADE_KINDS, type TradeKind } from '../../node/protocol/receipts.ts';
-import type { BlockSeen, ChainData } from '../../node/reports/chain/collect.ts';
-import { eurText } from '../../node/reports/chain/csv.ts';
-import type { Usage } from '../launcher/usage.ts';
-import { staleRateAt } from './stale.ts';
-import type { Check, NodeVerdict, Verdict } from './verify.ts';
+import { TRADE_KINDS, type TradeKind } from '../../protocol/receipts.ts';
+import type { BlockSeen, ChainData } from './collect.ts';
+import { eurText } from './csv.ts';
+import { staleRateAt } from './stale-rate.ts';
+import type { Check, NodeVerdict, Verdict } from './verdict.ts';
 
 export interface TierSummary {
   trades: number;
@@ -173,4 +172,24 @@ export function summaryLines(summary: Summary): string[] {
     `  ${miners.join('  ')}`,
     ...propagationLines(summary),
   ];
+}
+
+/** The nodes of one role, or the process of all simulated homes, together. */
+export interface RoleUsage {
+  role: 'full' | 'light' | 'homes';
+  /** Nodes, or homes. */
+  count: number;
+  processes: number;
+  cpuSeconds: number;
+  /** Resident at the end. */
+  memoryMb: number;
+  /** Between nodes, encryption included; null: homes have no peers. */
+  receivedBytes: number | null;
+  sentBytes: number | null;
+}
+
+export interface Usage {
+  /** Time that the figures are of. */
+  seconds: number;
+  roles: RoleUsage[];
 }

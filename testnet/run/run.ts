@@ -1,0 +1,103 @@
+/** `testnet run`: a community trades a number of steps, is verified on every node, and leaves its books behind. */
+
+import { expectedMs, presetOf } from '../../node/community/configured.ts';
+import { buildGenesis } from '../../node/community/genesis.ts';
+import { openSteps } from '../../node/market/windows.ts';
+import type { Preset } from '../../node/protocol/presets/interface.ts';
+import type { Summary } from '../../node/reports/chain/summary.ts';
+import { type DownResult, stopTestnet } from '../launcher/control.ts';
+import type { StartOptions } from '../launcher/launcher.ts';
+import type { Testnet } from '../launcher/state.ts';
+import {
+  bringUp,
+  dashboardLine,
+  type Opened,
+  openTestnet,
+  STOP_GRACE_MS,
+  type UpOptions,
+} from '../launcher/up.ts';
+import { readCounters } from '../launcher/usage.ts';
+import { judge } from './results.ts';
+import { present, type RunOutput, type Watch, watchUntilFinal } from './watch.ts';
+
+export interface RunOptions extends UpOptions {
+  keep: boolean;
+  start: Omit<StartOptions, 'bound' | 'onProgress'>;
+}
+const STARTUP_MS = 10_000;
+
+function introduction(testnet: Testnet, preset: Preset, steps: number): string[] {
+  const { params } = preset;
+  const seconds = (ms: number) => `${ms / 1000} s`;
+  const minutes = (expectedMs(preset, steps) + STARTUP_MS) / 60_000;
+  const { nodes } = testnet.manifest;
+  const miners = nodes.filter((node) => node.roles.includes('miner')).length;
+  return [
+    `Testnet ${preset.name}: ${nodes.length} nodes, ${miners} of them miners, ${steps} steps; seed ${testnet.manifest.seed}`,
+    `Expected wall time: about ${minutes.toFixed(1)} min (order window ${seconds(params.firstStepDelayMs)} + ${steps} steps x ${seconds(params.stepMs)} + reading window ${seconds(params.readingWindowMs)} + finality about ${seconds(params.finalityDepth * params.spacingMs)})`,
+    `Folder: ${testnet.dir}`,
+    'Try in a second terminal: npx wattmesh market trades --limit 5',
+  ];
+}
+
+/** What `down` found, for people. */
+export function downLine({ stopped, killed, left, busyPorts }: DownResult): string {
+  const total = stopped + killed;
+  const ended = total === 0 ? 'Nothing was running' : `Stopped ${total} node${total === 1 ? '' : 's'}`;
+  const hard = killed > 0 ? `, ${killed} of them only by SIGKILL` : '';
+  if (left.length > 0) return `${ended}${hard}; still running: pid ${left.map(({ pid }) => pid).join(', ')}`;
+  const ports = busyPorts.length > 0 ? `; ports still in use: ${busyPorts.join(', ')}` : '';
+  return `${ended}${hard}; nothing left running${ports}.`;
+}
+
+export interface RunResult {
+  summary: Summary;
+  dir: string;
+}
+
+/**
+ * How many steps to run so that `steps` of them can be traded in: on a slow machine the gates of the first ones may have
+ * closed before all households of a new testnet were there.
+ */
+function stepsToRun({ testnet, isNew }: Opened, steps: number, output: RunOutput): number {
+  const passed = isNew ? openSteps(buildGenesis(testnet.manifest), Date.now()).first : 0;
+  if (passed === 0) return steps;
+  output.line(`${passed} steps began before all nodes were there: ${passed + steps} are run`);
+  return passed + steps;
+}
+
+/** Runs a testnet from nothing to its verdict; tears it down whatever happens, unless it is to be kept. */
+export async function runTestnet(options: RunOptions, output: RunOutput): Promise<RunResult> {
+  const opened = await openTestnet(options);
+  const { testnet } = opened;
+  const preset = presetOf(testnet.manifest);
+  const asked = options.steps ?? preset.steps;
+  for (const line of introduction(testnet, preset, asked)) output.line(line);
+  const startOptions: StartOptions = {
+    ...options.start,
+    bound: !options.keep,
+    onProgress: (done, total, what) => output.progress(done, total, what),
+  };
+  let keep = false;
+  try {
+    const nodes = await bringUp(opened, startOptions);
+    output.line(dashboardLine(nodes));
+    const addresses = nodes.map(({ name, rpc, roles }) => ({
+      name,
+      url: rpc,
+      isLight: roles.includes('light'),
+    }));
+    const counters = await readCounters(testnet, addresses);
+    const steps = stepsToRun(opened, asked, output);
+    const watch: Watch = { testnet, addresses, preset, steps, startOptions, output, counters };
+    const finished = await watchUntilFinal(watch);
+    output.frameEnd();
+    const summary = await judge(watch, finished);
+    keep = options.keep;
+    return { summary, dir: testnet.dir };
+  } finally {
+    output.frameEnd();
+    if (!keep) output.line(downLine(await stopTestnet(present(testnet), STOP_GRACE_MS)));
+    else output.line('The testnet keeps running; end it with: npx wattmesh testnet down');
+  }
+}
