@@ -62,7 +62,7 @@ describe('a preset under a configuration', () => {
   });
 
   it('keeps what the file does not speak of', () => {
-    for (const preset of PRESETS) {
+    for (const preset of PRESETS.map(({ name }) => requirePreset(name, 5))) {
       const { params, policy, household, grantNanoEur } = configured(OTHER, preset.name);
       const { clearingRule, orderWindowMs, sealedOrders, orderQuota, contractQuota } = preset.params;
       expect(params).toMatchObject({ clearingRule, orderWindowMs, sealedOrders, orderQuota, contractQuota });

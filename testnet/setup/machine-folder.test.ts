@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -50,6 +51,19 @@ describe('the data folder of a machine', () => {
   it('listens on IPv6 when its peers dial an IPv6 address', async () => {
     await writeMachineFolder(optionsOf('n01', { hosts: '2001:db8::{n}' }));
     expect(configAt(join(dir, 'n01')).p2p.host).toBe('::');
+  });
+
+  // SHA-256 of the genesis.json that the last release of protocol 5 writes for the same options.
+  it.each([
+    ['demo', 'b773bcc6bc8fc25b399510a9dbbd9e7ffdb272c5c3730b2b83f98541d5d43d36'],
+    ['turin-100', '1e3296c469bc8d0aa3ffacf489dd1b48159e666bf2a94c8739bd859d3234ad61'],
+    ['pilot-15min', '245615c2822f5ef8242652a54fcb04a1ffd77e3ffcc717a728125a9c4048b354'],
+    ['polito-2025', '29406945e4de418397ad3e0830ab5321b2f6a7bfee15c70fbd7402dda9c39a7a'],
+  ])('rebuilds the version 5 genesis of %s, and recognises its folder', async (preset, sha256) => {
+    await writeMachineFolder(optionsOf('0', { preset, protocol: 5 }));
+    const written = readFileSync(dataFolder(join(dir, '0')).genesis);
+    expect(createHash('sha256').update(written).digest('hex')).toBe(sha256);
+    expect(await writeMachineFolder(optionsOf('0', { preset }))).toMatchObject({ isNew: false });
   });
 
   it('holds the genesis and keys that a testnet of the same options has', async () => {
