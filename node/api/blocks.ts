@@ -6,8 +6,10 @@ import { encode } from '../protocol/codec.ts';
 import {
   type ClearingReceipt,
   type FeederCheck,
+  METERINGS,
   type Receipts,
   type SettlementLine,
+  type Sharing,
   TRADE_KINDS,
   type Trade,
 } from '../protocol/receipts.ts';
@@ -126,13 +128,29 @@ function clearingOf(clearing: ClearingReceipt): ReceiptsRow['clearings'][number]
   };
 }
 
-function settlementOf({
-  flags,
-  member,
-  reasons,
-  ...rest
-}: SettlementLine): ReceiptsRow['settlements'][number] {
-  return { ...rest, member: nameOf(member), substituted: (flags & 1) !== 0, reasons: reasonNames(reasons) };
+type SettlementRow = ReceiptsRow['settlements'][number];
+
+export function sharingOf(sharing: Sharing): NonNullable<SettlementRow['sharing']> {
+  return {
+    ...sharing,
+    metering: METERINGS[sharing.metering]!,
+    chargesNanoEur: moneyToJson(sharing.chargesNanoEur),
+    bonusNanoEur: moneyToJson(sharing.bonusNanoEur),
+    incentiveNanoEur: moneyToJson(sharing.incentiveNanoEur),
+    reliefNanoEur: moneyToJson(sharing.reliefNanoEur),
+    reliefPaidNanoEur: moneyToJson(sharing.reliefPaidNanoEur),
+    refundNanoEur: moneyToJson(sharing.refundNanoEur),
+  };
+}
+
+function settlementOf({ flags, member, reasons, sharing, ...rest }: SettlementLine): SettlementRow {
+  return {
+    ...rest,
+    member: nameOf(member),
+    substituted: (flags & 1) !== 0,
+    reasons: reasonNames(reasons),
+    ...(sharing && { sharing: sharingOf(sharing) }),
+  };
 }
 
 export function feederCheckOf({ isOutside, ...rest }: FeederCheck): ReceiptsRow['feederChecks'][number] {

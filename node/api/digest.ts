@@ -3,6 +3,8 @@ import {
   type ClearingReceipt,
   type FeederCheck,
   type Receipts,
+  type SettlementLine,
+  type Sharing,
   TRADE_KINDS,
   type Trade,
 } from '../protocol/receipts.ts';
@@ -22,7 +24,10 @@ export interface Totals {
   /** Energy between members as the settlement lines say it. */
   lineBoughtWh: number;
   lineSoldWh: number;
-  /** Sum of |import - export - corrected - (bought - sold) - (grid bought - grid sold)| over settlement lines. */
+  /** Bought from and sold to the pool. */
+  nettedBoughtWh: number;
+  nettedSoldWh: number;
+  /** Sum of |import - export - corrected - net purchases from members, pool and aggregator| over settlement lines. */
   lineResidualWh: number;
   /** What buying members got and paid: price, fee and penalty, less their bonus. */
   purchasedWh: number;
@@ -56,6 +61,8 @@ export function zeroTotals(): Totals {
     exportWh: 0,
     lineBoughtWh: 0,
     lineSoldWh: 0,
+    nettedBoughtWh: 0,
+    nettedSoldWh: 0,
     lineResidualWh: 0,
     purchasedWh: 0,
     paidNanoEur: 0n,
@@ -81,6 +88,7 @@ export function residualWh(totals: Totals): number {
   const betweenMembersWh = totals.p2pWh + totals.auctionWh;
   return (
     totals.lineResidualWh +
+    Math.abs(totals.nettedBoughtWh - totals.nettedSoldWh) +
     Math.abs(totals.lineBoughtWh - betweenMembersWh) +
     Math.abs(totals.lineSoldWh - betweenMembersWh)
   );
@@ -130,15 +138,30 @@ function addSettlements(receipts: Receipts, at: (step: number) => StepDigest): v
   }
   for (const line of receipts.settlements) {
     const totals = at(line.step);
-    const { importWh, exportWh, correctedWh, boughtWh, soldWh } = line;
+    const { importWh, exportWh, correctedWh, boughtWh, soldWh, sharing } = line;
     const netGridWh = gridWh.get(`${line.step}/${line.member}`) ?? 0;
     totals.settled = true;
     totals.importWh += importWh;
     totals.exportWh += exportWh;
     totals.lineBoughtWh += boughtWh;
     totals.lineSoldWh += soldWh;
-    totals.lineResidualWh += Math.abs(importWh - exportWh - correctedWh - (boughtWh - soldWh) - netGridWh);
+    const nettedWh = sharing ? sharing.nettedBoughtWh - sharing.nettedSoldWh : 0;
+    const billedWh = boughtWh - soldWh + nettedWh + netGridWh;
+    totals.lineResidualWh += Math.abs(importWh - exportWh - correctedWh - billedWh);
+    if (sharing) addSharing(totals, line, sharing);
   }
+}
+
+function addSharing(totals: Totals, line: SettlementLine, sharing: Sharing): void {
+  const rewardsNanoEur = sharing.bonusNanoEur + sharing.incentiveNanoEur;
+  totals.nettedBoughtWh += sharing.nettedBoughtWh;
+  totals.nettedSoldWh += sharing.nettedSoldWh;
+  totals.feesNanoEur += sharing.chargesNanoEur;
+  totals.bonusesNanoEur += rewardsNanoEur;
+  totals.purchasedWh += sharing.nettedBoughtWh;
+  totals.paidNanoEur +=
+    valueNanoEur(sharing.nettedBoughtWh, sharing.poolMicroEurPerKwh) + sharing.chargesNanoEur;
+  if (line.importWh > line.exportWh) totals.paidNanoEur -= rewardsNanoEur;
 }
 
 /** Whether a block settled the step, or closed it within an outage. */

@@ -135,6 +135,28 @@ export const CLEARING_RULES = [
   'posted-rate',
 ] as const;
 
+/** A member's netting and rewards in a step of protocol 6. None of this money appears in a trade. */
+export function sharing() {
+  return z.strictObject({
+    metering: z.enum(['exact', 'substituted', 'catch-up']),
+    nettedBoughtWh: uint32().describe('bought from the pool'),
+    nettedSoldWh: uint32().describe('sold to the pool'),
+    sharedWh: uint32().describe("the member's part of the shared energy, as consumer or producer"),
+    deliveredWh: uint32().describe("agreed energy that both parties' meters cover"),
+    avoidableWh: uint32().describe('purchases from the aggregator that a penalty applies to'),
+    poolMicroEurPerKwh: int32(),
+    buyMicroEurPerKwh: int32().describe("the aggregator's price for imports"),
+    sellMicroEurPerKwh: int32().describe("the aggregator's price for exports"),
+    correctionMicroEurPerKwh: int32().describe('refund price of correctedWh'),
+    chargesNanoEur: nanoEur().describe('paid to the network operator on energy from members'),
+    bonusNanoEur: nanoEur(),
+    incentiveNanoEur: nanoEur(),
+    reliefNanoEur: nanoEur().describe('loss protection received from trading partners'),
+    reliefPaidNanoEur: nanoEur().describe('loss protection paid to trading partners'),
+    refundNanoEur: nanoEur().describe("share of the fund's surplus"),
+  });
+}
+
 /** All that a block decided. */
 export function receipts() {
   return z.strictObject({
@@ -170,6 +192,7 @@ export function receipts() {
         bonusBps: bps(),
         penaltyBps: bps(),
         reasons: z.array(text(40)).describe('why the regulator counted'),
+        sharing: sharing().optional().describe('absent in steps of protocol 5'),
       }),
     ),
     predictions: z.array(
