@@ -1,6 +1,6 @@
 /** Policies as the interface shows and takes them. */
 import type { PendingPolicy } from '../protocol/state.ts';
-import type { Policy, Tariff } from '../protocol/types.ts';
+import { type Policy, SHARING_KEYS, type SharingTerms, type Tariff } from '../protocol/types.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
 import { OBJECTIVE_NAMES } from '../rpc/schema/regulator.ts';
 
@@ -19,6 +19,17 @@ function bandOf({ weekdays, ...band }: PolicyRow['tariff']['bands'][number]): Ba
   return { weekdays: weekdays.reduce((bits, day) => bits | (1 << day), 0), ...band };
 }
 
+function tariffRow({ sharing, ...tariff }: Tariff): PolicyRow['tariff'] {
+  const row = { ...tariff, bands: tariff.bands.map(bandRow) };
+  if (sharing === undefined) return row;
+  const fundReserveNanoEur = String(sharing.fundReserveNanoEur);
+  return { ...row, sharing: { ...sharing, key: SHARING_KEYS[sharing.key]!, fundReserveNanoEur } };
+}
+
+function sharingTermsOf(row: NonNullable<PolicyRow['tariff']['sharing']>): SharingTerms {
+  return { ...row, key: SHARING_KEYS.indexOf(row.key), fundReserveNanoEur: BigInt(row.fundReserveNanoEur) };
+}
+
 export function policyRow(policy: Policy): PolicyRow {
   const { objective, bonusTiers, penaltyTiers, zoneFeeMicroEurPerKwh, tariff } = policy;
   const { aggregatorFeeBps, networkFeeBps, minerFeeShareBps } = policy;
@@ -30,14 +41,14 @@ export function policyRow(policy: Policy): PolicyRow {
     bonusTiers: bonusTiers.map((tier) => ({ ...tier })),
     penaltyTiers: penaltyTiers.map((tier) => ({ ...tier })),
     zoneFeeMicroEurPerKwh: [...zoneFeeMicroEurPerKwh],
-    tariff: { ...tariff, bands: tariff.bands.map(bandRow) },
+    tariff: tariffRow(tariff),
   };
 }
 
 /** The policy with what the change names; everything else stays. */
 export function changedPolicy(policy: Policy, change: PolicyChange): Policy {
   const { objective, tariff, ...rest } = change;
-  const { bands, ...tariffRest } = tariff ?? {};
+  const { bands, sharing, ...tariffRest } = tariff ?? {};
   return {
     ...policy,
     ...defined(rest),
@@ -46,6 +57,7 @@ export function changedPolicy(policy: Policy, change: PolicyChange): Policy {
       ...policy.tariff,
       ...defined(tariffRest),
       ...(bands === undefined ? {} : { bands: bands.map(bandOf) }),
+      ...(sharing === undefined ? {} : { sharing: sharingTermsOf(sharing) }),
     },
   };
 }

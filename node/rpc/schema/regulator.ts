@@ -55,6 +55,21 @@ function tiers() {
   return z.array(z.strictObject({ threshold: uint32(), factorBps: bps() })).max(8);
 }
 
+function sharingTerms() {
+  return z.strictObject({
+    key: z.enum(['dynamic', 'static', 'static-redistributed']).describe('allocation key of the pool'),
+    sharesBps: z.array(bps()).max(8192).describe('static shares, by member number'),
+    networkMicroEurPerKwh: uint32().describe('charged on shared energy, like the levies and VAT here'),
+    leviesMicroEurPerKwh: uint32(),
+    vatBps: bps(),
+    lossProtection: z.boolean(),
+    fundReserveNanoEur: z
+      .string()
+      .regex(/^(?:0|[1-9][0-9]{0,18})$/)
+      .describe('the fund refunds its balance above this once a day'),
+  });
+}
+
 function tariffFields() {
   return {
     bands: z
@@ -77,6 +92,7 @@ function tariffFields() {
     vatBps: bps(),
     feedInMicroEurPerKwh: uint32(),
     sharedMicroEurPerKwh: uint32().describe('paid from the fund to the buyer of energy shared by members'),
+    sharing: sharingTerms().optional().describe('from protocol 6; absent: the defaults'),
   };
 }
 

@@ -5,7 +5,6 @@ import { createManifest, type Manifest } from '../../community/manifest.ts';
 import { requireGenesis } from '../../consensus/genesis.ts';
 import type { Preset } from '../../protocol/presets/interface.ts';
 import type { Genesis } from '../../protocol/types.ts';
-import { BASE_VERSION } from '../../protocol/versions.ts';
 
 /** First of the ports in the manifest; nothing listens. */
 const NO_PORTS = 1;
@@ -18,7 +17,7 @@ export function drawCommunity(
   presetName: string,
   seed: string,
   config: string | null,
-  protocol = BASE_VERSION,
+  protocol?: number,
 ): { preset: Preset; manifest: Manifest; genesis: Genesis } {
   const preset = presetOf({ preset: presetName, config, protocol });
   const timeMs = preset.params.calendarStartMs;

@@ -127,6 +127,7 @@ export async function simulateCommunity(
     preset: string;
     /** Text of a configuration file. */
     config?: string | null;
+    protocol?: number | undefined;
     steps: number | undefined;
     seed: string;
     strategy?: MemberStrategy | null;
@@ -135,7 +136,11 @@ export async function simulateCommunity(
   signal: AbortSignal,
 ): Promise<SimulatedBooks> {
   await installHasher();
-  const { preset, document, nodes: plain } = communityOf(given.preset, given.seed, given.config ?? null);
+  const {
+    preset,
+    document,
+    nodes: plain,
+  } = communityOf(given.preset, given.seed, given.config ?? null, given.protocol);
   const nodes = withStrategy(withPrices(plain, given.prices ?? null), given.strategy ?? null);
   const steps = given.steps ?? preset.steps;
   const hashesPerSecond = floorHashesPerSecond(preset);

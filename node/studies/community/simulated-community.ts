@@ -22,8 +22,13 @@ export interface Community {
  * The testnet of the same preset, configuration and seed, but that every node holds the chain and the first members mine;
  * its genesis is dated to the preset's calendar, so that files repeat.
  */
-export function communityOf(presetName: string, seed: string, config: string | null = null): Community {
-  const { preset, manifest, genesis } = drawCommunity(presetName, seed, config);
+export function communityOf(
+  presetName: string,
+  seed: string,
+  config: string | null = null,
+  protocol?: number,
+): Community {
+  const { preset, manifest, genesis } = drawCommunity(presetName, seed, config, protocol);
   const { signedHeader } = createGenesisBlock(genesis, createGenesisState(genesis));
   const document = { genesis, nonce: signedHeader.header.nonce };
   return {

@@ -35,6 +35,7 @@ export const REFERENCE_RULE: RuleName = 'kda';
 export interface CompareChoice {
   readonly preset: string;
   readonly config: string | null;
+  readonly protocol?: number | undefined;
   readonly seeds: readonly string[];
   readonly steps: number | undefined;
   readonly rules: readonly RuleName[];
@@ -192,8 +193,8 @@ export async function runComparison(
   const schemes = schemesOf(choice).map((scheme): SchemeRuns => ({ scheme, results: [], worseOff: [] }));
   let first: SeedRun | null = null;
   for (const seed of choice.seeds) {
-    const { preset, config, steps } = choice;
-    const community = studyCommunity({ preset, config, seed, steps });
+    const { preset, config, steps, protocol } = choice;
+    const community = studyCommunity({ preset, config, seed, steps, protocol });
     const { results, reference } = await compareSeed(choice, community, signal);
     for (const { scheme, results: list, worseOff } of schemes) {
       const held = results.get(scheme.name)!;

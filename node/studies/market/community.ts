@@ -45,6 +45,8 @@ export interface StudyChoice {
   readonly preset: string;
   /** Text of a configuration file. */
   readonly config: string | null;
+  /** Default: the preset's newest. */
+  readonly protocol?: number | undefined;
   readonly seed: string;
   /** Undefined: as the preset or the configuration says. */
   readonly steps: number | undefined;
@@ -57,10 +59,10 @@ export interface StudyChoice {
  * Throws PRESET_UNKNOWN, CONFIG_KEY_UNKNOWN, CONFIG_INVALID.
  */
 export function studyCommunity(
-  { preset: name, config, seed, steps, priceAt }: StudyChoice,
+  { preset: name, config, seed, steps, priceAt, protocol }: StudyChoice,
   draw: (options: NatureOptions) => Nature = drawNature,
 ): StudiedCommunity {
-  const { preset, manifest, genesis: drawn } = drawCommunity(name, seed, config);
+  const { preset, manifest, genesis: drawn } = drawCommunity(name, seed, config, protocol);
   const householdSeeds = manifest.nodes
     .filter(({ member }) => member !== null)
     .map(({ name }) => deriveSeed(BigInt(seed), `household ${name}`));

@@ -1,6 +1,8 @@
 /** Compares each of the regulator's objectives with no policy, over the same seeds. */
+
 import { type Summary, summarise } from '../../analytics/kpi/statistics.ts';
 import { CONFIGURED_PRESET } from '../../community/configured.ts';
+import { PROTOCOL_VERSION } from '../../protocol/types.ts';
 import { meanBy } from '../../util/statistics.ts';
 import { POLICY_NAMES, studyCommunity } from '../market/community.ts';
 import { MEMBERS as MODEL_HOMES, STEPS as MODEL_STEPS } from './model-community.ts';
@@ -85,6 +87,7 @@ export interface ObjectivesStudy {
   preset: string | undefined;
   /** Text of a configuration file. */
   config: string | null;
+  protocol?: number | undefined;
   seeds: string[];
   steps: number | undefined;
   patience: number;
@@ -95,15 +98,20 @@ function communitiesOf(args: ObjectivesStudy): {
   name: string;
   make: (seed: string) => ObjectiveCommunity;
 } {
-  const { preset, steps, config: own } = args;
+  const { preset, steps, protocol, config: own } = args;
   if (preset === undefined && own === null) {
     const config = JSON.stringify({ community: { num_prosumers: MODEL_HOMES } });
-    const make = (seed: string) => modelCommunity(studyCommunity({ preset: TERMS, config, seed, steps: 1 }));
+    const make = (seed: string) =>
+      modelCommunity(
+        studyCommunity({ preset: TERMS, config, seed, steps: 1, protocol: protocol ?? PROTOCOL_VERSION }),
+      );
     return { name: 'model', make };
   }
   const name = preset ?? CONFIGURED_PRESET;
   const make = (seed: string) =>
-    presetCommunity(studyCommunity({ preset: name, config: own, seed, steps: steps ?? MODEL_STEPS }));
+    presetCommunity(
+      studyCommunity({ preset: name, config: own, seed, protocol, steps: steps ?? MODEL_STEPS }),
+    );
   return { name, make };
 }
 

@@ -6,6 +6,7 @@ import { withPriceReplayOptions } from '../../price-options.ts';
 import { compareCommand } from './compare.ts';
 import { manipulationCommand } from './manipulation.ts';
 import { objectivesCommand } from './objectives.ts';
+import { PROTOCOL_OPTION } from './protocol-option.ts';
 import { replayCommand, swarmCommand } from './swarm.ts';
 
 /** Options of the market alone. */
@@ -53,6 +54,7 @@ function runCommand(y: Argv): Argv {
             type: 'string',
             describe: 'kind of community (default: turin-100; with --config polito-2025)',
           })
+          .option('protocol', PROTOCOL_OPTION)
           .option('config', {
             type: 'string',
             describe: "file of the Prosumers project's shape: docs/guides/seed-config.md",

@@ -33,6 +33,7 @@ export interface CompareArguments {
   rules: readonly string[];
   policies: readonly string[];
   rule: string | undefined;
+  protocol?: number | undefined;
   seeds: number;
   firstSeed: string;
   steps: number | undefined;
@@ -83,6 +84,7 @@ async function choiceOf(args: CompareArguments): Promise<CompareChoice> {
     file: args.rule === undefined ? null : await loadRuleFile(args.rule),
     forecast: args.forecast,
     pricing: args.pricing ?? null,
+    protocol: args.protocol,
     sizing: args.sizing,
     battery: args.battery,
   };

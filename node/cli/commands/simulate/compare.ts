@@ -1,6 +1,8 @@
 /** `wattmesh simulate compare`: declarations; the work is in compare-actions. */
+
 import type { Argv } from 'yargs';
 import { checkSeed } from '../../options.ts';
+import { PROTOCOL_OPTION } from './protocol-option.ts';
 
 /** Values of a list separated by commas. */
 function listOf(text: string): string[] {
@@ -17,6 +19,7 @@ export function compareCommand(y: Argv): Argv {
     (options) =>
       options
         .option('preset', { type: 'string', describe: 'kind of community (default: turin-100)' })
+        .option('protocol', PROTOCOL_OPTION)
         .option('config', { type: 'string', describe: "file of the Prosumers project's shape" })
         .option('rules', {
           type: 'string',

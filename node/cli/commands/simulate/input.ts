@@ -15,6 +15,7 @@ export interface SimulateArguments extends PriceReadArguments {
   preset: string | undefined;
   /** Path of a configuration file in the Prosumers project's format. */
   config?: string | undefined;
+  protocol?: number | undefined;
   steps: number | undefined;
   seed: string;
   /** Path of a wholesale price file. Default: synthetic prices. */
@@ -32,7 +33,7 @@ export async function loadSimulateInput(
   checkSteps(args.steps);
   const config = readConfig(args.config);
   const preset = args.preset ?? (config === null ? DEFAULT_PRESET : CONFIGURED_PRESET);
-  const { params, steps } = presetOf({ preset, config });
+  const { params, steps } = presetOf({ preset, config, protocol: args.protocol });
   if (args.prices === undefined) return { preset, config, prices: null };
   const settings = config === null ? null : parseSeedConfig(config);
   const prices = await loadPriceReplay(params, {

@@ -13,6 +13,7 @@ import { printJson, printLine, printNote } from '../../output.ts';
 export interface ObjectivesArguments {
   preset: string | undefined;
   config: string | undefined;
+  protocol?: number | undefined;
   seeds: number;
   firstSeed: string;
   /** With a preset; the model has a day of 24 hours. */

@@ -1,6 +1,8 @@
 /** `wattmesh simulate objectives`: declarations; the work is in objectives-actions. */
+
 import type { Argv } from 'yargs';
 import { checkSeed } from '../../options.ts';
+import { PROTOCOL_OPTION } from './protocol-option.ts';
 
 export function objectivesCommand(y: Argv): Argv {
   return y.command(
@@ -12,6 +14,7 @@ export function objectivesCommand(y: Argv): Argv {
           type: 'string',
           describe: 'homes, weather and prices of a preset (default: a model community of 30 homes)',
         })
+        .option('protocol', PROTOCOL_OPTION)
         .option('config', {
           type: 'string',
           describe: "file of the Prosumers project's shape: docs/guides/seed-config.md",
