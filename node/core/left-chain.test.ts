@@ -14,7 +14,7 @@ import { createHistory } from '../services/chain/history.ts';
 import { beginningOf, restoreChain } from '../services/chain/restore.ts';
 import { createRng } from '../util/rng.ts';
 import type { Effect } from './events.ts';
-import { ownTransactions, toldBlock } from './light/answer.ts';
+import { ownTransactions, servedBlock } from './light/answer.ts';
 import { createLightCore } from './light/node.ts';
 import { scopeAfter } from './light/scope.ts';
 import { type Core, createCore } from './node.ts';
@@ -78,7 +78,7 @@ const light: Move = (other) => {
       tip: tip.id,
       headers: blocks.map(({ node }) => node.signed),
       facts: blocks.map(({ block: { transactions }, execution: { receipts } }) => {
-        const told = toldBlock({ receipts, transactions });
+        const told = servedBlock({ receipts, transactions });
         return { receipts: told.receipts, own: ownTransactions(told, MEMBER) };
       }),
       state: [tellState(execution.state.tree(), scope, { block: tip.id, membersRoot })],

@@ -59,7 +59,7 @@ export interface Machine {
   listening: boolean;
   listenUntilMs: number;
   /** It was said that an operator must decide. */
-  toldSafeMode: boolean;
+  notifiedSafeMode: boolean;
   /** Grows when the pending transactions change. */
   poolVersion: number;
   /** Local transactions that wait to be published together. */
@@ -89,8 +89,8 @@ export function penalise(machine: Machine, peer: string, points: number, broken:
 /** Says once that an operator must decide: the tip may never move again. */
 export function tellSafeMode(machine: Machine): void {
   const reason = machine.chain.safeMode();
-  if (reason === null || machine.toldSafeMode) return;
-  machine.toldSafeMode = true;
+  if (reason === null || machine.notifiedSafeMode) return;
+  machine.notifiedSafeMode = true;
   emit(machine, { type: 'notify', notice: { type: 'safeMode', reason } });
 }
 

@@ -51,10 +51,10 @@ function isListening(machine: Machine): boolean {
   if (machine.transfer !== null) return true;
   if (!machine.listening) return false;
   if (machine.listenUntilMs === Number.POSITIVE_INFINITY) machine.listenUntilMs = now.monoMs + LISTEN_MS;
-  const told = sync.bestTold();
+  const best = sync.bestPeerStatus();
   const tip = chain.tip();
-  const hasWork = told !== null && told.work <= tip.work;
-  const hasAll = hasWork && told.justifiedHeight <= chain.justifiedHeight(tip) && chain.bestHeader() === tip;
+  const hasWork = best !== null && best.work <= tip.work;
+  const hasAll = hasWork && best.justifiedHeight <= chain.justifiedHeight(tip) && chain.bestHeader() === tip;
   machine.listening = !hasAll && now.monoMs < machine.listenUntilMs;
   return machine.listening;
 }

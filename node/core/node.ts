@@ -102,8 +102,8 @@ export function createCore(options: CoreOptions): Core {
       flushOutbox(machine);
       produce(machine);
       const snapshot = nextPart(machine);
-      const wishes = { damaged: machine.repairs, bodies: machine.transfer === null, snapshot };
-      for (const request of machine.sync.requests(now.monoMs, wishes)) {
+      const targets = { damaged: machine.repairs, bodies: machine.transfer === null, snapshot };
+      for (const request of machine.sync.requests(now.monoMs, targets)) {
         emit(machine, { type: 'request', ...request });
       }
       tellSafeMode(machine);
@@ -144,7 +144,7 @@ function createMachine(options: CoreOptions): Machine {
     minesOnce: false,
     listening: options.isDamaged ?? false,
     listenUntilMs: Number.POSITIVE_INFINITY,
-    toldSafeMode: false,
+    notifiedSafeMode: false,
     poolVersion: 0,
     outbox: [],
     outboxDueMs: Number.POSITIVE_INFINITY,
@@ -206,7 +206,7 @@ function onRequest(machine: Machine, event: Extract<CoreEvent, { type: 'request'
   const { chain, sync, now } = machine;
   const { from, protocol, bytes } = event;
   const status = protocol === 'status' ? decode(Status, bytes) : null;
-  if (status !== null) sync.told(from, status, now.monoMs);
+  if (status !== null) sync.onStatus(from, status, now.monoMs);
   const answer = answerRequest(chain, event);
   if (answer.type === 'respond' && answer.bytes === null) {
     penalise(machine, from, 20, violation('PEER_MALFORMED', `its ${protocol} request does not decode`));

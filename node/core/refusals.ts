@@ -17,7 +17,7 @@ export interface Refusals {
   note(request: Pending, score: number): void;
   hasRefused(peer: string, idHex: string): boolean;
   /** Leaves out what is hopeless now, and takes back what no longer is. */
-  review(monoMs: number, isHopeless: (node: HeaderNode) => boolean): void;
+  review(monoMs: number, isBodyUnavailable: (node: HeaderNode) => boolean): void;
 }
 
 /** How often a body was asked for in vain, by peer. */
@@ -42,7 +42,7 @@ export function createRefusals(chain: Chain): Refusals {
       if (refusals.size > MAX_REFUSALS) forgive(refusals.keys().next().value!);
     },
     hasRefused: (peer, idHex) => (refusals.get(idHex)?.byPeer.get(peer) ?? 0) >= REFUSED,
-    review(monoMs, isHopeless) {
+    review(monoMs, isBodyUnavailable) {
       for (const [idHex, refusal] of refusals) {
         const node = chain.node(idHex);
         const hasCome = node === undefined || chain.block(idHex) !== undefined;
@@ -50,7 +50,7 @@ export function createRefusals(chain: Chain): Refusals {
           forgive(idHex);
           continue;
         }
-        const isLost = isHopeless(node);
+        const isLost = isBodyUnavailable(node);
         if (isLost === (refusal.sinceMs !== null)) continue;
         // Whoever has come since may have it.
         refusal.sinceMs = isLost ? monoMs : null;

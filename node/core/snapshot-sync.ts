@@ -11,7 +11,7 @@ import { SNAPSHOT_PART_BYTES, type SnapshotAnswer, SnapshotRequest } from '../pr
 import { concatBytes, equalBytes } from '../util/bytes.ts';
 import type { Chain } from './chain.ts';
 import { advance, emit, type Machine, penalise } from './machine.ts';
-import type { SnapshotWish, Transfer } from './snapshot-transfer.ts';
+import type { SnapshotRequestPlan, Transfer } from './snapshot-transfer.ts';
 import { SNAPSHOT_INTERVAL } from './snapshots.ts';
 
 /** Largest state that is taken from a peer. */
@@ -20,7 +20,7 @@ const MAX_STATE_BYTES = 256 * 1024 * 1024;
 const GIVE_UP_MS = 60_000;
 
 /** The next part to ask for; ends the transfer where a state would save nothing, or nobody gives one. */
-export function nextPart(machine: Machine): SnapshotWish | null {
+export function nextPart(machine: Machine): SnapshotRequestPlan | null {
   const { transfer, chain, sync, now } = machine;
   if (transfer === null) return null;
   if (transfer.giveUpMs === Number.POSITIVE_INFINITY) transfer.giveUpMs = now.monoMs + GIVE_UP_MS;

@@ -26,7 +26,7 @@ export function createTransfer(): Transfer {
 }
 
 /** What peers are to be asked for now; null: nothing yet. */
-export interface SnapshotWish {
+export interface SnapshotRequestPlan {
   bytes: Uint8Array;
   mayGive(peer: string): boolean;
 }

@@ -15,7 +15,7 @@ import type { Chain } from './chain.ts';
 import { type CoreLimits, DEFAULT_LIMITS } from './limits.ts';
 import { askFrom, locatorOf } from './locator.ts';
 import { createRefusals, REFUSED, type Refusals } from './refusals.ts';
-import type { SnapshotWish } from './snapshot-transfer.ts';
+import type { SnapshotRequestPlan } from './snapshot-transfer.ts';
 import { type Answer, ownStatus, type Pending, parseAnswer } from './sync-messages.ts';
 
 export const REQUEST_TIMEOUT_MS = 5000;
@@ -42,12 +42,12 @@ export interface OutgoingRequest {
   timeoutMs: number;
 }
 
-export interface Wishes {
+export interface SyncTargets {
   /** Blocks of the main chain that are damaged on disk. */
   damaged: ReadonlyMap<string, HeaderNode>;
   /** False: bodies wait for a state. */
   bodies: boolean;
-  snapshot: SnapshotWish | null;
+  snapshot: SnapshotRequestPlan | null;
 }
 
 export interface Sync {
@@ -56,14 +56,14 @@ export interface Sync {
   peerCount(): number;
   pendingRequests(): number;
   /** Most work and the highest justified height that peers told of; null: none has told. */
-  bestTold(): { work: bigint; justifiedHeight: number } | null;
+  bestPeerStatus(): { work: bigint; justifiedHeight: number } | null;
   statusOf(peer: string): Status | null;
   /** Whether most of those who told their status know no longer chain than the best headers here. */
   hasMostHeaders(): boolean;
   /** What to ask now; call after every event that may change the answer. */
-  requests(monoMs: number, wishes: Wishes): readonly OutgoingRequest[];
+  requests(monoMs: number, targets: SyncTargets): readonly OutgoingRequest[];
   /** A peer that asks for the status tells its own. */
-  told(peer: string, status: Status, monoMs: number): void;
+  onStatus(peer: string, status: Status, monoMs: number): void;
   /** The peer's answer brought nothing: leave it alone until it tells its status again. */
   unhelpful(peer: string): void;
   /** The peer's answer was worse than none. */
@@ -79,7 +79,7 @@ export interface Sync {
   nextWakeMs(): number;
 }
 
-interface Book {
+interface SyncState {
   readonly refusals: Refusals;
   readonly chain: Chain;
   readonly limits: CoreLimits;
@@ -99,20 +99,20 @@ interface Book {
 const NONE: readonly never[] = [];
 
 function ask(
-  book: Book,
+  sync: SyncState,
   peer: PeerState,
   protocol: Protocol,
   message: { bytes: Uint8Array; ids: string[] },
 ): OutgoingRequest {
-  const requestId = book.nextRequestId++;
+  const requestId = sync.nextRequestId++;
   peer.pending.add(protocol);
-  book.statusDueMs = null;
-  book.pending.set(requestId, { peer: peer.peer, protocol, ids: message.ids });
+  sync.statusDueMs = null;
+  sync.pending.set(requestId, { peer: peer.peer, protocol, ids: message.ids });
   return { requestId, peer: peer.peer, protocol, bytes: message.bytes, timeoutMs: REQUEST_TIMEOUT_MS };
 }
 
 /** No sooner than a block is expected: until then a status says what it said before. */
-function statusIntervalMs({ chain, limits }: Book): number {
+function statusIntervalMs({ chain, limits }: SyncState): number {
   return Math.max(limits.statusMs, chain.rules.genesis.params.spacingMs);
 }
 
@@ -122,60 +122,60 @@ const NEVER_MS = Number.MIN_SAFE_INTEGER;
 const ASKED_AT_ONCE = 3;
 
 /** A new peer is asked at once, of the others those whose status is oldest. */
-function statusRequests(book: Book, monoMs: number): readonly OutgoingRequest[] {
-  if (monoMs < nextStatusMs(book)) return NONE;
-  const soonMs = statusIntervalMs(book) / 2;
+function statusRequests(sync: SyncState, monoMs: number): readonly OutgoingRequest[] {
+  if (monoMs < nextStatusMs(sync)) return NONE;
+  const soonMs = statusIntervalMs(sync) / 2;
   // When one is due, those that soon will be are asked along with it.
-  const due = [...book.peers.values()]
+  const due = [...sync.peers.values()]
     .filter((peer) => !peer.pending.has('status') && monoMs >= peer.statusAskedMs + soonMs)
     .sort((a, b) => a.statusAskedMs - b.statusAskedMs);
   const fresh = due.filter(({ statusAskedMs }) => statusAskedMs === NEVER_MS).length;
-  book.askedMs = monoMs;
+  sync.askedMs = monoMs;
   return due.slice(0, Math.max(ASKED_AT_ONCE, fresh)).map((peer) => {
     peer.statusAskedMs = monoMs;
-    return ask(book, peer, 'status', { bytes: ownStatus(book.chain), ids: [] });
+    return ask(sync, peer, 'status', { bytes: ownStatus(sync.chain), ids: [] });
   });
 }
 
-function nextStatusMs(book: Book): number {
-  if (book.statusDueMs !== null) return book.statusDueMs;
+function nextStatusMs(sync: SyncState): number {
+  if (sync.statusDueMs !== null) return sync.statusDueMs;
   let oldestMs = Number.POSITIVE_INFINITY;
-  for (const peer of book.peers.values()) {
+  for (const peer of sync.peers.values()) {
     if (!peer.pending.has('status')) oldestMs = Math.min(oldestMs, peer.statusAskedMs);
   }
-  const isInTurn = oldestMs !== NEVER_MS && book.peers.size > ASKED_AT_ONCE;
-  book.statusDueMs = (isInTurn ? Math.max(oldestMs, book.askedMs) : oldestMs) + statusIntervalMs(book);
-  return book.statusDueMs;
+  const isInTurn = oldestMs !== NEVER_MS && sync.peers.size > ASKED_AT_ONCE;
+  sync.statusDueMs = (isInTurn ? Math.max(oldestMs, sync.askedMs) : oldestMs) + statusIntervalMs(sync);
+  return sync.statusDueMs;
 }
 
 /** Peers asked at once for the headers of a longer chain: most have the same ones to give. */
 const HEADER_REQUESTS = 3;
 
-function headerRequests(book: Book): readonly OutgoingRequest[] {
-  const { chain } = book;
+function headerRequests(sync: SyncState): readonly OutgoingRequest[] {
+  const { chain } = sync;
   const version = chain.version();
-  if (book.comparedVersion === version) return NONE;
-  book.comparedVersion = version;
+  if (sync.comparedVersion === version) return NONE;
+  sync.comparedVersion = version;
   const best = chain.bestHeader();
   const justified = chain.justifiedHeight(best);
   const isAhead = ({ status }: PeerState): boolean =>
     status !== null &&
     (status.work > best.work || status.justifiedHeight > justified) &&
     !chain.node(toHex(status.tipId));
-  let isBehind = book.wantHeaders.size > 0;
-  for (const peer of book.peers.values()) isBehind ||= isAhead(peer);
+  let isBehind = sync.wantHeaders.size > 0;
+  for (const peer of sync.peers.values()) isBehind ||= isAhead(peer);
   if (!isBehind) return NONE;
   const out: OutgoingRequest[] = [];
-  const peers = [...book.peers.values()].sort((a, b) => a.failures - b.failures);
+  const peers = [...sync.peers.values()].sort((a, b) => a.failures - b.failures);
   let open = peers.filter(({ pending }) => pending.has('headers')).length;
   for (const peer of peers) {
     if (peer.pending.has('headers')) continue;
-    const isWanted = book.wantHeaders.delete(peer.peer);
+    const isWanted = sync.wantHeaders.delete(peer.peer);
     if (!isWanted && (!isAhead(peer) || open >= HEADER_REQUESTS)) continue;
     open++;
     const locator = locatorOf(chain, askFrom(chain, peer.reached));
     const bytes = encode(HeadersRequest, { locator, limit: MAX_HEADERS });
-    out.push(ask(book, peer, 'headers', { bytes, ids: locator.map(toHex) }));
+    out.push(ask(sync, peer, 'headers', { bytes, ids: locator.map(toHex) }));
   }
   return out;
 }
@@ -186,14 +186,14 @@ function hasBody({ status, announced }: PeerState, node: HeaderNode): boolean {
   return status !== null && status.work >= node.work && status.baseHeight < node.height;
 }
 
-function bodyRequests(book: Book, damaged: Wishes['damaged']): readonly OutgoingRequest[] {
-  const { limits } = book;
-  const wanted = book.chain.missingBodies(MAX_BLOCKS * limits.bodyRequests * 2);
+function bodyRequests(sync: SyncState, damaged: SyncTargets['damaged']): readonly OutgoingRequest[] {
+  const { limits } = sync;
+  const wanted = sync.chain.missingBodies(MAX_BLOCKS * limits.bodyRequests * 2);
   if (wanted.length === 0 && damaged.size === 0) return NONE;
-  const bodies = [...book.pending.values()].filter((request) => request.protocol === 'blocks');
+  const bodies = [...sync.pending.values()].filter((request) => request.protocol === 'blocks');
   const inFlight = new Set(bodies.flatMap((request) => request.ids));
   const missing = [...wanted, ...damaged.values()].filter((node) => !inFlight.has(node.idHex));
-  const idle = [...book.peers.values()].filter((peer) => !peer.pending.has('blocks'));
+  const idle = [...sync.peers.values()].filter((peer) => !peer.pending.has('blocks'));
   const out: OutgoingRequest[] = [];
   let open = bodies.length;
   while (missing.length > 0 && idle.length > 0 && open < limits.bodyRequests) {
@@ -201,11 +201,11 @@ function bodyRequests(book: Book, damaged: Wishes['damaged']): readonly Outgoing
     const able = idle.filter((peer) => hasBody(peer, batch[0]!));
     if (able.length === 0) continue;
     open++;
-    const peer = mostReliable(able, book.rng);
+    const peer = mostReliable(able, sync.rng);
     idle.splice(idle.indexOf(peer), 1);
     const ids = batch.map((node) => node.id);
     out.push(
-      ask(book, peer, 'blocks', {
+      ask(sync, peer, 'blocks', {
         bytes: encode(BlocksRequest, ids),
         ids: batch.map((node) => node.idHex),
       }),
@@ -215,12 +215,12 @@ function bodyRequests(book: Book, damaged: Wishes['damaged']): readonly Outgoing
 }
 
 /** One part at a time: its size is not known before. */
-function snapshotRequests(book: Book, { bytes, mayGive }: SnapshotWish): OutgoingRequest[] {
-  const peers = [...book.peers.values()];
+function snapshotRequests(sync: SyncState, { bytes, mayGive }: SnapshotRequestPlan): OutgoingRequest[] {
+  const peers = [...sync.peers.values()];
   if (peers.some(({ pending }) => pending.has('snapshot'))) return [];
   const able = peers.filter(({ peer, status }) => status !== null && mayGive(peer));
   if (able.length === 0) return [];
-  return [ask(book, mostReliable(able, book.rng), 'snapshot', { bytes, ids: [] })];
+  return [ask(sync, mostReliable(able, sync.rng), 'snapshot', { bytes, ids: [] })];
 }
 
 function mostReliable(peers: readonly PeerState[], rng: Rng): PeerState {
@@ -232,59 +232,59 @@ function mostReliable(peers: readonly PeerState[], rng: Rng): PeerState {
 }
 
 /** Whether no peer can be hoped to give the body of a block. */
-function isHopeless({ peers, refusals }: Book, node: HeaderNode): boolean {
+function isBodyUnavailable({ peers, refusals }: SyncState, node: HeaderNode): boolean {
   return [...peers.values()].every(
     (peer) => refusals.hasRefused(peer.peer, node.idHex) || (peer.status !== null && !hasBody(peer, node)),
   );
 }
 
-const toldIn = ({ peers }: Book): Status[] =>
+const peerStatuses = ({ peers }: SyncState): Status[] =>
   [...peers.values()].flatMap(({ status }) => (status === null ? [] : [status]));
 
-function bestOf(told: readonly Status[]): ReturnType<Sync['bestTold']> {
-  if (told.length === 0) return null;
+function bestOf(statuses: readonly Status[]): ReturnType<Sync['bestPeerStatus']> {
+  if (statuses.length === 0) return null;
   return {
-    work: told.reduce((most, { work }) => (work > most ? work : most), 0n),
-    justifiedHeight: Math.max(...told.map(({ justifiedHeight }) => justifiedHeight)),
+    work: statuses.reduce((most, { work }) => (work > most ? work : most), 0n),
+    justifiedHeight: Math.max(...statuses.map(({ justifiedHeight }) => justifiedHeight)),
   };
 }
 
-function hear(book: Book, peer: PeerState, status: Status): void {
+function hear(sync: SyncState, peer: PeerState, status: Status): void {
   if (peer.status === status) return;
   peer.status = status;
-  book.comparedVersion = null;
+  sync.comparedVersion = null;
 }
 
-function unhelpful({ peers }: Book, name: string): void {
+function unhelpful({ peers }: SyncState, name: string): void {
   const peer = peers.get(name);
   if (peer !== undefined) Object.assign(peer, { status: null, announced: null });
 }
 
-function failed(book: Book, name: string): void {
-  if (book.peers.has(name)) book.peers.get(name)!.failures++;
-  unhelpful(book, name);
+function failed(sync: SyncState, name: string): void {
+  if (sync.peers.has(name)) sync.peers.get(name)!.failures++;
+  unhelpful(sync, name);
 }
 
-function takeAnswer(book: Book, requestId: number, bytes: Uint8Array | null): Answer {
-  const request = book.pending.get(requestId);
+function takeAnswer(sync: SyncState, requestId: number, bytes: Uint8Array | null): Answer {
+  const request = sync.pending.get(requestId);
   if (request === undefined) return { kind: 'unknown' };
-  book.pending.delete(requestId);
-  const peer = book.peers.get(request.peer);
+  sync.pending.delete(requestId);
+  const peer = sync.peers.get(request.peer);
   peer?.pending.delete(request.protocol);
-  book.statusDueMs = null;
-  if (request.protocol === 'headers') book.comparedVersion = null;
+  sync.statusDueMs = null;
+  if (request.protocol === 'headers') sync.comparedVersion = null;
   const answer = parseAnswer(request, bytes);
-  if (answer.kind === 'failed') book.refusals.note(request, 1);
+  if (answer.kind === 'failed') sync.refusals.note(request, 1);
   const isEmpty = answer.kind === 'blocks' && answer.blocks.length === 0;
-  if (isEmpty) book.refusals.note(request, REFUSED);
-  if (isEmpty || answer.kind === 'failed' || answer.kind === 'malformed') failed(book, request.peer);
+  if (isEmpty) sync.refusals.note(request, REFUSED);
+  if (isEmpty || answer.kind === 'failed' || answer.kind === 'malformed') failed(sync, request.peer);
   else if (answer.kind === 'blocks' && peer !== undefined) peer.failures = 0;
-  if (answer.kind === 'status' && peer !== undefined) hear(book, peer, answer.status);
+  if (answer.kind === 'status' && peer !== undefined) hear(sync, peer, answer.status);
   return answer;
 }
 
 export function createSync(chain: Chain, rng: Rng, limits: CoreLimits = DEFAULT_LIMITS): Sync {
-  const book: Book = {
+  const sync: SyncState = {
     chain,
     limits,
     rng,
@@ -297,7 +297,7 @@ export function createSync(chain: Chain, rng: Rng, limits: CoreLimits = DEFAULT_
     statusDueMs: null,
     comparedVersion: null,
   };
-  const { peers, pending, wantHeaders } = book;
+  const { peers, pending, wantHeaders } = sync;
 
   return {
     peerUp(peer) {
@@ -310,21 +310,21 @@ export function createSync(chain: Chain, rng: Rng, limits: CoreLimits = DEFAULT_
         reached: null,
         announced: null,
       });
-      book.statusDueMs = null;
+      sync.statusDueMs = null;
     },
     peerDown(peer) {
       peers.delete(peer);
-      book.statusDueMs = null;
-      book.comparedVersion = null;
+      sync.statusDueMs = null;
+      sync.comparedVersion = null;
       wantHeaders.delete(peer);
       for (const [requestId, request] of pending) if (request.peer === peer) pending.delete(requestId);
     },
     peerCount: () => peers.size,
     pendingRequests: () => pending.size,
-    bestTold: () => bestOf(toldIn(book)),
+    bestPeerStatus: () => bestOf(peerStatuses(sync)),
     statusOf: (peer) => peers.get(peer)?.status ?? null,
-    unhelpful: (peer) => unhelpful(book, peer),
-    failed: (peer) => failed(book, peer),
+    unhelpful: (peer) => unhelpful(sync, peer),
+    failed: (peer) => failed(sync, peer),
     reached(peer, node) {
       const known = peers.get(peer);
       if (known !== undefined) known.reached = node;
@@ -336,33 +336,33 @@ export function createSync(chain: Chain, rng: Rng, limits: CoreLimits = DEFAULT_
     askHeaders(peer) {
       if (!peers.has(peer)) return;
       wantHeaders.add(peer);
-      book.comparedVersion = null;
+      sync.comparedVersion = null;
     },
     hasMostHeaders() {
-      const told = toldIn(book);
+      const statuses = peerStatuses(sync);
       const { work } = chain.bestHeader();
-      return 2 * told.filter((status) => status.work <= work).length > told.length;
+      return 2 * statuses.filter((status) => status.work <= work).length > statuses.length;
     },
     requests(monoMs, { damaged, bodies, snapshot }) {
-      book.refusals.review(monoMs, (node) => isHopeless(book, node));
+      sync.refusals.review(monoMs, (node) => isBodyUnavailable(sync, node));
       const wanted = [
-        statusRequests(book, monoMs),
-        headerRequests(book),
-        bodies ? bodyRequests(book, damaged) : NONE,
-        snapshot === null ? NONE : snapshotRequests(book, snapshot),
+        statusRequests(sync, monoMs),
+        headerRequests(sync),
+        bodies ? bodyRequests(sync, damaged) : NONE,
+        snapshot === null ? NONE : snapshotRequests(sync, snapshot),
       ];
       return wanted.every((requests) => requests.length === 0) ? NONE : wanted.flat();
     },
-    onAnswer: (requestId, bytes) => takeAnswer(book, requestId, bytes),
-    told(peer, status, monoMs) {
+    onAnswer: (requestId, bytes) => takeAnswer(sync, requestId, bytes),
+    onStatus(peer, status, monoMs) {
       const known = peers.get(peer);
       if (known === undefined || !equalBytes(status.genesisId, chain.genesis.id)) return;
-      hear(book, known, status);
+      hear(sync, known, status);
       // Who asks tells its own status: it need not be asked as well.
       if (known.pending.has('status')) return;
       known.statusAskedMs = monoMs;
-      book.statusDueMs = null;
+      sync.statusDueMs = null;
     },
-    nextWakeMs: () => nextStatusMs(book),
+    nextWakeMs: () => nextStatusMs(sync),
   };
 }

@@ -7,7 +7,7 @@ const ASKING: readonly Entry[] = [
   {
     name: 'requests-kept',
     file: 'node/core/sync.ts',
-    find: '  book.pending.delete(requestId);\n  const peer',
+    find: '  sync.pending.delete(requestId);\n  const peer',
     replace: '  const peer',
     why: 'answered requests are remembered for ever',
   },

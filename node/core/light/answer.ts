@@ -14,7 +14,7 @@ import type { Chain } from '../chain.ts';
 import { concerns, NO_ACCOUNT } from './scope.ts';
 
 /** A block with what is needed to prove its parts, made once for all who ask. */
-export interface ToldBlock {
+export interface ServedBlock {
   readonly receipts: BlockFacts['receipts'];
   readonly transactions: readonly Transaction[];
   readonly tree: Tree;
@@ -22,10 +22,10 @@ export interface ToldBlock {
   readonly bytes: number;
 }
 
-export function toldBlock(given: {
+export function servedBlock(given: {
   receipts: ReceiptsValue;
   transactions: readonly Transaction[];
-}): ToldBlock {
+}): ServedBlock {
   const { predictions, predictionInputs, ...receipts } = given.receipts;
   const { fields } = Receipts;
   const facts = {
@@ -47,7 +47,7 @@ export function transactionGindex(index: number): bigint {
 }
 
 /** The transactions of a block that a member signed, each with its proof. */
-export function ownTransactions({ transactions, tree }: ToldBlock, account: number): ProvenTransaction[] {
+export function ownTransactions({ transactions, tree }: ServedBlock, account: number): ProvenTransaction[] {
   if (account === NO_ACCOUNT) return [];
   return transactions.flatMap((transaction, index) =>
     concerns(transaction.body, account)

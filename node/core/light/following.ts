@@ -63,7 +63,9 @@ export function hasState({ blocks }: LightMachine, node: HeaderNode): boolean {
 /** Blocks of which only another peer has told so far. */
 function unconfirmed({ blocks }: LightMachine, peer: string, account: number): HeaderNode[] {
   return [...blocks.values()]
-    .filter(({ toldBy }) => toldBy !== null && toldBy.peer !== peer && toldBy.account === account)
+    .filter(
+      ({ reportedBy }) => reportedBy !== null && reportedBy.peer !== peer && reportedBy.account === account,
+    )
     .slice(0, MAX_RECHECKED)
     .map(({ node }) => node);
 }
@@ -136,7 +138,7 @@ function learn(
   const block = { signedHeader: signed, transactions: facts.own.map(({ transaction }) => transaction) };
   machine.blocks.set(node.idHex, {
     ...{ node, facts, block, execution, hasState: false },
-    toldBy: { peer, account },
+    reportedBy: { peer, account },
   });
   return true;
 }
@@ -179,8 +181,8 @@ function compare(
     return false;
   }
   const known = machine.blocks.get(node.idHex);
-  if (known === undefined || known.toldBy === null) return true;
-  const first = known.toldBy.peer;
+  if (known === undefined || known.reportedBy === null) return true;
+  const first = known.reportedBy.peer;
   const { transactions } = known.block;
   const held = new Set(transactions.map(transactionIdHex));
   const missed = own.filter(({ transaction }) => !held.has(transactionIdHex(transaction)));
@@ -189,7 +191,7 @@ function compare(
     penalise(machine, peer, 100, withheld);
     return false;
   }
-  known.toldBy = null;
+  known.reportedBy = null;
   if (missed.length === 0) return true;
   penalise(machine, first, 100, withheld);
   known.facts?.own.push(...missed);

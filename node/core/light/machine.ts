@@ -21,7 +21,7 @@ export interface LightBlock {
   readonly execution: Execution;
   hasState: boolean;
   /** The peer that told of it, and as whom it was asked; null once another peer has said the same. */
-  toldBy: { readonly peer: string; readonly account: number } | null;
+  reportedBy: { readonly peer: string; readonly account: number } | null;
 }
 
 /** A full node that answers. */

@@ -105,7 +105,7 @@ function createMachine(options: LightCoreOptions): LightMachine {
     stats: noStats(),
     accountKey,
     peers: new Map(),
-    blocks: new Map([[begin.idHex, { ...first, hasState: headers.length === 0, toldBy: null }]]),
+    blocks: new Map([[begin.idHex, { ...first, hasState: headers.length === 0, reportedBy: null }]]),
     sending: new Map(),
     asked: new Map(),
     corrected: [],

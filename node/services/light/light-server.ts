@@ -1,6 +1,6 @@
 /** A full node's service for light ones: what they ask waits here for the next block, and is answered with proofs. */
 import type { HeaderNode } from '../../consensus/header-chain.ts';
-import { blocksAfter, ownTransactions, type ToldBlock, toldBlock } from '../../core/light/answer.ts';
+import { blocksAfter, ownTransactions, type ServedBlock, servedBlock } from '../../core/light/answer.ts';
 import { followWaitMs } from '../../core/light/following.ts';
 import { scopeAfter } from '../../core/light/scope.ts';
 import type { Core } from '../../core/node.ts';
@@ -49,7 +49,7 @@ export function createFollowDesk(parts: FollowDeskParts): FollowDesk {
   const { chain } = parts.core;
   const waitMs = followWaitMs(chain.rules);
   const waiting = new Set<Waiting>();
-  const told = createLru<string, ToldBlock>(MAX_TOLD);
+  const told = createLru<string, ServedBlock>(MAX_TOLD);
   let round: NodeJS.Timeout | null = null;
 
   const end = (entry: Waiting): void => {
@@ -69,8 +69,8 @@ export function createFollowDesk(parts: FollowDeskParts): FollowDesk {
       const entry: Waiting = { from, release, timer: setTimeout(() => end(entry), waitMs) };
       waiting.add(entry);
     });
-  const toldOf = async (node: HeaderNode): Promise<ToldBlock | null> => {
-    const known = told.get(node.idHex) ?? (await readTold(parts, node));
+  const servedBlockOf = async (node: HeaderNode): Promise<ServedBlock | null> => {
+    const known = told.get(node.idHex) ?? (await readServedBlock(parts, node));
     // A block beside the main chain has no receipts yet: it may join it.
     if (known !== null) told.set(node.idHex, known);
     return known;
@@ -88,7 +88,7 @@ export function createFollowDesk(parts: FollowDeskParts): FollowDesk {
         if (waiting.size >= MAX_WAITING || ofPeer >= MAX_WAITING_OF_PEER) return null;
         await waitForTip(from);
       }
-      return answerFollow(parts, asked, toldOf);
+      return answerFollow(parts, asked, servedBlockOf);
     },
     onTip() {
       round ??= setTimeout(releaseNext, FIRST_MS);
@@ -100,18 +100,21 @@ export function createFollowDesk(parts: FollowDeskParts): FollowDesk {
   };
 }
 
-async function readTold({ core, store }: FollowDeskParts, node: HeaderNode): Promise<ToldBlock | null> {
+async function readServedBlock(
+  { core, store }: FollowDeskParts,
+  node: HeaderNode,
+): Promise<ServedBlock | null> {
   const block = core.chain.block(node.idHex) ?? (await store.block(node.height, node.id));
   const receipts = await store.receipts(node.id);
   return block === null || receipts === null
     ? null
-    : toldBlock({ receipts, transactions: block.transactions });
+    : servedBlock({ receipts, transactions: block.transactions });
 }
 
 async function answerFollow(
   { core: { chain }, log }: FollowDeskParts,
   asked: FollowRequest,
-  toldOf: (node: HeaderNode) => Promise<ToldBlock | null>,
+  servedBlockOf: (node: HeaderNode) => Promise<ServedBlock | null>,
 ): Promise<Uint8Array | null> {
   const { account } = asked;
   // Tip, blocks and state are taken together: awaiting what is on disk does not mix two branches.
@@ -119,13 +122,15 @@ async function answerFollow(
   const { state: after } = chain.execution(tip);
   const nodes = blocksAfter(chain, asked.locator);
   const rechecked = asked.again.map((id) => chain.node(toHex(id)));
-  const blocks = cutToSize(await Promise.all(nodes.map(toldOf)));
+  const blocks = cutToSize(await Promise.all(nodes.map(servedBlockOf)));
   const reaches = blocks.length === nodes.length && (nodes.length === 0 || nodes.at(-1) === tip);
   const given = { block: tip.id, membersRoot: asked.membersRoot };
   const scope = scopeAfter(chain.rules.genesis, tip, account);
   const state = reaches && tip !== chain.genesis ? [tellState(after.tree(), scope, given)] : [];
   const again = await Promise.all(
-    rechecked.map(async (node) => (node === undefined || node === chain.genesis ? null : toldOf(node))),
+    rechecked.map(async (node) =>
+      node === undefined || node === chain.genesis ? null : servedBlockOf(node),
+    ),
   );
   if (blocks.some((block) => block === null)) {
     log.warn({ height: tip.height }, 'a light node is not answered: receipts are missing');
@@ -143,7 +148,7 @@ async function answerFollow(
 }
 
 /** As many as fit one answer, at least one. */
-function cutToSize(blocks: (ToldBlock | null)[]): (ToldBlock | null)[] {
+function cutToSize(blocks: (ServedBlock | null)[]): (ServedBlock | null)[] {
   let bytes = 0;
   const end = blocks.findIndex((block, i) => {
     bytes += block?.bytes ?? 0;
