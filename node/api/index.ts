@@ -6,8 +6,7 @@ import { bookHandlers } from './book.ts';
 import { chainHandlers } from './chain.ts';
 import { communityHandlers } from './community.ts';
 import { decisionHandlers } from './decisions.ts';
-import { devHandlers } from './dev/dev.ts';
-import { labHandlers } from './dev/lab.ts';
+import { gatedDevHandlers } from './dev-gate.ts';
 import { marketHandlers } from './market.ts';
 import { memberHandlers } from './member.ts';
 import { meterHandlers } from './meters.ts';
@@ -44,7 +43,6 @@ export function createHandlers(access: NodeAccess): RpcHandlers {
     ...simulatePolicyHandlers(queries),
     ...memberHandlers(queries),
     ...meterHandlers(queries),
-    ...devHandlers(queries),
-    ...labHandlers(queries),
+    ...gatedDevHandlers(queries),
   };
 }

@@ -1,12 +1,12 @@
 /** Real wholesale prices for a testnet or a simulation: checked before anything starts. */
 import { resolve } from 'node:path';
-import { localDateAt, localDayStartUtcMs } from '../feeds/local-time.ts';
 import { loadWholesaleFile } from '../feeds/wholesale/load.ts';
 import { type PriceReadOptions, pickReadOptions } from '../feeds/wholesale/options.ts';
 import { priceSeries } from '../feeds/wholesale/series.ts';
 import { MAX_WHOLESALE_MICRO_EUR_PER_KWH } from '../market/observations.ts';
 import type { Preset } from '../protocol/presets/interface.ts';
-import { firstInstantAt, offsetMsAt } from '../tables/time-zone.ts';
+import { localDateAt, localDayStartUtcMs } from '../time/local-time.ts';
+import { firstInstantAt, offsetMsAt } from '../time/time-zone.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { COMMUNITY_TIME_ZONE, DAY_MS } from '../util/time.ts';
 import type { Manifest } from './manifest.ts';

@@ -3,6 +3,7 @@ import type { CommunityRanges } from '../protocol/presets/interface.ts';
 import type { Neighbourhood } from '../protocol/presets/neighbourhoods.ts';
 import { MAX_MEMBERS, MAX_MINERS, MAX_ZONES, type Policy } from '../protocol/types.ts';
 import { BPS_ONE } from '../protocol/units.ts';
+import { localDayStartUtcMs } from '../time/local-time.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { COMMUNITY_TIME_ZONE, HOUR_MS } from '../util/time.ts';
 import { FLOOR_HEX_ZEROS, MAX_TIERS, MICRO_DEG, MIN_MINERS, SEED_CONFIG_KEYS } from './seed-config-keys.ts';
@@ -264,14 +265,6 @@ function readDate(source: Source): string {
     : failAt(source, 'date', `expected a calendar date YYYY-MM-DD from ${FIRST_YEAR} on`);
 }
 
-/** Midnight in Italy, UTC ms: UTC+2 in summer, else UTC+1; clocks never change at midnight there. */
-function romeMidnightMs(date: string): number {
-  const winterMs = Date.parse(`${date}T00:00:00Z`) - HOUR_MS;
-  const format = { timeZone: COMMUNITY_TIME_ZONE, hour: 'numeric', hourCycle: 'h23' } as const;
-  const isWinter = Number(new Intl.DateTimeFormat('en-GB', format).format(winterMs)) === 0;
-  return isWinter ? winterMs : winterMs - HOUR_MS;
-}
-
 function readCommunity(source: Source, poolSize: number): SeedConfig['community'] {
   const prosumers = count(source, 'community.num_prosumers', 1, MAX_MEMBERS);
   const neighbourhoods = count(source, 'community.num_neighbourhoods', 1, MAX_ZONES);
@@ -313,7 +306,7 @@ export function parseSeedConfig(text: string): SeedConfig {
     steps,
     stepNominalMs: HOUR_MS / stepsPerHour,
     date,
-    calendarStartMs: romeMidnightMs(date),
+    calendarStartMs: localDayStartUtcMs(date, COMMUNITY_TIME_ZONE),
     community: readCommunity(source, neighbourhoodPool.length),
     neighbourhoodPool,
     pvLossBps: amount(source, 'community.pv_losses', { scale: 100, min: 0, max: BPS_ONE }),

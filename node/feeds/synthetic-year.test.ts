@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { localTimeAt } from '../time/local-time.ts';
 import { mean } from '../util/statistics.ts';
 import { HOUR_MS } from '../util/time.ts';
-import { localTimeAt } from './local-time.ts';
 import { createSyntheticYear, MEAN_EUR_PER_MWH, RESIDUAL } from './synthetic-year.ts';
 import { loadWholesaleFile } from './wholesale/load.ts';
 import { priceSeries } from './wholesale/series.ts';

@@ -1,5 +1,5 @@
+import { localTimeAt } from '../time/local-time.ts';
 import { DAY_MS, HOUR_MS } from '../util/time.ts';
-import { localTimeAt } from './local-time.ts';
 import { createAr1 } from './noise.ts';
 
 /**

@@ -12,7 +12,7 @@ import { readChain } from '../services/chain/open-chain.ts';
 import type { NodeAccess } from '../services/node-access.ts';
 import { createSimDisk } from '../simulation/engine/disk.ts';
 import { openLevelStore } from '../storage/level-store.ts';
-import { createPatientStore, folderHasSpace, type PatientStore } from '../storage/retrying-store.ts';
+import { createRetryingStore, folderHasSpace, type RetryingStore } from '../storage/retrying-store.ts';
 import { toHex } from '../util/bytes.ts';
 import { createRng } from '../util/rng.ts';
 import { createHandMiner, type Life, recordLife, type WorldBlock } from './testing/crash-world.ts';
@@ -30,7 +30,7 @@ beforeAll(async () => {
 });
 
 /** Runs a node into a full disk and out of it; `setFull` acts on the disk below the store. */
-async function fillAndFree(store: PatientStore, setFull: (full: boolean) => void): Promise<void> {
+async function fillAndFree(store: RetryingStore, setFull: (full: boolean) => void): Promise<void> {
   const { miner, find } = createHandMiner();
   let isPeerHeard = false;
   const node = startTestNode(await readChain(store, life.options), {
@@ -102,7 +102,7 @@ async function fillAndFree(store: PatientStore, setFull: (full: boolean) => void
 describe('a full disk', () => {
   it('stops the node from taking anything in until there is space, simulated', async () => {
     const disk = createSimDisk({ sync: (done) => queueMicrotask(done) });
-    const store = createPatientStore(disk.open(), {
+    const store = createRetryingStore(disk.open(), {
       reopen: async () => disk.open(),
       hasSpace: async () => true,
       retryMs: 5,
@@ -116,7 +116,7 @@ describe('a full disk', () => {
 
   it('ends in order while it waits, and loses nothing that was announced', async () => {
     const disk = createSimDisk({ sync: (done) => queueMicrotask(done) });
-    const store = createPatientStore(disk.open(), {
+    const store = createRetryingStore(disk.open(), {
       reopen: async () => disk.open(),
       hasSpace: async () => false,
     });
@@ -151,7 +151,7 @@ describe('a full disk', () => {
     const dir = mkdtempSync(join(tmpdir(), 'wattmesh-full-'));
     const open = () => openLevelStore(dir, { log: SILENT });
     try {
-      const store = createPatientStore(await open(), {
+      const store = createRetryingStore(await open(), {
         reopen: open,
         hasSpace: (bytes) => folderHasSpace(dir, bytes),
         retryMs: 20,

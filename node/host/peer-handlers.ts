@@ -6,7 +6,7 @@ import { encode } from '../protocol/codec.ts';
 import { LIGHT_PROTOCOLS, type LightProtocol } from '../protocol/follow-wire.ts';
 import { MAX_ANSWER_BYTES, PROTOCOLS, type Protocol, TOPICS, TransactionBatch } from '../protocol/wire.ts';
 import type { OpenChain } from '../services/chain/open-chain.ts';
-import { createFollowDesk, type FollowDesk } from '../services/light/light-server.ts';
+import { createLightServer, type LightServer } from '../services/light/light-server.ts';
 import { MAX_RESPONSE_BYTES, type Runtime } from './runtime.ts';
 
 /** Full nodes look for strangers, so that halves of a network find each other again; light ones need not. */
@@ -50,7 +50,7 @@ export function createPeerSide(parts: SideParts): PeerSide {
 
 function fullSide({ chain, log, runtime }: SideParts): PeerSide {
   const { core, store } = chain;
-  const desk: FollowDesk = createFollowDesk({
+  const server: LightServer = createLightServer({
     core,
     store,
     log,
@@ -72,12 +72,12 @@ function fullSide({ chain, log, runtime }: SideParts): PeerSide {
         if (!protocols.includes('headers')) runtime().dispatch({ type: 'peerDown', peer });
       },
       async onRequest({ protocol, from, bytes }) {
-        if (isLight(protocol)) return desk.answer({ protocol, from, bytes });
+        if (isLight(protocol)) return server.answer({ protocol, from, bytes });
         return runtime().answer({ from, protocol: protocol as Protocol, bytes });
       },
     },
-    onTip: desk.onTip,
-    stop: desk.stop,
+    onTip: server.onTip,
+    stop: server.stop,
   };
 }
 

@@ -39,7 +39,7 @@ export interface Runtime {
 }
 
 /** The runtime's own memory: who waits for what. */
-interface Desk {
+interface RuntimeState {
   readonly parts: RuntimeParts;
   readonly submissions: Map<number, (result: { idHex: string; violation: Violation | null }) => void>;
   readonly requests: Map<number, (bytes: Uint8Array | null) => void>;
@@ -54,7 +54,7 @@ interface Desk {
 }
 
 export function createRuntime(parts: RuntimeParts): Runtime {
-  const desk: Desk = {
+  const runtime: RuntimeState = {
     parts,
     submissions: new Map(),
     requests: new Map(),
@@ -65,91 +65,91 @@ export function createRuntime(parts: RuntimeParts): Runtime {
     job: null,
     unasked: [],
   };
-  parts.store.onWaiting((cause) => onWaiting(desk, cause));
+  parts.store.onWaiting((cause) => onWaiting(runtime, cause));
   return {
-    dispatch: (event) => dispatch(desk, event),
+    dispatch: (event) => dispatch(runtime, event),
     submit(transaction) {
-      const requestId = desk.nextId++;
+      const requestId = runtime.nextId++;
       return new Promise((resolve) => {
-        desk.submissions.set(requestId, ({ idHex, violation }) => resolve({ idHex, violation }));
-        dispatch(desk, { type: 'submit', requestId, transaction });
+        runtime.submissions.set(requestId, ({ idHex, violation }) => resolve({ idHex, violation }));
+        dispatch(runtime, { type: 'submit', requestId, transaction });
       });
     },
     answer({ from, protocol, bytes }) {
-      const requestId = desk.nextId++;
+      const requestId = runtime.nextId++;
       return new Promise((resolve) => {
-        desk.requests.set(requestId, resolve);
-        dispatch(desk, { type: 'request', requestId, from, protocol, bytes });
+        runtime.requests.set(requestId, resolve);
+        dispatch(runtime, { type: 'request', requestId, from, protocol, bytes });
       });
     },
     async stop() {
-      desk.isStopped = true;
-      if (desk.wake !== null) clearTimeout(desk.wake);
-      for (const resolve of desk.requests.values()) resolve(null);
+      runtime.isStopped = true;
+      if (runtime.wake !== null) clearTimeout(runtime.wake);
+      for (const resolve of runtime.requests.values()) resolve(null);
       parts.store.giveUp();
-      await desk.writes;
+      await runtime.writes;
     },
   };
 }
 
-function dispatch(desk: Desk, event: CoreEvent): void {
-  if (desk.isStopped || isHeldBack(desk, event)) return;
-  if (event.type === 'mined' && event.jobId === desk.job?.jobId) desk.job = null;
-  const now = { wallMs: desk.parts.wallMs?.() ?? Date.now(), monoMs: performance.now() };
-  for (const effect of desk.parts.core.step(event, now)) perform(desk, effect);
+function dispatch(runtime: RuntimeState, event: CoreEvent): void {
+  if (runtime.isStopped || isHeldBack(runtime, event)) return;
+  if (event.type === 'mined' && event.jobId === runtime.job?.jobId) runtime.job = null;
+  const now = { wallMs: runtime.parts.wallMs?.() ?? Date.now(), monoMs: performance.now() };
+  for (const effect of runtime.parts.core.step(event, now)) perform(runtime, effect);
 }
 
-function perform(desk: Desk, effect: Effect): void {
-  const { network, miner } = desk.parts;
+function perform(runtime: RuntimeState, effect: Effect): void {
+  const { network, miner } = runtime.parts;
   switch (effect.type) {
     case 'wake':
-      return setWake(desk, effect.atMonoMs);
+      return setWake(runtime, effect.atMonoMs);
     case 'request':
     case 'askFull':
-      return void request(desk, effect);
+      return void request(runtime, effect);
     case 'respond':
-      return respond(desk, effect.requestId, effect.bytes);
+      return respond(runtime, effect.requestId, effect.bytes);
     case 'respondBlocks':
-      return void respondBlocks(desk, effect);
+      return void respondBlocks(runtime, effect);
     case 'respondSnapshot':
-      return void respondSnapshot(desk, effect);
+      return void respondSnapshot(runtime, effect);
     case 'publish':
-      return void publish(desk, effect);
+      return void publish(runtime, effect);
     case 'verdict':
       return network.report(effect.messageId, effect.from, effect.verdict);
     case 'penalise':
       return network.penalise(effect.peer, effect.points, effect.reason);
     case 'persist':
     case 'repaired':
-      return write(desk, effect);
+      return write(runtime, effect);
     case 'mine':
-      return mine(desk, effect);
+      return mine(runtime, effect);
     case 'stopMining':
-      desk.job = null;
+      runtime.job = null;
       return miner?.cancel();
     case 'submitted':
-      desk.submissions.get(effect.requestId)?.(effect);
-      desk.submissions.delete(effect.requestId);
+      runtime.submissions.get(effect.requestId)?.(effect);
+      runtime.submissions.delete(effect.requestId);
       return;
     case 'notify':
-      return desk.parts.onNotice(effect.notice);
+      return runtime.parts.onNotice(effect.notice);
   }
 }
 
-function setWake(desk: Desk, atMonoMs: number): void {
-  if (desk.wake !== null) clearTimeout(desk.wake);
+function setWake(runtime: RuntimeState, atMonoMs: number): void {
+  if (runtime.wake !== null) clearTimeout(runtime.wake);
   if (!Number.isFinite(atMonoMs)) return;
   const delayMs = Math.max(0, Math.ceil(atMonoMs - performance.now()));
-  desk.wake = setTimeout(() => dispatch(desk, { type: 'wake' }), delayMs);
+  runtime.wake = setTimeout(() => dispatch(runtime, { type: 'wake' }), delayMs);
 }
 
 /** On a full disk the node takes no more blocks than it has to hold, its own included, until there is space. */
-function onWaiting(desk: Desk, cause: WattmeshError | null): void {
-  const { log, miner } = desk.parts;
+function onWaiting(runtime: RuntimeState, cause: WattmeshError | null): void {
+  const { log, miner } = runtime.parts;
   if (cause === null) {
     log.info({}, 'there is space again: every block is on disk, mining goes on');
-    if (desk.job !== null) mine(desk, desk.job);
-    for (const effect of desk.unasked.splice(0)) void request(desk, effect);
+    if (runtime.job !== null) mine(runtime, runtime.job);
+    for (const effect of runtime.unasked.splice(0)) void request(runtime, effect);
     return;
   }
   const { code, remedy } = cause;
@@ -162,20 +162,20 @@ export function isMoreToWrite(event: CoreEvent): boolean {
   return event.type === 'mined' || (event.type === 'gossip' && event.topic === 'block');
 }
 
-function isHeldBack({ parts }: Desk, event: CoreEvent): boolean {
+function isHeldBack({ parts }: RuntimeState, event: CoreEvent): boolean {
   if (parts.store.waiting() === null || !isMoreToWrite(event)) return false;
   if (event.type === 'gossip') parts.network.report(event.messageId, event.from, 'ignore');
   return true;
 }
 
 /** Writes one after the other; one that fails, except for lack of space, ends the node: the core believes it durable. */
-function write(desk: Desk, effect: Extract<Effect, { type: 'persist' | 'repaired' }>): void {
-  const { store, onRepaired, onFatal, log } = desk.parts;
+function write(runtime: RuntimeState, effect: Extract<Effect, { type: 'persist' | 'repaired' }>): void {
+  const { store, onRepaired, onFatal, log } = runtime.parts;
   // Begun at once, for the store keeps their order: who reads a block now waits for it.
   const perform = async (): Promise<void> => {
     if (effect.type === 'persist') {
       await store.persist(effect.batch);
-      dispatch(desk, { type: 'persisted', batch: effect.batch.batch });
+      dispatch(runtime, { type: 'persisted', batch: effect.batch.batch });
     } else {
       const { height, id } = effect.node;
       await store.rewrite({ height, id, block: effect.block });
@@ -183,16 +183,16 @@ function write(desk: Desk, effect: Extract<Effect, { type: 'persist' | 'repaired
     }
   };
   const done = perform().catch((error: unknown) => {
-    if (!desk.isStopped || store.waiting() === null) return onFatal(error);
+    if (!runtime.isStopped || store.waiting() === null) return onFatal(error);
     log.warn({ err: error }, 'blocks that waited for space come again from peers');
   });
-  desk.writes = desk.writes.then(() => done);
+  runtime.writes = runtime.writes.then(() => done);
 }
 
-function mine(desk: Desk, effect: Extract<Effect, { type: 'mine' }>): void {
-  const { store, miner } = desk.parts;
+function mine(runtime: RuntimeState, effect: Extract<Effect, { type: 'mine' }>): void {
+  const { store, miner } = runtime.parts;
   const { jobId, body, earliestMs } = effect;
-  desk.job = effect;
+  runtime.job = effect;
   if (store.waiting() !== null) return;
   miner?.mine({
     id: jobId,
@@ -202,10 +202,13 @@ function mine(desk: Desk, effect: Extract<Effect, { type: 'mine' }>): void {
   });
 }
 
-async function request(desk: Desk, effect: Extract<Effect, { type: 'request' | 'askFull' }>): Promise<void> {
-  const { network, log } = desk.parts;
+async function request(
+  runtime: RuntimeState,
+  effect: Extract<Effect, { type: 'request' | 'askFull' }>,
+): Promise<void> {
+  const { network, log } = runtime.parts;
   let bytes: Uint8Array | null = null;
-  if (isUnasked(desk, effect)) return;
+  if (isUnasked(runtime, effect)) return;
   try {
     bytes = await network.request(effect.peer, effect.protocol, effect.bytes, {
       timeoutMs: effect.timeoutMs,
@@ -214,12 +217,12 @@ async function request(desk: Desk, effect: Extract<Effect, { type: 'request' | '
   } catch (error) {
     log.debug({ peer: effect.peer, protocol: effect.protocol, err: error }, 'a request got no answer');
   }
-  if (!isUnasked(desk, effect)) dispatch(desk, { type: 'answer', requestId: effect.requestId, bytes });
+  if (!isUnasked(runtime, effect)) dispatch(runtime, { type: 'answer', requestId: effect.requestId, bytes });
 }
 
 /** On a full disk the answer has to wait: without one, the core would take the blocks for ones that nobody gives. */
 function isUnasked(
-  { parts, unasked }: Desk,
+  { parts, unasked }: RuntimeState,
   effect: Extract<Effect, { type: 'request' | 'askFull' }>,
 ): boolean {
   if (effect.type !== 'request' || effect.protocol !== 'blocks' || parts.store.waiting() === null)
@@ -228,37 +231,37 @@ function isUnasked(
   return true;
 }
 
-function respond(desk: Desk, requestId: number, bytes: Uint8Array | null): void {
-  desk.requests.get(requestId)?.(bytes);
-  desk.requests.delete(requestId);
+function respond(runtime: RuntimeState, requestId: number, bytes: Uint8Array | null): void {
+  runtime.requests.get(requestId)?.(bytes);
+  runtime.requests.delete(requestId);
 }
 
 async function respondBlocks(
-  desk: Desk,
+  runtime: RuntimeState,
   { requestId, blocks }: Extract<Effect, { type: 'respondBlocks' }>,
 ): Promise<void> {
   try {
-    respond(desk, requestId, await readBlocks(desk.parts.store, blocks));
+    respond(runtime, requestId, await readBlocks(runtime.parts.store, blocks));
   } catch (error) {
-    desk.parts.log.warn({ err: error }, 'blocks for a peer cannot be read');
-    respond(desk, requestId, null);
+    runtime.parts.log.warn({ err: error }, 'blocks for a peer cannot be read');
+    respond(runtime, requestId, null);
   }
 }
 
 async function respondSnapshot(
-  desk: Desk,
+  runtime: RuntimeState,
   { requestId, height, id, offset }: Extract<Effect, { type: 'respondSnapshot' }>,
 ): Promise<void> {
   try {
-    respond(desk, requestId, await desk.parts.store.snapshotPart(height, id, offset));
+    respond(runtime, requestId, await runtime.parts.store.snapshotPart(height, id, offset));
   } catch (error) {
-    desk.parts.log.warn({ err: error }, 'a state for a peer cannot be read');
-    respond(desk, requestId, null);
+    runtime.parts.log.warn({ err: error }, 'a state for a peer cannot be read');
+    respond(runtime, requestId, null);
   }
 }
 
-async function publish(desk: Desk, effect: Extract<Effect, { type: 'publish' }>): Promise<void> {
-  const { network, log } = desk.parts;
+async function publish(runtime: RuntimeState, effect: Extract<Effect, { type: 'publish' }>): Promise<void> {
+  const { network, log } = runtime.parts;
   try {
     const { recipients } = await network.publish(effect.topic, effect.bytes);
     // Peers that come later find blocks by sync; transactions wait in the mempool for a template.

@@ -1,5 +1,5 @@
 import type { DialAddress } from './addresses.ts';
-import { parseAddress, parseToldAddress } from './addresses.ts';
+import { parseAddress, parseAdvertisedAddress } from './addresses.ts';
 import type { AddressBookPort, Log } from './interface.ts';
 
 const MAX_ENTRIES = 512;
@@ -89,7 +89,7 @@ export function createAddressBook(options: AddressBookOptions): AddressBook {
     },
     own(peerId, addresses, fromLoopback) {
       for (const text of addresses.slice(0, 2 * MAX_PER_PEER)) {
-        const address = parseToldAddress(
+        const address = parseAdvertisedAddress(
           text.includes('/p2p/') ? text : `${text}/p2p/${peerId}`,
           fromLoopback,
         );
@@ -97,7 +97,9 @@ export function createAddressBook(options: AddressBookOptions): AddressBook {
       }
     },
     learn(addresses, fromLoopback) {
-      const valid = addresses.map((text) => parseToldAddress(text, fromLoopback)).filter((a) => a !== null);
+      const valid = addresses
+        .map((text) => parseAdvertisedAddress(text, fromLoopback))
+        .filter((a) => a !== null);
       return valid.filter((address) => add(entries, options, address, { known: false, seed: false })).length;
     },
     settle(peerId) {
@@ -113,7 +115,7 @@ export function createAddressBook(options: AddressBookOptions): AddressBook {
     share: (limit, exceptPeerId, toLoopback) =>
       shuffled(entries, random)
         .filter((e) => e.known && e.address.peerId !== null && e.peerId !== exceptPeerId)
-        .filter((e) => parseToldAddress(e.address.text, toLoopback) !== null)
+        .filter((e) => parseAdvertisedAddress(e.address.text, toLoopback) !== null)
         .slice(0, limit)
         .map((e) => e.address.text),
     retryAll() {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeAddresses, encodeAddresses } from './address-frame.ts';
-import { parseAddress, parseToldAddress } from './addresses.ts';
+import { parseAddress, parseAdvertisedAddress } from './addresses.ts';
 import { identityFromSeed } from './identity.ts';
 
 const { peerId } = identityFromSeed(new Uint8Array(32).fill(7));
@@ -49,14 +49,14 @@ describe('parseAddress', () => {
   });
 });
 
-describe('parseToldAddress', () => {
+describe('parseAdvertisedAddress', () => {
   it('takes loopback only from loopback, and neither names nor anonymous peers', () => {
     const at = (host: string) => `${host}/tcp/9000/p2p/${peerId}`;
-    expect(parseToldAddress(at('/ip4/127.0.0.1'), true)).not.toBeNull();
-    expect(parseToldAddress(at('/ip4/127.0.0.1'), false)).toBeNull();
-    expect(parseToldAddress(at('/ip4/10.0.0.7'), false)).not.toBeNull();
-    expect(parseToldAddress(at('/dns4/inside.example.org'), true)).toBeNull();
-    expect(parseToldAddress('/ip4/10.0.0.7/tcp/9000', true)).toBeNull();
+    expect(parseAdvertisedAddress(at('/ip4/127.0.0.1'), true)).not.toBeNull();
+    expect(parseAdvertisedAddress(at('/ip4/127.0.0.1'), false)).toBeNull();
+    expect(parseAdvertisedAddress(at('/ip4/10.0.0.7'), false)).not.toBeNull();
+    expect(parseAdvertisedAddress(at('/dns4/inside.example.org'), true)).toBeNull();
+    expect(parseAdvertisedAddress('/ip4/10.0.0.7/tcp/9000', true)).toBeNull();
   });
 });
 

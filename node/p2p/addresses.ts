@@ -34,7 +34,7 @@ export function parseAddress(text: string): DialAddress | null {
  * An address told by a peer: numeric host and peer id required, so that a stranger cannot make us look up names;
  * loopback only from a peer that is itself on this machine.
  */
-export function parseToldAddress(text: string, fromLoopback: boolean): DialAddress | null {
+export function parseAdvertisedAddress(text: string, fromLoopback: boolean): DialAddress | null {
   const address = parseAddress(text);
   if (address === null || address.peerId === null || !/^\/ip[46]\//.test(address.text)) return null;
   return address.loopback && !fromLoopback ? null : address;

@@ -43,7 +43,7 @@ function tellRarely(muxer: YamuxMuxer): void {
 }
 
 /** libp2p's yamux with fewer frames; it speaks to any other. */
-export function thriftyYamux(): () => StreamMuxerFactory {
+export function batchingYamux(): () => StreamMuxerFactory {
   return () => {
     const factory = yamux()();
     const create = factory.createStreamMuxer.bind(factory);

@@ -1,5 +1,4 @@
 import '../util/polyfill.ts';
-import { createPrivateKey, createPublicKey } from 'node:crypto';
 import {
   generateKeyPair,
   privateKeyFromProtobuf,
@@ -8,6 +7,7 @@ import {
 } from '@libp2p/crypto/keys';
 import type { Ed25519PrivateKey } from '@libp2p/interface';
 import { peerIdFromPrivateKey } from '@libp2p/peer-id';
+import { signerFromSeed } from '../crypto/ed25519.ts';
 import { WattmeshError } from '../util/errors.ts';
 
 /** A libp2p ed25519 key, protobuf-marshalled (68 bytes), with the peer id that follows from it. */
@@ -25,20 +25,11 @@ export async function generateIdentity(): Promise<Identity> {
   return toIdentity(await generateKeyPair('Ed25519'));
 }
 
-/** DER frame of an ed25519 seed (RFC 8410). */
-const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
-
 /** The identity of a 32-byte seed: the same seed gives the same peer id. Errors: `P2P_BAD_KEY`. */
 export function identityFromSeed(seed: Uint8Array): Identity {
   if (seed.length !== 32) throw badKey(`a seed has 32 bytes, not ${seed.length}`);
   // Node's own curve: the library's builds tables first, which costs a start 25 ms.
-  const key = createPrivateKey({
-    key: Buffer.concat([PKCS8_PREFIX, seed]),
-    format: 'der',
-    type: 'pkcs8',
-  });
-  const spki = createPublicKey(key).export({ format: 'der', type: 'spki' });
-  const publicKey = spki.subarray(spki.length - 32);
+  const { publicKey } = signerFromSeed(seed);
   return toIdentity(privateKeyFromRaw(Buffer.concat([seed, publicKey])) as Ed25519PrivateKey);
 }
 

@@ -135,7 +135,7 @@ export interface NetworkOptions {
   /** Topics this node publishes to without receiving them. */
   publishTopics?: readonly string[];
   /** Subscribed topics whose messages are relayed a moment later, and only to peers that do not have them by then. */
-  unhurriedTopics?: readonly string[];
+  delayedRelayTopics?: readonly string[];
   /** Answered protocols, by short name; `peers` is built in and may not be named here. */
   protocols: readonly ProtocolLimits[];
   /** Protocols that this node asks others by without answering them. */

@@ -33,11 +33,11 @@ export function createMessages(parts: MessageParts): Messages {
   const { gossip } = node.services;
   watchGossipFrames(gossip, links);
   /** Ids of unhurried messages that await their verdict, and the timers of those that were accepted. */
-  const unhurried = new Set<string>();
+  const delayedRelay = new Set<string>();
   const relays = new Set<NodeJS.Timeout>();
   const report: Messages['report'] = (messageId, from, verdict) => {
     const tell = () => gossip.reportMessageValidationResult(messageId, from, verdict);
-    if (unhurried.delete(messageId) && verdict === 'accept') {
+    if (delayedRelay.delete(messageId) && verdict === 'accept') {
       const timer = setTimeout(() => {
         relays.delete(timer);
         tell();
@@ -51,9 +51,9 @@ export function createMessages(parts: MessageParts): Messages {
   return {
     report,
     start() {
-      const unhurriedIds = new Set(settings.unhurriedTopics.map(names.id));
+      const delayedRelayIds = new Set(settings.delayedRelayTopics.map(names.id));
       gossip.addEventListener('gossipsub:message', ({ detail }) => {
-        if (unhurriedIds.has(detail.msg.topic)) unhurried.add(detail.msgId);
+        if (delayedRelayIds.has(detail.msg.topic)) delayedRelay.add(detail.msgId);
         receive(parts, report, detail);
       });
       for (const topic of settings.topics) gossip.subscribe(names.id(topic));

@@ -117,13 +117,13 @@ describe('gossip', () => {
   });
 
   it('relays an unhurried message to who lacks it, and spares who has it', async () => {
-    const unhurried = { unhurriedTopics: ['tx'], topics: ['tx'], exploreMs: 3_600_000 };
-    const a = await cluster.node({ ...unhurried, targetPeers: 1 });
-    const b = await cluster.node({ ...unhurried, targetPeers: 1, seeds: [a.address()] });
-    const c = await cluster.node({ ...unhurried, targetPeers: 2, seeds: [a.address(), b.address()] });
+    const delayedRelay = { delayedRelayTopics: ['tx'], topics: ['tx'], exploreMs: 3_600_000 };
+    const a = await cluster.node({ ...delayedRelay, targetPeers: 1 });
+    const b = await cluster.node({ ...delayedRelay, targetPeers: 1, seeds: [a.address()] });
+    const c = await cluster.node({ ...delayedRelay, targetPeers: 2, seeds: [a.address(), b.address()] });
     // With d as its second peer, c would not look for b any more.
     await until('a triangle', () => [a, b, c].every((node) => inMesh(node, 'tx', 2)()));
-    const d = await cluster.node({ ...unhurried, targetPeers: 1, seeds: [c.address()] });
+    const d = await cluster.node({ ...delayedRelay, targetPeers: 1, seeds: [c.address()] });
     await until('meshed', inMesh(c, 'tx', 3));
     // Only c can bring it to d; b has it from a, and says so while c waits.
     const copies = async (name: string) => {

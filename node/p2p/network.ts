@@ -5,7 +5,6 @@ import type { AddressBook } from './address-book.ts';
 import { createAddressBook } from './address-book.ts';
 import { encodeAddresses, MAX_TOLD_ADDRESSES } from './address-frame.ts';
 import { createDialer } from './dialer.ts';
-import { createLinkFaults } from './faulty-transport.ts';
 import type { Gate } from './gate.ts';
 import { createGate } from './gate.ts';
 import { GENESIS_LIMITS, GENESIS_PROTOCOL_ID } from './genesis-protocol.ts';
@@ -42,6 +41,9 @@ interface Parts {
   stopping: AbortController;
 }
 
+/** Only development nodes load the fault injector. */
+const loadFaults = () => import('./faulty-transport.ts');
+
 /** A network that has not been started. Errors: `P2P_BAD_OPTIONS`, `P2P_BAD_KEY`. */
 export async function createNetwork(options: NetworkOptions, handlers: NetworkHandlers): Promise<Network> {
   const settings = settingsOf(options);
@@ -54,7 +56,7 @@ export async function createNetwork(options: NetworkOptions, handlers: NetworkHa
   const { linkPolicy: policy, admits, maxConnections, log } = settings;
   const connections = () => node.getConnections().length;
   const gate = createGate({ penalties, policy, admits, maxConnections, connections, log });
-  const faults = settings.linkFaults ? createLinkFaults(gate.shape) : null;
+  const faults = settings.linkFaults ? (await loadFaults()).createLinkFaults(gate.shape) : null;
   const traffic = createTrafficCounter();
   const node = await createNode(settings, { names, penalties, gater: gate.gater, traffic, faults });
   const port = settings.addressBook;

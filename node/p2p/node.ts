@@ -6,7 +6,7 @@ import type { ConnectionGater, Libp2p } from '@libp2p/interface';
 import type { Ping } from '@libp2p/ping';
 import { ping } from '@libp2p/ping';
 import { createLibp2p } from 'libp2p';
-import { thriftyYamux } from './batched-window-updates.ts';
+import { batchingYamux } from './batched-window-updates.ts';
 import type { LinkFaults } from './faulty-transport.ts';
 import type { GossipRouter } from './gossip.ts';
 import { gossipService } from './gossip.ts';
@@ -20,7 +20,7 @@ import { watchedTcp } from './watched-tcp.ts';
 export type Node = Libp2p<{ identify: Identify; ping: Ping; gossip: GossipRouter }>;
 
 /** Long enough for a machine that runs dozens of nodes on two cores. */
-const PATIENCE_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 
 /** The libp2p node, not yet started. Loopback is exempt from inbound limits (the gater still counts connections). */
 export async function createNode(
@@ -46,7 +46,7 @@ export async function createNode(
     addresses: { listen: [settings.listen], announce: [...settings.announce] },
     transports: [transport],
     connectionEncrypters: [noise()],
-    streamMuxers: [thriftyYamux()],
+    streamMuxers: [batchingYamux()],
     connectionGater: gater,
     connectionManager: {
       allow: ['/ip4/127.0.0.0/ipcidr/8', '/ip6/::1/ipcidr/128'],
@@ -54,17 +54,17 @@ export async function createNode(
       inboundConnectionThreshold: 32,
       maxIncomingPendingConnections: 64,
       maxParallelDials: 8,
-      dialTimeout: PATIENCE_MS,
-      addressDialTimeout: PATIENCE_MS,
-      inboundUpgradeTimeout: PATIENCE_MS,
-      outboundStreamProtocolNegotiationTimeout: PATIENCE_MS,
-      inboundStreamProtocolNegotiationTimeout: PATIENCE_MS,
+      dialTimeout: TIMEOUT_MS,
+      addressDialTimeout: TIMEOUT_MS,
+      inboundUpgradeTimeout: TIMEOUT_MS,
+      outboundStreamProtocolNegotiationTimeout: TIMEOUT_MS,
+      inboundStreamProtocolNegotiationTimeout: TIMEOUT_MS,
     },
     // Each ping opens a stream on either side, the dearest thing that an idle link can do.
     connectionMonitor: { pingInterval: 60_000, pingTimeout: { minTimeout: 15_000 } },
     services: {
-      identify: identify({ timeout: PATIENCE_MS }),
-      ping: ping({ timeout: PATIENCE_MS }),
+      identify: identify({ timeout: TIMEOUT_MS }),
+      ping: ping({ timeout: TIMEOUT_MS }),
       gossip: gossipService({
         names,
         topics: [...settings.topics, ...settings.publishTopics],

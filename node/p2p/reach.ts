@@ -1,7 +1,7 @@
 /** Reaching a peer that a request is for: by the open connection, or by dialling the addresses that it has named. */
 import type { Connection } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
-import { parseToldAddress } from './addresses.ts';
+import { parseAdvertisedAddress } from './addresses.ts';
 import { withDeadline } from './frames.ts';
 import type { Gate } from './gate.ts';
 import type { Links } from './links.ts';
@@ -28,7 +28,7 @@ export async function reach(
   // What strangers name is dialled as what peers tell is: no names to look up, this machine only from this machine.
   const fromLoopback = links.upPeers().some(links.isLoopback);
   const targets = given.addresses
-    .map((text) => parseToldAddress(text, fromLoopback))
+    .map((text) => parseAdvertisedAddress(text, fromLoopback))
     // Only what ends in the wanted peer: the transport checks that it is this one that answers.
     .flatMap((address) => (address?.peerId === peerId ? [multiaddr(address.text)] : []));
   if (targets.length === 0) return null;

@@ -13,7 +13,7 @@ export function settingsOf(options: NetworkOptions): Settings {
   const settings: Settings = {
     announce: [],
     publishTopics: [],
-    unhurriedTopics: [],
+    delayedRelayTopics: [],
     askedProtocols: [],
     targetPeers: 8,
     maxConnections: 64,

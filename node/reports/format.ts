@@ -1,8 +1,8 @@
 /** Formats energy, prices, money and times for the CLI and reports. */
 
-export const kwhText = (wh: number): string => (wh / 1000).toFixed(3);
-export const priceText = (microEurPerKwh: number | null): string =>
-  microEurPerKwh === null ? '-' : (microEurPerKwh / 1_000_000).toFixed(4);
+export const kwhText = (wh: number, { decimals = 3 } = {}): string => (wh / 1000).toFixed(decimals);
+export const priceText = (microEurPerKwh: number | null, { decimals = 4 } = {}): string =>
+  microEurPerKwh === null ? '-' : (microEurPerKwh / 1_000_000).toFixed(decimals);
 
 /** EUR with four decimals, cut towards zero. */
 export function moneyText(nanoEur: string): string {
@@ -18,3 +18,6 @@ export function timeText(utcMs: number): string {
     .replace('T', ' ')
     .replace(/\.\d+Z$/, 'Z');
 }
+
+export const withEur = (nanoEur: string | bigint): string => `${moneyText(String(nanoEur))} EUR`;
+export const withKwh = (wh: number): string => `${kwhText(wh)} kWh`;

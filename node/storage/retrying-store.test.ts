@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { toHex } from '../util/bytes.ts';
 import type { Store, StoreOp } from './interface.ts';
 import { createMemoryStore } from './memory-store.ts';
-import { createPatientStore, type PatienceParts } from './retrying-store.ts';
+import { createRetryingStore, type PatienceParts } from './retrying-store.ts';
 import { storeError, writesStoppedError } from './store-errors.ts';
 import { describeStoreContract } from './testing/store-contract.ts';
 
@@ -43,7 +43,7 @@ function createDisk() {
 }
 
 function patient(disk: ReturnType<typeof createDisk>, parts: Partial<PatienceParts> = {}) {
-  const store = createPatientStore(disk.open(), {
+  const store = createRetryingStore(disk.open(), {
     reopen: async () => disk.open(),
     hasSpace: async () => disk.hasSpace,
     retryMs: 1,
@@ -59,7 +59,7 @@ const SYNC = { sync: true };
 describeStoreContract('patient', async () => {
   const records = new Map<string, Uint8Array>();
   const create = () =>
-    createPatientStore(createMemoryStore(records), {
+    createRetryingStore(createMemoryStore(records), {
       reopen: () => expect.unreachable('there is space'),
       hasSpace: () => expect.unreachable('there is space'),
     });

@@ -21,7 +21,7 @@ export interface Patience {
   giveUp(): void;
 }
 
-export type PatientStore = Store & Patience;
+export type RetryingStore = Store & Patience;
 
 /** What surrounds the store. */
 export interface PatienceParts {
@@ -47,7 +47,7 @@ interface Held {
   readonly reject: (error: unknown) => void;
 }
 
-interface Desk {
+interface RetryState {
   readonly parts: PatienceParts;
   /** Null: closed, and not to be opened for lack of space. */
   store: Store | null;
@@ -69,8 +69,8 @@ interface Desk {
  * Puts patience around a store. Only lack of space is waited out: every other failure is the writer's, as is any of a
  * write without sync. Held writes are whole batches of puts and deletions, so that doing them twice does no harm.
  */
-export function createPatientStore(store: Store, parts: PatienceParts): PatientStore {
-  const desk: Desk = {
+export function createRetryingStore(store: Store, parts: PatienceParts): RetryingStore {
+  const state: RetryState = {
     parts,
     store,
     queue: [],
@@ -84,34 +84,34 @@ export function createPatientStore(store: Store, parts: PatienceParts): PatientS
     closing: null,
   };
   return {
-    write: (ops, { sync }) => write(desk, ops, sync),
+    write: (ops, { sync }) => write(state, ops, sync),
     async get(wanted) {
       const key = Uint8Array.from(wanted);
-      return (await readable(desk)).get(key);
+      return (await readable(state)).get(key);
     },
     range(from, to, limit) {
       const bounds = [Uint8Array.from(from), Uint8Array.from(to)] as const;
       return (async function* () {
-        yield* (await readable(desk)).range(...bounds, limit);
+        yield* (await readable(state)).range(...bounds, limit);
       })();
     },
     close() {
-      desk.closing ??= close(desk);
-      return desk.closing;
+      state.closing ??= close(state);
+      return state.closing;
     },
-    waiting: () => desk.cause,
-    onWaiting: (listener) => void desk.listeners.push(listener),
-    giveUp: () => giveUp(desk),
+    waiting: () => state.cause,
+    onWaiting: (listener) => void state.listeners.push(listener),
+    giveUp: () => giveUp(state),
   };
 }
 
-async function write(desk: Desk, ops: readonly StoreOp[], sync: boolean): Promise<void> {
-  if (desk.closing !== null) throw closedError();
-  if (desk.cause === null) return enqueue(desk, ops, sync);
-  const { maxHeldBytes = MAX_HELD_BYTES } = desk.parts;
-  const held = desk.queue.reduce((sum, { bytes }) => sum + bytes, 0);
-  if (!sync || desk.hasGivenUp || held + bytesOf(ops) > maxHeldBytes) throw desk.cause;
-  return enqueue(desk, ops, sync);
+async function write(state: RetryState, ops: readonly StoreOp[], sync: boolean): Promise<void> {
+  if (state.closing !== null) throw closedError();
+  if (state.cause === null) return enqueue(state, ops, sync);
+  const { maxHeldBytes = MAX_HELD_BYTES } = state.parts;
+  const held = state.queue.reduce((sum, { bytes }) => sum + bytes, 0);
+  if (!sync || state.hasGivenUp || held + bytesOf(ops) > maxHeldBytes) throw state.cause;
+  return enqueue(state, ops, sync);
 }
 
 function bytesOf(ops: readonly StoreOp[]): number {
@@ -123,35 +123,35 @@ function copyOf(op: StoreOp): StoreOp {
   return op.type === 'del' ? { type: 'del', key } : { type: 'put', key, value: Uint8Array.from(op.value) };
 }
 
-function enqueue(desk: Desk, ops: readonly StoreOp[], sync: boolean): Promise<void> {
+function enqueue(state: RetryState, ops: readonly StoreOp[], sync: boolean): Promise<void> {
   return new Promise((resolve, reject) => {
-    const own = desk.parts.sharesBytes === true ? [...ops] : ops.map(copyOf);
+    const own = state.parts.sharesBytes === true ? [...ops] : ops.map(copyOf);
     const held: Held = { ops: own, bytes: bytesOf(ops), sync, resolve, reject };
-    desk.queue.push(held);
-    if (desk.cause === null) hand(desk, held);
+    state.queue.push(held);
+    if (state.cause === null) hand(state, held);
   });
 }
 
-function hand(desk: Desk, held: Held): void {
-  desk.underWay += 1;
+function hand(state: RetryState, held: Held): void {
+  state.underWay += 1;
   const after = (act: () => void) => {
-    desk.underWay -= 1;
+    state.underWay -= 1;
     act();
   };
-  desk.store!.write(held.ops, { sync: held.sync }).then(
-    () => after(() => done(desk, held)),
-    (error: unknown) => after(() => failed(desk, held, error)),
+  state.store!.write(held.ops, { sync: held.sync }).then(
+    () => after(() => done(state, held)),
+    (error: unknown) => after(() => failed(state, held, error)),
   );
 }
 
-function done(desk: Desk, held: Held): void {
-  remove(desk, held);
+function done(state: RetryState, held: Held): void {
+  remove(state, held);
   held.resolve();
 }
 
 /** Whoever gave up may have emptied the queue. */
-function remove(desk: Desk, held: Held): void {
-  desk.queue = desk.queue.filter((other) => other !== held);
+function remove(state: RetryState, held: Held): void {
+  state.queue = state.queue.filter((other) => other !== held);
 }
 
 /** The write that found no space, and those that were stopped for it. */
@@ -160,31 +160,31 @@ export function isLackOfSpace(error: unknown): error is WattmeshError {
   return error.code === 'STORE_NO_SPACE' || error.details.failure === 'STORE_NO_SPACE';
 }
 
-function failed(desk: Desk, held: Held, error: unknown): void {
-  const mayWait = isLackOfSpace(error) && !desk.hasGivenUp && desk.closing === null;
+function failed(state: RetryState, held: Held, error: unknown): void {
+  const mayWait = isLackOfSpace(error) && !state.hasGivenUp && state.closing === null;
   if (!mayWait || !held.sync) {
-    remove(desk, held);
+    remove(state, held);
     held.reject(error);
   }
-  if (mayWait && desk.cause === null) startWaiting(desk, error);
+  if (mayWait && state.cause === null) startWaiting(state, error);
 }
 
-function startWaiting(desk: Desk, cause: WattmeshError): void {
-  setCause(desk, cause);
-  lookLater(desk);
+function startWaiting(state: RetryState, cause: WattmeshError): void {
+  setCause(state, cause);
+  lookLater(state);
 }
 
-function setCause(desk: Desk, cause: WattmeshError | null): void {
-  desk.cause = cause;
-  for (const listener of desk.listeners) listener(cause);
+function setCause(state: RetryState, cause: WattmeshError | null): void {
+  state.cause = cause;
+  for (const listener of state.listeners) listener(cause);
 }
 
-function lookLater(desk: Desk): void {
-  if (desk.hasGivenUp || desk.closing !== null) return;
-  const { after = afterRealTime, retryMs = RETRY_MS } = desk.parts;
-  desk.callOff = after(retryMs, () => {
-    desk.attempt = look(desk).finally(() => {
-      desk.attempt = null;
+function lookLater(state: RetryState): void {
+  if (state.hasGivenUp || state.closing !== null) return;
+  const { after = afterRealTime, retryMs = RETRY_MS } = state.parts;
+  state.callOff = after(retryMs, () => {
+    state.attempt = look(state).finally(() => {
+      state.attempt = null;
     });
   });
 }
@@ -195,56 +195,56 @@ function afterRealTime(delayMs: number, action: () => void): () => void {
 }
 
 /** Ends the wait when there is space; never rejects. */
-async function look(desk: Desk): Promise<void> {
+async function look(state: RetryState): Promise<void> {
   try {
-    const held = desk.queue.reduce((sum, { bytes }) => sum + bytes, 0);
+    const held = state.queue.reduce((sum, { bytes }) => sum + bytes, 0);
     // The store must have answered every write before it is closed: what it did not do is done again.
-    if (desk.underWay > 0 || !(await desk.parts.hasSpace(2 * held))) return lookLater(desk);
-    desk.reopening = reopen(desk);
-    await desk.reopening;
-    await writeHeld(desk);
-    setCause(desk, null);
+    if (state.underWay > 0 || !(await state.parts.hasSpace(2 * held))) return lookLater(state);
+    state.reopening = reopen(state);
+    await state.reopening;
+    await writeHeld(state);
+    setCause(state, null);
   } catch (error) {
-    if (isLackOfSpace(error)) return lookLater(desk);
-    for (const held of desk.queue.splice(0)) held.reject(error);
+    if (isLackOfSpace(error)) return lookLater(state);
+    for (const held of state.queue.splice(0)) held.reject(error);
   } finally {
-    desk.reopening = null;
+    state.reopening = null;
   }
 }
 
-async function reopen(desk: Desk): Promise<void> {
-  await desk.store?.close();
-  desk.store = null;
-  desk.store = await desk.parts.reopen();
+async function reopen(state: RetryState): Promise<void> {
+  await state.store?.close();
+  state.store = null;
+  state.store = await state.parts.reopen();
 }
 
-async function writeHeld(desk: Desk): Promise<void> {
-  for (let held = desk.queue[0]; held !== undefined; held = desk.queue[0]) {
-    await desk.store!.write(held.ops, { sync: true });
-    done(desk, held);
+async function writeHeld(state: RetryState): Promise<void> {
+  for (let held = state.queue[0]; held !== undefined; held = state.queue[0]) {
+    await state.store!.write(held.ops, { sync: true });
+    done(state, held);
   }
 }
 
 /** The store as a reader may use it: not while it is closed. */
-async function readable(desk: Desk): Promise<Store> {
-  if (desk.closing !== null) throw closedError();
-  await desk.reopening?.catch(() => null); // the reader hears of it by the missing store
-  if (desk.store === null) throw desk.cause ?? closedError();
-  return desk.store;
+async function readable(state: RetryState): Promise<Store> {
+  if (state.closing !== null) throw closedError();
+  await state.reopening?.catch(() => null); // the reader hears of it by the missing store
+  if (state.store === null) throw state.cause ?? closedError();
+  return state.store;
 }
 
-function giveUp(desk: Desk): void {
-  desk.hasGivenUp = true;
-  desk.callOff();
-  const { cause } = desk;
+function giveUp(state: RetryState): void {
+  state.hasGivenUp = true;
+  state.callOff();
+  const { cause } = state;
   if (cause === null) return;
-  for (const held of desk.queue.splice(0)) held.reject(cause);
+  for (const held of state.queue.splice(0)) held.reject(cause);
 }
 
-async function close(desk: Desk): Promise<void> {
-  giveUp(desk);
-  await desk.attempt;
-  await desk.store?.close();
+async function close(state: RetryState): Promise<void> {
+  giveUp(state);
+  await state.attempt;
+  await state.store?.close();
 }
 
 /** Whether a file of so many bytes, and what a LevelDB needs to open, fits into a folder. Fails with STORE_IO_FAILED. */

@@ -1,10 +1,10 @@
 /** Periods numbered from 1 within a local day, which has 23, 24 or 25 hours. */
 
+import { firstInstantAt } from '../time/time-zone.ts';
 import { DAY_MS, HOUR_MS } from '../util/time.ts';
 import { parseNumber } from './numbers.ts';
 import { type Row, TableError, textAt } from './table.ts';
 import type { TimeColumns } from './time-columns.ts';
-import { firstInstantAt } from './time-zone.ts';
 
 interface Entry {
   readonly index: number;

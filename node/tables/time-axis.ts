@@ -1,5 +1,6 @@
 /** Gives each row of a table its period in UTC, across daylight saving changes. */
 
+import { isTimeZone, offsetMsAt, timeZoneNamedIn, wallClockResolver } from '../time/time-zone.ts';
 import { DAY_MS, HOUR_MS, QUARTER_MS } from '../util/time.ts';
 import { detectDateOrder } from './date-order.ts';
 import type { Table } from './layout.ts';
@@ -7,7 +8,6 @@ import { numberedPeriods, ordinalAt } from './numbered-periods.ts';
 import { inferLengths } from './period-lengths.ts';
 import { type Row, TableError, textAt } from './table.ts';
 import type { TimeColumns } from './time-columns.ts';
-import { isTimeZone, offsetMsAt, timeZoneNamedIn, wallClockResolver } from './time-zone.ts';
 import { type DateOrder, parseTimeCell, type TimeCell } from './timestamps.ts';
 
 export interface TimeOptions {

@@ -1,8 +1,9 @@
 /** Finds the columns that say when a row applies. */
+
+import { timeZoneNamedIn } from '../time/time-zone.ts';
 import { type Table, valuesOf } from './layout.ts';
 import { isNumeric } from './numbers.ts';
 import { wordsOf } from './table.ts';
-import { timeZoneNamedIn } from './time-zone.ts';
 import { parseTimeCell } from './timestamps.ts';
 
 /** Column indexes; -1 where the table has none. */

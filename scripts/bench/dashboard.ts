@@ -12,6 +12,7 @@ import { createMeterPublisher } from '../../node/metering/mqtt/publisher.ts';
 import type { Genesis } from '../../node/protocol/types.ts';
 import { PAGE_NAMES } from '../../node/rpc/page-names.ts';
 import { calendarNow, meteringSecret } from '../../node/services/member/metering.ts';
+import { nearestRankQuantile } from '../../node/util/statistics.ts';
 import { findBrowser, launchBrowser, openPage } from '../../testnet/testing/browser.ts';
 import { type Daemon, startDaemon } from '../../testnet/testing/daemon.ts';
 import { writeDashboardChain } from './dashboard-chain.ts';
@@ -26,11 +27,6 @@ const PER_SECOND = 100;
 const PUBLISH_MS = 20_000;
 const METER = 'p-0000';
 const SILENT = { debug() {}, info() {}, warn() {}, error() {} };
-
-export function quantile(values: readonly number[], share: number): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  return sorted[Math.max(0, Math.ceil(sorted.length * share) - 1)]!;
-}
 
 /** Runs in the page: notes how long each interaction took until the next paint, and every task above 50 ms. */
 const NOTE_EVENTS = `
@@ -93,7 +89,7 @@ async function emptyInteraction(browser: Browser): Promise<number> {
   }
   const took = (await page.evaluate('took')) as number[];
   await page.close();
-  return quantile(took, 0.95);
+  return nearestRankQuantile(took, 0.95);
 }
 
 async function benchInteraction(browser: Browser, { url }: Daemon): Promise<Benchmark> {
@@ -109,10 +105,10 @@ async function benchInteraction(browser: Browser, { url }: Daemon): Promise<Benc
   const { members, blocks } = CHAIN;
   return {
     name: 'dashboard-interaction',
-    value: round(quantile(all, 0.95)),
+    value: round(nearestRankQuantile(all, 0.95)),
     unit: `ms to the next paint, p95 of ${done} with ${members} members and ${blocks} blocks (longest ${round(Math.max(...all))}, longest task ${round(Math.max(0, ...tasks))})`,
     yardstick: { name: 'a click on an empty page, p95', value: round(empty), unit: 'ms' },
-    ratio: round(quantile(all, 0.95) / empty),
+    ratio: round(nearestRankQuantile(all, 0.95) / empty),
   };
 }
 
@@ -158,10 +154,10 @@ async function benchMeter(browser: Browser, node: Daemon, files: ChainFiles): Pr
   await page.close();
   return {
     name: 'dashboard-meter',
-    value: round(quantile(latencies, 0.95)),
-    unit: `ms from meter to painted value, p95 of ${total} at ${PER_SECOND}/s (median ${round(quantile(latencies, 0.5))}, longest ${round(Math.max(...latencies))})`,
+    value: round(nearestRankQuantile(latencies, 0.95)),
+    unit: `ms from meter to painted value, p95 of ${total} at ${PER_SECOND}/s (median ${round(nearestRankQuantile(latencies, 0.5))}, longest ${round(Math.max(...latencies))})`,
     yardstick: { name: "p99 of the disk's syncs in this run", value: syncP99Ms ?? 0, unit: 'ms' },
-    ratio: round(quantile(latencies, 0.95) / Math.max(1, syncP99Ms ?? 0)),
+    ratio: round(nearestRankQuantile(latencies, 0.95) / Math.max(1, syncP99Ms ?? 0)),
   };
 }
 

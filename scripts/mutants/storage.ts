@@ -22,7 +22,7 @@ const WRITING: readonly Entry[] = [
   {
     name: 'held-write-forgotten',
     file: 'node/storage/retrying-store.ts',
-    find: '    await desk.store!.write(held.ops, { sync: true });\n',
+    find: '    await state.store!.write(held.ops, { sync: true });\n',
     replace: '',
     why: 'what waited for space on the disk is called written, and never is',
   },

@@ -1,9 +1,10 @@
 /** Attacks by blocks: one rule of headers or bodies broken at a time. */
+
+import { signerFromSeed } from '../../node/crypto/ed25519.ts';
 import { blockId, transactionsRoot } from '../../node/protocol/codec.ts';
 import type { HeaderBody, SignedHeader, Transaction } from '../../node/protocol/types.ts';
 import { toHex } from '../../node/util/bytes.ts';
 import type { Arena, Attack, Deed } from './attack.ts';
-import { signerOf } from './forge.ts';
 import { encodeBlock, gossipUntilOut, messageFrame, randomBytes, sendUntilOut } from './tools.ts';
 import { waitFor } from './view.ts';
 
@@ -37,7 +38,7 @@ async function header(
 const idOf = (signed: SignedHeader) => toHex(blockId(signed.header));
 
 /** A stranger's key: nobody admitted it. */
-const strangerOf = (arena: Arena) => signerOf(randomBytes(arena.rng, 32));
+const strangerOf = (arena: Arena) => signerFromSeed(randomBytes(arena.rng, 32));
 
 /** Valid headers with transactions that are not theirs; the true body must be welcome still. */
 async function wrongBody(arena: Arena): Promise<Deed> {

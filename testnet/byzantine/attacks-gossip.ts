@@ -1,11 +1,11 @@
 /** Attacks on gossip itself: its control messages, its limits, and transactions that nobody may send. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { signerFromSeed } from '../../node/crypto/ed25519.ts';
 import { encode, transactionId } from '../../node/protocol/codec.ts';
 import type { Transaction } from '../../node/protocol/types.ts';
 import { TransactionBatch } from '../../node/protocol/wire.ts';
 import { toHex } from '../../node/util/bytes.ts';
 import type { Arena, Attack, Deed } from './attack.ts';
-import { signerOf } from './forge.ts';
 import { gossipFrame, type RawRpc } from './frames.ts';
 import { gossipUntilOut, randomBytes, sendUntilOut } from './tools.ts';
 import { waitFor } from './view.ts';
@@ -28,14 +28,14 @@ function transactions(arena: Arena, make: (i: number) => Transaction): Promise<D
 function forged(arena: Arena, i: number): Transaction {
   const { forge } = arena;
   const account = i % forge.rules.genesis.members.length;
-  return forge.signed(forge.order(account), signerOf(randomBytes(arena.rng, 32)));
+  return forge.signed(forge.order(account), signerFromSeed(randomBytes(arena.rng, 32)));
 }
 
 /** A thousand forged orders a second, whatever comes of it. */
 async function flood(arena: Arena): Promise<Deed> {
   await arena.refresh();
   const most = FLOOD_PER_SECOND * FLOOD_SECONDS;
-  const signer = signerOf(randomBytes(arena.rng, 32));
+  const signer = signerFromSeed(randomBytes(arena.rng, 32));
   const members = arena.forge.rules.genesis.members.length;
   const frames = Array.from({ length: most }, (_, i) => {
     const { forge } = arena;
@@ -124,7 +124,7 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
     async run(arena) {
       await arena.refresh();
       const { forge } = arena;
-      const signer = signerOf(randomBytes(arena.rng, 32));
+      const signer = signerFromSeed(randomBytes(arena.rng, 32));
       return transactions(arena, (i) => forge.signed(forge.order(60_000 + i), signer));
     },
   },

@@ -4,10 +4,11 @@ import { checkExecution, executeBody, isViolation } from '../../node/consensus/a
 import { createGenesisBlock, createGenesisState } from '../../node/consensus/genesis.ts';
 import { checkHeader } from '../../node/consensus/header.ts';
 import { linkHeader, marketClockMs } from '../../node/consensus/header-chain.ts';
+import { signerFromSeed } from '../../node/crypto/ed25519.ts';
 import { createTestGenesis, testVerifier } from '../../node/market/testing/helpers.ts';
 import { toHex } from '../../node/util/bytes.ts';
 import { createRng } from '../../node/util/rng.ts';
-import { createForge, type Forge, signerOf } from './forge.ts';
+import { createForge, type Forge } from './forge.ts';
 
 const MINER = 3;
 const seed = deriveKeySeed('1', 'forge test');
@@ -69,7 +70,7 @@ describe('the forge', () => {
     }
     expect(check(forge.unsealed(right))).toBe('BLOCK_WORK');
     expect(check(await forge.seal({ ...right, author: 77 }))).toBe('BLOCK_AUTHOR');
-    expect(check(await forge.seal(right, { signer: signerOf(new Uint8Array(32).fill(9)) }))).toBe(
+    expect(check(await forge.seal(right, { signer: signerFromSeed(new Uint8Array(32).fill(9)) }))).toBe(
       'BLOCK_SIGNATURE',
     );
   });

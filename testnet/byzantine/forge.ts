@@ -1,12 +1,11 @@
 /** The chain as the attacker follows it, and blocks and transactions on it with one thing wrong. */
-import { createPrivateKey, sign } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import { digest64 } from '@chainsafe/as-sha256';
-import { publicKeyOf } from '../../node/community/keys.ts';
 import { buildBody, type Execution, executeBody, isViolation } from '../../node/consensus/apply-block.ts';
 import { createGenesisBlock, createGenesisState, genesisRoot } from '../../node/consensus/genesis.ts';
 import { type ChainRules, earliestTimestampMs, targetAfter } from '../../node/consensus/header.ts';
 import { type HeaderNode, linkHeader, marketClockMs } from '../../node/consensus/header-chain.ts';
+import { signerFromSeed } from '../../node/crypto/ed25519.ts';
 import { openSteps } from '../../node/market/windows.ts';
 import { createBody, decode, encode } from '../../node/protocol/codec.ts';
 import type { GenesisDocument } from '../../node/protocol/genesis-file.ts';
@@ -33,21 +32,10 @@ import { bytesFromBigint, compareBytes, concatBytes, equalBytes } from '../../no
 import { assert } from '../../node/util/errors.ts';
 import type { Rng } from '../../node/util/rng.ts';
 
-/** DER frame of an ed25519 seed (RFC 8410). */
-const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
-
 /** A few milliseconds of work. */
 const HASHES_AT_ONCE = 4096;
 /** Requests for headers within which the tip is reached. */
 const MAX_ROUNDS = 64;
-
-export function signerOf(seed: Uint8Array): Signer {
-  const key = createPrivateKey({ key: Buffer.concat([PKCS8_PREFIX, seed]), format: 'der', type: 'pkcs8' });
-  return {
-    publicKey: publicKeyOf(seed),
-    sign: (message) => new Uint8Array(sign(null, message, key)),
-  };
-}
 
 /** A block of the chain with the state after it. */
 export interface Tip {
@@ -106,7 +94,7 @@ export async function findNonce(body: HeaderBody, rng: Rng, within = body.target
 
 function minerOf(options: ForgeOptions): Forge['miner'] {
   if (options.minerSeed === null) return null;
-  const signer = signerOf(options.minerSeed);
+  const signer = signerFromSeed(options.minerSeed);
   const miner = options.document.genesis.miners.find(({ key }) => equalBytes(key, signer.publicKey));
   assert(miner !== undefined, 'the given key is that of an admitted miner');
   return { member: miner.member, signer };

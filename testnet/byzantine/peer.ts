@@ -16,7 +16,7 @@ import { PROTOCOLS } from '../../node/protocol/wire.ts';
 const GOSSIP_PROTOCOLS = ['/meshsub/1.2.0', '/meshsub/1.1.0'];
 const MAX_REQUEST_BYTES = 65_536;
 const MAX_ANSWER_BYTES = 4_194_304;
-const PATIENCE_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 
 /** The answer to a request: framed bytes, the raw bytes of a stream, or silence until the asker gives up. */
 export type Answer = Uint8Array | { raw: Uint8Array } | 'silence';
@@ -81,7 +81,7 @@ export async function createHostilePeer(options: PeerOptions): Promise<HostilePe
   return {
     peerId: identity.peerId,
     async connect() {
-      const signal = AbortSignal.timeout(PATIENCE_MS);
+      const signal = AbortSignal.timeout(TIMEOUT_MS);
       const connection = await node.dial(multiaddr(options.target), { signal });
       const fresh: Link = { connection, gossip: null, closedAtMs: null, closedBy: null };
       connection.addEventListener('close', ({ local, error }) => {
@@ -100,7 +100,7 @@ export async function createHostilePeer(options: PeerOptions): Promise<HostilePe
       const gossip = link?.gossip ?? null;
       if (gossip === null || gossip.status !== 'open') return false;
       try {
-        if (!gossip.send(bytes)) await gossip.onDrain({ signal: AbortSignal.timeout(PATIENCE_MS) });
+        if (!gossip.send(bytes)) await gossip.onDrain({ signal: AbortSignal.timeout(TIMEOUT_MS) });
         return true;
       } catch {
         return false;
@@ -108,14 +108,14 @@ export async function createHostilePeer(options: PeerOptions): Promise<HostilePe
     },
     open: (protocol) =>
       connectionOf().newStream(names.id(protocol), {
-        signal: AbortSignal.timeout(PATIENCE_MS),
+        signal: AbortSignal.timeout(TIMEOUT_MS),
         maxOutboundStreams: 4096,
       }),
     request: (protocol, bytes) =>
       ask(
         connectionOf(),
         bytes,
-        { timeoutMs: PATIENCE_MS, maxResponseBytes: MAX_ANSWER_BYTES },
+        { timeoutMs: TIMEOUT_MS, maxResponseBytes: MAX_ANSWER_BYTES },
         { protocolId: names.id(protocol), stopping: stopping.signal, penalise() {} },
       ),
     async stop() {
@@ -136,7 +136,7 @@ async function serve(node: Libp2p, { names, answer }: PeerOptions): Promise<void
 async function reply(stream: Stream, answer: (request: Uint8Array) => Answer): Promise<void> {
   try {
     const frames = frameStream(stream, MAX_REQUEST_BYTES);
-    const signal = AbortSignal.timeout(PATIENCE_MS);
+    const signal = AbortSignal.timeout(TIMEOUT_MS);
     const said = answer((await frames.read({ signal })).slice());
     if (said === 'silence') return;
     if (said instanceof Uint8Array) await frames.write(said, { signal });

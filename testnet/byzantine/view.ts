@@ -64,7 +64,7 @@ export async function waitFor(
 }
 
 /** Asks again where a connection broke; a node that is down refuses every time. */
-function patientCall(url: string): RpcCall {
+function callWithRetry(url: string): RpcCall {
   const call = callOf({ url, timeoutMs: ANSWER_LIMIT_MS });
   return async (...given) => {
     for (let attempt = 1; ; attempt++) {
@@ -80,10 +80,10 @@ function patientCall(url: string): RpcCall {
 }
 
 export function createView({ target, honest }: ViewOptions): TargetView {
-  const call = patientCall(target.rpc);
+  const call = callWithRetry(target.rpc);
   const nodes = [
     { name: 'target', call },
-    ...honest.map(({ name, url }) => ({ name, call: patientCall(url) })),
+    ...honest.map(({ name, url }) => ({ name, call: callWithRetry(url) })),
   ];
   let slowest = 0;
   const timed = async <T>(answer: Promise<T>): Promise<T> => {

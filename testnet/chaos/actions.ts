@@ -24,7 +24,7 @@ import { type ChaosActions, count, type Figures } from './scenario.ts';
 const START_TRIES = 20;
 const RETRY_MS = 250;
 /** A node that catches up on a busy machine answers later than one call waits. */
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 
 export interface ActionParts {
   testnet: Testnet;
@@ -123,7 +123,7 @@ export function createActions(parts: ActionParts): ChaosActions {
 
 /** Calls again where a node did not answer in time; everything that is asked of one here may be asked twice. */
 async function patiently<T>({ start }: ActionParts, act: () => Promise<T> | T): Promise<T> {
-  const endMs = performance.now() + PATIENCE_MS;
+  const endMs = performance.now() + TIMEOUT_MS;
   for (;;) {
     try {
       return await act();

@@ -5,12 +5,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { connectAsync } from 'mqtt';
 import { expect, it, onTestFinished } from 'vitest';
 import { deliveryStartMs, stepAt } from '../../node/market/windows.ts';
+import { clientOf } from '../../node/rpc/client-pool.ts';
 import type { Result } from '../../node/rpc/schema/methods.ts';
-import { readGenesis } from '../node/host/open-chain.ts';
-import { clientOf } from './rpc.ts';
-import { build, until, wattmesh } from './test-daemon.ts';
-import { ask, makeTestnetHome } from './test-testnet.ts';
-import type { UpNode } from './up.ts';
+import { readGenesis } from '../../node/services/chain/open-chain.ts';
+import type { UpNode } from '../launcher/up.ts';
+import { build, until, wattmesh } from '../testing/daemon.ts';
+import { ask, makeTestnetHome } from '../testing/testnet.ts';
 
 const MEMBER = 'p-0011';
 /** Two days of quarter-hours from local midnight, in EUR/MWh. Step 0 of the demo is the hour from 09:00. */

@@ -3,8 +3,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { connectAsync } from 'mqtt';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { dataFolder } from '../../node/config/data-folder.ts';
-import { build, type Daemon, startDaemon, until, wattmesh } from './test-daemon.ts';
-import { ask, makeTestnetHome } from './test-testnet.ts';
+import { build, type Daemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
+import { ask, makeTestnetHome } from '../testing/testnet.ts';
 
 beforeAll(build);
 

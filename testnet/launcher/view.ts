@@ -1,5 +1,6 @@
 /** The live view of a testnet: pure text from what was observed, and the terminal that shows it in place. */
 import type pc from 'picocolors';
+import { kwhText, priceText } from '../../node/reports/format.ts';
 import type { CommunityView, NodeView, TestnetView } from './observe.ts';
 
 export type Colors = ReturnType<typeof pc.createColors>;
@@ -16,8 +17,6 @@ export interface ViewFrame {
 }
 
 const BAR_CELLS = 32;
-const eurPerKwh = (micro: number): string => (micro / 1_000_000).toFixed(3);
-const kwh = (wh: number): string => (wh / 1000).toFixed(1);
 
 /** m:ss */
 export function durationText(ms: number): string {
@@ -51,7 +50,10 @@ function pricesText(community: CommunityView): string {
   if (community.prices === null) return 'no price yet';
   const prices = community.prices.microEurPerKwh;
   const [low, high] = [Math.min(...prices), Math.max(...prices)];
-  const range = low === high ? eurPerKwh(low) : `${eurPerKwh(low)}-${eurPerKwh(high)}`;
+  const range =
+    low === high
+      ? priceText(low, { decimals: 3 })
+      : `${priceText(low, { decimals: 3 })}-${priceText(high, { decimals: 3 })}`;
   return `step ${community.prices.step} at ${range} EUR/kWh`;
 }
 
@@ -69,8 +71,8 @@ function communityLines(frame: ViewFrame, colors: Colors): string[] {
   const { community } = frame.view;
   if (community === null) return [colors.red('no node answers')];
   const final = community.finality ? String(community.finalHeight) : `${community.finalHeight} (no quorum)`;
-  const market = `market ${kwh(community.auctionWh)} kWh, contracts ${kwh(community.p2pWh)} kWh`;
-  const grid = `aggregator ${kwh(community.gridBuyWh)} kWh bought, ${kwh(community.gridSellWh)} kWh sold`;
+  const market = `market ${kwhText(community.auctionWh, { decimals: 1 })} kWh, contracts ${kwhText(community.p2pWh, { decimals: 1 })} kWh`;
+  const grid = `aggregator ${kwhText(community.gridBuyWh, { decimals: 1 })} kWh bought, ${kwhText(community.gridSellWh, { decimals: 1 })} kWh sold`;
   return [
     `${colors.bold(stepText(community, frame.steps))}, ${community.phase}   ${pricesText(community)}`,
     `trades ${community.trades}: ${market}, ${grid}`,

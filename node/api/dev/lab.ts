@@ -1,15 +1,13 @@
 /** Handlers of `lab_*`: asks the nodes of the testnet one by one, and runs the command line for faults. */
 import { spawn } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import * as z from 'zod';
 import { dataFolder } from '../../config/data-folder.ts';
 import { createRpcClient } from '../../rpc/client.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
-import type { NodeAccess } from '../../services/node-access.ts';
-import { WattmeshError } from '../../util/errors.ts';
 import type { Queries } from '../queries.ts';
 
 type LabHandlers = Pick<RpcHandlers, 'lab_getNodes' | 'lab_act'>;
@@ -19,20 +17,11 @@ const Running = z.object({ url: z.string(), pid: z.int() });
 /** A node that does not answer by then is called silent. */
 const ANSWER_LIMIT_MS = 1500;
 /** So long an answer waits for all nodes; then what a node said last stands in. */
-const PATIENCE_MS = 250;
+const TIMEOUT_MS = 250;
 /** Several pages that ask at once get one answer. */
 const FRESH_MS = 500;
 const ACT_LIMIT_MS = 180_000;
 const MAX_OUTPUT = 8000;
-
-function labFolder({ config, dataDir }: NodeAccess): string {
-  if (config.dev && config.lab !== null) return resolve(dataDir, config.lab);
-  throw new WattmeshError({
-    code: 'LAB_DISABLED',
-    message: 'this node belongs to no testnet whose faults it may steer',
-    remedy: 'start a testnet: wattmesh testnet up; its nodes have a laboratory',
-  });
-}
 
 /** A process that has ended and was not collected by its parent still has its id; /proc tells it apart. */
 function isAlive(pid: number): boolean {
@@ -128,7 +117,7 @@ export function createNodeWatch(
   };
   return async (names) => {
     const answers = names.map(answerOf);
-    await Promise.race([Promise.all(answers), delay(PATIENCE_MS, undefined, { ref: false })]);
+    await Promise.race([Promise.all(answers), delay(TIMEOUT_MS, undefined, { ref: false })]);
     // There is nothing yet that could stand in for a node's first answer.
     await Promise.all(names.filter((name) => !known.has(name)).map(answerOf));
     return names.map((name) =>
@@ -172,14 +161,14 @@ function runCommand(words: readonly string[]): Promise<{ exitCode: number; outpu
   });
 }
 
-export function labHandlers({ access }: Queries): LabHandlers {
+export function labHandlers({ access }: Queries, folder: string): LabHandlers {
   let asked: { atMs: number; answer: Promise<Result<'lab_getNodes'>> } | null = null;
   const look = createNodeWatch(
-    (name) => askNode(labFolder(access), name),
-    (name) => runningOf(labFolder(access), name) === null,
+    (name) => askNode(folder, name),
+    (name) => runningOf(folder, name) === null,
   );
   const askAll = async (): Promise<Result<'lab_getNodes'>> => {
-    const nodes = await look(readdirSync(join(labFolder(access), 'nodes')).sort());
+    const nodes = await look(readdirSync(join(folder, 'nodes')).sort());
     return { self: access.config.name, atMs: access.nowMs(), nodes };
   };
   return {
@@ -189,7 +178,6 @@ export function labHandlers({ access }: Queries): LabHandlers {
       return asked.answer;
     },
     async lab_act(given) {
-      const folder = labFolder(access);
       const words = argumentsOf(given);
       const startedMs = performance.now();
       const { exitCode, output } = await runCommand([...words, '--dir', folder]);

@@ -1,9 +1,9 @@
 /** Weather for one place: from the service, else from what it said before, else what is usual. */
 
+import { localDayStartUtcMs } from '../../time/local-time.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import { usualTemperatureAt } from '../climate.ts';
-import { localDayStartUtcMs } from '../local-time.ts';
 import type { CachedAnswer, WeatherCache } from './cache.ts';
 import {
   type CurrentWeather,

@@ -1,6 +1,6 @@
 /** Timestamps in device messages. */
-import { tzOffset } from '@date-fns/tz';
-import { DAY_MS } from '../../util/time.ts';
+
+import { wallClockResolver } from '../../time/time-zone.ts';
 import { scaledFloor } from './decimal.ts';
 
 export interface DeviceTime {
@@ -26,10 +26,8 @@ export function readDeviceTime(value: unknown, timeZone: string | null, wallMs: 
   const localMs = Date.parse(`${match[0]}Z`);
   if (!isClockSet(localMs)) return NO_TIME;
   if (timeZone === null) return { atMs: null, clockMs: localMs };
-  const offsetMs = (utcMs: number) => Math.round(tzOffset(timeZone, new Date(utcMs)) * 60_000);
-  const [nearest] = [localMs - DAY_MS, localMs + DAY_MS]
-    .map((around) => localMs - offsetMs(around))
-    .filter((utcMs) => utcMs + offsetMs(utcMs) === localMs)
-    .sort((a, b) => Math.abs(a - wallMs) - Math.abs(b - wallMs));
+  const [nearest] = wallClockResolver(timeZone)(localMs).sort(
+    (a, b) => Math.abs(a - wallMs) - Math.abs(b - wallMs),
+  );
   return absolute(nearest ?? null);
 }

@@ -4,9 +4,10 @@
  * household's and not on it: these columns are filled where the run itself plays the households (`simulate run`, and
  * `testnet run` for the homes that it simulates), and stay empty for others and in `export csv`.
  */
-import { localTimeAt } from '../../feeds/local-time.ts';
+
 import { type CsvCell, csvText } from '../../files/csv-output.ts';
 import { NEIGHBOURHOODS, type Neighbourhood } from '../../protocol/presets/neighbourhoods.ts';
+import { localTimeAt } from '../../time/local-time.ts';
 import { getOrInsert } from '../../util/maps.ts';
 import { COMMUNITY_TIME_ZONE } from '../../util/time.ts';
 import type { ChainData, TradeReceipt } from './collect.ts';

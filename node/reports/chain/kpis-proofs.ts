@@ -10,6 +10,7 @@ import type { RpcCall } from '../../rpc/client-pool.ts';
 import { proofTextOf } from '../../rpc/proof-text.ts';
 import type { ParamsInput } from '../../rpc/schema/methods.ts';
 import { assert } from '../../util/errors.ts';
+import { nearestRankQuantile } from '../../util/statistics.ts';
 import type { ChainData } from './collect.ts';
 import type { Check } from './verdict.ts';
 
@@ -42,7 +43,7 @@ function checkMsOf(text: string, rules: ProofRules, nowMs: () => number): number
     checkProofText(text, rules);
     return nowMs() - startedMs;
   });
-  return times.sort((a, b) => a - b)[(TIMED - 1) / 2]!;
+  return nearestRankQuantile(times, 0.5);
 }
 
 /** `nowMs` null: time is not real there, and the check is not timed. */

@@ -1,5 +1,6 @@
 /** What a run of a testnet amounted to, as a document and as text. */
 import { TRADE_KINDS, type TradeKind } from '../../protocol/receipts.ts';
+import { kwhText, priceText } from '../format.ts';
 import type { BlockSeen, ChainData } from './collect.ts';
 import { eurText } from './csv.ts';
 import { staleRateAt } from './stale-rate.ts';
@@ -124,9 +125,6 @@ export function summarise(input: SummaryInput): Summary {
     usage: input.usage ?? null,
   };
 }
-
-const kwh = (wh: number): string => (wh / 1000).toFixed(3);
-const eurPerKwh = (micro: number): string => (micro / 1_000_000).toFixed(4);
 const TIER_NAMES: Record<TradeKind, string> = {
   P2P: 'contracts between members',
   AUCTION: 'local market',
@@ -134,11 +132,11 @@ const TIER_NAMES: Record<TradeKind, string> = {
   GRID_SELL: 'sold to the aggregator',
 };
 
-function priceText(step: StepSummary): string {
+function stepPriceText(step: StepSummary): string {
   const prices = step.pricesMicroEurPerKwh;
   if (step.tradedBetweenMembersWh === 0 || prices.length === 0) return 'no trade';
   const [low, high] = [Math.min(...prices), Math.max(...prices)];
-  return low === high ? eurPerKwh(low) : `${eurPerKwh(low)}-${eurPerKwh(high)}`;
+  return low === high ? priceText(low) : `${priceText(low)}-${priceText(high)}`;
 }
 
 function propagationLines({ propagationMs, meanBlockMs }: Summary): string[] {
@@ -154,11 +152,11 @@ export function summaryLines(summary: Summary): string[] {
   const tiers = TRADE_KINDS.map((kind) => {
     const { trades, energyWh, valueNanoEur } = summary.tiers[kind];
     const eur = eurText(BigInt(valueNanoEur)).slice(0, -5);
-    return `  ${TIER_NAMES[kind].padEnd(28)}${String(trades).padStart(6)} trades ${kwh(energyWh).padStart(11)} kWh ${eur.padStart(11)} EUR`;
+    return `  ${TIER_NAMES[kind].padEnd(28)}${String(trades).padStart(6)} trades ${kwhText(energyWh).padStart(11)} kWh ${eur.padStart(11)} EUR`;
   });
   const steps = summary.priceByStep.map((step) => {
-    const wholesale = step.wholesaleMicroEurPerKwh === null ? '-' : eurPerKwh(step.wholesaleMicroEurPerKwh);
-    return `  step ${String(step.step).padStart(3)}  wholesale ${wholesale.padStart(8)}  local ${priceText(step).padStart(15)} EUR/kWh  ${kwh(step.tradedBetweenMembersWh).padStart(8)} kWh between members`;
+    const wholesale = step.wholesaleMicroEurPerKwh === null ? '-' : priceText(step.wholesaleMicroEurPerKwh);
+    return `  step ${String(step.step).padStart(3)}  wholesale ${wholesale.padStart(8)}  local ${stepPriceText(step).padStart(15)} EUR/kWh  ${kwhText(step.tradedBetweenMembersWh).padStart(8)} kWh between members`;
   });
   const miners = Object.entries(summary.blocksPerMiner).map(([member, blocks]) => `${member} ${blocks}`);
   const spacing =

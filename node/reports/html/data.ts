@@ -1,5 +1,6 @@
 /** What the figures are drawn from, wherever it came from. Figures are for the eye: money is a float in nanoEUR here. */
 import { WattmeshError } from '../../util/errors.ts';
+import { mean } from '../../util/statistics.ts';
 
 /** One market step of the whole community. Null: what the source does not know. */
 export interface FigureStep {
@@ -101,7 +102,7 @@ export function sumOf(slot: FigureSlot, of: (step: FigureStep) => number | null)
 /** Mean over the slot's steps that know it; null where none does. */
 export function meanOf(slot: FigureSlot, of: (step: FigureStep) => number | null): number | null {
   const values = slot.steps.map(of).filter((value) => value !== null);
-  return values.length === 0 ? null : values.reduce((sum, value) => sum + value, 0) / values.length;
+  return values.length === 0 ? null : mean(values);
 }
 
 /** Error for a file that exists but has invalid content. */

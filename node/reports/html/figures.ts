@@ -1,7 +1,7 @@
 /** Figures of a run, numbered as in the Prosumers project's notebook. Every trade is counted once. */
 import type { ChartSpec, Series, XyChart } from '../../charts/spec.ts';
 import { renderSvg } from '../../charts/svg.ts';
-import { localTimeAt } from '../../feeds/local-time.ts';
+import { localTimeAt } from '../../time/local-time.ts';
 import { COMMUNITY_TIME_ZONE } from '../../util/time.ts';
 import type { FigureData, FigureMember, FigureStep } from './data.ts';
 import { meanOf, slotAxis, slotsOf, sumOf } from './data.ts';

@@ -1,7 +1,7 @@
 /** A statement as people read it: which rows it has and what stands in them. */
 
 import type { Result } from '../../rpc/schema/methods.ts';
-import { kwhText, moneyText, priceText, timeText } from '../format.ts';
+import { kwhText, moneyText, priceText, timeText, withEur } from '../format.ts';
 
 export type Statement = Result<'prosumer_getStatement'>;
 export type Line = Statement['lines'][number];
@@ -102,20 +102,19 @@ export function cellsOf({ line, count }: { line: Line; count: number }): string[
 
 /** The sums that a statement begins and ends with, as name and text. */
 export function balanceFields(statement: Statement): [string, string][] {
-  const eur = (nanoEur: string) => `${moneyText(nanoEur)} EUR`;
   const { totals, laterNanoEur, residualNanoEur } = statement;
   return [
-    ['opening balance', eur(statement.openingNanoEur)],
+    ['opening balance', withEur(statement.openingNanoEur)],
     ...totals.kinds.map(({ kind, lines, energyWh, amountNanoEur }): [string, string] => [
       kindText(kind),
-      `${eur(amountNanoEur)} (${lines} ${lines === 1 ? 'line' : 'lines'}${energyWh === 0 ? '' : `, ${kwhText(energyWh)} kWh`})`,
+      `${withEur(amountNanoEur)} (${lines} ${lines === 1 ? 'line' : 'lines'}${energyWh === 0 ? '' : `, ${kwhText(energyWh)} kWh`})`,
     ]),
-    ['sum of the lines', eur(totals.amountNanoEur)],
-    ['closing balance', eur(statement.closingNanoEur)],
+    ['sum of the lines', withEur(totals.amountNanoEur)],
+    ['closing balance', withEur(statement.closingNanoEur)],
     ['residual', `${residualNanoEur} nanoEUR`],
     ...(laterNanoEur === '0'
       ? []
-      : ([['posted for later steps', eur(laterNanoEur)]] satisfies [string, string][])),
-    [`on the account at block ${statement.asOf.height}`, eur(statement.balanceNanoEur)],
+      : ([['posted for later steps', withEur(laterNanoEur)]] satisfies [string, string][])),
+    [`on the account at block ${statement.asOf.height}`, withEur(statement.balanceNanoEur)],
   ];
 }

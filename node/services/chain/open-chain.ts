@@ -12,10 +12,10 @@ import type { Store } from '../../storage/interface.ts';
 import type { StoreLog } from '../../storage/level-open.ts';
 import { type LevelStore, openLevelStore } from '../../storage/level-store.ts';
 import {
-  createPatientStore,
+  createRetryingStore,
   folderHasSpace,
   type Patience,
-  type PatientStore,
+  type RetryingStore,
 } from '../../storage/retrying-store.ts';
 import { folderDamagedError } from '../../storage/store-errors.ts';
 import { WattmeshError } from '../../util/errors.ts';
@@ -96,9 +96,9 @@ export async function readChain(
 }
 
 /** The store of a folder, patient where the disk is full. */
-async function openStore(dir: string, log: StoreLog): Promise<PatientStore & Pick<LevelStore, 'losses'>> {
+async function openStore(dir: string, log: StoreLog): Promise<RetryingStore & Pick<LevelStore, 'losses'>> {
   const first = await openLevelStore(dir, { log });
-  const store = createPatientStore(first, {
+  const store = createRetryingStore(first, {
     hasSpace: (bytes) => folderHasSpace(dir, bytes),
     async reopen() {
       const store = await openLevelStore(dir, { log });

@@ -30,7 +30,7 @@ const BLOCK_RULES: ReadonlySet<string> = new Set([
   'BLOCK_RECORD_WRONG',
 ]);
 
-interface Bench {
+interface RepairState {
   readonly core: Core;
   readonly store: ChainStore;
   readonly dispatch: (event: CoreEvent) => void;
@@ -39,75 +39,75 @@ interface Bench {
   /** Null: every record has been read since the start. */
   unread: Unread | null;
   timer: NodeJS.Timeout | null;
-  isMending: boolean;
+  isRepairing: boolean;
   isStopped: boolean;
 }
 
 export function createRepair(
   found: { damage: readonly Damage[]; unreadTo: number },
-  parts: Pick<Bench, 'core' | 'store' | 'dispatch' | 'log'>,
+  parts: Pick<RepairState, 'core' | 'store' | 'dispatch' | 'log'>,
 ): Repair {
-  const bench: Bench = {
+  const repair: RepairState = {
     ...parts,
     records: found.damage.map((damage) => ({ ...damage, repaired: isReplaced(damage) })),
     unread: unreadOf(parts.core.chain, found.unreadTo),
     timer: null,
-    isMending: false,
+    isRepairing: false,
     isStopped: false,
   };
   return {
     start() {
-      readRest(bench).catch((error: unknown) => {
+      readRest(repair).catch((error: unknown) => {
         // The store closes under a node that ends; the next start reads them.
-        if (!bench.isStopped) bench.log.error({ err: error }, 'records cannot be read');
+        if (!repair.isStopped) repair.log.error({ err: error }, 'records cannot be read');
       });
     },
-    hasReadAll: () => bench.unread === null,
+    hasReadAll: () => repair.unread === null,
     onRepaired(height) {
-      for (const record of bench.records) {
+      for (const record of repair.records) {
         if (record.height === height && record.what === 'block') record.repaired = true;
       }
-      bench.log.info({ height }, 'damaged block came again from a peer');
+      repair.log.info({ height }, 'damaged block came again from a peer');
     },
     async verify({ to }) {
-      const result = await verifyChain(bench.core.chain, bench.store, { to, mend: false });
-      if (note(bench, result)) mendSoon(bench, 0);
+      const result = await verifyChain(repair.core.chain, repair.store, { to, mend: false });
+      if (note(repair, result)) scheduleRepair(repair, 0);
       return result;
     },
     damage() {
-      for (const record of bench.records) {
+      for (const record of repair.records) {
         // A block that was lost without a trace has its name again once it has come from peers.
         if (record.what === 'block' && record.height !== null) {
-          record.hash ??= bench.core.chain.mainChainAt(record.height)?.idHex ?? null;
+          record.hash ??= repair.core.chain.mainChainAt(record.height)?.idHex ?? null;
         }
       }
-      return bench.records;
+      return repair.records;
     },
     stop() {
-      bench.isStopped = true;
-      if (bench.timer !== null) clearTimeout(bench.timer);
+      repair.isStopped = true;
+      if (repair.timer !== null) clearTimeout(repair.timer);
     },
   };
 }
 
 /** What is found damaged now is as if start-up had found it. */
-async function readRest(bench: Bench): Promise<void> {
-  const { store, log, dispatch } = bench;
-  const found = bench.unread === null ? [] : await checkRecords(store.raw, bench.unread);
-  if (bench.isStopped) return;
-  const known = new Set(bench.records.map(({ what, hash }) => `${what} ${hash}`));
-  const baseHeight = bench.core.chain.baseHeight();
+async function readRest(repair: RepairState): Promise<void> {
+  const { store, log, dispatch } = repair;
+  const found = repair.unread === null ? [] : await checkRecords(store.raw, repair.unread);
+  if (repair.isStopped) return;
+  const known = new Set(repair.records.map(({ what, hash }) => `${what} ${hash}`));
+  const baseHeight = repair.core.chain.baseHeight();
   for (const damage of found) {
     // A verification met it first, or it was let go of meanwhile.
     if (known.has(`${damage.what} ${damage.hash}`) || (damage.height ?? baseHeight + 1) <= baseHeight)
       continue;
     log.warn({ damage }, 'damaged record');
-    bench.records.push({ ...damage, repaired: false });
+    repair.records.push({ ...damage, repaired: false });
     if (damage.what === 'block' && damage.height !== null)
       dispatch({ type: 'damaged', height: damage.height });
   }
-  bench.unread = null;
-  mendSoon(bench, 0);
+  repair.unread = null;
+  scheduleRepair(repair, 0);
 }
 
 /** The next block writes a new commit record, and a restart without a snapshot begins at genesis. */
@@ -116,47 +116,47 @@ function isReplaced({ what }: Damage): boolean {
 }
 
 /** Takes up a damaged record that a verification ended with; false when it ended with none. */
-function note(bench: Bench, { firstFailure }: ChainVerification): boolean {
+function note(repair: RepairState, { firstFailure }: ChainVerification): boolean {
   if (firstFailure === null) return false;
   const { rule, height, hash, message: reason } = firstFailure;
   if (rule !== 'RECEIPTS_RECORD' && !BLOCK_RULES.has(rule)) return false;
   const what = rule === 'RECEIPTS_RECORD' ? 'receipts' : 'block';
-  const known = bench.records.some((r) => r.what === what && r.hash === hash && !r.repaired);
-  if (!known) bench.records.push({ what, height, hash, reason, repaired: false });
-  if (what === 'block') bench.dispatch({ type: 'damaged', height });
+  const known = repair.records.some((r) => r.what === what && r.hash === hash && !r.repaired);
+  if (!known) repair.records.push({ what, height, hash, reason, repaired: false });
+  if (what === 'block') repair.dispatch({ type: 'damaged', height });
   return true;
 }
 
-function mendSoon(bench: Bench, delayMs: number): void {
-  if (bench.isMending || bench.isStopped || bench.records.every((record) => record.repaired)) return;
-  bench.isMending = true;
+function scheduleRepair(repair: RepairState, delayMs: number): void {
+  if (repair.isRepairing || repair.isStopped || repair.records.every((record) => record.repaired)) return;
+  repair.isRepairing = true;
   const run = async (): Promise<void> => {
-    const isDone = await mend(bench).finally(() => {
-      bench.isMending = false;
+    const isDone = await mend(repair).finally(() => {
+      repair.isRepairing = false;
     });
-    if (!isDone) mendSoon(bench, RETRY_MS);
+    if (!isDone) scheduleRepair(repair, RETRY_MS);
   };
-  bench.timer = setTimeout(() => {
-    run().catch((error: unknown) => bench.log.error({ err: error }, 'records cannot be mended'));
+  repair.timer = setTimeout(() => {
+    run().catch((error: unknown) => repair.log.error({ err: error }, 'records cannot be mended'));
   }, delayMs);
-  bench.timer.unref();
+  repair.timer.unref();
 }
 
 /** Writes anew what executing the chain again gives; true when there is nothing more that can be done. */
-async function mend(bench: Bench): Promise<boolean> {
-  const { core, store, log, records } = bench;
+async function mend(repair: RepairState): Promise<boolean> {
+  const { core, store, log, records } = repair;
   const open = records.filter((record) => !record.repaired);
   const highest = Math.max(0, ...open.map((record) => record.height ?? 0));
   // Bodies are still on their way from peers.
   if (core.repairsLeft() > 0 || core.chain.tip().height < highest) return false;
   const result = await verifyChain(core.chain, store, { to: core.chain.tip().height, mend: true });
   if (!result.ok) {
-    if (note(bench, result)) return false;
+    if (note(repair, result)) return false;
     log.error({ failure: result.firstFailure }, 'the stored chain breaks a rule: records cannot be mended');
     return true;
   }
   for (const record of open) {
-    await settle(bench, record);
+    await settle(repair, record);
     record.repaired = true;
   }
   log.info({ checked: result.checked }, 'all records are whole again');
@@ -164,7 +164,7 @@ async function mend(bench: Bench): Promise<boolean> {
 }
 
 /** What verification does not read: headers beside their blocks, and what belongs to abandoned branches. */
-async function settle({ core, store }: Bench, { what, height, hash }: DamageRecord): Promise<void> {
+async function settle({ core, store }: RepairState, { what, height, hash }: DamageRecord): Promise<void> {
   if (hash === null || what === 'tip' || what === 'snapshot') return;
   const node = core.chain.node(hash);
   if (node === undefined || core.chain.mainChainAt(node.height) !== node) {

@@ -24,7 +24,7 @@ const MAX_TOLD = 128;
 const FIRST_MS = 50;
 const NEXT_MS = 10;
 
-export interface FollowDesk {
+export interface LightServer {
   /** Null: the request is malformed, or there is no room for it. */
   answer(request: { protocol: LightProtocol; from: string; bytes: Uint8Array }): Promise<Uint8Array | null>;
   /** The chain has moved. */
@@ -38,14 +38,14 @@ interface Waiting {
   readonly timer: NodeJS.Timeout;
 }
 
-export interface FollowDeskParts {
+export interface LightServerParts {
   readonly core: Core;
   readonly store: ChainStore;
   readonly log: Logger;
   submit(transaction: Transaction): Promise<{ violation: Violation | null }>;
 }
 
-export function createFollowDesk(parts: FollowDeskParts): FollowDesk {
+export function createLightServer(parts: LightServerParts): LightServer {
   const { chain } = parts.core;
   const waitMs = followWaitMs(chain.rules);
   const waiting = new Set<Waiting>();
@@ -101,7 +101,7 @@ export function createFollowDesk(parts: FollowDeskParts): FollowDesk {
 }
 
 async function readServedBlock(
-  { core, store }: FollowDeskParts,
+  { core, store }: LightServerParts,
   node: HeaderNode,
 ): Promise<ServedBlock | null> {
   const block = core.chain.block(node.idHex) ?? (await store.block(node.height, node.id));
@@ -112,7 +112,7 @@ async function readServedBlock(
 }
 
 async function answerFollow(
-  { core: { chain }, log }: FollowDeskParts,
+  { core: { chain }, log }: LightServerParts,
   asked: FollowRequest,
   servedBlockOf: (node: HeaderNode) => Promise<ServedBlock | null>,
 ): Promise<Uint8Array | null> {
@@ -157,7 +157,7 @@ function cutToSize(blocks: (ServedBlock | null)[]): (ServedBlock | null)[] {
   return end < 0 ? blocks : blocks.slice(0, end);
 }
 
-async function submitAll({ submit }: FollowDeskParts, bytes: Uint8Array): Promise<Uint8Array | null> {
+async function submitAll({ submit }: LightServerParts, bytes: Uint8Array): Promise<Uint8Array | null> {
   const batch = decode(TransactionBatch, bytes);
   if (batch === null) return null;
   const text = new TextEncoder();

@@ -14,7 +14,7 @@ import { createMemoryStore } from '../../storage/memory-store.ts';
 import { createRng } from '../../util/rng.ts';
 import { beginningOf } from '../chain/restore.ts';
 import { newsOf, viewOf } from '../member/market-events.ts';
-import { createFollowDesk } from './light-server.ts';
+import { createLightServer } from './light-server.ts';
 import { createLightStore, loadHeaders } from './store.ts';
 import { verifyHeaders } from './verify.ts';
 
@@ -54,7 +54,7 @@ interface Course {
 /** Lets a light node follow full ones by name, until it has nothing new to ask. */
 async function follow(light: LightCore, peers: Record<string, Lie | null>, rounds = 12): Promise<Course> {
   const { core, access, simulation, community } = fixture;
-  const desk = createFollowDesk({ core, store: access.store, log: SILENT, submit: access.submit });
+  const desk = createLightServer({ core, store: access.store, log: SILENT, submit: access.submit });
   const course: Course = { light, effects: [], penalties: [] };
   const wallMs = community.document.genesis.timeMs + simulation.nowMs();
   let monoMs = 0;

@@ -22,10 +22,14 @@ import { pastOf } from './household-history.ts';
 import { createMeter, homeOf, type Meter } from './household-meter.ts';
 import { newsOf, type TipNotice, viewOf } from './market-events.ts';
 import { createMqttMeter } from './mqtt-meter.ts';
-import { createTalks, type FrameOutcome, type Talks } from './negotiation-transport.ts';
+import {
+  createNegotiationTransport,
+  type FrameOutcome,
+  type NegotiationTransport,
+} from './negotiation-transport.ts';
 import type { MemberServicesOptions } from './options.ts';
 import { createMemberFinder } from './own-member.ts';
-import { USUAL_COURSE } from './priors.ts';
+import { PRIORS } from './priors.ts';
 import { foreseeReveal } from './sealed-orders.ts';
 
 export interface MemberServices {
@@ -49,7 +53,7 @@ interface Household {
   readonly account: number;
   readonly agent: Agent;
   readonly meter: Meter;
-  readonly talks: Talks;
+  readonly talks: NegotiationTransport;
 }
 
 /** A node's configuration with the member number that the chain has given it since. */
@@ -201,7 +205,7 @@ function openHousehold(options: MemberServicesOptions, opening: Opening): Househ
     pricing: PRICING[household.pricing],
     dispatcher: household.battery,
     sizing: household.sizing,
-    usual: USUAL_COURSE,
+    usual: PRIORS,
     forecastPrices: options.forecastPrices,
     past: household.knowsPast
       ? pastOf({ config, genesis, member }, Math.max(0, stepAt(genesis, core().clockMs()) - 1))
@@ -226,7 +230,7 @@ function openHousehold(options: MemberServicesOptions, opening: Opening): Househ
     options.onAgentFailure === undefined ? prosumer : guardAgent(prosumer, options.onAgentFailure);
   const meter = openMeter(options, agent, opening);
   const signer = keys.account;
-  const talks = createTalks({
+  const talks = createNegotiationTransport({
     genesisRoot: root,
     account,
     signer,

@@ -17,7 +17,11 @@ import {
   signFrame,
   signIntent,
 } from '../../protocol/negotiation-wire.ts';
-import { createTalks, type Route, type Talks } from './negotiation-transport.ts';
+import {
+  createNegotiationTransport,
+  type NegotiationTransport,
+  type Route,
+} from './negotiation-transport.ts';
 
 const ROOT = new Uint8Array(32).fill(1);
 /** The member under test; of others 1 and 3 are in the other neighbourhood. */
@@ -33,7 +37,7 @@ interface Sent {
   failed: () => void;
 }
 
-let talks: Talks;
+let talks: NegotiationTransport;
 let events: AgentEvent[];
 /** What the agent does at the next event. */
 let reaction: AgentEffect[];
@@ -44,7 +48,7 @@ let handedOn: AgentEffect[];
 
 const genesis = createTestGenesis({ members: 4, zones: 2 });
 
-function talksOf(account: number, state = createTestState(genesis)): Talks {
+function talksOf(account: number, state = createTestState(genesis)): NegotiationTransport {
   state.setMarket({ nextToClear: STEP - 1 });
   const agent = {
     step(event: AgentEvent) {
@@ -53,7 +57,7 @@ function talksOf(account: number, state = createTestState(genesis)): Talks {
     },
     hasRoomFor: (_step: number, what: 'intent' | 'proposal') => room[what],
   } as unknown as Agent;
-  const made: Talks = createTalks({
+  const made: NegotiationTransport = createNegotiationTransport({
     genesisRoot: ROOT,
     account,
     signer: accountSigner(account),

@@ -30,7 +30,7 @@ export interface Route {
 }
 
 /** What the host does for a member's dialogues. */
-export interface TalkPorts {
+export interface NegotiationPorts {
   readonly self: () => Route;
   publish(topic: string, bytes: Uint8Array): void;
   /** Calls `failed` when the frame did not arrive, as far as can be told. */
@@ -40,7 +40,7 @@ export interface TalkPorts {
 
 export type FrameOutcome = 'taken' | 'busy' | 'dishonest';
 
-export interface Talks {
+export interface NegotiationTransport {
   /** What gossip brought on an intent's topic; the verdict for its relay. */
   onIntent(topic: string, bytes: Uint8Array): 'accept' | 'ignore' | 'reject';
   /** A frame of a peer: taken, refused because there is no room for it or its sender is unknown here, or no honest one's. */
@@ -58,14 +58,14 @@ const MAX_STEPS_AHEAD = 64;
 const MAX_COUNTS = 8192;
 const NO_SIGNATURE = new Uint8Array(64);
 
-export interface TalksOptions {
+export interface NegotiationTransportOptions {
   readonly genesisRoot: Uint8Array;
   readonly account: number;
   readonly signer: Signer;
   readonly verifier: Verifier;
   readonly agent: Agent;
   readonly state: () => StateStore;
-  readonly ports: TalkPorts;
+  readonly ports: NegotiationPorts;
   /** Effects of an event that came from the wire. */
   readonly onEffects: (effects: AgentEffect[]) => void;
 }
@@ -83,7 +83,7 @@ function createIntentCounts(): (member: number, step: number) => boolean {
   };
 }
 
-export function createTalks(options: TalksOptions): Talks {
+export function createNegotiationTransport(options: NegotiationTransportOptions): NegotiationTransport {
   const { genesisRoot, account, signer, verifier, agent, state, ports, onEffects } = options;
   const routes = new Map<number, Route>();
   const text = new TextDecoder();

@@ -10,7 +10,7 @@ import type { WattmeshError } from '../../util/errors.ts';
 import type { ObservationSource } from '../oracle/oracle.ts';
 import type { HouseholdFile } from './household-file.ts';
 import type { Metering } from './metering.ts';
-import type { TalkPorts } from './negotiation-transport.ts';
+import type { NegotiationPorts } from './negotiation-transport.ts';
 import type { SealedOrders } from './sealed-orders.ts';
 
 export interface MemberKeys {
@@ -30,7 +30,7 @@ export interface MemberServicesOptions {
   /** Absent: the community takes open orders. */
   sealed?: SealedOrders | undefined;
   core: () => Core;
-  ports: TalkPorts;
+  ports: NegotiationPorts;
   /** Negotiates instead of the strategy that the configuration names; absent: none. */
   strategy?: NegotiationStrategy | undefined;
   /** How its agent forecasts wholesale prices; absent: with the shipped weights. */

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { createPriceForecaster, type ObservedPrice } from '../../forecast/prices/forecaster.ts';
 import { HOUR_MS } from '../../util/time.ts';
 import { createFittedPrices, type FittedPrices } from './price-fitting.ts';
-import { USUAL_COURSE } from './priors.ts';
+import { PRIORS } from './priors.ts';
 import { bundleWorker } from './testing/worker.ts';
 
 const START_MS = Date.UTC(2024, 0, 1, -1);
@@ -53,7 +53,7 @@ describe('price weights of a node', () => {
   const [from, to] = [DAYS * 24, DAYS * 24 + 5];
 
   it('are fitted to the past of the file and to what the chain has reported, and to nothing later', async () => {
-    const daily = createPriceForecaster({ typicalEurPerMwh: USUAL_COURSE.priceEurPerMwh });
+    const daily = createPriceForecaster({ typicalEurPerMwh: PRIORS.priceEurPerMwh });
     for (const price of hours(0, to)) daily.observe(price);
     const { onError, forecaster } = open({ path });
     for (const price of hours(from, to)) expect(forecaster.observe(price)).toBe(true);

@@ -9,7 +9,7 @@ import {
   type PriceForecaster,
 } from '../../forecast/prices/forecaster.ts';
 import type { Genesis } from '../../protocol/types.ts';
-import { USUAL_COURSE } from './priors.ts';
+import { PRIORS } from './priors.ts';
 
 export interface PriceThreadData extends PriceReadOptions {
   /** File of past prices; null: only what the chain reports is known. */
@@ -45,7 +45,7 @@ export function createFittedPrices({ onError, workerUrl, ...data }: FittedPrices
       const url = workerUrl ?? new URL('./price-worker.mjs', import.meta.url);
       const thread = new Worker(url, { workerData: data satisfies PriceThreadData, execArgv: [] });
       worker = thread;
-      const shipped = createPriceForecaster({ models: [], typicalEurPerMwh: USUAL_COURSE.priceEurPerMwh });
+      const shipped = createPriceForecaster({ models: [], typicalEurPerMwh: PRIORS.priceEurPerMwh });
       let unsent: ObservedPrice[] = [];
       let fitted: readonly PriceForecast[] = [];
       thread.on('message', (forecast: readonly PriceForecast[]) => {

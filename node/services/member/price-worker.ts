@@ -4,7 +4,7 @@ import { loadWholesaleFile } from '../../feeds/wholesale/load.ts';
 import { createPriceForecaster, type ObservedPrice } from '../../forecast/prices/forecaster.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import type { PriceThreadData } from './price-fitting.ts';
-import { USUAL_COURSE } from './priors.ts';
+import { PRIORS } from './priors.ts';
 
 /** What was learnt from prices that end earlier says little. */
 const MAX_GAP_MS = 28 * 86_400_000;
@@ -23,7 +23,7 @@ function endsTooSoon(endMs: number, neededMs: number): WattmeshError {
 
 async function main(port: NonNullable<typeof parentPort>): Promise<void> {
   const file = path === null ? [] : await loadWholesaleFile(path, readOptions);
-  const forecaster = createPriceForecaster({ typicalEurPerMwh: USUAL_COURSE.priceEurPerMwh });
+  const forecaster = createPriceForecaster({ typicalEurPerMwh: PRIORS.priceEurPerMwh });
   let isFirst = true;
   // What was sent before this line waits for it.
   port.on('message', (known: readonly ObservedPrice[]) => {

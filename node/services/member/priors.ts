@@ -3,7 +3,7 @@ import type { UsualCourse } from '../../agent/outlook.ts';
 import { usualTemperatureAt } from '../../feeds/climate.ts';
 import { typicalPriceAt } from '../../feeds/synthetic-year.ts';
 
-export const USUAL_COURSE: UsualCourse = {
+export const PRIORS: UsualCourse = {
   priceEurPerMwh: typicalPriceAt,
   temperatureCentiC: usualTemperatureAt,
 };

@@ -7,6 +7,7 @@ import { createSystemPorts } from '../../feeds/weather/system-ports.ts';
 import { pickReadOptions } from '../../feeds/wholesale/options.ts';
 import type { Logger } from '../../log/logger.ts';
 import type { Genesis } from '../../protocol/types.ts';
+import { meanBy } from '../../util/statistics.ts';
 import { createSyntheticObservations, type ObservationSource } from './oracle.ts';
 import { openPriceFile } from './prices.ts';
 import { createWeatherObservations } from './weather.ts';
@@ -48,8 +49,7 @@ const addressesOf = (weather: string): ServiceAddresses => {
 
 /** Where the community is: the mean of its members' places. */
 function placeOf({ members }: Genesis) {
-  const mean = (of: (member: Genesis['members'][number]) => number) =>
-    Math.round(members.reduce((sum, member) => sum + of(member), 0) / members.length);
+  const mean = (of: (member: Genesis['members'][number]) => number) => Math.round(meanBy(members, of));
   return {
     latitudeMicroDeg: mean(({ latitudeMicroDeg }) => latitudeMicroDeg),
     longitudeMicroDeg: mean(({ longitudeMicroDeg }) => longitudeMicroDeg),

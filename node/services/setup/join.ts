@@ -12,6 +12,7 @@ import type { HeatingType } from '../../protocol/households.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
+import { mean } from '../../util/statistics.ts';
 import { readOffer } from '../chain/genesis-offer.ts';
 import { genesisFileText, writeNodeFolder } from './node-folder.ts';
 
@@ -69,7 +70,7 @@ function onGrid(microDeg: number): number {
 }
 
 function meanOf(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0) / Math.max(1, values.length);
+  return values.length === 0 ? 0 : mean(values);
 }
 
 /** The household with every default: where no place is given, the middle of the community; the least credit limit. */

@@ -9,7 +9,7 @@ import { createChainStore } from '../../services/chain/chain-store.ts';
 import { loadChain, mayHaveLost } from '../../services/chain/load-chain.ts';
 import { restoreChain } from '../../services/chain/restore.ts';
 import { checkRecords, unreadOf } from '../../services/chain/stored-records.ts';
-import { createPatientStore, isLackOfSpace, type PatientStore } from '../../storage/retrying-store.ts';
+import { createRetryingStore, isLackOfSpace, type RetryingStore } from '../../storage/retrying-store.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
 import { createSimClock } from './clock.ts';
 import { createSimDisk } from './disk.ts';
@@ -68,7 +68,7 @@ export function createMachine(world: World, index: number, seed: bigint, options
 /** Starts the node from what its disk holds. */
 export async function boot(machine: Machine): Promise<void> {
   const { world, options } = machine;
-  const raw = openPatient(machine);
+  const raw = openRetryingStore(machine);
   const loaded = await loadChain(raw, world.beginning.block.signedHeader, {
     minerCount: world.rules.genesis.miners.length,
     member: options.miner?.member ?? null,
@@ -107,9 +107,9 @@ export async function boot(machine: Machine): Promise<void> {
 }
 
 /** As the daemon's: writes wait while the disk is full. */
-function openPatient(machine: Machine): PatientStore {
+function openRetryingStore(machine: Machine): RetryingStore {
   const { disk, world } = machine;
-  return createPatientStore(disk.open(), {
+  return createRetryingStore(disk.open(), {
     reopen: async () => disk.open(),
     hasSpace: async () => !disk.isFull(),
     after(delayMs, action) {

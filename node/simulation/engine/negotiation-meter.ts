@@ -2,7 +2,7 @@
 import type { NegotiationEffort } from '../../analytics/kpi/welfare-kpis.ts';
 import { decode } from '../../protocol/codec.ts';
 import { SignedFrame } from '../../protocol/negotiation-wire.ts';
-import type { TalkPorts } from '../../services/member/negotiation-transport.ts';
+import type { NegotiationPorts } from '../../services/member/negotiation-transport.ts';
 import { assert } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/maps.ts';
 
@@ -12,7 +12,7 @@ const ACCEPT = 2;
 
 export interface NegotiationMeter {
   /** The same ports, heard. */
-  watch(ports: TalkPorts): TalkPorts;
+  watch(ports: NegotiationPorts): NegotiationPorts;
   effort(): NegotiationEffort;
 }
 

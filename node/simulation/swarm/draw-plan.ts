@@ -49,7 +49,7 @@ const PILOT = {
   drawnPerFault: [10, 30, 100],
 } satisfies Tempo;
 
-interface Dice {
+interface PlanRng {
   readonly rng: Rng;
   chance(probability: number): boolean;
   between(least: number, most: number): number;
@@ -58,9 +58,9 @@ interface Dice {
   some(n: number, count: number): number[];
 }
 
-function createDice(seed: bigint): Dice {
+function createPlanRng(seed: bigint): PlanRng {
   const rng = createRng(deriveSeed(seed, 'plan'));
-  const dice: Dice = {
+  const random: PlanRng = {
     rng,
     chance: (probability) => rng.next() < probability,
     between: (least, most) => least + rng.next() * (most - least),
@@ -72,58 +72,58 @@ function createDice(seed: bigint): Dice {
       return taken.sort((a, b) => a - b);
     },
   };
-  return dice;
+  return random;
 }
 
 export function drawPlan(seed: bigint, options: DrawOptions = {}): Plan {
-  const dice = createDice(seed);
-  const { rng } = dice;
+  const random = createPlanRng(seed);
+  const { rng } = random;
   const everything = options.everything ?? false;
-  const nodes = options.nodes ?? (dice.chance(0.8) ? 3 + rng.below(10) : 3 + rng.below(38));
+  const nodes = options.nodes ?? (random.chance(0.8) ? 3 + rng.below(10) : 3 + rng.below(38));
   const miners =
-    everything || dice.chance(0.6) ? nodes : Math.max(3, Math.ceil(nodes * dice.between(0.4, 1)));
-  const { spacingMs, spacings, ...tempo } = drawTempo(dice, options);
+    everything || random.chance(0.6) ? nodes : Math.max(3, Math.ceil(nodes * random.between(0.4, 1)));
+  const { spacingMs, spacings, ...tempo } = drawTempo(random, options);
   const safetyMs = spacings * spacingMs;
-  const realKeys = !everything && dice.chance(0.05);
-  const adversaries = everything ? nextAdversaries(dice, seed, miners) : drawAdversaries(dice, miners);
-  const realWork = !everything && nodes <= 12 && adversaries.length === 0 && dice.chance(0.08);
-  const calm = !everything && dice.chance(0.1);
+  const realKeys = !everything && random.chance(0.05);
+  const adversaries = everything ? nextAdversaries(random, seed, miners) : drawAdversaries(random, miners);
+  const realWork = !everything && nodes <= 12 && adversaries.length === 0 && random.chance(0.08);
+  const calm = !everything && random.chance(0.1);
   const plan: Omit<Plan, 'faults' | 'core'> = {
     version: 1,
     seed: String(seed),
     spacingMs,
     stepSpacings: tempo.stepSpacings,
-    finalityDepth: dice.pick([1, 6, 12, 12, 36]),
-    authorSpacing: !everything && dice.chance(0.15),
+    finalityDepth: random.pick([1, 6, 12, 12, 36]),
+    authorSpacing: !everything && random.chance(0.15),
     nodes,
     miners,
-    hashShares: drawShares(dice, miners),
-    ...drawTopology(dice, nodes, options),
+    hashShares: drawShares(random, miners),
+    ...drawTopology(random, nodes, options),
     links: {
-      delayMs: dice.pick([
+      delayMs: random.pick([
         [1, 20],
         [5, 60],
         [20, 300],
         [100, 1000],
       ]),
-      loss: everything ? 0.05 : dice.pick([0, 0, 0.02, 0.1, 0.3]),
-      duplication: everything ? 0.05 : dice.pick([0, 0, 0.1, 0.5]),
-      reordering: everything ? 0.05 : dice.pick([0, 0, 0.05, 0.3]),
+      loss: everything ? 0.05 : random.pick([0, 0, 0.02, 0.1, 0.3]),
+      duplication: everything ? 0.05 : random.pick([0, 0, 0.1, 0.5]),
+      reordering: everything ? 0.05 : random.pick([0, 0, 0.05, 0.3]),
       bytesPerMs: null,
     },
-    diskMs: dice.pick([1, 5, 5, 40, 200]),
-    clocks: drawClocks(dice, nodes, spacingMs, everything || dice.chance(0.5)),
+    diskMs: random.pick([1, 5, 5, 40, 200]),
+    clocks: drawClocks(random, nodes, spacingMs, everything || random.chance(0.5)),
     adversaries,
-    tinyLimits: !everything && dice.chance(0.15),
+    tinyLimits: !everything && random.chance(0.15),
     realWork,
     realKeys,
-    eager: !everything && nodes <= 12 && dice.chance(0.15),
+    eager: !everything && nodes <= 12 && random.chance(0.15),
     repeatOneIn: options.repeatOneIn ?? 8,
     safetyMs,
   };
-  const core = drawCore(dice, plan);
-  if (everything) return { ...plan, core, faults: drawEveryFault(dice, plan, tempo.spacingsPerFault) };
-  return { ...plan, core, faults: calm ? [] : drawFaults(dice, plan, tempo.drawnPerFault) };
+  const core = drawCore(random, plan);
+  if (everything) return { ...plan, core, faults: drawEveryFault(random, plan, tempo.spacingsPerFault) };
+  return { ...plan, core, faults: calm ? [] : drawFaults(random, plan, tempo.drawnPerFault) };
 }
 
 /** Links of each node of a large pilot, as a node of gossipsub has: more than there are adversaries. */
@@ -133,195 +133,199 @@ const PILOT_DEGREE = 8;
  * Where an adversary that is banned was the only way to others, they stay apart: for longer than a chain may be
  * reorganised, in a run that lasts as long as a pilot's.
  */
-function drawTopology(dice: Dice, nodes: number, { pace }: DrawOptions): Pick<Plan, 'topology' | 'degree'> {
+function drawTopology(
+  random: PlanRng,
+  nodes: number,
+  { pace }: DrawOptions,
+): Pick<Plan, 'topology' | 'degree'> {
   const topology =
-    nodes > 20 ? 'random' : dice.pick(['random', 'random', 'ring', 'star', 'full', 'clusters'] as const);
-  const degree = 3 + dice.rng.below(4);
+    nodes > 20 ? 'random' : random.pick(['random', 'random', 'ring', 'star', 'full', 'clusters'] as const);
+  const degree = 3 + random.rng.below(4);
   if (pace !== 'pilot') return { topology, degree };
   return nodes > 2 * PILOT_DEGREE
     ? { topology: 'random', degree: PILOT_DEGREE }
     : { topology: 'full', degree };
 }
 
-function drawTempo(dice: Dice, { everything, pace }: DrawOptions): Tempo {
+function drawTempo(random: PlanRng, { everything, pace }: DrawOptions): Tempo {
   if (pace === 'pilot') return PILOT;
   if (everything) return LESSON;
-  const spacingMs = dice.pick([2000, 2000, 5000, 5000, 10_000]);
-  return { ...LESSON, spacingMs, spacings: dice.pick([120, 120, 240, 480]) };
+  const spacingMs = random.pick([2000, 2000, 5000, 5000, 10_000]);
+  return { ...LESSON, spacingMs, spacings: random.pick([120, 120, 240, 480]) };
 }
 
-function drawShares(dice: Dice, miners: number): number[] {
-  const shape = dice.pick(['equal', 'equal', 'harmonic', 'one']);
+function drawShares(random: PlanRng, miners: number): number[] {
+  const shape = random.pick(['equal', 'equal', 'harmonic', 'one']);
   const raw = Array.from({ length: miners }, (_, i) => {
     if (shape === 'harmonic') return 1 / (i + 1);
-    return shape === 'one' && i === 0 ? 0.8 * miners : dice.between(0.6, 1.4);
+    return shape === 'one' && i === 0 ? 0.8 * miners : random.between(0.6, 1.4);
   });
   const sum = raw.reduce((a, b) => a + b, 0);
   // Some communities hash far more than the floor asks for, so that the target has to find its place.
-  const total = dice.pick([1.2, 2, 2, 20]);
+  const total = random.pick([1.2, 2, 2, 20]);
   return raw.map((share) => (share / sum) * total);
 }
 
 /** Within half of the tolerance for clocks that run ahead: no two of these differ by more than it. */
-function drawClocks(dice: Dice, nodes: number, spacingMs: number, isOff: boolean): Plan['clocks'] {
+function drawClocks(random: PlanRng, nodes: number, spacingMs: number, isOff: boolean): Plan['clocks'] {
   const tolerance = Math.max(2 * spacingMs, 10_000) / 2 - 1000;
   return Array.from({ length: nodes }, () => ({
-    offsetMs: isOff ? 0 + Math.round(dice.between(-tolerance, tolerance) / 2) : 0,
-    driftPpm: isOff ? 0 + Math.round(dice.between(-50, 50)) : 0,
+    offsetMs: isOff ? 0 + Math.round(random.between(-tolerance, tolerance) / 2) : 0,
+    driftPpm: isOff ? 0 + Math.round(random.between(-50, 50)) : 0,
   }));
 }
 
 const MOST_ADVERSARIES = 3;
 
-function drawAdversaries(dice: Dice, miners: number): Plan['adversaries'] {
+function drawAdversaries(random: PlanRng, miners: number): Plan['adversaries'] {
   const most = Math.min(MOST_ADVERSARIES, toleratedMiners(miners));
-  if (most === 0 || dice.chance(0.5)) return [];
-  const nodes = dice.some(miners, 1 + dice.rng.below(most));
-  return nodes.map((node) => ({ node, kind: dice.pick(ADVERSARIES) }));
+  if (most === 0 || random.chance(0.5)) return [];
+  const nodes = random.some(miners, 1 + random.rng.below(most));
+  return nodes.map((node) => ({ node, kind: random.pick(ADVERSARIES) }));
 }
 
 /** As many as there may be beside two honest miners. As many seeds in a row as there are kinds have all of them. */
-function nextAdversaries(dice: Dice, seed: bigint, miners: number): Plan['adversaries'] {
+function nextAdversaries(random: PlanRng, seed: bigint, miners: number): Plan['adversaries'] {
   const count = Math.min(MOST_ADVERSARIES, toleratedMiners(miners), miners - 2);
   const first = Number((seed * BigInt(MOST_ADVERSARIES)) % BigInt(ADVERSARIES.length));
-  return dice
+  return random
     .some(miners, count)
     .map((node, i) => ({ node, kind: ADVERSARIES[(first + i) % ADVERSARIES.length]! }));
 }
 
-function drawCore(dice: Dice, plan: Omit<Plan, 'faults' | 'core'>): number[] {
+function drawCore(random: PlanRng, plan: Omit<Plan, 'faults' | 'core'>): number[] {
   const bad = new Set(plan.adversaries.map(({ node }) => node));
   const honest = Array.from({ length: plan.nodes }, (_, i) => i).filter((i) => !bad.has(i));
   const miners = honest.filter((i) => i < plan.miners);
   const least = Math.min(miners.length, Math.floor(plan.miners / 2) + 1);
-  const chosen = dice.some(miners.length, least + dice.rng.below(miners.length - least + 1));
-  const others = honest.filter((i) => i >= plan.miners && dice.chance(0.5));
+  const chosen = random.some(miners.length, least + random.rng.below(miners.length - least + 1));
+  const others = honest.filter((i) => i >= plan.miners && random.chance(0.5));
   return [...chosen.map((i) => miners[i]!), ...others];
 }
 
-function drawFaults(dice: Dice, plan: Omit<Plan, 'faults' | 'core'>, means: readonly number[]): Fault[] {
+function drawFaults(random: PlanRng, plan: Omit<Plan, 'faults' | 'core'>, means: readonly number[]): Fault[] {
   const { nodes, safetyMs, spacingMs } = plan;
   const everyone = Array.from({ length: nodes }, (_, i) => i);
-  const { rng } = dice;
+  const { rng } = random;
   const faults: Fault[] = [];
-  const meanMs = dice.pick(means) * spacingMs;
+  const meanMs = random.pick(means) * spacingMs;
   // A single miner that lost its own block may never sign on that parent again, and nobody else would.
   const isAlone = plan.miners - plan.adversaries.length < 2;
   const kinds = (Object.keys(DRAW) as (keyof typeof DRAW)[]).filter((kind) => !isAlone || kind !== 'flip');
-  const wanted = kinds.filter(() => dice.chance(0.5));
+  const wanted = kinds.filter(() => random.chance(0.5));
   for (let atMs = meanMs; atMs < safetyMs; atMs += -Math.log(1 - rng.next()) * meanMs) {
-    const kind = dice.pick(wanted.length === 0 ? kinds : wanted);
-    faults.push(DRAW[kind](dice, { atMs: Math.round(atMs), everyone, plan }));
+    const kind = random.pick(wanted.length === 0 ? kinds : wanted);
+    faults.push(DRAW[kind](random, { atMs: Math.round(atMs), everyone, plan }));
   }
   return faults;
 }
 
 type DrawFault = (
-  dice: Dice,
+  random: PlanRng,
   given: { atMs: number; everyone: number[]; plan: Omit<Plan, 'faults' | 'core'> },
 ) => Fault;
 
 const CRASHES = ['prefix', 'subset', 'torn'] as const;
 
 const DRAW = {
-  crash: (dice, { atMs, everyone, plan }) => ({
+  crash: (random, { atMs, everyone, plan }) => ({
     kind: 'crash',
     atMs,
-    nodes: dice.some(everyone.length, 1 + dice.rng.below(Math.ceil(everyone.length / 3))),
-    mode: dice.pick(CRASHES),
-    downMs: Math.round(dice.between(0, 20 * plan.spacingMs)),
-    again: dice.chance(0.3) ? 1 + dice.rng.below(4) : 0,
+    nodes: random.some(everyone.length, 1 + random.rng.below(Math.ceil(everyone.length / 3))),
+    mode: random.pick(CRASHES),
+    downMs: Math.round(random.between(0, 20 * plan.spacingMs)),
+    again: random.chance(0.3) ? 1 + random.rng.below(4) : 0,
   }),
-  crashAll: (dice, { atMs, everyone, plan }) => ({
+  crashAll: (random, { atMs, everyone, plan }) => ({
     kind: 'crash',
     atMs,
     nodes: everyone,
-    mode: dice.pick(CRASHES),
-    downMs: Math.round(dice.between(0, 10 * plan.spacingMs)),
-    again: dice.chance(0.3) ? 1 : 0,
+    mode: random.pick(CRASHES),
+    downMs: Math.round(random.between(0, 10 * plan.spacingMs)),
+    again: random.chance(0.3) ? 1 : 0,
   }),
-  pause: (dice, { atMs, everyone, plan }) => ({
+  pause: (random, { atMs, everyone, plan }) => ({
     kind: 'pause',
     atMs,
-    nodes: dice.some(everyone.length, 1 + dice.rng.below(2)),
-    forMs: Math.round(dice.between(1000, 24 * plan.spacingMs)),
+    nodes: random.some(everyone.length, 1 + random.rng.below(2)),
+    forMs: Math.round(random.between(1000, 24 * plan.spacingMs)),
   }),
-  sleep: (dice, { atMs, everyone }) => ({
+  sleep: (random, { atMs, everyone }) => ({
     kind: 'pause',
     atMs,
     nodes: everyone,
-    forMs: Math.round(dice.pick([60_000, 600_000, 8 * 3_600_000])),
+    forMs: Math.round(random.pick([60_000, 600_000, 8 * 3_600_000])),
   }),
-  cut: (dice, { atMs, everyone, plan }) => {
-    const cut = dice.chance(0.25) ? 1 : 1 + dice.rng.below(everyone.length - 1);
-    const from = dice.some(everyone.length, cut);
+  cut: (random, { atMs, everyone, plan }) => {
+    const cut = random.chance(0.25) ? 1 : 1 + random.rng.below(everyone.length - 1);
+    const from = random.some(everyone.length, cut);
     return {
       kind: 'cut',
       atMs,
       from,
       to: everyone.filter((i) => !from.includes(i)),
-      bothWays: dice.chance(0.7),
-      forMs: Math.round(dice.between(2, dice.pick([10, 40, 100])) * plan.spacingMs),
+      bothWays: random.chance(0.7),
+      forMs: Math.round(random.between(2, random.pick([10, 40, 100])) * plan.spacingMs),
     };
   },
-  links: (dice, { atMs, plan }) => ({
+  links: (random, { atMs, plan }) => ({
     kind: 'links',
     atMs,
     links: {
-      delayMs: [10, dice.pick([100, 1000, 3000])],
-      loss: dice.between(0, 0.4),
-      duplication: dice.between(0, 0.5),
-      reordering: dice.between(0, 0.3),
-      bytesPerMs: dice.chance(0.3) ? 8 : null,
+      delayMs: [10, random.pick([100, 1000, 3000])],
+      loss: random.between(0, 0.4),
+      duplication: random.between(0, 0.5),
+      reordering: random.between(0, 0.3),
+      bytesPerMs: random.chance(0.3) ? 8 : null,
     },
-    forMs: Math.round(dice.between(4, 20) * plan.spacingMs),
+    forMs: Math.round(random.between(4, 20) * plan.spacingMs),
   }),
-  slow: (dice, { atMs, everyone, plan }) => ({
+  slow: (random, { atMs, everyone, plan }) => ({
     kind: 'slow',
     atMs,
-    node: dice.pick(everyone),
+    node: random.pick(everyone),
     links: {
-      delayMs: [200, dice.pick([500, 2000])],
+      delayMs: [200, random.pick([500, 2000])],
       loss: 0,
       duplication: 0,
       reordering: 0,
-      bytesPerMs: dice.pick([1, 8]),
+      bytesPerMs: random.pick([1, 8]),
     },
-    forMs: Math.round(dice.between(4, 40) * plan.spacingMs),
+    forMs: Math.round(random.between(4, 40) * plan.spacingMs),
   }),
-  flip: (dice, { atMs, everyone }) => ({
+  flip: (random, { atMs, everyone }) => ({
     kind: 'flip',
     atMs,
-    node: dice.pick(everyone),
-    downMs: Math.round(dice.between(0, 5000)),
+    node: random.pick(everyone),
+    downMs: Math.round(random.between(0, 5000)),
   }),
-  full: (dice, { atMs, everyone, plan }) => ({
+  full: (random, { atMs, everyone, plan }) => ({
     kind: 'full',
     atMs,
-    node: dice.pick(everyone),
-    forMs: Math.round(dice.between(1, 20) * plan.spacingMs),
+    node: random.pick(everyone),
+    forMs: Math.round(random.between(1, 20) * plan.spacingMs),
   }),
-  disk: (dice, { atMs, everyone, plan }) => ({
+  disk: (random, { atMs, everyone, plan }) => ({
     kind: 'disk',
     atMs,
-    node: dice.pick(everyone),
-    syncMs: dice.pick([500, 2000, 5000]),
-    forMs: Math.round(dice.between(2, 20) * plan.spacingMs),
+    node: random.pick(everyone),
+    syncMs: random.pick([500, 2000, 5000]),
+    forMs: Math.round(random.between(2, 20) * plan.spacingMs),
   }),
-  clock: (dice, { atMs, everyone, plan }) => {
+  clock: (random, { atMs, everyone, plan }) => {
     const most = (Math.max(2 * plan.spacingMs, 10_000) / 2 - 1000) / 2;
     return {
       kind: 'clock',
       atMs,
-      node: dice.pick(everyone),
-      offsetMs: Math.round(dice.between(-most, most)),
+      node: random.pick(everyone),
+      offsetMs: Math.round(random.between(-most, most)),
     };
   },
-  power: (dice, { atMs, plan }) => ({
+  power: (random, { atMs, plan }) => ({
     kind: 'power',
     atMs,
-    nodes: dice.some(plan.miners, dice.chance(0.5) ? plan.miners : 1 + dice.rng.below(plan.miners)),
-    factor: dice.pick([0.1, 0.3, 3, 10]),
+    nodes: random.some(plan.miners, random.chance(0.5) ? plan.miners : 1 + random.rng.below(plan.miners)),
+    factor: random.pick([0.1, 0.3, 3, 10]),
   }),
 } satisfies Readonly<Record<Fault['kind'] | 'crashAll' | 'sleep', DrawFault>>;
 
@@ -347,15 +351,19 @@ const EVERY: readonly DrawFault[] = [
 ];
 
 /** All of them in a drawn order, again and again, at a fixed rate. */
-function drawEveryFault(dice: Dice, plan: Omit<Plan, 'faults' | 'core'>, spacingsPerFault: number): Fault[] {
+function drawEveryFault(
+  random: PlanRng,
+  plan: Omit<Plan, 'faults' | 'core'>,
+  spacingsPerFault: number,
+): Fault[] {
   const everyone = Array.from({ length: plan.nodes }, (_, i) => i);
   const paceMs = spacingsPerFault * plan.spacingMs;
   const faults: Fault[] = [];
   let left: DrawFault[] = [];
   for (let atMs = paceMs; atMs < plan.safetyMs; atMs += paceMs) {
     if (left.length === 0) left = [...EVERY];
-    const [draw] = left.splice(dice.rng.below(left.length), 1);
-    faults.push(draw!(dice, { atMs, everyone, plan }));
+    const [draw] = left.splice(random.rng.below(left.length), 1);
+    faults.push(draw!(random, { atMs, everyone, plan }));
   }
   return faults;
 }

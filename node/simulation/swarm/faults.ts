@@ -47,7 +47,7 @@ export function noFaults(): FaultCounts {
   return Object.fromEntries(FAULT_CLASSES.map((name) => [name, 0])) as FaultCounts;
 }
 
-interface Bench {
+interface FaultContext {
   readonly simulation: Simulation;
   readonly plan: Plan;
   readonly counts: FaultCounts;
@@ -63,15 +63,15 @@ export interface FaultPlayer {
 
 /** Arranges the faults of the plan on a simulation that has not begun. */
 export function playFaults(simulation: Simulation, plan: Plan): FaultPlayer {
-  const bench: Bench = { simulation, plan, counts: noFaults(), isOver: false };
-  for (const name of standingClasses(plan)) bench.counts[name]++;
+  const context: FaultContext = { simulation, plan, counts: noFaults(), isOver: false };
+  for (const name of standingClasses(plan)) context.counts[name]++;
   for (const fault of plan.faults) {
-    simulation.at(fault.atMs, () => (bench.isOver ? undefined : start(bench, fault)));
+    simulation.at(fault.atMs, () => (context.isOver ? undefined : start(context, fault)));
   }
   return {
-    counts: bench.counts,
+    counts: context.counts,
     end() {
-      bench.isOver = true;
+      context.isOver = true;
       const { network, machines } = simulation;
       network.heal();
       network.setConditions({ ...plan.links, loss: 0, duplication: 0, reordering: 0 });
@@ -81,7 +81,7 @@ export function playFaults(simulation: Simulation, plan: Plan): FaultPlayer {
         machine.diskMs = plan.diskMs;
         simulation.resume(machine.index);
       }
-      countLinks(bench);
+      countLinks(context);
     },
   };
 }
@@ -142,64 +142,68 @@ function classesOf(fault: Fault, { nodes }: Plan): FaultClass[] {
   }
 }
 
-function countLinks({ simulation, counts }: Bench): void {
+function countLinks({ simulation, counts }: FaultContext): void {
   const links = simulation.network.counts();
   counts.loss += links.lost;
   counts.duplication += links.duplicated;
   counts.reordering += links.reordered;
 }
 
-function start(bench: Bench, fault: Fault): void | Promise<void> {
-  const { simulation, counts, plan } = bench;
+function start(context: FaultContext, fault: Fault): void | Promise<void> {
+  const { simulation, counts, plan } = context;
   const { network, machines } = simulation;
   for (const name of classesOf(fault, plan)) counts[name]++;
   switch (fault.kind) {
     case 'crash':
-      return startCrash(bench, fault);
+      return startCrash(context, fault);
     case 'pause':
       for (const node of fault.nodes) simulation.pause(node);
-      return after(bench, fault.forMs, () => {
+      return after(context, fault.forMs, () => {
         for (const node of fault.nodes) simulation.resume(node);
       });
     case 'cut':
       network.cut(fault.from, fault.to);
       if (fault.bothWays) network.cut(fault.to, fault.from);
-      return after(bench, fault.forMs, () => network.heal());
+      return after(context, fault.forMs, () => network.heal());
     case 'links':
       network.setConditions(fault.links);
-      return after(bench, fault.forMs, () => network.setConditions(plan.links));
+      return after(context, fault.forMs, () => network.setConditions(plan.links));
     case 'slow':
       network.setNodeConditions(fault.node, fault.links);
-      return after(bench, fault.forMs, () => network.setNodeConditions(fault.node, null));
+      return after(context, fault.forMs, () => network.setNodeConditions(fault.node, null));
     case 'flip':
-      return startFlip(bench, fault);
+      return startFlip(context, fault);
     case 'full':
       machines[fault.node]!.disk.setFull(true);
-      return after(bench, fault.forMs, () => {
+      return after(context, fault.forMs, () => {
         machines[fault.node]!.disk.setFull(false);
         return simulation.restart(fault.node);
       });
     case 'disk': {
       const machine = machines[fault.node]!;
       machine.diskMs = fault.syncMs;
-      return after(bench, fault.forMs, () => {
+      return after(context, fault.forMs, () => {
         machine.diskMs = plan.diskMs;
       });
     }
     case 'clock':
       return machines[fault.node]!.clock.set(fault.offsetMs);
     case 'power':
-      for (const node of fault.nodes) simulation.setHashRate(node, fault.factor * honestRate(bench, node));
+      for (const node of fault.nodes) simulation.setHashRate(node, fault.factor * honestRate(context, node));
       return;
   }
 }
 
-function after({ simulation, ...bench }: Bench, forMs: number, action: () => void | Promise<void>): void {
+function after(
+  { simulation, ...context }: FaultContext,
+  forMs: number,
+  action: () => void | Promise<void>,
+): void {
   const endMs = simulation.nowMs() + forMs;
-  if (endMs < bench.plan.safetyMs) simulation.at(endMs, action);
+  if (endMs < context.plan.safetyMs) simulation.at(endMs, action);
 }
 
-function honestRate({ plan }: Bench, node: number): number {
+function honestRate({ plan }: FaultContext, node: number): number {
   return hashRate(plan, node);
 }
 
@@ -208,8 +212,8 @@ export function hashRate(plan: Plan, node: number): number {
   return (plan.hashShares[node] ?? 0) * (4096 / (plan.spacingMs / 1000));
 }
 
-function startCrash(bench: Bench, fault: Extract<Fault, { kind: 'crash' }>): void {
-  const { simulation, counts } = bench;
+function startCrash(context: FaultContext, fault: Extract<Fault, { kind: 'crash' }>): void {
+  const { simulation, counts } = context;
   for (const node of fault.nodes) simulation.crash(node, fault.mode);
   const restart = async (left: number): Promise<void> => {
     for (const node of fault.nodes) {
@@ -220,13 +224,13 @@ function startCrash(bench: Bench, fault: Extract<Fault, { kind: 'crash' }>): voi
     }
     if (left > 0) simulation.at(simulation.nowMs() + 1, () => restart(left - 1));
   };
-  simulation.at(simulation.nowMs() + fault.downMs, () => (bench.isOver ? undefined : restart(fault.again)));
+  simulation.at(simulation.nowMs() + fault.downMs, () => (context.isOver ? undefined : restart(fault.again)));
 }
 
-function startFlip(bench: Bench, { node, downMs }: Extract<Fault, { kind: 'flip' }>): void {
-  const { simulation, counts } = bench;
+function startFlip(context: FaultContext, { node, downMs }: Extract<Fault, { kind: 'flip' }>): void {
+  const { simulation, counts } = context;
   const machine: Machine = simulation.machines[node]!;
   simulation.crash(node);
   if (machine.disk.flipBit(machine.rng) !== null) counts['bit-flip']++;
-  simulation.at(simulation.nowMs() + downMs, () => (bench.isOver ? undefined : simulation.restart(node)));
+  simulation.at(simulation.nowMs() + downMs, () => (context.isOver ? undefined : simulation.restart(node)));
 }

@@ -15,7 +15,7 @@ const SETTLE_MS = 40_000;
 /** Looks at whether all agree, a block apart, before it counts as a failure. */
 const TIE_ROUNDS = 3;
 /** So long may the core be without a block while the target falls to what is left of the hash rate. */
-const PATIENCE_SPACINGS = 4000;
+const TIMEOUT_SPACINGS = 4000;
 
 /** From healing until the core shared a chain that grew since, in spacings; null: it did not while it mined. */
 export async function checkLiveness(
@@ -33,7 +33,7 @@ export async function checkLiveness(
   simulation.network.setLinks(linksAmong(plan, machines.length));
   const heights = () => plan.core.map((node) => machines[node]!.core?.chain.tip().height ?? -1);
   const begin = Math.max(...heights());
-  const endMs = simulation.nowMs() + PATIENCE_SPACINGS * plan.spacingMs;
+  const endMs = simulation.nowMs() + TIMEOUT_SPACINGS * plan.spacingMs;
   const healingSpacings = await joinChains(simulation, plan, { checkers, endMs });
   while (Math.max(...heights()) < begin + HEALING_SPACINGS && simulation.nowMs() < endMs) {
     await simulation.run(plan.spacingMs);

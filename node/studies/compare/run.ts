@@ -12,7 +12,7 @@ import { payAsBid } from '../../market/clearing/pay-as-bid.ts';
 import { stepsPerDay } from '../../market/windows.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import type { FigureData } from '../../reports/html/data.ts';
-import { createSavingBook, type SavingParts } from '../market/bill-breakdown.ts';
+import { createSavingsTracker, type SavingParts } from '../market/bill-breakdown.ts';
 import {
   type DispatcherName,
   genesisUnder,
@@ -24,7 +24,7 @@ import {
   studyCommunity,
 } from '../market/community.ts';
 import { figureDataOf } from '../market/figures.ts';
-import { createPredictionBook } from '../market/prediction-accuracy.ts';
+import { createPredictionTracker } from '../market/prediction-accuracy.ts';
 import { schemeOfRule } from '../market/replica.ts';
 import { runStudy, type SettledStep } from '../market/run.ts';
 import type { RuleFile } from './rule-file.ts';
@@ -117,15 +117,15 @@ async function runSeed(
   // No subsidy from outside: what the fund pays, members have paid in.
   const genesis = genesisUnder(community, { rule, policy, grantNanoEur: 0n });
   const steps: SettledStep[] = [];
-  const { nature, agentSeeds } = community;
+  const { exogenous, agentSeeds } = community;
   const pricing = pricingOf(community, choice.pricing);
   const { forecast, sizing, battery } = knowledgeOf(community, choice);
   const onStep = (step: SettledStep) => steps.push(step);
-  const predicted = createPredictionBook(stepsPerDay(genesis));
+  const predicted = createPredictionTracker(stepsPerDay(genesis));
   await runStudy(
     {
       genesis,
-      nature,
+      exogenous,
       agentSeeds,
       forecast,
       pricing,
@@ -141,7 +141,7 @@ async function runSeed(
 }
 
 function worseOffOf(seed: string, { steps, genesis }: SeedRun, { bills }: SchemeResult): WorseOff[] {
-  const book = createSavingBook(genesis.members.length);
+  const book = createSavingsTracker(genesis.members.length);
   for (const settled of steps) book.add(settled);
   const parts = book.parts();
   return bills.flatMap(({ member, savingsNanoEur }) =>
@@ -209,7 +209,7 @@ export async function runComparison(
   return {
     schemes,
     figures: figureDataOf({ genesis, preset: community.preset, seed: community.seed }, steps, title),
-    steps: community.nature.steps,
+    steps: community.exogenous.steps,
     members: genesis.members.length,
     pricing: pricingOf(community, choice.pricing).name,
     forecast,

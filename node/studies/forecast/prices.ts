@@ -1,5 +1,5 @@
 /** `forecast evaluate --market pun|epf`: forecasts of past prices beside naive ones, each made from what was known. */
-import { localDayStartUtcMs } from '../../feeds/local-time.ts';
+
 import { loadEpfFile, loadWholesaleFile } from '../../feeds/wholesale/load.ts';
 import type { PriceReadOptions } from '../../feeds/wholesale/options.ts';
 import { type Evaluation, evaluate } from '../../forecast/prices/evaluate.ts';
@@ -18,6 +18,7 @@ import {
   FIRST_FORECAST_ROW,
   HOUR_AHEAD_OPTIONS,
 } from '../../forecast/prices/model.ts';
+import { localDayStartUtcMs } from '../../time/local-time.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 

@@ -1,5 +1,5 @@
 /** `forecast evaluate --market pv`: forecasts of past PV output beside naive ones, each made from what was known. */
-import { localDayStartUtcMs } from '../../feeds/local-time.ts';
+
 import { LEVELS, type Metrics, metricsOf } from '../../forecast/prices/metrics.ts';
 import { type Backtest, backtestPv, MIN_HISTORY_DAYS } from '../../forecast/pv/backtest.ts';
 import type { WeatherOutlook } from '../../forecast/pv/day-ahead.ts';
@@ -7,6 +7,7 @@ import { DAY_HOURS } from '../../forecast/pv/history.ts';
 import { type NaiveForecasts, naiveForecasts } from '../../forecast/pv/naive.ts';
 import { DEFAULT_PLACE } from '../../forecast/pv/site.ts';
 import type { Place } from '../../forecast/solar.ts';
+import { localDayStartUtcMs } from '../../time/local-time.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { HOUR_MS } from '../../util/time.ts';
 import { type PvFile, readPvFile } from './pv-file.ts';

@@ -16,13 +16,13 @@ export interface SavingParts {
   penaltyNanoEur: bigint;
 }
 
-export interface SavingBook {
+export interface SavingsTracker {
   add(settled: SettledStep): void;
   /** By member number. */
   parts(): readonly SavingParts[];
 }
 
-export function createSavingBook(members: number): SavingBook {
+export function createSavingsTracker(members: number): SavingsTracker {
   const parts = Array.from(
     { length: members },
     (): SavingParts => ({

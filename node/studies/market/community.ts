@@ -14,7 +14,7 @@ import { assert, WattmeshError } from '../../util/errors.ts';
 import { deriveSeed } from '../../util/rng.ts';
 import { drawCommunity } from '../community/drawn-community.ts';
 import { NODE_BATTERY, type StudyBattery } from './battery-control.ts';
-import { drawNature, type Nature, type NatureOptions } from './exogenous-series.ts';
+import { drawExogenousSeries, type ExogenousOptions, type ExogenousSeries } from './exogenous-series.ts';
 
 /** 10 000 EUR: a year's bill; limits that bind are a question of credit, not of the market. */
 const CREDIT_LIMIT_NANO_EUR = 10_000n * 1_000_000_000n;
@@ -29,7 +29,7 @@ export interface StudiedCommunity {
   readonly preset: Preset;
   readonly seed: string;
   readonly genesis: Genesis;
-  readonly nature: Nature;
+  readonly exogenous: ExogenousSeries;
   readonly agentSeeds: readonly bigint[];
 }
 
@@ -58,13 +58,13 @@ export interface StudyChoice {
  */
 export function studyCommunity(
   { preset: name, config, seed, steps, priceAt }: StudyChoice,
-  draw: (options: NatureOptions) => Nature = drawNature,
+  draw: (options: ExogenousOptions) => ExogenousSeries = drawExogenousSeries,
 ): StudiedCommunity {
   const { preset, manifest, genesis: drawn } = drawCommunity(name, seed, config);
   const householdSeeds = manifest.nodes
     .filter(({ member }) => member !== null)
     .map(({ name }) => deriveSeed(BigInt(seed), `household ${name}`));
-  const nature = draw({
+  const exogenous = draw({
     genesis: drawn,
     steps: steps ?? preset.steps,
     pastSteps: pastStepsOf(drawn),
@@ -72,10 +72,10 @@ export function studyCommunity(
     householdSeeds,
   });
   if (priceAt !== undefined) {
-    for (let step = 0; step < nature.steps; step++) {
+    for (let step = 0; step < exogenous.steps; step++) {
       const price = priceAt(calendarMs(drawn, step));
       assert(price !== null, `no wholesale price for step ${step}`);
-      nature.wholesaleMicroEurPerKwh[step] = price;
+      exogenous.wholesaleMicroEurPerKwh[step] = price;
     }
   }
   const genesis: Genesis = {
@@ -89,7 +89,7 @@ export function studyCommunity(
     })),
   };
   const agentSeeds = householdSeeds.map((household) => deriveSeed(household, 'agent'));
-  return { preset, seed, genesis, nature, agentSeeds };
+  return { preset, seed, genesis, exogenous, agentSeeds };
 }
 
 /** The community's genesis under other terms. Throws USAGE where the policy is unknown. */

@@ -19,7 +19,7 @@ interface Series {
   readonly pvWh: Uint32Array;
 }
 
-export interface Nature extends Series {
+export interface ExogenousSeries extends Series {
   /** By step. */
   readonly wholesaleMicroEurPerKwh: Int32Array;
   readonly temperatureCentiC: Int32Array;
@@ -27,7 +27,7 @@ export interface Nature extends Series {
   readonly past: Series;
 }
 
-export interface NatureOptions {
+export interface ExogenousOptions {
   readonly genesis: Genesis;
   readonly steps: number;
   /** Steps before the first that members know of their homes. */
@@ -101,10 +101,10 @@ function createWorld(genesis: Genesis, feedsSeed: bigint, fromMs: number): House
 }
 
 /** Prices and temperatures, and room for what `createHomes` draws; `allocate` says where. */
-export function emptyNature(
-  options: NatureOptions,
+export function emptyExogenousSeries(
+  options: ExogenousOptions,
   allocate: (length: number) => Uint32Array = (length) => new Uint32Array(length),
-): Nature {
+): ExogenousSeries {
   const { genesis, steps, pastSteps, feedsSeed } = options;
   const seriesOf = (length: number) => ({
     steps: length,
@@ -127,7 +127,10 @@ export function emptyNature(
  * asked for. Loads and PV are those that the same homes have in a testnet or a simulation of the same seeds; batteries are
  * left to the caller, for they depend on decisions.
  */
-export function createHomes(options: NatureOptions, nature: Nature): (untilStep: number) => void {
+export function createHomes(
+  options: ExogenousOptions,
+  exogenous: ExogenousSeries,
+): (untilStep: number) => void {
   const { genesis, pastSteps, feedsSeed, householdSeeds } = options;
   const world = createWorld(genesis, feedsSeed, calendarMs(genesis, -pastSteps));
   const durationMs = genesis.params.stepNominalMs;
@@ -143,7 +146,7 @@ export function createHomes(options: NatureOptions, nature: Nature): (untilStep:
     into.loadWh[at] = loadWh;
     into.pvWh[at] = pvWh;
   };
-  const { past } = nature;
+  const { past } = exogenous;
   for (const [m, home] of homes.entries()) {
     const house = createHousehold(home, world);
     for (let i = 0; i < pastSteps; i++) {
@@ -156,15 +159,15 @@ export function createHomes(options: NatureOptions, nature: Nature): (untilStep:
   return (untilStep) => {
     for (const [m, house] of houses.entries()) {
       for (let step = drawn; step < untilStep; step++) {
-        live(house, step, nature, m * nature.steps + step);
+        live(house, step, exogenous, m * exogenous.steps + step);
       }
     }
     drawn = Math.max(drawn, untilStep);
   };
 }
 
-export function drawNature(options: NatureOptions): Nature {
-  const nature = emptyNature(options);
-  createHomes(options, nature)(options.steps);
-  return nature;
+export function drawExogenousSeries(options: ExogenousOptions): ExogenousSeries {
+  const exogenous = emptyExogenousSeries(options);
+  createHomes(options, exogenous)(options.steps);
+  return exogenous;
 }

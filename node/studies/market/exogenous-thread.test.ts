@@ -2,15 +2,15 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bundleWorker } from '../../services/member/testing/worker.ts';
 import { studyCommunity } from './community.ts';
-import { createNatureThread, type NatureThread } from './exogenous-thread.ts';
+import { createExogenousThread, type ExogenousThread } from './exogenous-thread.ts';
 
 const CHOICE = { preset: 'demo', config: null, seed: '5', steps: 700 };
 
 let bundle: Awaited<ReturnType<typeof bundleWorker>>;
-let thread: NatureThread;
+let thread: ExogenousThread;
 beforeAll(async () => {
   bundle = await bundleWorker('simulation/market-only/exogenous-worker.ts');
-  thread = createNatureThread(bundle.workerUrl);
+  thread = createExogenousThread(bundle.workerUrl);
 });
 afterAll(() => {
   thread?.close();
@@ -23,18 +23,18 @@ describe('nature in a thread of its own', () => {
     const growing = studyCommunity(CHOICE, thread.draw);
     expect(growing.genesis).toEqual(whole.genesis);
     await thread.reached(100);
-    const first = ({ nature }: typeof whole) => [
-      nature.past,
-      nature.loadWh.slice(0, 100),
-      nature.pvWh.slice(0, 100),
+    const first = ({ exogenous }: typeof whole) => [
+      exogenous.past,
+      exogenous.loadWh.slice(0, 100),
+      exogenous.pvWh.slice(0, 100),
     ];
     expect(first(growing)).toEqual(first(whole));
     await thread.reached(CHOICE.steps + 72);
-    expect(growing.nature).toEqual(whole.nature);
+    expect(growing.exogenous).toEqual(whole.exogenous);
   });
 
   it('says what stopped it', async () => {
-    const broken = createNatureThread(new URL('missing.mjs', bundle.workerUrl));
+    const broken = createExogenousThread(new URL('missing.mjs', bundle.workerUrl));
     studyCommunity(CHOICE, broken.draw);
     await expect(broken.reached(1)).rejects.toThrow('missing.mjs');
   });

@@ -1,11 +1,11 @@
 /** Nature drawn in a thread of its own, ahead of the market: on two cores a long study waits for the market alone. */
 import { Worker } from 'node:worker_threads';
-import { emptyNature, type Nature, type NatureOptions } from './exogenous-series.ts';
-import type { NatureThreadData } from './exogenous-worker.ts';
+import { type ExogenousOptions, type ExogenousSeries, emptyExogenousSeries } from './exogenous-series.ts';
+import type { ExogenousThreadData } from './exogenous-worker.ts';
 
-export interface NatureThread {
+export interface ExogenousThread {
   /** Begins to draw; loads and PV are 0 until they are reached, those of the past too. Called once. */
-  draw(options: NatureOptions): Nature;
+  draw(options: ExogenousOptions): ExogenousSeries;
   /** Waits until the past and all steps before `step` are drawn; throws what stopped the thread. */
   reached(step: number): Promise<void>;
   close(): void;
@@ -15,9 +15,9 @@ const shared = (length: number): Uint32Array =>
   new Uint32Array(new SharedArrayBuffer(length * Uint32Array.BYTES_PER_ELEMENT));
 
 /** `workerUrl`: the thread's program; by default it lies beside the caller's bundle. */
-export function createNatureThread(
+export function createExogenousThread(
   workerUrl = new URL('./exogenous-worker.mjs', import.meta.url),
-): NatureThread {
+): ExogenousThread {
   let worker: Worker | null = null;
   let steps = 0;
   let drawn = 0;
@@ -25,10 +25,10 @@ export function createNatureThread(
   let wake = (): void => {};
   return {
     draw(options) {
-      const nature = emptyNature(options, shared);
+      const exogenous = emptyExogenousSeries(options, shared);
       steps = options.steps;
       worker = new Worker(workerUrl, {
-        workerData: { options, nature } satisfies NatureThreadData,
+        workerData: { options, exogenous } satisfies ExogenousThreadData,
         execArgv: [],
       });
       worker.on('message', (step: number) => {
@@ -39,7 +39,7 @@ export function createNatureThread(
         failure = error;
         wake();
       });
-      return nature;
+      return exogenous;
     },
     async reached(step) {
       while (drawn < Math.min(step, steps)) {

@@ -11,7 +11,7 @@ import { meanBy } from '../../util/statistics.ts';
 import { raceForBlocks } from '../compare/mining.ts';
 import type { SettledStep } from './run.ts';
 
-export interface FigureBook {
+export interface FigureCollector {
   add(settled: SettledStep, community: CommunityStep): void;
   data(title: string): FigureData;
 }
@@ -23,7 +23,7 @@ export interface FigureSource {
   readonly seed: string;
 }
 
-export function createFigureBook({ genesis, preset, seed }: FigureSource): FigureBook {
+export function createFigureCollector({ genesis, preset, seed }: FigureSource): FigureCollector {
   const numbers = [...new Set(genesis.members.map(({ neighbourhood }) => neighbourhood))].sort(
     (a, b) => a - b,
   );
@@ -104,7 +104,7 @@ function stepOf(settled: SettledStep, community: CommunityStep, startMs: number)
 
 /** Adds up settled steps that are at hand. */
 export function figureDataOf(source: FigureSource, steps: readonly SettledStep[], title: string): FigureData {
-  const book = createFigureBook(source);
+  const book = createFigureCollector(source);
   for (const settled of steps) book.add(settled, communityStepOf(settled));
   return book.data(title);
 }

@@ -1,24 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import { createOutlook } from '../../agent/outlook.ts';
-import { USUAL_COURSE } from '../../services/member/priors.ts';
+import { PRIORS } from '../../services/member/priors.ts';
 import { studyCommunity } from './community.ts';
 import { createOwnForecast, createPerfectForecast } from './forecast.ts';
 
 const STEPS = 10 * 24;
-const { genesis, nature } = studyCommunity({ preset: 'demo', config: null, seed: '3', steps: STEPS });
+const { genesis, exogenous } = studyCommunity({ preset: 'demo', config: null, seed: '3', steps: STEPS });
 
 describe('forecasts of a study', () => {
   it('come nearer to a home than what is usual, once a week of it is known', () => {
-    const outlook = createOutlook({ genesis, usual: USUAL_COURSE });
+    const outlook = createOutlook({ genesis, usual: PRIORS });
     let [missedWh, unlearntWh] = [0, 0];
     for (const [m, member] of genesis.members.entries()) {
       const own = createOwnForecast({ genesis, member, outlook });
       const never = createOwnForecast({ genesis, member, outlook });
       for (let step = 0; step < STEPS - 2; step++) {
         const at = m * STEPS + step;
-        own.learn(step, { loadWh: nature.loadWh[at]!, pvWh: nature.pvWh[at]! });
+        own.learn(step, { loadWh: exogenous.loadWh[at]!, pvWh: exogenous.pvWh[at]! });
         if (step < 7 * 24) continue;
-        const loadWh = nature.loadWh[at + 2]!;
+        const loadWh = exogenous.loadWh[at + 2]!;
         missedWh += Math.abs(own.forecast(step + 2).loadWh - loadWh);
         unlearntWh += Math.abs(never.forecast(step + 2).loadWh - loadWh);
       }
@@ -27,10 +27,10 @@ describe('forecasts of a study', () => {
   });
 
   it('are handed the future only where it is asked for', () => {
-    const perfect = createPerfectForecast(nature, 1);
+    const perfect = createPerfectForecast(exogenous, 1);
     expect(perfect.forecast(5)).toEqual({
-      loadWh: nature.loadWh[STEPS + 5],
-      pvWh: nature.pvWh[STEPS + 5],
+      loadWh: exogenous.loadWh[STEPS + 5],
+      pvWh: exogenous.pvWh[STEPS + 5],
     });
     expect(perfect.forecast(STEPS + 9)).toEqual(perfect.forecast(STEPS - 1));
   });

@@ -3,7 +3,7 @@ import { createHomeForecast, type HomeForecast } from '../../agent/home-forecast
 import type { Outlook } from '../../agent/outlook.ts';
 import type { Genesis, Member } from '../../protocol/types.ts';
 import { homeOf } from '../../services/member/household-meter.ts';
-import type { Nature } from './exogenous-series.ts';
+import type { ExogenousSeries } from './exogenous-series.ts';
 
 /** The daemon's own forecasts; roofs of one neighbourhood count as standing in one place, so that they share its sun. */
 export function createOwnForecast(given: {
@@ -22,13 +22,13 @@ export function createOwnForecast(given: {
  * A forecast that is handed what will happen: for studies of a market without forecast errors. Nothing of a node can
  * have such a thing, for nobody there holds the future.
  */
-export function createPerfectForecast(nature: Nature, member: number): HomeForecast {
+export function createPerfectForecast(exogenous: ExogenousSeries, member: number): HomeForecast {
   return {
     learn: () => {},
     forecast(step) {
       // Beyond the study a plan needs some value: the last one.
-      const at = member * nature.steps + Math.min(step, nature.steps - 1);
-      return { loadWh: nature.loadWh[at]!, pvWh: nature.pvWh[at]! };
+      const at = member * exogenous.steps + Math.min(step, exogenous.steps - 1);
+      return { loadWh: exogenous.loadWh[at]!, pvWh: exogenous.pvWh[at]! };
     },
   };
 }

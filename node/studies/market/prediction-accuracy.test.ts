@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { emptyReceipts } from '../../market/context.ts';
 import { NOBODY } from '../../protocol/accounts.ts';
 import { Prediction, PredictionInputs, type Receipts } from '../../protocol/receipts.ts';
-import { createPredictionBook } from './prediction-accuracy.ts';
+import { createPredictionTracker } from './prediction-accuracy.ts';
 
 /** A step that cost `price`, after which `predicted` was said of the two steps from `step + 1` on. */
 function settled(step: number, price: number, predicted: [number, number]): Receipts {
@@ -28,7 +28,7 @@ function settled(step: number, price: number, predicted: [number, number]): Rece
 
 describe('the accuracy of predictions', () => {
   it('compares the community by horizon with what came, and naive ones with the same', () => {
-    const book = createPredictionBook(2);
+    const book = createPredictionTracker(2);
     book.add(settled(0, 100_000, [0, 0]));
     book.add(settled(1, 200_000, [110_000, 150_000]));
     book.add(settled(2, 100_000, [190_000, 0]));
@@ -55,7 +55,7 @@ describe('the accuracy of predictions', () => {
   });
 
   it('pairs the next price with what came and with the day before, where there was one', () => {
-    const book = createPredictionBook(2);
+    const book = createPredictionTracker(2);
     book.add(settled(0, 100_000, [190_000, 0]));
     book.add(settled(1, 200_000, [110_000, 0]));
     book.add(settled(2, 105_000, [0, 0]));

@@ -24,7 +24,7 @@ export interface HorizonAccuracy {
   readonly confidenceBps: number;
 }
 
-export interface PredictionBook {
+export interface PredictionTracker {
   add(receipts: Receipts): void;
   /** Horizons of which anything could be compared. */
   accuracy(): HorizonAccuracy[];
@@ -49,7 +49,7 @@ function mean({ apart, share }: Sum, count: number): MeanError {
 }
 
 /** Of the community's price; `stepsPerDay` as the genesis has it. The first day, without a day before it, is left out. */
-export function createPredictionBook(stepsPerDay: number): PredictionBook {
+export function createPredictionTracker(stepsPerDay: number): PredictionTracker {
   const realised: number[] = [];
   const issued: Prediction[] = [];
   return {

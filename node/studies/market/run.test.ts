@@ -7,7 +7,7 @@ import { createGenesisState } from '../../consensus/genesis.ts';
 import { installHasher } from '../../crypto/hasher.ts';
 import { AUCTION_RULES } from '../../market/clearing/auction-rules.ts';
 import { NODE_BATTERY, type StudyBattery } from './battery-control.ts';
-import { createSavingBook } from './bill-breakdown.ts';
+import { createSavingsTracker } from './bill-breakdown.ts';
 import { genesisUnder, RULE_NAMES, type RuleName, studyCommunity } from './community.ts';
 import { clearAgain } from './replica.ts';
 import { replayBlock, runStudy, type SettledStep, type StudyOptions } from './run.ts';
@@ -26,7 +26,7 @@ const USUAL = {
   battery: NODE_BATTERY,
   replay: false,
 };
-type Choice = typeof USUAL & { nature?: StudyOptions['nature'] };
+type Choice = typeof USUAL & { exogenous?: StudyOptions['exogenous'] };
 
 const studies = new Map<string, ReturnType<typeof runOnce>>();
 
@@ -45,7 +45,7 @@ async function runOnce({ rule, policy, ...options }: Choice) {
   const steps: SettledStep[] = [];
   const result = await runStudy({
     genesis,
-    nature: community.nature,
+    exogenous: community.exogenous,
     agentSeeds: community.agentSeeds,
     pricing: PRICING['zero-intelligence'],
     onStep: (step) => steps.push(step),
@@ -89,18 +89,18 @@ describe('a study of the market alone', () => {
   it('lets nobody know what will happen', async () => {
     const CUT = 12;
     const usual = await study();
-    const nature = structuredClone(usual.community.nature);
-    for (let at = 0; at < nature.loadWh.length; at++) {
+    const exogenous = structuredClone(usual.community.exogenous);
+    for (let at = 0; at < exogenous.loadWh.length; at++) {
       if (at % STEPS < CUT) continue;
-      nature.loadWh[at]! += 900;
-      nature.pvWh[at] = Math.floor(nature.pvWh[at]! / 5);
+      exogenous.loadWh[at]! += 900;
+      exogenous.pvWh[at] = Math.floor(exogenous.pvWh[at]! / 5);
     }
     // Prices and weather of a step are reported while its orders are open.
     for (let step = CUT + 2; step < STEPS; step++) {
-      nature.wholesaleMicroEurPerKwh[step]! *= 3;
-      nature.temperatureCentiC[step]! -= 2000;
+      exogenous.wholesaleMicroEurPerKwh[step]! *= 3;
+      exogenous.temperatureCentiC[step]! -= 2000;
     }
-    const changed = await study({ nature });
+    const changed = await study({ exogenous });
     const ordersOf = ({ steps }: typeof usual, first: number, end: number) =>
       steps.slice(first, end).map(({ orders }) => orders);
     // Orders for the next step are placed while this one is still being delivered.
@@ -117,7 +117,7 @@ describe('a study of the market alone', () => {
       const bills = memberBills(steps.map(communityStepOf));
       expect(bills.filter(({ savingsNanoEur }) => savingsNanoEur < 0n)).toEqual([]);
       expect(bills.some(({ savingsNanoEur }) => savingsNanoEur > 0n)).toBe(true);
-      const book = createSavingBook(genesis.members.length);
+      const book = createSavingsTracker(genesis.members.length);
       for (const settled of steps) book.add(settled);
       expect(book.parts().filter(({ forecastLossNanoEur }) => forecastLossNanoEur !== 0n)).toEqual([]);
     }
@@ -151,7 +151,7 @@ describe('a study of the market alone', () => {
       const { steps, genesis } = await study({ policy });
       const community = steps.map(communityStepOf);
       expect(kpisOf(community).conservationErrorWh).toBe(0n);
-      const book = createSavingBook(genesis.members.length);
+      const book = createSavingsTracker(genesis.members.length);
       for (const settled of steps) book.add(settled);
       for (const { member, savingsNanoEur } of memberBills(community)) {
         const part = book.parts()[member]!;

@@ -15,12 +15,12 @@ import type { ClearingReceipt, Receipts, SettlementLine, Trade } from '../../pro
 import type { OrderEntry } from '../../protocol/state.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import type { Genesis } from '../../protocol/types.ts';
-import { USUAL_COURSE } from '../../services/member/priors.ts';
+import { PRIORS } from '../../services/member/priors.ts';
 import { toHex } from '../../util/bytes.ts';
 import { assert } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/maps.ts';
 import { NODE_BATTERY, type StudyBattery } from './battery-control.ts';
-import type { Nature } from './exogenous-series.ts';
+import type { ExogenousSeries } from './exogenous-series.ts';
 import { createOwnForecast, createPerfectForecast } from './forecast.ts';
 import { createStudyMember, type StudyMember } from './planner.ts';
 import {
@@ -34,7 +34,7 @@ import {
 
 export interface StudyOptions {
   readonly genesis: Genesis;
-  readonly nature: Nature;
+  readonly exogenous: ExogenousSeries;
   /** Waits until the nature is drawn up to a step; absent: it is drawn to its end. */
   readonly reached?: (step: number) => Promise<void>;
   /** By member: draws of limit prices follow from it. */
@@ -92,23 +92,23 @@ interface Study {
 }
 
 function createStudy(options: StudyOptions): Study {
-  const { genesis, nature, agentSeeds, pricing, forecast } = options;
+  const { genesis, exogenous, agentSeeds, pricing, forecast } = options;
   const { params } = genesis;
   assert(params.stepMs === params.readingWindowMs, 'a study settles a step one step after its delivery');
   assert(params.orderWindowMs >= BLOCKS_BEFORE * params.stepMs, 'orders are open for two steps');
-  const outlook = createOutlook({ genesis, usual: USUAL_COURSE });
+  const outlook = createOutlook({ genesis, usual: PRIORS });
   const zones = genesis.members.reduce((most, { neighbourhood }) => Math.max(most, neighbourhood), 0) + 1;
   const memories = Array.from({ length: zones }, createPriceMemory);
   const members = genesis.members.map((member, account) => {
     const own =
       forecast === 'perfect'
-        ? createPerfectForecast(nature, account)
+        ? createPerfectForecast(exogenous, account)
         : createOwnForecast({ genesis, member, outlook });
     return createStudyMember({
       genesis,
       member,
       forecast: own,
-      past: forecast === 'perfect' ? [] : pastOf(nature, account),
+      past: forecast === 'perfect' ? [] : pastOf(exogenous, account),
       pricing,
       sizing: createSizing(options.sizing),
       battery: options.battery ?? NODE_BATTERY,
@@ -121,7 +121,7 @@ function createStudy(options: StudyOptions): Study {
 }
 
 /** What a member knows of its home from before the study. */
-function pastOf({ past }: Nature, account: number): PastStep[] {
+function pastOf({ past }: ExogenousSeries, account: number): PastStep[] {
   return Array.from({ length: past.steps }, (_, i) => {
     const at = account * past.steps + i;
     return { step: i - past.steps, loadWh: past.loadWh[at]!, pvWh: past.pvWh[at]! };
@@ -160,13 +160,13 @@ function memberView({ state }: Study, view: MarketView, account: number): Market
 
 /** The aggregator's prices of a day from `first`: as everybody can expect them, or as they will be. */
 function expectedPrices({ options, outlook }: Study, first: number, view: MarketView): AggregatorPrices[] {
-  const { genesis, nature, forecast } = options;
+  const { genesis, exogenous, forecast } = options;
   const steps = stepsPerDay(genesis);
   return Array.from({ length: steps }, (_, i) => {
     const step = first + i;
     const wholesaleMicroEurPerKwh =
       forecast === 'perfect'
-        ? nature.wholesaleMicroEurPerKwh[Math.min(step, nature.steps - 1)]!
+        ? exogenous.wholesaleMicroEurPerKwh[Math.min(step, exogenous.steps - 1)]!
         : outlook.wholesaleMicroEurPerKwh(step);
     return stepPrices(genesis, view.policy, { step, wholesaleMicroEurPerKwh });
   });
@@ -174,17 +174,17 @@ function expectedPrices({ options, outlook }: Study, first: number, view: Market
 
 function participantsOf(study: Study): Participants {
   const { members, outlook } = study;
-  const { genesis, nature } = study.options;
+  const { genesis, exogenous } = study.options;
   let view: MarketView;
   return {
-    steps: nature.steps,
+    steps: exogenous.steps,
     beforeBlock(clockMs, parentHeight) {
       view = viewOf(study, clockMs, parentHeight);
       outlook.observe(view);
     },
     observation: (step) => ({
-      temperatureCentiC: nature.temperatureCentiC[step]!,
-      wholesaleMicroEurPerKwh: nature.wholesaleMicroEurPerKwh[step]!,
+      temperatureCentiC: exogenous.temperatureCentiC[step]!,
+      wholesaleMicroEurPerKwh: exogenous.wholesaleMicroEurPerKwh[step]!,
     }),
     orders(step) {
       const prices = step % stepsPerDay(genesis) === 0 ? expectedPrices(study, step, view) : null;
@@ -196,8 +196,8 @@ function participantsOf(study: Study): Participants {
     },
     deliver: (step) =>
       members.map((member, account) => {
-        const at = account * nature.steps + step;
-        return member.deliver(step, { loadWh: nature.loadWh[at]!, pvWh: nature.pvWh[at]! });
+        const at = account * exogenous.steps + step;
+        return member.deliver(step, { loadWh: exogenous.loadWh[at]!, pvWh: exogenous.pvWh[at]! });
       }),
   };
 }
@@ -220,7 +220,7 @@ function record(study: Study, block: StudyBlock): void {
   const { receipts, bonusesDueNanoEur, flows } = block;
   if (flows.length > 0) open.get(block.step - 1)!.flows = flows;
   const next = block.step + 1;
-  if (next >= 0 && next < options.nature.steps) {
+  if (next >= 0 && next < options.exogenous.steps) {
     open.set(next, {
       orders: state.orders(next),
       clearing: null,
@@ -268,7 +268,7 @@ export function replayBlock(
 
 /** Runs a study to the end of its nature; `signal` ends it between two days. Throws its reason, and broken invariants. */
 export async function runStudy(options: StudyOptions, signal?: AbortSignal): Promise<StudyResult> {
-  const { steps } = options.nature;
+  const { steps } = options.exogenous;
   const perDay = stepsPerDay(options.genesis);
   // Who forecasts perfectly plans a day with what its last hours bring.
   const daysAhead = (step: number) => options.reached?.(step + 3 * perDay);

@@ -16,7 +16,7 @@ import { csvText } from '../../files/csv-output.ts';
 import { stepsPerDay } from '../../market/windows.ts';
 import { accountName } from '../../protocol/accounts.ts';
 import type { FigureData } from '../../reports/html/data.ts';
-import { createSavingBook, type SavingParts } from './bill-breakdown.ts';
+import { createSavingsTracker, type SavingParts } from './bill-breakdown.ts';
 import {
   type DispatcherName,
   genesisUnder,
@@ -26,10 +26,10 @@ import {
   RULE_NAMES,
   type StudiedCommunity,
 } from './community.ts';
-import type { NatureThread } from './exogenous-thread.ts';
-import { createFigureBook } from './figures.ts';
+import type { ExogenousThread } from './exogenous-thread.ts';
+import { createFigureCollector } from './figures.ts';
 import { jsonText } from './files.ts';
-import { createPredictionBook, type HorizonAccuracy } from './prediction-accuracy.ts';
+import { createPredictionTracker, type HorizonAccuracy } from './prediction-accuracy.ts';
 import { runStudy, type StudyResult } from './run.ts';
 
 export interface MarketOnlyOptions {
@@ -90,23 +90,23 @@ function countCodes(codes: readonly string[]): Record<string, number> {
 
 export async function summariseStudy(
   community: StudiedCommunity,
-  options: MarketOnlyOptions & Pick<NatureThread, 'reached'>,
+  options: MarketOnlyOptions & Pick<ExogenousThread, 'reached'>,
   signal: AbortSignal,
 ): Promise<StudyOutput> {
-  const { preset, seed, nature, agentSeeds } = community;
+  const { preset, seed, exogenous, agentSeeds } = community;
   const { forecast, sizing, battery, label } = knowledgeOf(community, options);
   const genesis = genesisUnder(community, { rule: null, policy: null, grantNanoEur: null });
   const pricing = pricingOf(community, null);
   const steps: CommunityStep[] = [];
   const quality = emptyTradeQuality();
-  const savings = createSavingBook(genesis.members.length);
+  const savings = createSavingsTracker(genesis.members.length);
   const references = createReferenceBook(genesis);
-  const book = createFigureBook({ genesis, preset, seed });
-  const predicted = createPredictionBook(stepsPerDay(genesis));
+  const book = createFigureCollector({ genesis, preset, seed });
+  const predicted = createPredictionTracker(stepsPerDay(genesis));
   const result = await runStudy(
     {
       genesis,
-      nature,
+      exogenous,
       reached: options.reached,
       agentSeeds,
       forecast,
@@ -132,7 +132,7 @@ export async function summariseStudy(
     kind: 'market-only',
     preset: preset.name,
     seed,
-    steps: nature.steps,
+    steps: exogenous.steps,
     members: genesis.members.length,
     forecast,
     sizing,
@@ -157,7 +157,7 @@ export async function summariseStudy(
     summary,
     bills,
     parts: savings.parts(),
-    figures: book.data(`${preset.name}, seed ${seed}, ${nature.steps} steps`),
+    figures: book.data(`${preset.name}, seed ${seed}, ${exogenous.steps} steps`),
   };
 }
 

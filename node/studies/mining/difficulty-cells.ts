@@ -11,7 +11,7 @@ import { createWorld, type MinerOptions, type MiningWorld, type Stamp } from './
 const WORK_PER_SPACING = 450_000;
 const WARM_UP_BLOCKS = 200;
 /** A shock that has no end within this time is reported as this time. */
-const PATIENCE_MS = 4 * HOUR_MS;
+const TIMEOUT_MS = 4 * HOUR_MS;
 
 export interface DifficultyCell {
   retarget: Retarget;
@@ -84,7 +84,7 @@ export function recoverySeconds(cell: DifficultyCell, factor: number): Summary {
       const difficulty = Number(workOf(cell.retarget.after(miner.tip, cell.spacingMs)));
       return factor > 1 ? difficulty >= 0.75 * aim : difficulty <= 1.25 * aim;
     };
-    while (!isReached() && world.scheduler.nowMs() - fromMs < PATIENCE_MS) world.runBlocks(1);
+    while (!isReached() && world.scheduler.nowMs() - fromMs < TIMEOUT_MS) world.runBlocks(1);
     return (world.scheduler.nowMs() - fromMs) / 1000;
   });
   return summarise(times);

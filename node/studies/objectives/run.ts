@@ -77,14 +77,14 @@ function drawHome(rng: Rng, given: { loadWh: number[]; pvWh: number[]; capacityW
   };
 }
 
-function worldOf({ genesis, nature, seed }: StudiedCommunity): World {
+function worldOf({ genesis, exogenous, seed }: StudiedCommunity): World {
   const rng = createRng(deriveSeed(BigInt(seed), 'objectives'));
-  const { steps } = nature;
+  const { steps } = exogenous;
   const series = (all: Uint32Array, m: number) => Array.from(all.subarray(m * steps, (m + 1) * steps));
   const homes = genesis.members.map(({ batteryWh }, m) =>
     drawHome(rng, {
-      loadWh: series(nature.loadWh, m),
-      pvWh: series(nature.pvWh, m),
+      loadWh: series(exogenous.loadWh, m),
+      pvWh: series(exogenous.pvWh, m),
       capacityWh: batteryWh,
     }),
   );
@@ -96,7 +96,7 @@ function worldOf({ genesis, nature, seed }: StudiedCommunity): World {
     steps,
     referenceMicroEurPerKwh: genesis.params.defaultWholesaleMicroEurPerKwh,
     homes,
-    wholesale: Array.from(nature.wholesaleMicroEurPerKwh),
+    wholesale: Array.from(exogenous.wholesaleMicroEurPerKwh),
     expectedNetWh: nets.map(sum),
     matchedShare: nets.map((net) => {
       const supplyWh = sum(net.filter((wh) => wh > 0));

@@ -5,7 +5,7 @@ import { whyEmpty } from '../../analytics/kpi/empty-kpis.ts';
 import { KPI_CATALOGUE, KPI_KEYS } from '../../analytics/kpi/kpi-table.ts';
 import type { Table } from '../../charts/spec.ts';
 import { chartTable, escapeText, numberText } from '../../charts/text.ts';
-import { kwhText, moneyText } from '../../reports/format.ts';
+import { withEur, withKwh } from '../../reports/format.ts';
 import type { FigureData } from '../../reports/html/data.ts';
 import { type Figure, notebookFigures } from '../../reports/html/figures.ts';
 import { compareFigures } from '../compare/figures.ts';
@@ -24,8 +24,7 @@ table{border-collapse:collapse;font-size:.85rem}td,th{border:1px solid #ccc;padd
 td:first-child,th:first-child{text-align:left}.wide,.plot{overflow-x:auto}
 @media screen{.plot+svg{display:none}}@media print{.plot{display:none}}`;
 
-const eur = (nanoEur: number | bigint): string => `${moneyText(String(Math.round(Number(nanoEur))))} EUR`;
-const kwh = (wh: number): string => `${kwhText(wh)} kWh`;
+const eur = (nanoEur: number | bigint): string => withEur(String(Math.round(Number(nanoEur))));
 const percent = (part: number, whole: number): string =>
   whole === 0 ? 'none' : `${((100 * part) / whole).toFixed(1)} %`;
 
@@ -51,7 +50,7 @@ function energySentences({ steps, members, blocks, areBlocksRaced }: FigureData)
       : [`The settlement blocks of the ${blocks.length} steps were mined by ${miners} miners.`];
   const isHomeKnown = steps.some(({ loadMeanWh }) => loadMeanWh !== null);
   return [
-    `${members.length} members traded ${kwh(localWh)} with each other${price}, bought ${kwh(gridWh)} from the grid and sold ${kwh(soldWh)} to it.`,
+    `${members.length} members traded ${withKwh(localWh)} with each other${price}, bought ${withKwh(gridWh)} from the grid and sold ${withKwh(soldWh)} to it.`,
     `${percent(localWh, localWh + gridWh)} of purchased energy came from members; ${percent(localWh, localWh + soldWh)} of sold energy went to members.`,
     `Member balances total ${eur(total)} and range from ${eur(balances[0] ?? 0)} to ${eur(balances.at(-1) ?? 0)}; ${never} members made no local purchases.`,
     ...mined,

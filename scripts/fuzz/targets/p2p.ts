@@ -4,7 +4,7 @@ import type { Stream } from '@libp2p/interface';
 import fc from 'fast-check';
 import { createAddressBook } from '../../../node/p2p/address-book.ts';
 import { decodeAddresses, encodeAddresses, MAX_TOLD_ADDRESSES } from '../../../node/p2p/address-frame.ts';
-import { parseAddress, parseToldAddress } from '../../../node/p2p/addresses.ts';
+import { parseAddress, parseAdvertisedAddress } from '../../../node/p2p/addresses.ts';
 import { encodeLength, faultOf, frameStream } from '../../../node/p2p/frames.ts';
 import { concatBytes, equalBytes } from '../../../node/util/bytes.ts';
 import { propertyOf } from '../arbitraries.ts';
@@ -45,13 +45,13 @@ function openAddress(): OpenTarget {
       const text = textOf(input);
       const address = parseAddress(text);
       if (address === null) {
-        promise(parseToldAddress(text, true) === null, 'told, an unusable address is usable');
+        promise(parseAdvertisedAddress(text, true) === null, 'told, an unusable address is usable');
         return 'refused';
       }
       const again = parseAddress(address.text);
       promise(again !== null && again.text === address.text, 'its own text is another address');
       promise(again.peerId === address.peerId, 'its own text names another peer');
-      const told = parseToldAddress(text, false);
+      const told = parseAdvertisedAddress(text, false);
       if (told === null) return address.loopback ? 'loopback' : 'own';
       promise(!told.loopback && told.peerId !== null, 'a stranger names this machine, or nobody');
       promise(/^\/ip[46]\//.test(told.text), 'a stranger makes us look up a name');
@@ -172,7 +172,7 @@ export const p2pTargets: readonly Target[] = [
   {
     name: 'p2p-address',
     about:
-      'parseAddress and parseToldAddress: stable, and no stranger names hosts to look up or this machine',
+      'parseAddress and parseAdvertisedAddress: stable, and no stranger names hosts to look up or this machine',
     maxBytes: 512,
     briefRuns: 1500,
     mustReach: ['refused', 'loopback', 'own', 'told'],

@@ -250,7 +250,7 @@ function openWebSocket(): OpenTarget {
 }
 
 /** Gives a half-read request this long before the client hangs up. */
-const PATIENCE_MS = 4;
+const TIMEOUT_MS = 4;
 const ALIVE = 'GET /healthz HTTP/1.1\r\nhost: 127.0.0.1\r\nconnection: close\r\n\r\n';
 
 /** A server that holds on to a connection for longer than this after its client has hung up will never let go. */
@@ -262,7 +262,7 @@ function exchangeOnce(port: number, bytes: Uint8Array, letGoMs: number): Promise
     const parts: Buffer[] = [];
     const socket = connect(port, '127.0.0.1', () => {
       socket.write(bytes);
-      setTimeout(() => socket.end(), PATIENCE_MS);
+      setTimeout(() => socket.end(), TIMEOUT_MS);
     });
     const timer = setTimeout(() => {
       socket.destroy();

@@ -11,7 +11,9 @@ import { marketReplayCommand } from './replay.ts';
 
 function feederText(check: NonNullable<Result<'market_getStep'>['feederCheck']>): string {
   const { feederImportWh, feederExportWh, membersImportWh, membersExportWh, outside } = check;
-  const [feeder, members] = [feederImportWh - feederExportWh, membersImportWh - membersExportWh].map(kwhText);
+  const [feeder, members] = [feederImportWh - feederExportWh, membersImportWh - membersExportWh].map((wh) =>
+    kwhText(wh),
+  );
   return `${feeder} kWh by the feeder, ${members} kWh by the members: ${outside ? 'too far apart' : 'they agree'}`;
 }
 

@@ -5,7 +5,7 @@ import { accountName, NOBODY } from '../../../protocol/accounts.ts';
 import { kindOf } from '../../../protocol/codec.ts';
 import type { ProvenFact, ProvenFile } from '../../../protocol/proof-check.ts';
 import { TRADE_KINDS } from '../../../protocol/receipts.ts';
-import { kwhText, moneyText, priceText, timeText } from '../../../reports/format.ts';
+import { kwhText, priceText, timeText, withEur } from '../../../reports/format.ts';
 import { toHex } from '../../../util/bytes.ts';
 
 /** A Merkle branch as `chain_getProof` gives it, in hex. */
@@ -31,7 +31,6 @@ export function proofRoot({ leaf, gindex, branch }: Branch): string | null {
 }
 
 const nameOf = (account: number): string => (account === NOBODY ? 'everybody' : accountName(account));
-const eur = (nanoEur: bigint): string => `${moneyText(nanoEur.toString())} EUR`;
 
 /** What a proven fact says, in one line for people. */
 export function factText(fact: ProvenFact): string {
@@ -64,7 +63,7 @@ export function factText(fact: ProvenFact): string {
     case 'balance':
     case 'system-balance': {
       const { creditNanoEur, debitNanoEur } = fact.value;
-      return `balance of ${nameOf(fact.index)} after block ${fact.height}: ${eur(creditNanoEur - debitNanoEur)} (credit ${creditNanoEur}, debit ${debitNanoEur} nanoEUR)`;
+      return `balance of ${nameOf(fact.index)} after block ${fact.height}: ${withEur(creditNanoEur - debitNanoEur)} (credit ${creditNanoEur}, debit ${debitNanoEur} nanoEUR)`;
     }
     case 'policy': {
       const { objective, networkFeeBps, aggregatorFeeBps, tariff } = fact.value;

@@ -1,5 +1,6 @@
 /** What `simulate manipulation` does; loaded when it is called. */
 
+import { priceText } from '../../../reports/format.ts';
 import { tableLines } from '../../../reports/terminal/table.ts';
 import { type ManipulationRow, manipulationTable } from '../../../studies/manipulation/manipulation-table.ts';
 import { WattmeshError } from '../../../util/errors.ts';
@@ -36,7 +37,6 @@ function checkArguments({ markets, sizes }: ManipulationArguments): void {
 }
 
 const percent = (share: number | null): string => (share === null ? '-' : `${(100 * share).toFixed(2)} %`);
-const perKwh = (microEur: number): string => (microEur / 1e6).toFixed(5);
 
 function cellsOf(row: ManipulationRow): string[] {
   return [
@@ -46,8 +46,8 @@ function cellsOf(row: ManipulationRow): string[] {
     percent(row.gainersShare),
     percent(row.meanGainShare),
     percent(row.maxGainShare),
-    perKwh(row.meanGainMicroEurPerKwh),
-    perKwh(row.maxGainMicroEurPerKwh),
+    priceText(row.meanGainMicroEurPerKwh, { decimals: 5 }),
+    priceText(row.maxGainMicroEurPerKwh, { decimals: 5 }),
   ];
 }
 

@@ -1,10 +1,10 @@
 /** What `simulate run --market-only` does; loaded when it is called. */
 import type { KpiTable } from '../../../analytics/kpi/kpi-table.ts';
 import { installHasher } from '../../../crypto/hasher.ts';
-import { kwhText, moneyText, priceText } from '../../../reports/format.ts';
+import { priceText, withEur, withKwh } from '../../../reports/format.ts';
 import { fieldLines } from '../../../reports/terminal/table.ts';
 import { studyCommunity } from '../../../studies/market/community.ts';
-import { createNatureThread } from '../../../studies/market/exogenous-thread.ts';
+import { createExogenousThread } from '../../../studies/market/exogenous-thread.ts';
 import { jsonText, makeOutFolder, writeOutFiles } from '../../../studies/market/files.ts';
 import type { HorizonAccuracy } from '../../../studies/market/prediction-accuracy.ts';
 import {
@@ -31,8 +31,8 @@ function predictionFields(horizons: readonly HorizonAccuracy[]): [string, string
 
 function summaryLines(summary: MarketOnlySummary): string[] {
   const { kpis, trades } = summary;
-  const eur = (key: keyof KpiTable) => `${moneyText(String(kpis[key]))} EUR`;
-  const kwh = (key: keyof KpiTable) => `${kwhText(Number(kpis[key]))} kWh`;
+  const eur = (key: keyof KpiTable) => withEur(String(kpis[key]));
+  const kwh = (key: keyof KpiTable) => withKwh(Number(kpis[key]));
   return fieldLines([
     ['community', `${summary.preset}, seed ${summary.seed}, ${summary.members} members`],
     ['steps', `${summary.steps}, in ${summary.blocks} blocks with ${summary.transactions} transactions`],
@@ -60,11 +60,11 @@ export async function runMarketOnly(args: MarketOnlyArguments): Promise<void> {
   const folder = makeOutFolder(args.out);
   const startedMs = performance.now();
   await installHasher();
-  const nature = createNatureThread();
-  const community = studyCommunity({ ...args, preset, config, priceAt: prices?.stepPriceAt }, nature.draw);
+  const exogenous = createExogenousThread();
+  const community = studyCommunity({ ...args, preset, config, priceAt: prices?.stepPriceAt }, exogenous.draw);
   const studied = await withInterrupt((signal) =>
-    summariseStudy(community, { ...args, reached: nature.reached }, signal),
-  ).finally(nature.close);
+    summariseStudy(community, { ...args, reached: exogenous.reached }, signal),
+  ).finally(exogenous.close);
   if (prices !== null) studied.summary.priceSource = prices.source;
   const print = args.json ? printNote : printLine;
   const paths = writeOutFiles(folder, resultFiles(studied));

@@ -1,8 +1,9 @@
 /** Stores, gateways and brokers for tests. */
-import { createPrivateKey, createPublicKey, sign, verify } from 'node:crypto';
+import { createPublicKey, verify } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { signerFromSeed } from '../../../crypto/ed25519.ts';
 import type { Signer } from '../../../protocol/signing.ts';
 import { createGateway, type Gateway, type GatewayOptions } from '../gateway.ts';
 import type { Arrival } from '../intake.ts';
@@ -74,8 +75,6 @@ export const CHILD_SECRET = new Uint8Array(32).fill(9);
 export function registersAt(sequence: number): { importWh: number; exportWh: number } {
   return { importWh: 3 * sequence, exportWh: Math.floor(sequence / 2) };
 }
-
-const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
 const SPKI_PREFIX = Buffer.from('302a300506032b6570032100', 'hex');
 
 export function verifyEd25519(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
@@ -84,13 +83,7 @@ export function verifyEd25519(publicKey: Uint8Array, message: Uint8Array, signat
 }
 
 export function signerOf(seedByte: number): Signer {
-  const der = Buffer.concat([PKCS8_PREFIX, Buffer.alloc(32, seedByte)]);
-  const key = createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
-  const spki = createPublicKey(key).export({ format: 'der', type: 'spki' });
-  return {
-    publicKey: new Uint8Array(spki.subarray(spki.length - 32)),
-    sign: (message) => new Uint8Array(sign(null, message, key)),
-  };
+  return signerFromSeed(Buffer.alloc(32, seedByte));
 }
 
 export function gatewayOf(store: ReadingStore, given: Partial<GatewayOptions> = {}): Gateway {

@@ -1,7 +1,8 @@
 /** Calendar dates in a time zone, with the offsets of @date-fns/tz. */
-import { firstInstantAt, offsetMsAt } from '../tables/time-zone.ts';
+
 import { WattmeshError } from '../util/errors.ts';
 import { DAY_MS } from '../util/time.ts';
+import { firstInstantAt, offsetMsAt } from './time-zone.ts';
 
 /** Civil fields of an instant in a time zone of the platform's data base. */
 export interface LocalTime {

@@ -1,0 +1,56 @@
+/** Gate for the `dev_*` and `lab_*` methods: their code loads on first use, and only on a development node. */
+
+import { resolve } from 'node:path';
+import type { RpcHandlers } from '../rpc/schema/methods.ts';
+import type { DevControls, NodeAccess } from '../services/node-access.ts';
+import { WattmeshError } from '../util/errors.ts';
+import type { Queries } from './queries.ts';
+
+/** Throws DEV_DISABLED. */
+function controls({ dev, config }: NodeAccess): DevControls {
+  if (dev !== undefined) return dev;
+  throw new WattmeshError({
+    code: 'DEV_DISABLED',
+    message: `node ${config.name} is not configured for development`,
+    remedy: 'set "dev": true in its node.json and start it again; never do so where money is at stake',
+  });
+}
+
+function labFolder({ config, dataDir }: NodeAccess): string {
+  if (config.dev && config.lab !== null) return resolve(dataDir, config.lab);
+  throw new WattmeshError({
+    code: 'LAB_DISABLED',
+    message: 'this node belongs to no testnet whose faults it may steer',
+    remedy: 'start a testnet: wattmesh testnet up; its nodes have a laboratory',
+  });
+}
+
+type GatedHandlers = Pick<RpcHandlers, Extract<keyof RpcHandlers, `dev_${string}` | `lab_${string}`>>;
+
+/** Runs `check` on every call, and `load` once after the first check that passes. */
+function lazy<Input, Loaded>(check: () => Input, load: (input: Input) => Promise<Loaded>) {
+  let loaded: Promise<Loaded> | undefined;
+  return () => {
+    const input = check();
+    loaded ??= load(input);
+    return loaded;
+  };
+}
+
+export function gatedDevHandlers(queries: Queries): GatedHandlers {
+  const dev = lazy(
+    () => controls(queries.access),
+    async (input) => (await import('./dev/dev.ts')).devHandlers(input),
+  );
+  const lab = lazy(
+    () => labFolder(queries.access),
+    async (folder) => (await import('./dev/lab.ts')).labHandlers(queries, folder),
+  );
+  return {
+    dev_getLinks: async (...call) => (await dev()).dev_getLinks(...call),
+    dev_setLinks: async (...call) => (await dev()).dev_setLinks(...call),
+    dev_setClockSkew: async (...call) => (await dev()).dev_setClockSkew(...call),
+    lab_getNodes: async (...call) => (await lab()).lab_getNodes(...call),
+    lab_act: async (...call) => (await lab()).lab_act(...call),
+  };
+}

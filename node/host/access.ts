@@ -1,0 +1,46 @@
+/** Builds the view of a running node that RPC handlers and metrics use. */
+import { lacksState, unready } from '../api/readiness.ts';
+import { verifyHeaders } from '../services/light/verify.ts';
+import { withMember } from '../services/member/member-services.ts';
+import type { NodeAccess } from '../services/node-access.ts';
+import { isLight, type LiveNode, VERSION } from './assembly.ts';
+import { createDevControls } from './dev-controls.ts';
+
+export interface Served
+  extends Pick<NodeAccess, 'network' | 'miner' | 'meterKey' | 'regulator' | 'metering'> {
+  account: NodeAccess['signer'];
+}
+
+export function createAccess(node: LiveNode, parts: Served, startedMs: number): NodeAccess {
+  const { core, store } = node.chain;
+  const { account, ...rest } = parts;
+  return {
+    ...rest,
+    config: withMember(node.assembly.config, node.member.services),
+    dataDir: node.assembly.folder.root,
+    version: VERSION,
+    startedMs,
+    nowMs: Date.now,
+    core,
+    store,
+    get agent() {
+      return node.member.services.agent;
+    },
+    signer: account,
+    ...node.member.shown,
+    submit: (transaction) => node.runtime().submit(transaction),
+    transactionStatus: (idHex) => node.history.status(core, idHex),
+    setMining: (on) => node.runtime().dispatch({ type: 'setMining', on }),
+    reorgs: () => node.history.reorgs(),
+    arrivals: () => node.history.arrivals(),
+    damage: node.repair.damage,
+    verify: isLight(node.assembly.config)
+      ? ({ to }) => verifyHeaders(node.chain, { to, account: node.member.services.member })
+      : node.repair.verify,
+    unready: () => (isLight(node.assembly.config) ? lacksState(core) : unready(core, parts.network)),
+    shutdown: node.assembly.options.onShutdown,
+    ...(node.assembly.config.dev
+      ? { dev: createDevControls({ clock: node.clock, log: node.assembly.log, network: parts.network }) }
+      : {}),
+  };
+}

@@ -1,0 +1,55 @@
+/** State shared by the steps that assemble a daemon. */
+import type { dataFolder } from '../config/data-folder.ts';
+import type { NodeConfig, NodeKeys } from '../config/node-config.ts';
+import type { Notice } from '../core/events.ts';
+import type { Logger } from '../log/logger.ts';
+import type { createHistory } from '../services/chain/history.ts';
+import type { OpenChain } from '../services/chain/open-chain.ts';
+import type { Repair } from '../services/chain/repair.ts';
+import type { LiveMember } from '../services/member/live-member.ts';
+import type { PeerSide } from './peer-handlers.ts';
+import type { Runtime } from './runtime.ts';
+
+export const VERSION = '0.1.0';
+
+export interface StartOptions {
+  dataDir: string;
+  workerUrl: URL;
+  /** Folder of the built dashboard; absent: none is served. */
+  pagesDir?: string;
+  /** Of the command line: negotiates instead of what the configuration says. */
+  strategyFile?: string | undefined;
+  /** Of the command line, `NAME=VALUE` each: before environment and file. */
+  settings?: readonly string[];
+  /** An operator asked this node to end. */
+  onShutdown: () => void;
+  /** Called when the node cannot go on, after it has stopped. */
+  onFatal: (error: unknown) => void;
+}
+
+export interface Assembly {
+  options: StartOptions;
+  folder: ReturnType<typeof dataFolder>;
+  config: NodeConfig;
+  keys: NodeKeys;
+  log: Logger;
+  stack: { name: string; stop: () => unknown }[];
+  unwind: () => Promise<void>;
+}
+
+export const isLight = ({ roles }: NodeConfig): boolean => roles.includes('light');
+
+export interface LiveNode {
+  assembly: Assembly;
+  chain: OpenChain;
+  member: LiveMember;
+  history: ReturnType<typeof createHistory>;
+  repair: Repair;
+  /** For callbacks only: the runtime is created after the network and miner that call it. */
+  readonly runtime: () => Runtime;
+  side: PeerSide;
+  clock: { skewMs: number };
+  onTip: (notice: Extract<Notice, { type: 'tip' }>) => void;
+}
+
+export const wallMs = ({ clock }: LiveNode): number => Date.now() + clock.skewMs;
