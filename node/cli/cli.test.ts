@@ -131,37 +131,37 @@ describe('the command line', () => {
   });
 
   it.each([
-    [[], 'name a command'],
+    [[], 'missing command'],
     [['testnt'], 'Did you mean: wattmesh testnet'],
     [['chain', 'blok'], 'Did you mean: wattmesh chain block'],
-    [['chain'], 'name one of: info, block, verify, proof'],
-    [['chain', 'block'], 'an argument is missing'],
+    [['chain'], 'expected a subcommand: info, block, verify, proof'],
+    [['chain', 'block'], 'missing argument'],
     [['status', '--jsno'], 'unknown argument: jsno'],
     [['market', 'step', 'x'], 'step is not a number'],
     [['market', 'order', 'buy'], 'missing: kwh, price'],
     [['market', 'order', 'buy', '--kwh', '0', '--max', '0.2'], 'is no energy'],
     [['market', 'order', 'take', '--kwh', '1', '--max', '0.2'], 'Choices: "buy", "sell"'],
-    [['chain', 'proof'], 'name a trade'],
-    [['rpc', 'chain_getInfo', 'height'], '"height" is not key=value'],
-    [['rpc', 'chain_getInfo', '{"a":'], 'are not JSON'],
-    [['status', '--rpc', 'localhost'], 'not the address of a node'],
+    [['chain', 'proof'], 'specify a trade'],
+    [['rpc', 'chain_getInfo', 'height'], '"height": expected key=value'],
+    [['rpc', 'chain_getInfo', '{"a":'], 'invalid JSON parameters'],
+    [['status', '--rpc', 'localhost'], 'invalid node URL'],
     [['testnet', 'up', '--preset', 'demp'], 'choose one of: demo, turin-100'],
-    [['testnet', 'up', '--seed', 'abc'], '"abc" is no seed'],
-    [['testnet', 'chaos', 'storm', '--seed', 'abc'], '"abc" is no seed'],
-    [['testnet', 'chaos', 'kill-minority', '--kills', '0'], '--kills a whole number from 1'],
-    [['testnet', 'corrupt', 'n03', '--seed', 'abc'], '"abc" is no seed'],
-    [['testnet', 'corrupt', 'n03', '--bytes', '0'], '--bytes is a whole number from 1'],
-    [['testnet', 'corrupt', 'n03', '--bytes', '1001'], '--bytes is a whole number from 1'],
+    [['testnet', 'up', '--seed', 'abc'], 'invalid seed "abc"'],
+    [['testnet', 'chaos', 'storm', '--seed', 'abc'], 'invalid seed "abc"'],
+    [['testnet', 'chaos', 'kill-minority', '--kills', '0'], '--kills a positive integer'],
+    [['testnet', 'corrupt', 'n03', '--seed', 'abc'], 'invalid seed "abc"'],
+    [['testnet', 'corrupt', 'n03', '--bytes', '0'], '--bytes must be an integer from 1'],
+    [['testnet', 'corrupt', 'n03', '--bytes', '1001'], '--bytes must be an integer from 1'],
     [['testnet', 'up', '--date', '2024-08-15'], '--date needs --prices'],
-    [['testnet', 'run', '--steps', '0'], 'not a number of steps'],
+    [['testnet', 'run', '--steps', '0'], 'invalid --steps 0'],
     [['testnet', 'logs', '--level', 'loud'], 'Choices: "trace"'],
-    [['init', '--preset', 'nix'], 'there is no preset "nix"'],
-    [['init', '--rpc-port', '70000'], '70000 is no port'],
+    [['init', '--preset', 'nix'], 'unknown preset "nix"'],
+    [['init', '--rpc-port', '70000'], 'invalid port 70000: expected 0-65535'],
     [['init', '--pv-wp', '100'], '--pv-wp needs --join'],
     [['init', '--join', 'somewhere'], '"somewhere" is not the address of a peer'],
     [['regulator', 'suspend', 'p-0001'], 'missing: until-step, evidence'],
     [['regulator', 'rotate-kye'], 'Did you mean: wattmesh regulator rotate-key'],
-    [['member'], 'name one of: register, status, appeal'],
+    [['member'], 'expected a subcommand: register, status, appeal'],
   ])('refuses %j with exit code 2', async (argv, text) => {
     const { code, out, err } = await run(...argv);
     expect({ code, out }).toEqual({ code: 2, out: '' });
@@ -255,8 +255,8 @@ describe('the command line', () => {
     }));
     const { code, out, err } = await run('chain', 'verify', '--rpc', url);
     expect(code).toBe(7);
-    expect(out).toContain('DAMAGED');
-    expect(err).toContain('block 4 is damaged');
+    expect(out).toContain('CORRUPT');
+    expect(err).toContain('block 4 is corrupt');
   });
 });
 
@@ -294,14 +294,14 @@ describe('the regulator', () => {
     writeFileSync(file, '{');
     expect(await run(...argv)).toMatchObject({ code: 2, err: expect.stringContaining('as JSON') });
     const nothing = await run('regulator', 'set-policy', '--rpc', url);
-    expect(nothing).toMatchObject({ code: 2, err: expect.stringContaining('nothing is to change') });
+    expect(nothing).toMatchObject({ code: 2, err: expect.stringContaining('no policy changes specified') });
   });
 
   it('hands on what is short of signatures, and the command that adds one', async () => {
     const partly = { ...act, status: 'partly-signed', id: null, step: 4, transaction: '0c00', missing: 1 };
     const { url } = await serve(() => ({ result: partly }));
     const { out } = await run('regulator', 'lift', 'p-0001', '--rpc', url);
-    expect(out).toContain('1 more to sign, before step 4 begins');
+    expect(out).toContain('needs 1 more signature(s) before step 4 begins');
     expect(out).toContain('wattmesh regulator cosign 0c00');
   });
 

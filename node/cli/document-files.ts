@@ -16,7 +16,7 @@ export function readText(path: string, maxBytes = MAX_BYTES.records): string {
     const isMissing = (cause as NodeJS.ErrnoException).code === 'ENOENT';
     throw new WattmeshError({
       code: isMissing ? 'FILE_NOT_FOUND' : 'FILE_UNREADABLE',
-      message: isMissing ? `there is no file ${path}` : `${path} cannot be read: ${(cause as Error).message}`,
+      message: isMissing ? `file not found: ${path}` : `${path} cannot be read: ${(cause as Error).message}`,
       remedy: 'check the path',
       cause,
     });
@@ -50,6 +50,6 @@ export function genesisRootFrom(given: string): Uint8Array {
   throw new WattmeshError({
     code: 'USAGE',
     message: `"${given}" is neither a genesis file nor a genesis root`,
-    remedy: 'give the path of genesis.json, or the parent of block 0: wattmesh chain block 0',
+    remedy: 'pass the path to genesis.json, or the parent hash of block 0: wattmesh chain block 0',
   });
 }

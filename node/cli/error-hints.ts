@@ -11,7 +11,7 @@ const NEXT: Readonly<Record<string, string>> = {
   NODE_UNREACHABLE: 'wattmesh testnet status, or: wattmesh start',
   PROSUMER_NOT_FOUND: 'wattmesh rpc prosumer_list',
   RPC_METHOD_NOT_FOUND: 'wattmesh rpc rpc_methods',
-  RPC_UNAUTHORISED: 'the same with --data-dir DIR or --node NAME, whose folder holds the token',
+  RPC_UNAUTHORISED: 'retry with --data-dir DIR or --node NAME to use the token in that data directory',
   TRADE_NOT_FOUND: 'wattmesh market trades',
 };
 

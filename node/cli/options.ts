@@ -16,12 +16,12 @@ export interface NodeOptions {
 /** How a command finds the node that it talks to, and in which form it answers. */
 export function withNodeOptions<T>(y: Argv<T>): Argv<T & NodeOptions> {
   return y
-    .option('rpc', { type: 'string', describe: 'address of the node, http://HOST:PORT (or WATTMESH_RPC)' })
-    .option('node', { type: 'string', describe: 'name of a node of the testnet, such as n03' })
-    .option('dir', { type: 'string', describe: 'folder of the testnet (default: the one started last)' })
-    .option('data-dir', { type: 'string', describe: 'data folder of the node' })
-    .option('timeout', { type: 'number', default: 30, describe: 'seconds to wait for an answer' })
-    .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' }) as unknown as Argv<
+    .option('rpc', { type: 'string', describe: 'Node URL, http://HOST:PORT (or WATTMESH_RPC)' })
+    .option('node', { type: 'string', describe: 'Testnet node name, such as n03' })
+    .option('dir', { type: 'string', describe: 'Testnet directory (default: most recently started)' })
+    .option('data-dir', { type: 'string', describe: 'Node data directory' })
+    .option('timeout', { type: 'number', default: 30, describe: 'Request timeout in seconds' })
+    .option('json', { type: 'boolean', default: false, describe: 'Print JSON' }) as unknown as Argv<
     T & NodeOptions
   >;
 }
@@ -33,14 +33,14 @@ export interface TestnetOptions {
 export function withTestnetOptions<T>(y: Argv<T>): Argv<T & TestnetOptions> {
   return y.option('dir', {
     type: 'string',
-    describe: 'folder of the testnet (default: the one started last)',
+    describe: 'Testnet directory (default: most recently started)',
   }) as unknown as Argv<T & TestnetOptions>;
 }
 
 /** Throws USAGE, without repeating the address, when a user or a password is in it. */
 export function checkAddress(address: string, remedy: string): void {
   if (!holdsUser(address)) return;
-  throw usageError('a user or a password does not belong into an address: others see it', remedy);
+  throw usageError('the address must not contain a username or password: other users could see them', remedy);
 }
 
 /** A seed as it was given; throws USAGE unless it is a whole number. */
@@ -48,8 +48,8 @@ export function checkSeed(seed: string): string {
   if (/^\d{1,18}$/.test(seed)) return seed;
   throw new WattmeshError({
     code: 'USAGE',
-    message: `"${seed}" is no seed`,
-    remedy: 'give a whole number, for example --seed 42',
+    message: `invalid seed "${seed}"`,
+    remedy: 'use a non-negative integer, for example --seed 42',
   });
 }
 
@@ -58,8 +58,8 @@ export function checkSteps(steps: number | undefined): number | undefined {
   if (steps === undefined || (Number.isInteger(steps) && steps >= 1)) return steps;
   throw new WattmeshError({
     code: 'USAGE',
-    message: `--steps ${steps} is not a number of steps`,
-    remedy: 'give a whole number from 1',
+    message: `invalid --steps ${steps}`,
+    remedy: 'use an integer of at least 1',
   });
 }
 
@@ -68,7 +68,7 @@ export function checkCount(count: number | undefined, option: string, least = 1)
   if (count === undefined || (Number.isInteger(count) && count >= least)) return count;
   throw new WattmeshError({
     code: 'USAGE',
-    message: `${option} ${count} counts nothing`,
-    remedy: `give a whole number from ${least}`,
+    message: `invalid ${option} ${count}`,
+    remedy: `use an integer of at least ${least}`,
   });
 }

@@ -28,7 +28,7 @@ export function errorLines(error: unknown): string[] {
     const message = error instanceof Error ? error.message : String(error);
     return [
       `error: ${message.split('\n')[0]} (INTERNAL)`,
-      'This is a defect of wattmesh; please report it with the command that you gave.',
+      'This is a bug in wattmesh; please report it with the command you ran.',
     ];
   }
   const { logLines } = error.details;

@@ -69,8 +69,8 @@ const COMMANDS: readonly ((y: Argv) => Argv)[] = [
 
 /** Sentences of the parser's library that say less than they could. */
 const CLEARER: readonly (readonly [RegExp, string])[] = [
-  [/^Not enough non-option arguments.*$/, 'an argument is missing'],
-  [/^Too many non-option arguments.*$/, 'there are too many arguments'],
+  [/^Not enough non-option arguments.*$/, 'missing argument'],
+  [/^Too many non-option arguments.*$/, 'too many arguments'],
   [/^Missing required arguments?: (.*)$/, 'missing: $1'],
   [/^Implications failed: (\S+) -> (\S+)$/, '--$1 needs --$2'],
   [/^Unknown (arguments?|commands?): (.*)$/, 'unknown $1: $2'],
@@ -83,7 +83,7 @@ function usageError(message: string, argv: readonly string[]): WattmeshError {
   if (meant !== undefined) {
     return new WattmeshError({
       code: 'USAGE',
-      message: words.length === 0 ? 'that is no command' : `there is no command "${words.join(' ')}"`,
+      message: words.length === 0 ? 'invalid command' : `unknown command "${words.join(' ')}"`,
       remedy: `Did you mean: wattmesh ${corrected(words, meant).join(' ')}`,
     });
   }
@@ -93,7 +93,7 @@ function usageError(message: string, argv: readonly string[]): WattmeshError {
   if (verb !== undefined && /^Unknown arguments?:/.test(oneLine) && oneLine.split(/[:,] /).includes(verb)) {
     return new WattmeshError({
       code: 'USAGE',
-      message: `there is no command "${words.join(' ')}"`,
+      message: `unknown command "${words.join(' ')}"`,
       remedy: `See: wattmesh ${words[0]} --help`,
     });
   }
@@ -115,24 +115,28 @@ export function createParser(argv: readonly string[]): Argv {
   const parser = yargs([...argv])
     .scriptName('wattmesh')
     .usage(
-      '$0 COMMAND [OPTIONS]\n\nA node of an energy community: a local market settled over proof of work.',
+      '$0 COMMAND [OPTIONS]\n\nPeer-to-peer node for energy communities: a local market settled on a proof-of-work chain.',
     )
-    .example('$0 testnet run', 'twelve nodes trade a day and are verified, in about 6 minutes')
-    .example('$0 testnet up', 'the same nodes, to look at until "testnet down"')
-    .example('$0 market trades --limit 5', 'the last trades, asked of a running node')
-    .example('$0 init && $0 start', 'a single node that mines alone')
+    .example('$0 testnet run', 'Run and verify a trading day on 12 nodes (about 6 minutes)')
+    .example('$0 testnet up', 'Keep a testnet running until "testnet down"')
+    .example('$0 market trades --limit 5', 'List the latest trades from a running node')
+    .example('$0 init && $0 start', 'Run a single mining node')
     .version(packageJson.version)
     .alias('h', 'help')
-    .option('color', { type: 'boolean', describe: 'colours (also NO_COLOR, FORCE_COLOR)', hidden: true })
+    .option('color', {
+      type: 'boolean',
+      describe: 'Colour output (also NO_COLOR, FORCE_COLOR)',
+      hidden: true,
+    })
     .strict()
     .recommendCommands()
-    .demandCommand(1, 'name a command')
+    .demandCommand(1, 'missing command')
     .exitProcess(false)
     .showHelpOnFail(false)
     .check((args) => {
       const broken = Object.entries(args).find(([, value]) => Number.isNaN(value));
       if (broken !== undefined) throw new Error(`${broken[0]} is not a number`);
-      if (hidesCommand(argv)) throw new Error('the command comes before "--"');
+      if (hidesCommand(argv)) throw new Error('the command must come before "--"');
       return true;
     }, true)
     .fail((message, error) => {

@@ -23,7 +23,7 @@ export function nodeScriptPath(): string {
   }
   throw new WattmeshError({
     code: 'BUILD_MISSING',
-    message: 'the bundle of the node is missing',
+    message: 'the node bundle is missing',
     remedy: 'build it: npm run build',
   });
 }

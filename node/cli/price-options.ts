@@ -7,13 +7,13 @@ export type PriceReadArguments = {
 };
 
 const READ_OPTIONS: Record<keyof PriceReadArguments, Options> = {
-  zone: { describe: 'bidding zone, such as NORD or DE-LU (default: PUN, or the only one)' },
-  'price-column': { describe: 'name or number of the price column' },
-  'price-unit': { choices: PRICE_UNITS, describe: 'unit of the prices' },
-  'price-time-zone': { describe: 'time zone of local times, such as Europe/Berlin' },
-  'price-date-order': { choices: ['dmy', 'mdy', 'ymd'], describe: 'order of dates such as 01/02/2025' },
-  'price-decimal-mark': { choices: ['point', 'comma'], describe: 'decimal mark of numbers such as 1,234' },
-  'price-sheet': { describe: 'name of the workbook sheet' },
+  zone: { describe: 'Bidding zone, such as NORD or DE-LU (default: PUN, or the only one)' },
+  'price-column': { describe: 'Name or number of the price column' },
+  'price-unit': { choices: PRICE_UNITS, describe: 'Price unit' },
+  'price-time-zone': { describe: 'Time zone of local times, such as Europe/Berlin' },
+  'price-date-order': { choices: ['dmy', 'mdy', 'ymd'], describe: 'Field order of dates such as 01/02/2025' },
+  'price-decimal-mark': { choices: ['point', 'comma'], describe: 'Decimal mark of numbers such as 1,234' },
+  'price-sheet': { describe: 'Name of the workbook sheet' },
 };
 
 /** Adds the options that override what is detected in a price file. `shared` applies to each of them. */
@@ -32,11 +32,11 @@ export function withPriceReadOptions<T>(y: Argv<T>, shared: Options = {}): Argv<
 /** Adds `--prices`, `--date` and the read options, for commands that replay real prices. */
 export function withPriceReplayOptions<T>(y: Argv<T>) {
   const withFile = y
-    .option('prices', { type: 'string', describe: 'file of wholesale prices: docs/guides/prices.md' })
+    .option('prices', { type: 'string', describe: 'Wholesale price file (see docs/guides/prices.md)' })
     .option('date', {
       type: 'string',
       implies: 'prices',
-      describe: 'day of that file, YYYY-MM-DD (default: that of --config)',
+      describe: 'Start date in the price file, YYYY-MM-DD (default: from --config)',
     });
   return withPriceReadOptions(withFile, { implies: 'prices' });
 }

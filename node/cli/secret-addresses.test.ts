@@ -55,7 +55,7 @@ describe('an address with a password in it', () => {
   ])('is refused and not repeated: %s', async (_, words, remedy) => {
     await main([...words.map((word) => word.replace('DIR', dir)), 'http://user:secretpw@127.0.0.1:1']);
     expect(process.exitCode).toBe(2);
-    expect(said).toContain('password does not belong into an address');
+    expect(said).toContain('address must not contain a username or password');
     expect(said).toContain(remedy);
     expect(said).not.toContain('secretpw');
   });

@@ -29,7 +29,7 @@ function noNode(message: string, remedy: string): WattmeshError {
 function inFolder(dataDir: string): Candidate {
   const running = readRunningFile(dataDir);
   if (running !== null) return { url: running.url, dataDir };
-  throw noNode(`no node runs in ${dataDir}`, `start it: wattmesh start --data-dir ${dataDir}`);
+  throw noNode(`no node is running in ${dataDir}`, `start it: wattmesh start --data-dir ${dataDir}`);
 }
 
 /** The nodes of a testnet that have left an address, in its order. */
@@ -43,18 +43,15 @@ function inTestnet(dir: string | undefined): Candidate[] {
 }
 
 function checkedUrl(text: string): string {
-  checkAddress(
-    text,
-    'leave them out: a node knows its token alone, which is read from the folder that --data-dir names',
-  );
+  checkAddress(text, 'remove the credentials; the node uses a token, which is read from --data-dir');
   const url = URL.canParse(text) ? new URL(text) : null;
   if (url !== null && (url.protocol === 'http:' || url.protocol === 'https:')) {
     return url.href.replace(/\/$/, '');
   }
   throw new WattmeshError({
     code: 'USAGE',
-    message: `"${text}" is not the address of a node`,
-    remedy: 'give it as http://HOST:PORT, for example --rpc http://127.0.0.1:20000',
+    message: `invalid node URL "${text}"`,
+    remedy: 'use http://HOST:PORT, for example --rpc http://127.0.0.1:20000',
   });
 }
 
@@ -102,7 +99,10 @@ async function choose(options: NodeOptions): Promise<Candidate> {
     options.dir === undefined ? [...safely(() => inTestnet(undefined)), ...own] : inTestnet(options.dir);
   const found = await firstThatAnswers(candidates);
   if (found !== null) return found;
-  throw noNode('no node answers', 'start some: wattmesh testnet up, or name one with --rpc or --data-dir');
+  throw noNode(
+    'no node is reachable',
+    'run "wattmesh testnet up", or specify a node with --rpc or --data-dir',
+  );
 }
 
 /** `--rpc` or WATTMESH_RPC, `--data-dir`, `--node`, else the first node of the testnet that answers. Throws NODE_NONE. */

@@ -18,7 +18,7 @@ export function requirePreset(name: string): Preset {
   const names = PRESETS.map((known) => known.name).join(', ');
   throw new WattmeshError({
     code: 'PRESET_UNKNOWN',
-    message: `there is no preset "${name}"`,
+    message: `unknown preset "${name}"`,
     remedy: `choose one of: ${names}`,
     details: { preset: name, presets: PRESETS.map((known) => known.name) },
   });
@@ -34,7 +34,7 @@ export function readConfig(path: string | undefined): string | null {
     throw new WattmeshError({
       code: 'CONFIG_INVALID',
       message: `${path} cannot be read: ${(cause as Error).message}`,
-      remedy: 'name the configuration file with --config, or leave the option out',
+      remedy: 'check the --config path, or omit the option',
       details: { path },
       cause,
     });

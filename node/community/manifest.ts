@@ -185,7 +185,7 @@ export function parseManifest(text: string, path: string): Manifest {
   } catch (cause) {
     throw new WattmeshError({
       code: 'MANIFEST_DAMAGED',
-      message: `${path} is not the manifest of a testnet`,
+      message: `invalid testnet manifest ${path}`,
       remedy: 'remove the folder, or choose another one with --dir',
       details: { path },
       cause,

@@ -36,8 +36,8 @@ export async function loadPriceReplay(
   if (date === undefined) {
     throw new WattmeshError({
       code: 'PRICE_DATE_NEEDED',
-      message: 'real prices need the day to take them from',
-      remedy: 'add the day, for example --date 2024-08-15',
+      message: 'a price file requires a date',
+      remedy: 'specify the date, for example --date 2024-08-15',
     });
   }
   const file = resolve(given.file);

@@ -63,7 +63,11 @@ export function evidenceOf({ facts }: ProvenFile): StepEvidence {
   const only = <S extends ProofSubject>(subject: S) => {
     const found = facts.filter((fact) => fact.subject === subject);
     if (found.length !== 1)
-      throw invalidProof('subject', 'proof.proofs', `prove ${found.length} of "${subject}", not 1`);
+      throw invalidProof(
+        'subject',
+        'proof.proofs',
+        `contain ${found.length} proofs of "${subject}", expected 1`,
+      );
     return found[0]!.value as Extract<ProvenFact, { subject: S }>['value'];
   };
   return {

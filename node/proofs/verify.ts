@@ -34,7 +34,11 @@ export function requireProof(
   const checked = checkProofText(text, rules);
   if (!checked.ok) throw invalidProof(checked.check, checked.where, checked.message);
   if (genesisRoot !== null && toHex(genesisRoot) !== toHex(checked.genesisRoot)) {
-    throw invalidProof('genesis', 'genesisRoot', `is ${toHex(checked.genesisRoot)}, of another community`);
+    throw invalidProof(
+      'genesis',
+      'genesisRoot',
+      `is ${toHex(checked.genesisRoot)}, which belongs to another community`,
+    );
   }
   return checked;
 }

@@ -62,8 +62,8 @@ async function wrongBody(arena: Arena): Promise<Deed> {
     const idHex = idOf(block.signedHeader);
     adopted ||= await waitFor(1500, () => arena.view.hasMainBlock(idHex), arena.signal);
   }
-  const fault = adopted ? null : 'a lie about the body kept the true block out';
-  return { sent, sinceMs, culprit: liar, fault, detail: 'the true body was taken after the lie' };
+  const fault = adopted ? null : 'a forged body blocked the valid block';
+  return { sent, sinceMs, culprit: liar, fault, detail: 'the valid body was accepted after the forged one' };
 }
 
 /** A header that all accept, over a body that execution refuses. */
@@ -81,7 +81,7 @@ async function badExecution(
     messageFrame(arena, 'block', encodeBlock(signed, transactions)),
   );
   const taken = await arena.view.hasMainBlock(idOf(signed));
-  return { ...deed, fault: taken ? 'the target took the block' : null };
+  return { ...deed, fault: taken ? 'the target accepted the block' : null };
 }
 
 /** Two valid blocks of one author on one parent, both to the target. */
@@ -115,7 +115,7 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
   {
     name: 'block-undecodable',
     row: 29,
-    describe: 'bytes on the topic of blocks that are no block',
+    describe: 'undecodable bytes on the block topic',
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
     run: (arena) => gossipUntilOut(arena, 'block', { most: 50 }, () => randomBytes(arena.rng, 400)),
@@ -136,7 +136,7 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
   {
     name: 'block-wrong-target',
     row: 31,
-    describe: 'a block that chose an easier target',
+    describe: 'a block declaring an easier target',
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
     run: (arena) => header(arena, ({ target }) => ({ target: 2n * target + 1n })),
@@ -152,7 +152,7 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
   {
     name: 'block-too-new',
     row: 31,
-    describe: 'a timestamp an hour ahead, in a block that is right otherwise: later, never blamed',
+    describe: 'an otherwise valid block dated an hour ahead: deferred without penalty',
     needsMiner: true,
     allows: ['ignored'],
     run: (arena) => header(arena, () => ({ timestampMs: Date.now() + 3_600_000 })),
@@ -168,7 +168,7 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
   {
     name: 'block-unknown-parent',
     row: 32,
-    describe: 'fifty blocks on parents that nobody has',
+    describe: 'fifty blocks with unknown parents',
     allows: ['ignored', 'penalised', 'banned'],
     run: (arena) =>
       gossipUntilOut(arena, 'block', { most: 50, pauseMs: 5 }, () =>
@@ -182,7 +182,7 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
   {
     name: 'block-unregistered-author',
     row: 31,
-    describe: 'real work by somebody who is no miner',
+    describe: 'valid proof of work from a non-miner',
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
     run: (arena) =>
@@ -195,7 +195,7 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
   {
     name: 'block-bad-signature',
     row: 38,
-    describe: 'real work in the name of a miner, signed by another key',
+    describe: 'valid proof of work attributed to a miner but signed by another key',
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
     run: (arena) =>
@@ -208,7 +208,7 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
   {
     name: 'block-wrong-body',
     row: 31,
-    describe: 'valid headers over transactions of others; the true body comes from somebody else',
+    describe: 'valid headers with mismatched bodies; another peer sends the correct body',
     needsMiner: true,
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
@@ -217,7 +217,7 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
   {
     name: 'block-wrong-state-root',
     row: 31,
-    describe: 'a valid header whose state root is not what execution gives',
+    describe: 'a valid header with an incorrect state root',
     needsMiner: true,
     allows: ['ignored'],
     run: (arena) =>
@@ -226,7 +226,7 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
   {
     name: 'block-duplicate-transaction',
     row: 31,
-    describe: 'a valid header over the same order twice',
+    describe: 'a block with a duplicate order',
     needsMiner: true,
     allows: ['ignored'],
     run: (arena) =>
@@ -239,7 +239,7 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
   {
     name: 'block-forged-transaction',
     row: 31,
-    describe: 'a valid header over an order that its account did not sign',
+    describe: 'a block with a forged order signature',
     needsMiner: true,
     allows: ['ignored'],
     run: (arena) =>
@@ -259,7 +259,7 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
   {
     name: 'block-replay',
     row: 23,
-    describe: 'the last twenty blocks once more',
+    describe: 'a replay of the last twenty blocks',
     allows: ['ignored'],
     run: replay,
   },

@@ -86,20 +86,20 @@ async function spoofed(arena: Arena): Promise<Deed> {
   );
   const idHex = toHex(transactionId(order));
   const taken = await arena.view.knowsTransaction(idHex);
-  if (taken) return { ...deed, fault: 'the target took a message with a forged source' };
+  if (taken) return { ...deed, fault: 'the target accepted a message with a forged source' };
   // The same order without the forgery: else the attack would have failed for another reason.
   const { topic, data } = message;
   const honest = await arena.meet();
   await honest.send(gossipFrame({ messages: [{ topic, data }] }));
   const welcome = await waitFor(5000, () => arena.view.knowsTransaction(idHex), arena.signal);
-  return { ...deed, fault: welcome ? null : 'the order is not taken without the forgery either' };
+  return { ...deed, fault: welcome ? null : 'the order is also rejected without the forgery' };
 }
 
 export const GOSSIP_ATTACKS: readonly Attack[] = [
   {
     name: 'tx-undecodable',
     row: 29,
-    describe: 'bytes on the topic of transactions that are none',
+    describe: 'undecodable bytes on the transaction topic',
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
     run: (arena) => gossipUntilOut(arena, 'tx', { most: 50 }, () => randomBytes(arena.rng, 200)),
@@ -107,7 +107,7 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
   {
     name: 'tx-bad-signature',
     row: 38,
-    describe: 'orders of members, signed by others',
+    describe: 'member orders signed with the wrong keys',
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
     async run(arena) {
@@ -131,7 +131,7 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
   {
     name: 'tx-over-quota',
     row: 29,
-    describe: 'well signed orders beyond the quota of a step',
+    describe: 'validly signed orders exceeding the per-step quota',
     needsMiner: true,
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
@@ -178,7 +178,7 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
   {
     name: 'gossip-spoofed-source',
     row: 38,
-    describe: 'a right order in a message that names a source and a signature',
+    describe: 'a valid order in a message with source and signature fields',
     needsMiner: true,
     allows: ['ignored', 'penalised', 'banned'],
     run: spoofed,
@@ -202,7 +202,7 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
   {
     name: 'ihave-flood',
     row: 30,
-    describe: 'two hundred frames of two thousand message ids each that nobody can deliver',
+    describe: '200 frames of 2000 undeliverable message IDs each',
     allows: ['ignored', 'penalised', 'banned', 'disconnected'],
     run: (arena) =>
       control(arena, { most: 200 }, () => {
@@ -214,7 +214,7 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
   {
     name: 'iwant-flood',
     row: 30,
-    describe: 'two hundred frames of two thousand wishes and don’t-wants each',
+    describe: '200 frames of 2000 IWANT and IDONTWANT entries each',
     allows: ['ignored', 'penalised', 'banned', 'disconnected'],
     run: (arena) =>
       control(arena, { most: 200 }, () => {

@@ -42,7 +42,7 @@ async function sybils(arena: Arena): Promise<Deed> {
     sinceMs,
     culprit: null,
     outcome: 'ignored',
-    detail: `${connected} of ${SYBILS} identities connected, ${standing} stand`,
+    detail: `${connected} of ${SYBILS} identities connected, ${standing} still connected`,
   };
 }
 
@@ -73,7 +73,7 @@ async function poisonedAddresses(arena: Arena): Promise<Deed> {
   // A node that has peers enough asks one of them a minute: then there is nothing to poison in the time of an attack.
   const isWellLinked = (await arena.view.honestLinks()).size >= WELL_LINKED;
   await waitFor(isWellLinked ? 6000 : 60_000, () => sent > 0, arena.signal);
-  const fault = sent === 0 && !isWellLinked ? 'the target never asked' : null;
+  const fault = sent === 0 && !isWellLinked ? 'the target sent no request' : null;
   return { sent, sinceMs, culprit, fault, detail: `${sent} lists of ${MAX_TOLD_ADDRESSES} addresses` };
 }
 
@@ -88,7 +88,7 @@ export const IDENTITY_ATTACKS: readonly Attack[] = [
   {
     name: 'addresses-poisoned',
     row: 36,
-    describe: 'lists of addresses at which nobody is',
+    describe: 'lists of unreachable addresses',
     allows: ['ignored', 'penalised', 'banned'],
     run: poisonedAddresses,
   },
@@ -103,7 +103,7 @@ export const IDENTITY_ATTACKS: readonly Attack[] = [
   {
     name: 'wrong-genesis',
     row: 38,
-    describe: 'a peer of this chain’s name whose status tells of another genesis',
+    describe: 'a peer with the same chain name but a different genesis',
     allows: ['banned'],
     outWithinMs: 10_000,
     async run(arena) {

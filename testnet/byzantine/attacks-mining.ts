@@ -16,7 +16,7 @@ const HONEST_BLOCK_MS = 30_000;
 
 /** Whether what was final is final still; a fault otherwise. */
 async function undone({ view }: Arena, finalHash: string): Promise<string | null> {
-  return (await view.hasMainBlock(finalHash)) ? null : 'a final block was undone';
+  return (await view.hasMainBlock(finalHash)) ? null : 'a final block was reverted';
 }
 
 /** Keeps two blocks back until an honest one comes, and takes its place with both. */
@@ -39,7 +39,7 @@ async function selfish(arena: Arena): Promise<Deed> {
     const last = kept.at(-1)!.node.idHex;
     if (await waitFor(1500, () => view.hasMainBlock(last), arena.signal)) displaced++;
   }
-  const detail = displaced > 0 ? 'an honest block gave way to two that were kept back' : 'no race was won';
+  const detail = displaced > 0 ? 'two withheld blocks replaced an honest block' : 'no race was won';
   return { sent, sinceMs, culprit, detail, fault: await undone(arena, finalHash) };
 }
 
@@ -101,7 +101,7 @@ export const MINING_ATTACKS: readonly Attack[] = [
   {
     name: 'selfish-mining',
     row: 33,
-    describe: 'two valid blocks kept back until an honest one comes, to take its place',
+    describe: 'two valid blocks withheld to replace the next honest block',
     needsMiner: true,
     allows: ['ignored'],
     run: selfish,
@@ -109,7 +109,7 @@ export const MINING_ATTACKS: readonly Attack[] = [
   {
     name: 'private-chain',
     row: 35,
-    describe: 'a valid chain from below the final block, with more work than that of all others since',
+    describe: 'a valid fork from below the final block with more work than the honest chain',
     needsMiner: true,
     allows: ['ignored'],
     run: overpower,

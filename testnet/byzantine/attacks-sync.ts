@@ -49,7 +49,7 @@ export async function play(arena: Arena, script: Script): Promise<Deed> {
   await culprit.connect();
   const isOver = () => sent >= script.rounds || culprit.closedAtMs() !== null;
   await waitFor(ROUND_MS * script.rounds, isOver, arena.signal);
-  const fault = sent === 0 ? 'the target never asked' : null;
+  const fault = sent === 0 ? 'the target sent no request' : null;
   return { sent, sinceMs, culprit, fault };
 }
 
@@ -135,7 +135,7 @@ export const SYNC_ATTACKS: readonly Attack[] = [
   {
     name: 'answer-4gib',
     row: 28,
-    describe: 'an answer that says it is 4 GiB long',
+    describe: 'a response declaring a length of 4 GiB',
     allows: ['banned'],
     run: (arena) =>
       play(arena, {
@@ -149,7 +149,7 @@ export const SYNC_ATTACKS: readonly Attack[] = [
   {
     name: 'status-lies',
     row: 37,
-    describe: 'claims the most work there ever was, and knows no header',
+    describe: 'claims maximum work but serves no headers',
     allows: ['ignored', 'penalised', 'banned'],
     run: (arena) =>
       play(arena, {
@@ -161,7 +161,7 @@ export const SYNC_ATTACKS: readonly Attack[] = [
   {
     name: 'headers-stall',
     row: 37,
-    describe: 'claims the most work there ever was, and does not answer',
+    describe: 'claims maximum work but never responds',
     allows: ['ignored', 'penalised', 'banned'],
     run: (arena) =>
       play(arena, {
@@ -173,7 +173,7 @@ export const SYNC_ATTACKS: readonly Attack[] = [
   {
     name: 'headers-unlinked',
     row: 31,
-    describe: 'headers that follow nothing that was asked for',
+    describe: 'headers unrelated to the request',
     allows: ['penalised', 'banned'],
     run: (arena) =>
       play(arena, {
@@ -203,7 +203,7 @@ export const SYNC_ATTACKS: readonly Attack[] = [
   {
     name: 'headers-low-work',
     row: 32,
-    describe: 'a branch from genesis at the floor, by one miner alone',
+    describe: 'a single-miner fork from genesis at minimum difficulty',
     needsMiner: true,
     allows: ['ignored', 'penalised', 'banned'],
     async run(arena) {
@@ -214,7 +214,7 @@ export const SYNC_ATTACKS: readonly Attack[] = [
   {
     name: 'header-siblings',
     row: 32,
-    describe: 'a hundred blocks of one miner on one parent, each with another false state root',
+    describe: '100 sibling blocks from one miner, each with a different invalid state root',
     needsMiner: true,
     allows: ['ignored', 'penalised', 'banned'],
     async run(arena) {
@@ -234,7 +234,7 @@ export const SYNC_ATTACKS: readonly Attack[] = [
   {
     name: 'bodies-withheld',
     row: 37,
-    describe: 'three headers ahead of everybody, whose bodies never come',
+    describe: 'three headers beyond the tip with withheld bodies',
     needsMiner: true,
     allows: ['ignored', 'penalised', 'banned'],
     run: (arena) => privateBranch(arena, () => 'silence', 1),
@@ -242,7 +242,7 @@ export const SYNC_ATTACKS: readonly Attack[] = [
   {
     name: 'bodies-of-others',
     row: 37,
-    describe: 'three headers ahead of everybody, and other blocks for their bodies',
+    describe: 'three headers beyond the tip with mismatched bodies',
     needsMiner: true,
     allows: ['penalised', 'banned'],
     run: (arena) => privateBranch(arena, ({ forge }) => encode(BlocksAnswer, [forge.at(1).block]), 2),

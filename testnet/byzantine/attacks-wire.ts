@@ -82,7 +82,7 @@ async function slowRequests(arena: Arena): Promise<Deed> {
     await delay(1000, undefined, { signal: arena.signal });
   }
   const standing = open.filter(({ status }) => status === 'open').length;
-  const fault = standing > 0 && culprit.isOpen() ? `${standing} slow streams still stand` : null;
+  const fault = standing > 0 && culprit.isOpen() ? `${standing} slow streams still open` : null;
   return { sent, sinceMs, culprit, detail: `${open.length} streams`, fault };
 }
 
@@ -99,7 +99,7 @@ async function streamFlood(arena: Arena): Promise<Deed> {
     sent += FLOOD_WAVE;
   }
   await waitFor(20_000, () => !culprit.isOpen(), arena.signal);
-  return { sent, sinceMs, culprit, detail: `${opened} streams were taken` };
+  return { sent, sinceMs, culprit, detail: `${opened} streams were accepted` };
 }
 
 const TRUNCATED_RPC = (() => {
@@ -118,7 +118,7 @@ export const WIRE_ATTACKS: readonly Attack[] = [
   {
     name: 'multistream-garbage',
     row: 28,
-    describe: 'a thousand protocols that nobody speaks, then a line of 2 GiB',
+    describe: '1000 unsupported protocols, then a 2 GiB line',
     allows: ['refused'],
     run: (arena) =>
       rawSockets(arena, () => {
@@ -140,7 +140,7 @@ export const WIRE_ATTACKS: readonly Attack[] = [
   {
     name: 'request-4gib',
     row: 28,
-    describe: 'requests that say they are 4 GiB long',
+    describe: 'requests declaring a length of 4 GiB',
     allows: ['banned'],
     outWithinMs: 10_000,
     run: (arena) =>
@@ -151,7 +151,7 @@ export const WIRE_ATTACKS: readonly Attack[] = [
   {
     name: 'request-truncated',
     row: 28,
-    describe: 'requests that end before their length',
+    describe: 'truncated requests',
     allows: ['banned'],
     outWithinMs: 10_000,
     run: (arena) =>
@@ -160,7 +160,7 @@ export const WIRE_ATTACKS: readonly Attack[] = [
   {
     name: 'request-truncated-ssz',
     row: 28,
-    describe: 'whole frames whose SSZ is cut off',
+    describe: 'complete frames with truncated SSZ',
     allows: ['banned'],
     outWithinMs: 10_000,
     run: (arena) => {
@@ -190,7 +190,7 @@ export const WIRE_ATTACKS: readonly Attack[] = [
   {
     name: 'stream-flood',
     row: 26,
-    describe: 'a thousand streams that ask for nothing',
+    describe: '1000 idle streams',
     allows: ['banned'],
     outWithinMs: 20_000,
     run: streamFlood,
@@ -198,7 +198,7 @@ export const WIRE_ATTACKS: readonly Attack[] = [
   {
     name: 'gossip-4gib',
     row: 28,
-    describe: 'a gossip frame that says it is 4 GiB long',
+    describe: 'a gossip frame declaring a length of 4 GiB',
     allows: ['banned', 'disconnected'],
     outWithinMs: 10_000,
     run: async (arena) =>
@@ -209,7 +209,7 @@ export const WIRE_ATTACKS: readonly Attack[] = [
   {
     name: 'gossip-truncated-protobuf',
     row: 28,
-    describe: 'gossip frames whose protobuf is cut off',
+    describe: 'gossip frames with truncated protobuf',
     allows: ['banned'],
     outWithinMs: 10_000,
     run: async (arena) =>

@@ -88,14 +88,14 @@ async function perform(arena: OpenArena, attack: Attack): Promise<AttackReport> 
     honestTipAdvanced: true,
   };
   if (attack.needsMiner === true && arena.forge.miner === null) {
-    return { ...untried, ok: true, detail: 'it needs the key of a miner' };
+    return { ...untried, ok: true, detail: 'requires a miner key' };
   }
   let before: Baseline;
   try {
     before = await baselineOf(arena);
   } catch (error) {
     arena.signal.throwIfAborted();
-    const detail = `the target was gone before the attack: ${(error as Error).message}`;
+    const detail = `the target was unreachable before the attack: ${(error as Error).message}`;
     return { ...untried, crashed: true, honestTipAdvanced: false, ok: false, detail };
   }
   try {
@@ -111,14 +111,15 @@ async function attempt(arena: Arena, attack: Attack): Promise<Deed> {
     return await attack.run(arena);
   } catch (error) {
     arena.signal.throwIfAborted();
-    const fault = `the attack could not be made: ${(error as Error).message}`;
+    const fault = `the attack could not run: ${(error as Error).message}`;
     return { sent: 0, sinceMs: performance.now(), culprit: null, fault };
   }
 }
 
 function lineOf(report: AttackReport): string {
   const { attack, outcome, sent, disconnectedAfterMs, rssGrowthMiB, ok, detail } = report;
-  const out = disconnectedAfterMs === null ? '' : `, out after ${Math.round(disconnectedAfterMs)} ms`;
+  const out =
+    disconnectedAfterMs === null ? '' : `, disconnected after ${Math.round(disconnectedAfterMs)} ms`;
   const growth = `${rssGrowthMiB >= 0 ? '+' : ''}${rssGrowthMiB.toFixed(1)} MiB`;
   return `${ok ? 'ok  ' : 'FAIL'} ${attack}: ${outcome}, ${sent} sent${out}, ${growth}; ${detail}`;
 }
@@ -159,14 +160,14 @@ async function createArena(options: ByzantineOptions): Promise<OpenArena> {
       const peer = await open.create(given);
       await peer.connect();
       if (!(await waitFor(10_000, async () => (await view.peer(peer.peerId)) !== null, signal))) {
-        throw new Error('the target does not know a new peer');
+        throw new Error('the target does not list a newly connected peer');
       }
       return peer;
     },
     async blameOfInnocent() {
       const peer = await view.peer(scout.peerId);
-      if (peer === null) return `an innocent peer is cut off by ${scout.closedBy() ?? 'nobody'}`;
-      return peer.score < 0 ? `an innocent peer has the score ${peer.score}` : null;
+      if (peer === null) return `an honest peer was disconnected by ${scout.closedBy() ?? 'nobody'}`;
+      return peer.score < 0 ? `an honest peer has score ${peer.score}` : null;
     },
     async refresh() {
       if (!scout.isOpen()) await scout.connect();
@@ -194,8 +195,8 @@ function chosen(names: readonly string[] | undefined): readonly Attack[] {
     if (attack !== undefined) return attack;
     throw new WattmeshError({
       code: 'BYZANTINE_ATTACK',
-      message: `there is no attack "${name}"`,
-      remedy: `choose among: ${ALL.map((known) => known.name).join(', ')}`,
+      message: `unknown attack "${name}"`,
+      remedy: `choose one of: ${ALL.map((known) => known.name).join(', ')}`,
       details: { attack: name },
     });
   });
@@ -210,7 +211,7 @@ function requireLoopback({ target }: ByzantineOptions): void {
   if (isLoopback(p2pHost) && (host === 'localhost' || isLoopback(host))) return;
   throw new WattmeshError({
     code: 'BYZANTINE_TARGET',
-    message: `${target.p2p} is not a node of this machine`,
+    message: `${target.p2p} is not a local node`,
     remedy: 'attack a testnet on 127.0.0.1 only',
     details: { ...target },
   });

@@ -144,7 +144,7 @@ function faultsOf(attack: Attack, deed: Deed, seen: { outcome: Outcome; outMs: n
   }
   const limitMs = attack.outWithinMs;
   if (limitMs !== undefined && (outMs === null || (outMs > limitMs && deed.sent > OUT_WITHIN_MESSAGES))) {
-    faults.push(`not out within ${limitMs} ms or ${OUT_WITHIN_MESSAGES} messages`);
+    faults.push(`not disconnected within ${limitMs} ms or ${OUT_WITHIN_MESSAGES} messages`);
   }
   if (deed.fault !== undefined && deed.fault !== null) faults.push(deed.fault);
   return faults;
@@ -184,11 +184,11 @@ export async function judge(
     faults.push(...wrong);
     seen.rssGrowthMiB = await growthMiB(arena, before.rssMiB);
     seen.cpuMs = (await arena.view.cpuMs()) - before.cpuMs;
-    if ((await arena.view.life()) !== before.life) throw new Error('the target was started anew');
+    if ((await arena.view.life()) !== before.life) throw new Error('the target restarted');
   } catch (error) {
     arena.signal.throwIfAborted();
     const crashed = !(await lives(arena, before));
-    const detail = `${crashed ? 'the target is gone' : 'no verdict'}: ${(error as Error).message}`;
+    const detail = `${crashed ? 'the target is unreachable' : 'no verdict'}: ${(error as Error).message}`;
     const { outcome, outMs, rssGrowthMiB } = seen;
     const figures = { outcome, disconnectedAfterMs: outMs, crashed, rssGrowthMiB, honestTipAdvanced: false };
     return { ...report, ...figures, ok: false, detail };
@@ -199,7 +199,7 @@ export async function judge(
     faults.push(`memory grew by ${Math.round(seen.rssGrowthMiB)} MiB`);
   const facts = [
     ...(deed.detail === undefined ? [] : [deed.detail]),
-    `slowest answer ${arena.view.slowestMs()} ms`,
+    `slowest response ${arena.view.slowestMs()} ms`,
     `CPU ${Math.round(seen.cpuMs)} ms`,
   ];
   return {

@@ -146,7 +146,7 @@ export function createView({ target, honest }: ViewOptions): TargetView {
 async function metric(url: string, name: string): Promise<number> {
   const response = await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(ANSWER_LIMIT_MS) });
   const found = new RegExp(`^${name} (\\S+)$`, 'm').exec(await response.text());
-  if (found === null) throw new Error(`the target does not tell its ${name}`);
+  if (found === null) throw new Error(`the target does not report its ${name}`);
   return Number(found[1]);
 }
 

@@ -163,7 +163,7 @@ async function startDamaged(parts: ActionParts, name: string): Promise<boolean> 
     const lines = error instanceof WattmeshError ? error.details.logLines : null;
     const named = Array.isArray(lines) && lines.some((line) => String(line).includes('STORE_DAMAGED'));
     if (!named) throw error;
-    parts.log(`${name} refuses its database by name; moved to ${moveDatabaseAway(parts.testnet, name)}`);
+    parts.log(`${name} reported an unusable database; moved to ${moveDatabaseAway(parts.testnet, name)}`);
     await startAgain(parts, name);
     return true;
   }

@@ -43,7 +43,7 @@ export function corruptFiles(
   if (flips.length === 0) {
     throw new WattmeshError({
       code: 'NODE_EMPTY',
-      message: `node ${name} has written nothing that could be damaged`,
+      message: `node ${name} has no stored data to corrupt`,
       remedy: `start it and let it follow the chain: wattmesh testnet start ${name}`,
       details: { node: name },
     });

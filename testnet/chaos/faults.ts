@@ -118,7 +118,7 @@ export function partitionSets(testnet: Testnet, named: readonly (readonly string
   const seen = new Set<string>();
   for (const name of named.flat()) {
     requireNode(testnet, name);
-    if (seen.has(name)) throw badPartition(`node ${name} stands in two sets`);
+    if (seen.has(name)) throw badPartition(`node ${name} appears in two sets`);
     seen.add(name);
   }
   const rest = testnet.manifest.nodes.map(({ name }) => name).filter((name) => !seen.has(name));
@@ -131,7 +131,7 @@ function badPartition(why: string): WattmeshError {
   return new WattmeshError({
     code: 'PARTITION_INVALID',
     message: why,
-    remedy: 'name sets of nodes: wattmesh testnet partition n01,n02 n03,n04; all others form one more set',
+    remedy: 'specify node sets: wattmesh testnet partition n01,n02 n03,n04; all others form one more set',
   });
 }
 
@@ -215,8 +215,8 @@ export function pauseNode(testnet: Testnet, name: string): void {
   if (sharers.length > 0) {
     throw new WattmeshError({
       code: 'NODE_SHARED',
-      message: `node ${name} shares its process with ${sharers.length} others, which would stand still as well`,
-      remedy: `end it alone: wattmesh testnet kill ${name}; or pause a miner, which has a process of its own`,
+      message: `node ${name} shares its process with ${sharers.length} others, which would also be paused`,
+      remedy: `stop only this node: wattmesh testnet kill ${name}; or pause a miner, which has its own process`,
       details: { node: name, sharers },
     });
   }

@@ -211,7 +211,7 @@ function claimFinal(state: State, node: string, { height, hash }: BlockRef): voi
   const first = state.finals.get(height);
   if (first === undefined) state.finals.set(height, { hash, node });
   else if (first.hash !== hash) {
-    const detail = `${first.node} called ${first.hash} final, ${node} calls ${hash} final`;
+    const detail = `${first.node} finalised ${first.hash}, but ${node} finalised ${hash}`;
     broken(state, 'two final blocks at one height', [first.node, node], height, detail);
   }
 }

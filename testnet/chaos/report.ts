@@ -107,29 +107,29 @@ export function reportLines(report: ChaosReport): string[] {
   const { figures, calibration } = report;
   const { backAtTipMs: back, oneTipMs: tips } = figures;
   const faults = Object.entries(figures.faults).map(([name, times]) => `${times} x ${name}`);
-  const fitness = calibration.sane ? '' : '  (too slow: seconds are inconclusive)';
+  const fitness = calibration.sane ? '' : '  (overloaded: timings are inconclusive)';
   return [
     `Scenario ${report.scenario}, seed ${report.seed}: ${report.ok ? 'ok' : 'FAILED'} after ${seconds(report.durationMs)}`,
     `  faults                ${faults.length === 0 ? 'none' : faults.join(', ')}`,
     `  kills survived        ${figures.killsSurvived} of ${figures.faults.kill ?? 0}`,
     `  transactions          ${figures.transactions} seen, ${figures.confirmed} confirmed, ${figures.final} final`,
-    `  lost                  ${figures.finalLost} final, ${figures.confirmedLost} confirmed, ${figures.leftForGood} of any standing whose block left the chain`,
-    `  after reorganisation  ${figures.reincluded} included again, ${figures.expired} expired, ${figures.pending} waiting, ${figures.unaccounted} unknown to their owner`,
+    `  lost                  ${figures.finalLost} final, ${figures.confirmedLost} confirmed, ${figures.leftForGood} in total from reverted blocks`,
+    `  after reorganisation  ${figures.reincluded} re-included, ${figures.expired} expired, ${figures.pending} pending, ${figures.unaccounted} unknown to their owner`,
     ...(back === null
       ? []
       : [
-          `  back at the tip       p50 ${seconds(back.p50)}  p95 ${seconds(back.p95)}  p99 ${seconds(back.p99)}  max ${seconds(back.max)}`,
+          `  resync time           p50 ${seconds(back.p50)}  p95 ${seconds(back.p95)}  p99 ${seconds(back.p99)}  max ${seconds(back.max)}`,
         ]),
     ...(tips === null
       ? []
       : [
-          `  one tip after heal    p50 ${seconds(tips.p50)}  p99 ${seconds(tips.p99)}  max ${seconds(tips.max)}`,
+          `  convergence time      p50 ${seconds(tips.p50)}  p99 ${seconds(tips.p99)}  max ${seconds(tips.max)}`,
         ]),
     `  stale blocks          ${(100 * figures.staleRate).toFixed(1)} % of those seen`,
     `  machine               disk sync p99 ${calibration.diskSyncP99Ms} ms, timer lag p99 ${calibration.timerLagP99Ms} ms, ${calibration.loadPerCore} processes per core${fitness}`,
     ...report.bars.map(
       (bar) =>
-        `  ${bar.verdict.padEnd(12)} ${bar.name}: ${seconds(bar.valueMs)}, at most ${seconds(bar.limitMs)}`,
+        `  ${bar.verdict.padEnd(12)} ${bar.name}: ${seconds(bar.valueMs)}, limit ${seconds(bar.limitMs)}`,
     ),
     ...report.violations.flatMap(({ invariant, nodes, heights, detail }) => [
       `  VIOLATED     ${invariant}: ${detail}`,

@@ -108,7 +108,7 @@ async function observeScenario(scenario: Scenario, run: Run): Promise<ChaosRepor
   const context = createContext(scenario, run, { ledger, observer, violations, bars, figures, startMs });
   try {
     await scenario.run(context);
-    context.log('the faults are over: one tip, finality and the outcome of every transaction');
+    context.log('faults finished; checking convergence, finality and transaction outcomes');
     const reference = () => addressesOf(testnet)[0]!.name;
     const settled = await settle(context, { scenario, ledger, observer, reference });
     const verdict = await verifyTestnet(addressesOf(testnet));
@@ -165,8 +165,8 @@ function createContext(scenario: Scenario, run: Run, watching: Watching): ChaosC
   };
   const addresses = () => addressesOf(testnet);
   const onDeath = (name: string): void => {
-    log(`${name} has died by itself`);
-    const detail = `${name} was found dead: ${lastLines(testnet, [name]).at(-1) ?? 'it left no word'}`;
+    log(`${name} exited unexpectedly`);
+    const detail = `${name} exited unexpectedly: ${lastLines(testnet, [name]).at(-1) ?? 'no log output'}`;
     violations.push({ invariant: 'no node dies by itself', nodes: [name], heights: [], detail });
   };
   return {
@@ -198,12 +198,14 @@ function createContext(scenario: Scenario, run: Run, watching: Watching): ChaosC
       const { times, missing, top } = await waitForOneTip(addresses(), wanted, { limitMs, signal });
       figures.notBack = figures.notBack.filter((name) => !times.has(name));
       if (missing.length > 0) {
-        const tips = missing.map(({ name, tip }) => `${name} ${tip === null ? 'silent' : `${tip.height}`}`);
+        const tips = missing.map(
+          ({ name, tip }) => `${name} ${tip === null ? 'unreachable' : `${tip.height}`}`,
+        );
         violations.push({
           invariant: 'all nodes share one tip',
           nodes: missing.map(({ name }) => name),
           heights: missing.map(({ tip }) => tip?.height ?? 0),
-          detail: `after ${limitMs / 1000} s the highest is ${top?.height ?? 'unknown'}; ${tips.join(', ')}`,
+          detail: `after ${limitMs / 1000} s the highest tip is ${top?.height ?? 'unknown'}; ${tips.join(', ')}`,
         });
       }
       return times;

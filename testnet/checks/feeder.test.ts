@@ -19,14 +19,14 @@ function judge(steps: readonly (readonly [settled: number, substituted: number, 
 it('fails where every home was read and the feeder says something else in most steps', () => {
   const [agreed, apart] = [[HOMES, 0, false] as const, [HOMES, 0, true] as const];
   expect(judge([agreed, agreed])).toBe('true: steps compared: 2');
-  expect(judge([agreed, apart])).toBe('true: too far apart in step 1, of 2 compared');
-  expect(judge([agreed, apart, apart])).toBe('false: too far apart in step 1 2, of 3 compared');
+  expect(judge([agreed, apart])).toBe('true: outside tolerance in step 1, of 2 compared');
+  expect(judge([agreed, apart, apart])).toBe('false: outside tolerance in step 1 2, of 3 compared');
 });
 
 it('judges no step with a substituted home, nor the one after it, nor one with a household that joined', () => {
   const apart = [HOMES, 0, true] as const;
   expect(judge([[HOMES, 1, true], apart])).toBe('true: steps compared: 0');
-  expect(judge([[HOMES, 1, true], apart, apart])).toBe('false: too far apart in step 2, of 1 compared');
+  expect(judge([[HOMES, 1, true], apart, apart])).toBe('false: outside tolerance in step 2, of 1 compared');
   expect(judge([[HOMES + 1, 0, true]])).toBe('true: steps compared: 0');
 });
 

@@ -26,6 +26,6 @@ export function feederCheck(
     detail:
       apart.length === 0
         ? `steps compared: ${judged.length}`
-        : `too far apart in step ${apart.join(' ')}, of ${judged.length} compared`,
+        : `outside tolerance in step ${apart.join(' ')}, of ${judged.length} compared`,
   };
 }

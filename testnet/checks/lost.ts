@@ -56,6 +56,6 @@ export function lostCheck(
     const ids = lost.slice(0, 3).map(({ id }) => id);
     return { name, ok: false, detail: `${lost.length}: ${ids.join(' ')}` };
   }
-  const gap = `${late} expired because no block came in their window, which happens by chance`;
+  const gap = `${late} expired because, by chance, no block was mined in their window`;
   return { name, ok: true, detail: late === 0 ? 'none expired outside a block' : gap };
 }

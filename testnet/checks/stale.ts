@@ -39,6 +39,6 @@ export function staleCheck(
   return {
     name,
     ok: seen >= least && seen <= most,
-    detail: `${percent(seen)} % of ${mined}; ${Math.round(propagationMs)} ms explain ${percent(explained)} %, so ${percent(least)} to ${percent(most)} % may be seen`,
+    detail: `${percent(seen)} % of ${mined}; ${Math.round(propagationMs)} ms propagation predicts ${percent(explained)} %, accepted range ${percent(least)} to ${percent(most)} %`,
   };
 }

@@ -108,7 +108,7 @@ export async function verifyTestnet(addresses: readonly NodeAddress[]): Promise<
     {
       name: 'every node answers',
       ok: silent.length === 0,
-      detail: silent.length === 0 ? `${nodes.length} nodes` : `no answer from ${silent.join(', ')}`,
+      detail: silent.length === 0 ? `${nodes.length} nodes` : `no response from ${silent.join(', ')}`,
       ...placed(silent, [height]),
     },
     {

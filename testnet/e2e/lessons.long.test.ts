@@ -75,7 +75,7 @@ it(
   async () => {
     const { marks, passed } = await check('finality', '--answer', '0');
     expect(passed).toBe(false);
-    expect(marks.some(({ ok, text }) => !ok && text.startsWith('finality went on'))).toBe(true);
+    expect(marks.some(({ ok, text }) => !ok && text.startsWith('finality advanced'))).toBe(true);
   },
   LIMIT_MS,
 );
@@ -97,7 +97,7 @@ it(
       const block = third.block.slice(0, at) + digit + third.block.slice(at + 1);
       writeFileSync(file, lines.with(3, JSON.stringify({ ...third, block })).join('\n'));
       const { marks } = await check('block', '--file', file, '--answer', 'NOTHING');
-      const [, code] = /^block 3 is refused: .+ \(([A-Z_]+)\)$/.exec(marks[0]!.text)!;
+      const [, code] = /^block 3 is rejected: .+ \(([A-Z_]+)\)$/.exec(marks[0]!.text)!;
       expect(await check('block', '--file', file, '--answer', code!)).toMatchObject({ passed: true });
       seen.add(code!);
     }

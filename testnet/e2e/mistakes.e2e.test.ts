@@ -60,16 +60,16 @@ const MISTAKES: readonly (readonly [string, (url: string) => readonly string[], 
   [
     'node not running',
     () => ['status', '--data-dir', at('idle')],
-    'no node runs in',
+    'no node is running in',
     'wattmesh start --data-dir',
   ],
-  ['nothing running at all', () => ['market', 'trades'], 'no node answers', 'wattmesh testnet up'],
+  ['nothing running at all', () => ['market', 'trades'], 'no node is reachable', 'wattmesh testnet up'],
   ['no testnet', () => ['testnet', 'kill', 'n03'], 'no testnet', 'wattmesh testnet up'],
-  ['misspelt command', () => ['tesnet', 'up'], 'no command "tesnet up"', 'wattmesh testnet'],
+  ['misspelt command', () => ['tesnet', 'up'], 'unknown command "tesnet up"', 'wattmesh testnet'],
   [
     'verb that is not there',
     () => ['prosumer', 'show', 'p-0001'],
-    'no command "prosumer show"',
+    'unknown command "prosumer show"',
     'wattmesh prosumer --help',
   ],
   ['misspelt option', () => ['status', '--jsno'], 'unknown argument: jsno', 'wattmesh status --help'],
@@ -98,14 +98,19 @@ const MISTAKES: readonly (readonly [string, (url: string) => readonly string[], 
     'wattmesh chain block --help',
   ],
   ['write without the token', (url) => ['mine', 'stop', '--rpc', url], 'needs the token', '--data-dir DIR'],
-  ['missing file', () => ['proof', 'verify', 'none.json'], 'there is no file none.json', 'check the path'],
+  ['missing file', () => ['proof', 'verify', 'none.json'], 'file not found: none.json', 'check the path'],
   [
     'missing prices',
     () => ['testnet', 'up', '--prices', 'none.csv', '--date', '2024-08-15'],
     'cannot read the price file',
     'check the path given with --prices',
   ],
-  ['unknown preset', () => ['testnet', 'up', '--preset', 'turin'], 'no preset "turin"', 'demo, turin-100'],
+  [
+    'unknown preset',
+    () => ['testnet', 'up', '--preset', 'turin'],
+    'unknown preset "turin"',
+    'demo, turin-100',
+  ],
   [
     'port in use',
     (url) => ['start', '--data-dir', at('idle'), '--set', `rpc.port=${new URL(url).port}`],
@@ -164,7 +169,7 @@ it.each(MISTAKES)(
     const first = lines.findIndex((line) => line.startsWith('error: '));
     expect(lines[first]).toContain(cause);
     expect(lines.slice(first + 1).join('\n')).toContain(next);
-    expect(text).not.toMatch(/^\s+at .+:\d+|INTERNAL|defect/m);
+    expect(text).not.toMatch(/^\s+at .+:\d+|INTERNAL|defect|a bug in/m);
   },
   LIMIT_MS,
 );

@@ -206,7 +206,7 @@ describe('negotiation between processes', () => {
     expect(code).toBe(0);
     for (const words of ['Steps', 'Negotiations', 'a deficit to trade']) expect(out).toContain(words);
     const none = await wattmesh('prosumer', 'decisions', '--data-dir', folderOf(PATIENT), '--step', '9999');
-    expect(none.out).toContain('Nothing was decided');
+    expect(none.out).toContain('No decisions yet');
   });
 
   it('leave no miner under suspicion', async () => {

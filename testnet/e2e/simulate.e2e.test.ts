@@ -90,7 +90,7 @@ describe('wattmesh simulate run', () => {
 
   it.each([
     ['no folder', ['--preset', 'demo'], 'missing: out'],
-    ['a seed of letters', ['--out', 'x', '--seed', 'abc'], '"abc" is no seed'],
+    ['a seed of letters', ['--out', 'x', '--seed', 'abc'], 'invalid seed "abc"'],
     ['no step', ['--out', 'x', '--steps', '0'], '--steps 0'],
     ['half a step', ['--out', 'x', '--steps', '1.5'], '--steps 1.5'],
     ['an unknown preset', ['--out', 'x', '--preset', 'nowhere'], 'PRESET_UNKNOWN'],

@@ -41,7 +41,7 @@ export function requireNode({ manifest }: Testnet, name: string): ManifestNode {
   const names = manifest.nodes.map((candidate) => candidate.name);
   throw new WattmeshError({
     code: 'NODE_UNKNOWN',
-    message: `there is no node "${name}" in this testnet`,
+    message: `unknown testnet node "${name}"`,
     remedy: `choose one of: ${names.join(', ')}`,
     details: { node: name, nodes: names },
   });
@@ -105,7 +105,7 @@ async function startBySupervisor(testnet: Testnet, name: string, options: StartO
   }
   throw new WattmeshError({
     code: 'NODE_START_TIMEOUT',
-    message: `the supervisor of the testnet did not start node ${name}`,
+    message: `the testnet supervisor did not start node ${name}`,
     remedy: `read its log: wattmesh testnet logs ${name}`,
     details: { node: name },
   });

@@ -206,7 +206,7 @@ describe('the launcher', () => {
     }
     await expect(open({ preset: undefined, config: '{}' })).rejects.toMatchObject({
       code: 'TESTNET_EXISTS',
-      message: expect.stringContaining('another configuration'),
+      message: expect.stringContaining('a different configuration'),
     });
   });
 

@@ -51,7 +51,7 @@ function crashed(name: string, root: string, how: string): WattmeshError {
   const { log } = dataFolder(root);
   return new WattmeshError({
     code: 'NODE_CRASHED',
-    message: `node ${name} ended while it was starting (${how})`,
+    message: `node ${name} exited during startup (${how})`,
     remedy: `read its log: ${log}`,
     details: { node: name, log, logLines: tailOf(name, [log, outputPath(root)], CRASH_LINES) },
   });
@@ -61,7 +61,7 @@ function tooSlow(name: string, root: string, limitMs: number): WattmeshError {
   const { log } = dataFolder(root);
   return new WattmeshError({
     code: 'NODE_START_TIMEOUT',
-    message: `node ${name} did not answer within ${Math.round(limitMs / 1000)} s`,
+    message: `node ${name} did not respond within ${Math.round(limitMs / 1000)} s`,
     remedy: `read its log: ${log}`,
     details: { node: name, log, logLines: tailOf(name, [log, outputPath(root)], CRASH_LINES) },
   });
@@ -186,7 +186,7 @@ async function missing(url: string, peersWanted: number): Promise<string | null>
     if (peers.length < peersWanted) return `${peers.length} of ${peersWanted} peers`;
     return info.height < 1 ? 'no block yet' : null;
   } catch {
-    return 'no answer';
+    return 'no response';
   }
 }
 

@@ -81,8 +81,8 @@ export async function removeNode(testnet: Testnet, name: string): Promise<Testne
   if (nodes.length === 0) {
     throw new WattmeshError({
       code: 'NODE_LAST',
-      message: `node ${name} is the last one of this testnet`,
-      remedy: 'end the testnet instead: wattmesh testnet down',
+      message: `cannot remove ${name}: it is the last node of this testnet`,
+      remedy: 'stop the testnet instead: wattmesh testnet down',
       details: { node: name },
     });
   }

@@ -14,7 +14,7 @@ describe('testnet up --meter', () => {
 
   it.each([
     [['n03'], 'expected NODE=PAYLOAD'],
-    [['n13=tasmota'], 'no member node n13'],
+    [['n13=tasmota'], 'unknown member node n13'],
     [['n03=toaster'], 'payload'],
     [['n03=tasmota:#'], 'device'],
     [['n03=tasmota', 'n03=dsmr'], 'already has a meter'],

@@ -23,7 +23,7 @@ export function withOwnMeters(manifest: Manifest, options: readonly string[]): M
     const [, name, payload, device = null] = /^([^=]+)=([^:]+)(?::(.+))?$/.exec(option) ?? [];
     if (name === undefined || payload === undefined) throw invalid(option, 'expected NODE=PAYLOAD');
     const node = nodes.find((candidate) => candidate.name === name);
-    if (node === undefined || node.member === null) throw invalid(option, `there is no member node ${name}`);
+    if (node === undefined || node.member === null) throw invalid(option, `unknown member node ${name}`);
     if (seen.has(name)) throw invalid(option, `${name} already has a meter`);
     seen.add(name);
     node.meter = { id: accountName(node.member), payload, device };

@@ -125,8 +125,8 @@ export function findTestnet(dir: string | undefined): Testnet {
   if (manifest === null) {
     throw new WattmeshError({
       code: 'TESTNET_MISSING',
-      message: `there is no testnet in ${chosen}`,
-      remedy: 'start one: wattmesh testnet up, or name its folder with --dir',
+      message: `no testnet found in ${chosen}`,
+      remedy: 'start one: wattmesh testnet up, or specify its directory with --dir',
       details: { dir: chosen },
     });
   }

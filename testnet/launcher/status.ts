@@ -83,7 +83,7 @@ export function statusLines(status: TestnetStatus, colors: Colors): string[] {
   const up = nodes.filter((node) => node.state === 'up').length;
   const step =
     community === null
-      ? 'no node answers'
+      ? 'no node is reachable'
       : `height ${community.height}  final ${community.finalHeight}  step ${community.step} ${community.phase}  trades ${community.trades}`;
   const titles = [
     'NODE',
@@ -109,6 +109,6 @@ export function statusLines(status: TestnetStatus, colors: Colors): string[] {
     `${status.preset}  ${up}/${nodes.length} up  ${step}  seed ${status.seed}`,
     colors.dim(format(titles)),
     ...nodes.map((node, i) => (node.state === 'up' ? format(rows[i]!) : colors.red(format(rows[i]!)))),
-    colors.dim(`folder ${status.dir}${status.supervised ? '; held by a running "testnet run"' : ''}`),
+    colors.dim(`folder ${status.dir}${status.supervised ? '; managed by a running "testnet run"' : ''}`),
   ];
 }

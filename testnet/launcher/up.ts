@@ -67,7 +67,7 @@ function exists(dir: string, why: string): WattmeshError {
   return new WattmeshError({
     code: 'TESTNET_EXISTS',
     message: `${dir} ${why}`,
-    remedy: 'choose another --dir, or leave it out for a new folder',
+    remedy: 'choose another --dir, or omit it to create a new directory',
     details: { dir },
   });
 }
@@ -121,15 +121,15 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
 
 /** The testnet in `dir`, with the ports of those nodes held that do not run. */
 async function reopenTestnet(dir: string, manifest: Manifest, options: UpOptions): Promise<Opened> {
-  if (options.fresh) throw exists(dir, 'already holds a testnet');
+  if (options.fresh) throw exists(dir, 'already contains a testnet');
   if (options.preset !== undefined && options.preset !== manifest.preset) {
-    throw exists(dir, `holds a testnet of the preset ${manifest.preset}`);
+    throw exists(dir, `contains a testnet with preset ${manifest.preset}`);
   }
   if (options.config != null && options.config !== manifest.config) {
-    throw exists(dir, 'holds a testnet of another configuration');
+    throw exists(dir, 'contains a testnet with a different configuration');
   }
   if (!isDeepStrictEqual(withOwnMeters(manifest, options.meters ?? []), manifest)) {
-    throw exists(dir, 'holds a testnet that was created without this --meter');
+    throw exists(dir, 'contains a testnet that was created without this --meter');
   }
   const running = runningNodes(dir, manifest);
   const down = manifest.nodes.filter((node) => !running.has(node.name));
@@ -166,7 +166,7 @@ function upNodes({ dir, manifest }: Testnet, started: readonly StartedNode[]): U
   return manifest.nodes.map((node) => {
     const dataDir = nodeFolder(dir, node.name);
     const running = fresh.get(node.name) ?? readRunningFile(dataDir);
-    if (running === null) throw new Error(`node ${node.name} has left no running.json`);
+    if (running === null) throw new Error(`node ${node.name} did not write running.json`);
     const p2p = running.p2p[0] ?? '';
     return { name: node.name, pid: running.pid, rpc: running.url, p2p, roles: [...node.roles], dataDir };
   });

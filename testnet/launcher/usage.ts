@@ -143,7 +143,7 @@ export function usageLines(usage: Usage | null): string[] {
   if (usage === null) return [];
   const { seconds, roles } = usage;
   return [
-    `Used in the ${seconds.toFixed(0)} s since all nodes were ready`,
+    `Resource usage in the ${seconds.toFixed(0)} s since all nodes were ready`,
     ...roles.map(({ role, count, processes, cpuSeconds, memoryMb, receivedBytes, sentBytes }) => {
       const used = `${cpuSeconds.toFixed(0)} s of CPU, ${memoryMb.toFixed(0)} MB`;
       const perSecond = (bytes: number) => `${(bytes / 1000 / seconds / count).toFixed(1)} kB/s`;

@@ -73,8 +73,8 @@ describe('the live view', () => {
     const view = { ...FRAME.view, community: { ...FRAME.view.community!, finality: false } };
     expect(renderFrame({ ...FRAME, view }, plain).join('\n')).toContain('30 (no quorum)');
     const silent = { ...FRAME, view: { nodes: [{ name: 'n01', up: null }], community: null } };
-    expect(renderFrame(silent, plain).join('\n')).toContain('no node answers');
-    expect(plainLine(silent)).toContain('no node answers');
+    expect(renderFrame(silent, plain).join('\n')).toContain('no node is reachable');
+    expect(plainLine(silent)).toContain('no node is reachable');
   });
 
   it('has a plain form of one line without control sequences', () => {

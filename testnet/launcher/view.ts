@@ -69,7 +69,7 @@ function stepText(community: CommunityView, steps: number): string {
 
 function communityLines(frame: ViewFrame, colors: Colors): string[] {
   const { community } = frame.view;
-  if (community === null) return [colors.red('no node answers')];
+  if (community === null) return [colors.red('no node is reachable')];
   const final = community.finality ? String(community.finalHeight) : `${community.finalHeight} (no quorum)`;
   const market = `market ${kwhText(community.auctionWh, { decimals: 1 })} kWh, contracts ${kwhText(community.p2pWh, { decimals: 1 })} kWh`;
   const grid = `aggregator ${kwhText(community.gridBuyWh, { decimals: 1 })} kWh bought, ${kwhText(community.gridSellWh, { decimals: 1 })} kWh sold`;
@@ -105,7 +105,7 @@ export function renderFrame(frame: ViewFrame, colors: Colors): string[] {
 export function plainLine(frame: ViewFrame): string {
   const { community, nodes } = frame.view;
   const up = nodes.filter((node) => node.up !== null).length;
-  if (community === null) return `no node answers (${nodes.length} nodes)`;
+  if (community === null) return `no node is reachable (${nodes.length} nodes)`;
   return [
     stepText(community, frame.steps),
     community.phase,

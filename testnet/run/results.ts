@@ -114,10 +114,10 @@ export async function judge(watch: Watch, finished: Check): Promise<Summary> {
       ok: data !== null && open.length === 0,
       detail:
         data === null
-          ? 'no node shows its whole chain'
+          ? 'no node returned its full chain'
           : open.length === 0
             ? `${steps} steps`
-            : `open: ${open.join(' ')}`,
+            : `unsettled: ${open.join(' ')}`,
     },
   ];
   if (testnet.manifest.nodes.some(({ roles }) => roles.includes('network-operator')))

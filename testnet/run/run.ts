@@ -44,7 +44,7 @@ function introduction(testnet: Testnet, preset: Preset, steps: number): string[]
 export function downLine({ stopped, killed, left, busyPorts }: DownResult): string {
   const total = stopped + killed;
   const ended = total === 0 ? 'Nothing was running' : `Stopped ${total} node${total === 1 ? '' : 's'}`;
-  const hard = killed > 0 ? `, ${killed} of them only by SIGKILL` : '';
+  const hard = killed > 0 ? `, ${killed} of them with SIGKILL` : '';
   if (left.length > 0) return `${ended}${hard}; still running: pid ${left.map(({ pid }) => pid).join(', ')}`;
   const ports = busyPorts.length > 0 ? `; ports still in use: ${busyPorts.join(', ')}` : '';
   return `${ended}${hard}; nothing left running${ports}.`;
@@ -62,7 +62,7 @@ export interface RunResult {
 function stepsToRun({ testnet, isNew }: Opened, steps: number, output: RunOutput): number {
   const passed = isNew ? openSteps(buildGenesis(testnet.manifest), Date.now()).first : 0;
   if (passed === 0) return steps;
-  output.line(`${passed} steps began before all nodes were there: ${passed + steps} are run`);
+  output.line(`${passed} steps began before all nodes were ready: running ${passed + steps} in total`);
   return passed + steps;
 }
 
@@ -98,6 +98,6 @@ export async function runTestnet(options: RunOptions, output: RunOutput): Promis
   } finally {
     output.frameEnd();
     if (!keep) output.line(downLine(await stopTestnet(present(testnet), STOP_GRACE_MS)));
-    else output.line('The testnet keeps running; end it with: npx wattmesh testnet down');
+    else output.line('The testnet keeps running; stop it with: npx wattmesh testnet down');
   }
 }

@@ -54,7 +54,7 @@ async function serveRequests({ testnet: begun, startOptions, output }: Watch): P
       await startNode(testnet, node, startOptions);
     } catch (error) {
       startOptions.signal.throwIfAborted();
-      output.line(`node ${node.name} did not start again: ${(error as Error).message}`);
+      output.line(`node ${node.name} failed to restart: ${(error as Error).message}`);
     }
   }
 }
@@ -111,7 +111,6 @@ export async function watchUntilFinal(watch: Watch): Promise<Check> {
       signal: startOptions.signal,
     });
   }
-  const reached =
-    settled === null ? 'it was never settled' : `settled by block ${settled}, which is not final`;
+  const reached = settled === null ? 'never settled' : `settled by block ${settled}, which is not final`;
   return { name, ok: false, detail: `${reached} after ${durationText(limitMs)}` };
 }

@@ -188,6 +188,6 @@ describe('the data folder of a machine', () => {
   ])('reads the host %s', (template, host) => expect(hostOf(template, 'n03', 2)).toBe(host));
 
   it.each(['', 'a b', '-x', 'a/b', '{x}'])('refuses the host %j', (template) => {
-    expect(() => hostOf(template, 'n03', 2)).toThrow('no name of a machine');
+    expect(() => hostOf(template, 'n03', 2)).toThrow('invalid hostname');
   });
 });

@@ -53,8 +53,8 @@ function requireNode({ nodes }: Manifest, given: string): ManifestNode {
   if (node !== undefined) return node;
   throw new WattmeshError({
     code: 'NODE_UNKNOWN',
-    message: `the community has no node "${given}"`,
-    remedy: `name one of ${nodes[0]!.name} to ${nodes.at(-1)!.name}, or its position from 0 to ${nodes.length - 1}`,
+    message: `unknown node "${given}"`,
+    remedy: `use one of ${nodes[0]!.name} to ${nodes.at(-1)!.name}, or its index from 0 to ${nodes.length - 1}`,
   });
 }
 
@@ -67,8 +67,8 @@ export function hostOf(template: string, name: string, index: number): string {
     .replaceAll('{i}', String(index));
   if (isIP(host) !== 0 || /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/i.test(host)) return host;
   throw usage(
-    `"${host}" is no name of a machine`,
-    "give for example --hosts 'n{nn}' or --hosts 'node-{i}.lan'",
+    `invalid hostname "${host}"`,
+    "use a pattern such as --hosts 'n{nn}' or --hosts 'node-{i}.lan'",
   );
 }
 
@@ -121,8 +121,8 @@ function complete(root: string, files: NodeFiles): void {
   if (!isSame) {
     throw new WattmeshError({
       code: 'DATA_FOLDER_IN_USE',
-      message: `${root} holds another node, or this one of another genesis`,
-      remedy: 'give preset, seed, genesis time and node of the first start, or choose an empty folder',
+      message: `${root} contains a different node or genesis`,
+      remedy: 'use the original preset, seed, genesis time and node, or choose an empty directory',
       details: { path: root },
     });
   }
@@ -139,8 +139,8 @@ function manifestOf({ preset, config, seed, timeMs }: MachineFolderOptions): Man
 function checkRpc({ rpcHost, insecureRpc }: MachineFolderOptions): void {
   if (insecureRpc || /^(127\.|localhost$|::1$)/.test(rpcHost)) return;
   throw usage(
-    `--rpc-host ${rpcHost} opens JSON-RPC to other machines`,
-    'add --insecure-rpc if only machines that you trust reach it, or leave --rpc-host out',
+    `--rpc-host ${rpcHost} exposes JSON-RPC to other machines`,
+    'add --insecure-rpc if only trusted machines can reach it, or omit --rpc-host',
   );
 }
 

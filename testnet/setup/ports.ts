@@ -73,7 +73,7 @@ function busy(port: number, remedy: string): WattmeshError {
 export async function holdPorts(ports: readonly number[]): Promise<PortRange> {
   const held = await hold(ports);
   if (typeof held === 'number') {
-    throw busy(held, 'stop that program, or make a new testnet in another --dir');
+    throw busy(held, 'stop that program, or create a new testnet in another --dir');
   }
   return rangeOf(ports[0]!, held);
 }
@@ -85,14 +85,14 @@ export async function reservePorts(count: number, base?: number): Promise<PortRa
     if (!Number.isInteger(base) || base < 1 || base + count - 1 > 65_535) {
       throw new WattmeshError({
         code: 'PORT_RANGE',
-        message: `${count} ports from ${base} do not lie between 1 and 65535`,
-        remedy: `give a --port-base between 1024 and ${65_536 - count}`,
+        message: `invalid port range: ${count} ports from ${base} do not fit in 1-65535`,
+        remedy: `use a --port-base between 1024 and ${65_536 - count}`,
         details: { base, count },
       });
     }
     const held = await hold(range(base));
     if (typeof held !== 'number') return rangeOf(base, held);
-    throw busy(held, 'choose another --port-base, or leave it out to have a free range found');
+    throw busy(held, 'choose another --port-base, or omit it to select a free range');
   }
   let taken = 0;
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -101,5 +101,5 @@ export async function reservePorts(count: number, base?: number): Promise<PortRa
     if (typeof held !== 'number') return rangeOf(first, held);
     taken = held;
   }
-  throw busy(taken, `free some ports between ${FIRST_PORT} and ${LAST_PORT}, or give a --port-base`);
+  throw busy(taken, `free some ports between ${FIRST_PORT} and ${LAST_PORT}, or set --port-base`);
 }

@@ -99,7 +99,7 @@ function checkStep(step: BaselineStep): void {
       code: 'BASELINE_INPUT_INVALID',
       message,
       remedy:
-        'Give whole Wh below 2^32, 32-bit prices with grid purchase >= grid sale, and a fee for every zone.',
+        'Use integer Wh below 2^32, 32-bit prices with grid purchase >= grid sale, and a fee for every zone.',
       details,
     });
   };
@@ -107,14 +107,17 @@ function checkStep(step: BaselineStep): void {
     fail('a grid price is not a 32-bit integer', { gridBuyMicroEurPerKwh, gridSellMicroEurPerKwh });
   }
   if (gridBuyMicroEurPerKwh < gridSellMicroEurPerKwh) {
-    fail('the grid pays more than it asks', { gridBuyMicroEurPerKwh, gridSellMicroEurPerKwh });
+    fail('the grid sale price exceeds the grid purchase price', {
+      gridBuyMicroEurPerKwh,
+      gridSellMicroEurPerKwh,
+    });
   }
   if (fees.length > MAX_ZONES || fees.some((fee) => !isInt32(fee) || fee < 0)) {
     fail('a fee is not an integer in 0..2^31-1, or there are more than 256 zones', { zones: fees.length });
   }
   const seen = new Set<number>();
   for (const { member, netWh, zone, valueMicroEurPerKwh } of members) {
-    if (seen.has(member)) fail(`member ${member} stands twice`, { member });
+    if (seen.has(member)) fail(`duplicate member ${member}`, { member });
     seen.add(member);
     if (!Number.isInteger(netWh) || Math.abs(netWh) > MAX_ENERGY_WH) {
       fail(`member ${member}: netWh is ${netWh}`, { member });
@@ -123,7 +126,7 @@ function checkStep(step: BaselineStep): void {
       fail(`member ${member}: zone ${zone} has no fee`, { member });
     }
     if (valueMicroEurPerKwh !== undefined && !isInt32(valueMicroEurPerKwh)) {
-      fail(`member ${member}: a value of ${valueMicroEurPerKwh}`, { member });
+      fail(`member ${member}: invalid value ${valueMicroEurPerKwh}`, { member });
     }
   }
 }

@@ -90,8 +90,7 @@ function invalid(message: string, details: Record<string, unknown>): WattmeshErr
   return new WattmeshError({
     code: 'KPI_INPUT_INVALID',
     message,
-    remedy:
-      'Correct the figure in the source of the steps: energies are whole Wh >= 0, prices whole microEUR/kWh.',
+    remedy: 'Fix the input value: energy must be integer Wh >= 0 and prices integer microEUR/kWh.',
     details,
   });
 }
@@ -104,12 +103,12 @@ function invalid(message: string, details: Record<string, unknown>): WattmeshErr
 export function checkCommunitySteps(steps: readonly CommunityStep[]): void {
   for (const { step, members, gridBuyMicroEurPerKwh, gridSellMicroEurPerKwh } of steps) {
     if (!Number.isSafeInteger(gridBuyMicroEurPerKwh) || !Number.isSafeInteger(gridSellMicroEurPerKwh)) {
-      throw invalid(`step ${step}: a grid price is not a whole number`, { step });
+      throw invalid(`step ${step}: a grid price is not an integer`, { step });
     }
     const seen = new Set<number>();
     for (const line of members) {
       const { member } = line;
-      if (seen.has(member)) throw invalid(`step ${step}: member ${member} stands twice`, { step, member });
+      if (seen.has(member)) throw invalid(`step ${step}: duplicate member ${member}`, { step, member });
       seen.add(member);
       for (const field of ENERGIES) {
         if (Number.isSafeInteger(line[field]) && line[field] >= 0) continue;

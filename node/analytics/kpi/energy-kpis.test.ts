@@ -183,7 +183,7 @@ describe('the check of steps', () => {
       /grid price/,
     );
     expect(() => checkCommunitySteps([communityStep([{ member: 1 }, { member: 1 }])])).toThrow(
-      /stands twice/,
+      /duplicate member/,
     );
   });
 });

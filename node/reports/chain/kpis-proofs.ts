@@ -95,11 +95,11 @@ export async function auditProofs(
 
 export function proofCheck(audit: ProofAudit | null): Check {
   const name = 'proofs hold without a node, changed ones do not';
-  if (audit === null) return { name, ok: false, detail: 'the chain shows nothing to prove' };
+  if (audit === null) return { name, ok: false, detail: 'the chain has no records to prove' };
   const { proofs, sound, planted, detected } = audit;
   return {
     name,
     ok: sound === proofs && detected === planted,
-    detail: `${sound} of ${proofs} sound; ${detected} of ${planted} changes found`,
+    detail: `${sound} of ${proofs} valid; ${detected} of ${planted} modifications detected`,
   };
 }

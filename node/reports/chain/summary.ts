@@ -143,7 +143,7 @@ function propagationLines({ propagationMs, meanBlockMs }: Summary): string[] {
   if (propagationMs === null || meanBlockMs === null) return [];
   const rate = (100 * staleRateAt(propagationMs, meanBlockMs)).toFixed(1);
   return [
-    `  to the other miners in ${Math.round(propagationMs)} ms on average, which explains ${rate} % stale`,
+    `  mean propagation to other miners ${Math.round(propagationMs)} ms; expected stale rate ${rate} %`,
   ];
 }
 

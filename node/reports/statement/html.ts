@@ -96,7 +96,7 @@ function readingTable({ readings }: Statement): string {
     ...['import kWh', 'export kWh', 'bought kWh', 'sold kWh', 'corrected kWh'].map(number),
     'reading',
     number('block'),
-    'counted because',
+    'reason counted',
   ];
   const rows = readings.map((reading) =>
     row('td', [
@@ -133,11 +133,11 @@ function fieldList(fields: readonly (readonly [string, string])[]): string {
 /** The whole page. */
 export function statementHtml(statement: Statement): string {
   const { member, community, genesisHash, fromStep, toStep, totals, asOf } = statement;
-  const title = escaped(`Statement of ${member} in ${community}, steps ${fromStep} to ${toStep}`);
+  const title = escaped(`Statement for ${member} in ${community}, steps ${fromStep} to ${toStep}`);
   const tariff =
     totals.tariff === null
       ? ''
-      : `<h2>What the aggregator was paid</h2>${fieldList(
+      : `<h2>Aggregator charges</h2>${fieldList(
           partsOf(totals.tariff).map(([name, amount]) => [name, `${moneyText(amount)} EUR`]),
         )}`;
   return `<!doctype html>
@@ -152,7 +152,7 @@ ${tariff}
 ${readingTable(statement)}
 <h2>Blocks</h2>
 ${blockTable(statement)}
-<p><small>Chain <code>${escaped(genesisHash)}</code>, read at block ${asOf.height} <code>${escaped(asOf.hash)}</code>. Amounts in EUR, cut to four decimals; received is positive, paid is negative.</small></p>
+<p><small>Chain <code>${escaped(genesisHash)}</code>, read at block ${asOf.height} <code>${escaped(asOf.hash)}</code>. Amounts in EUR, truncated to four decimals; credits are positive, debits negative.</small></p>
 </body></html>
 `;
 }

@@ -25,8 +25,8 @@ export async function statementProofs(
   if (subjects.length === 0) {
     throw new WattmeshError({
       code: 'USAGE',
-      message: 'the statement has no line that could be proven',
-      remedy: 'choose other steps by --from-step and --to-step',
+      message: 'the statement has no lines to prove',
+      remedy: 'choose other steps with --from-step and --to-step',
     });
   }
   const rows: Result<'chain_getProof'>[] = [];

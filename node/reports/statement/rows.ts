@@ -14,7 +14,7 @@ const KIND_TEXTS: Readonly<Record<Line['kind'], string>> = {
   'auction-sale': 'sold in the auction',
   'aggregator-purchase': 'bought from the aggregator',
   'aggregator-sale': 'sold to the aggregator',
-  correction: 'correction of a substitution',
+  correction: 'correction of an estimate',
   'network-fee-share': 'share of network fees',
   deposit: 'sealed order not revealed',
 };
@@ -109,12 +109,12 @@ export function balanceFields(statement: Statement): [string, string][] {
       kindText(kind),
       `${withEur(amountNanoEur)} (${lines} ${lines === 1 ? 'line' : 'lines'}${energyWh === 0 ? '' : `, ${kwhText(energyWh)} kWh`})`,
     ]),
-    ['sum of the lines', withEur(totals.amountNanoEur)],
+    ['total of all lines', withEur(totals.amountNanoEur)],
     ['closing balance', withEur(statement.closingNanoEur)],
     ['residual', `${residualNanoEur} nanoEUR`],
     ...(laterNanoEur === '0'
       ? []
       : ([['posted for later steps', withEur(laterNanoEur)]] satisfies [string, string][])),
-    [`on the account at block ${statement.asOf.height}`, withEur(statement.balanceNanoEur)],
+    [`account balance at block ${statement.asOf.height}`, withEur(statement.balanceNanoEur)],
   ];
 }

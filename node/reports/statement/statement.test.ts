@@ -214,7 +214,7 @@ describe('a statement', () => {
     expect(text).toMatch(/residual\s+0 nanoEUR/);
     expect(text).toContain('without a reading, not final yet');
     expect(statementLines(sample({ lines: [], readings: [] })).join('\n')).toContain(
-      'no line in these steps',
+      'no entries in these steps',
     );
   });
 

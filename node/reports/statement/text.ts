@@ -51,10 +51,10 @@ export function statementLines(statement: Statement): string[] {
     return tariff === null ? [row] : [row, `      ${partsText(tariff)}`];
   });
   return [
-    `Statement of ${member} in ${community}, steps ${fromStep} to ${toStep}`,
+    `Statement for ${member} in ${community}, steps ${fromStep} to ${toStep}`,
     ...(statement.simulated ? [SIMULATED_TEXT] : []),
     '',
-    ...(rows.length === 0 ? ['no line in these steps'] : [titles!, ...withParts]),
+    ...(rows.length === 0 ? ['no entries in these steps'] : [titles!, ...withParts]),
     '',
     ...fieldLines(balanceFields(statement)),
     ...(totals.tariff === null ? [] : ['', `aggregator: ${partsText(totals.tariff)}`]),
@@ -70,7 +70,7 @@ function partsText(parts: Parts): string {
 
 function readingLines(readings: Statement['readings']): string[] {
   return tableLines(
-    ['>STEP', '>IMPORT', '>EXPORT', '>BOUGHT', '>SOLD', '>CORRECTED', 'READING', '>BLOCK', 'COUNTED BECAUSE'],
+    ['>STEP', '>IMPORT', '>EXPORT', '>BOUGHT', '>SOLD', '>CORRECTED', 'READING', '>BLOCK', 'REASON COUNTED'],
     readings.map((reading) => [
       String(reading.step),
       kwhText(reading.importWh),

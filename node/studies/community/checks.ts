@@ -51,8 +51,7 @@ export async function runUntilFinal(
     }
     if (await isFinalOnAll(run, settledAt)) return { name, ok: true, detail: `by block ${settledAt}` };
   }
-  const reached =
-    settledAt === null ? 'it was never settled' : `settled by block ${settledAt}, which is not final`;
+  const reached = settledAt === null ? 'never settled' : `settled by block ${settledAt}, which is not final`;
   return { name, ok: false, detail: `${reached} after ${limitMs / 1000} s` };
 }
 
@@ -112,6 +111,6 @@ export function settlementCheck(data: ChainData, steps: number): Check {
     data.emptyRanges.some((range) => step >= range.firstStep && step < range.endStep);
   const all = Array.from({ length: steps }, (_, step) => step);
   const open = all.filter((step) => !settled.has(step) && !isEmpty(step));
-  const detail = open.length === 0 ? `${steps} steps` : `open: ${open.join(' ')}`;
+  const detail = open.length === 0 ? `${steps} steps` : `unsettled: ${open.join(' ')}`;
   return { name: 'the final blocks settle every step', ok: data.complete && open.length === 0, detail };
 }

@@ -54,8 +54,8 @@ export interface MemberStrategy {
 export function noMember(name: string | number): WattmeshError {
   return new WattmeshError({
     code: 'USAGE',
-    message: `${name} is no member of this community`,
-    remedy: 'name one as p-0003; members are counted from p-0000',
+    message: `${name} is not a member of this community`,
+    remedy: 'use a member ID such as p-0003; IDs start at p-0000',
   });
 }
 

@@ -20,7 +20,7 @@ export interface RuleFile {
 function ruleFileError(path: string, why: string, cause?: unknown): WattmeshError {
   return new WattmeshError({
     code: 'RULE_FILE',
-    message: `${path} is no clearing rule: ${why}`,
+    message: `invalid clearing rule ${path}: ${why}`,
     remedy:
       'export a function (book, terms) => ({ fills }) as the default: docs/examples/rule-pay-as-bid.mjs',
     details: { path },
@@ -36,7 +36,7 @@ export async function loadRuleFile(path: string): Promise<RuleFile> {
   } catch (cause) {
     throw ruleFileError(path, (cause as Error).message.split('\n')[0]!, cause);
   }
-  if (typeof loaded.default !== 'function') throw ruleFileError(path, 'its default export is no function');
+  if (typeof loaded.default !== 'function') throw ruleFileError(path, 'the default export is not a function');
   const name = basename(path).replace(/\.[cm]?[jt]s$/, '');
   return { name, rule: checkedRule(name, loaded.default as (book: Book, terms: AuctionTerms) => unknown) };
 }

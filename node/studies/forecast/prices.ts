@@ -73,8 +73,8 @@ function rowsOf(table: PriceTable, { from, to, prices }: EvaluatePricesOptions):
   if (fromRow < FIRST_FORECAST_ROW) {
     throw new WattmeshError({
       code: 'FORECAST_HISTORY_SHORT',
-      message: `${fromRow} days of history before ${from} are too few to learn from`,
-      remedy: `choose --from ${dateOf(table.firstDay + FIRST_FORECAST_ROW)} or later, or give a file that begins earlier`,
+      message: `insufficient training history: ${fromRow} days before ${from}`,
+      remedy: `choose --from ${dateOf(table.firstDay + FIRST_FORECAST_ROW)} or later, or use a file that begins earlier`,
       details: { from, days: fromRow, needed: FIRST_FORECAST_ROW },
     });
   }

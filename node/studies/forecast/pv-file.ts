@@ -26,7 +26,7 @@ const MIN_KW_PER_KWP = -0.01;
 const MAX_DAYS = 40 * 366;
 
 const REMEDY =
-  'give a table with a column of hourly times like 2023-06-01T09:10Z and, for every roof, a column of kW per kW peak like 0.25';
+  'use a table with a column of hourly times like 2023-06-01T09:10Z and, for every roof, a column of kW per kW peak like 0.25';
 
 /** The instant of each row, oldest first. Gaps are allowed; a minute that changes is not. */
 function readStamps(table: Table, columns: TimeColumns) {
@@ -37,7 +37,11 @@ function readStamps(table: Table, columns: TimeColumns) {
   for (const [i, { line, utcMs }] of stamps.slice(1).entries()) {
     const before = stamps[i]!;
     if (utcMs === before.utcMs)
-      throw new TableError(line, `the same time as in line ${before.line}`, 'remove one of the rows');
+      throw new TableError(
+        line,
+        `duplicate of the timestamp on line ${before.line}`,
+        'remove one of the rows',
+      );
     if ((utcMs - before.utcMs) % HOUR_MS !== 0)
       throw new TableError(line, 'not a whole number of hours after the row before', REMEDY);
   }
@@ -46,7 +50,7 @@ function readStamps(table: Table, columns: TimeColumns) {
 
 function outputOf(value: number | null, line: number): number {
   if (value === null) return Number.NaN;
-  if (value < MIN_KW_PER_KWP) throw new TableError(line, `${value} kW: output is never negative`, REMEDY);
+  if (value < MIN_KW_PER_KWP) throw new TableError(line, `${value} kW: output must not be negative`, REMEDY);
   if (value > MAX_KW_PER_KWP)
     throw new TableError(line, `${value} kW per kW peak: is the column in another unit?`, REMEDY);
   return Math.max(0, value);
@@ -63,7 +67,7 @@ function pvFileOf(table: Table): PvFile {
   const roofColumns = [...table.names.keys()].filter(
     (column) => table.names[column] !== '' && !columns.all.includes(column) && !holdsRemarks(table, column),
   );
-  if (roofColumns.length === 0) throw new TableError(table.headerLine, 'no header names a roof', REMEDY);
+  if (roofColumns.length === 0) throw new TableError(table.headerLine, 'the header has no PV column', REMEDY);
   const short = table.rows.find(({ fields }) => fields !== undefined && fields <= roofColumns.at(-1)!);
   if (short !== undefined)
     throw new TableError(short.line, `expected ${table.names.length} columns, found ${short.fields}`, REMEDY);

@@ -21,7 +21,7 @@ export function readWeatherFile(path: string): WeatherHour[] {
     throw new WattmeshError({
       code: 'WEATHER_FILE_MISSING',
       message: `cannot read the weather file ${path}`,
-      remedy: 'check the path given with --weather, or leave the option out',
+      remedy: 'check the path given with --weather, or omit the option',
       details: { path },
       cause,
     });
@@ -31,8 +31,8 @@ export function readWeatherFile(path: string): WeatherHour[] {
   } catch (cause) {
     throw new WattmeshError({
       code: 'WEATHER_FILE_FORMAT',
-      message: `${path} is no answer of the weather service: ${(cause as Error).message}`,
-      remedy: 'save an hourly answer of Open-Meteo with cloud_cover or shortwave_radiation, as JSON',
+      message: `invalid weather response in ${path}: ${(cause as Error).message}`,
+      remedy: 'save an hourly Open-Meteo response with cloud_cover or shortwave_radiation, as JSON',
       details: { path },
       cause,
     });

@@ -80,9 +80,9 @@ describe('readPvFile', () => {
     ['time,a\n2023-01-01 00:00,1\n', 2, 'time zone'],
     [`${header}\n2023-02-30T00:00Z,1,1\n`, 2, 'calendar date'],
     [`${header}\n2023-01-01T00:00Z,1,abc\n`, 2, 'not a number'],
-    [`${header}\n2023-01-01T00:00Z,1,-0.2\n`, 2, 'never negative'],
+    [`${header}\n2023-01-01T00:00Z,1,-0.2\n`, 2, 'must not be negative'],
     [`${header}\n2023-01-01T00:00Z,1,250\n`, 2, 'another unit'],
-    [`${header}\n2023-01-01T01:00Z,1,1\n2023-01-01T01:00Z,1,1\n`, 3, 'same time'],
+    [`${header}\n2023-01-01T01:00Z,1,1\n2023-01-01T01:00Z,1,1\n`, 3, 'duplicate of the timestamp'],
     [`${header}\n2023-01-01T01:00Z,1,1\n2023-01-01T02:10Z,1,1\n`, 3, 'whole number of hours'],
     [`${header}\n1923-01-01T01:00Z,1,1\n2023-01-01T02:00Z,1,1\n`, 3, 'days after the first'],
   ])('refuses %j at line %i', (content, line, problem) => {
@@ -204,7 +204,7 @@ describe('wattmesh forecast evaluate --market pv', () => {
     const options = { pv, weather, latitude: 45.2, longitude: 7.5, horizon: 24 } as const;
     const { model } = evaluatePv({ ...options, from: '2022-05-01', to: '2022-05-10' });
     expect(JSON.parse(String(out.mock.calls[0]![0])).model).toEqual(model);
-    expect(err.mock.calls.join('')).toContain('observed weather gives the least error');
+    expect(err.mock.calls.join('')).toContain('observed weather gives a lower bound');
   });
 });
 

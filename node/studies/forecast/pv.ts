@@ -76,8 +76,8 @@ function checkOptions({ latitude, longitude, weather, horizon }: EvaluatePvOptio
   if (weather !== undefined && horizon === 1) {
     throw new WattmeshError({
       code: 'USAGE',
-      message: '--weather is of use a day ahead only',
-      remedy: 'leave it out, or add --horizon 24',
+      message: '--weather applies only to day-ahead forecasts',
+      remedy: 'omit it, or add --horizon 24',
     });
   }
   const wrong = [
@@ -88,7 +88,7 @@ function checkOptions({ latitude, longitude, weather, horizon }: EvaluatePvOptio
   throw new WattmeshError({
     code: 'USAGE',
     message: `--${wrong.name} ${wrong.degrees} is outside -${wrong.most}..${wrong.most} degrees`,
-    remedy: 'give degrees with a decimal point, north and east positive',
+    remedy: 'use decimal degrees, north and east positive',
   });
 }
 
@@ -117,8 +117,8 @@ function periodOf({ from, to, pv }: EvaluatePvOptions, { history }: PvFile): Per
   if (period.firstDay < MIN_HISTORY_DAYS) {
     throw new WattmeshError({
       code: 'FORECAST_HISTORY_SHORT',
-      message: `${period.firstDay} days of history before ${from} are too few to learn from`,
-      remedy: `choose --from ${dateOf(MIN_HISTORY_DAYS)} or later, or give a file that begins earlier`,
+      message: `insufficient training history: ${period.firstDay} days before ${from}`,
+      remedy: `choose --from ${dateOf(MIN_HISTORY_DAYS)} or later, or use a file that begins earlier`,
       details: { from, days: period.firstDay, needed: MIN_HISTORY_DAYS },
     });
   }
@@ -139,8 +139,8 @@ function weatherOf(
   if (isTold(outlook.cloudCover) || isTold(outlook.clearness)) return outlook;
   throw new WattmeshError({
     code: 'WEATHER_PERIOD',
-    message: `${path} says nothing of the sky from ${from} to ${to}`,
-    remedy: 'give an answer with cloud_cover or shortwave_radiation for the period and some months before it',
+    message: `${path} has no cloud or radiation data from ${from} to ${to}`,
+    remedy: 'use a response with cloud_cover or shortwave_radiation for the period and some months before it',
     details: { path, from, to },
   });
 }

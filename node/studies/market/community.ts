@@ -152,7 +152,7 @@ export function objectiveOf(name: string): number {
   if (objective >= 0) return objective;
   throw new WattmeshError({
     code: 'USAGE',
-    message: `there is no policy "${name}"`,
+    message: `unknown policy "${name}"`,
     remedy: `choose from: ${POLICY_NAMES.join(', ')}`,
     details: { policy: name },
   });
@@ -164,8 +164,8 @@ export function ruleOf(name: string): RuleName {
   if (rule !== undefined) return rule;
   throw new WattmeshError({
     code: 'USAGE',
-    message: `there is no clearing rule "${name}"`,
-    remedy: `choose from: ${RULE_NAMES.join(', ')}; a rule of your own: --rule ./file.js`,
+    message: `unknown clearing rule "${name}"`,
+    remedy: `choose from: ${RULE_NAMES.join(', ')}; for a custom rule: --rule ./file.js`,
     details: { rule: name },
   });
 }

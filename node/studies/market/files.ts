@@ -8,7 +8,7 @@ function outFolderError(path: string, cause: unknown): WattmeshError {
   return new WattmeshError({
     code: 'OUT_FOLDER',
     message: `${path} cannot be written: ${(cause as Error).message}`,
-    remedy: 'name a folder that you may write to, for example --out ./books',
+    remedy: 'specify a writable directory, for example --out ./books',
     details: { path },
     cause,
   });

@@ -131,8 +131,8 @@ export function checkFills(book: Book, terms: AuctionTerms, result: unknown): Br
 function broken(name: string, { invariant, detail }: BrokenInvariant): WattmeshError {
   return new WattmeshError({
     code: 'RULE_INVARIANT',
-    message: `the clearing rule ${name} breaks "${invariant}": ${detail}`,
-    remedy: 'correct the rule; the interface and its invariants stand in docs/examples/rule-pay-as-bid.mjs',
+    message: `the clearing rule ${name} violates "${invariant}": ${detail}`,
+    remedy: 'fix the rule; see docs/examples/rule-pay-as-bid.mjs for the interface and invariants',
     details: { rule: name, invariant, detail },
   });
 }
@@ -167,7 +167,7 @@ export function checkedRule(name: string, rule: (book: Book, terms: AuctionTerms
       throw new WattmeshError({
         code: 'RULE_FAILED',
         message: `the clearing rule ${name} threw: ${(cause as Error)?.message ?? cause}`,
-        remedy: 'correct the rule: it must give fills for every book, also for an empty one',
+        remedy: 'fix the rule: it must return fills for every order book, including an empty one',
         details: { rule: name },
         cause,
       });
@@ -180,7 +180,7 @@ export function checkedRule(name: string, rule: (book: Book, terms: AuctionTerms
     if (JSON.stringify(result) !== JSON.stringify(call(book, terms))) {
       throw broken(name, {
         invariant: 'the same book gives the same fills',
-        detail: 'a second call gave others',
+        detail: 'a second call returned different fills',
       });
     }
     return result as { fills: Fill[] };

@@ -262,7 +262,7 @@ export function replayBlock(
     { parentState, clockMs, height, author },
     { transactions: bodies.map((body) => ({ body, signatures: [] })), isKnown: () => true },
   );
-  assert(!isViolation(result), `block ${height} is refused: ${isViolation(result) ? result.message : ''}`);
+  assert(!isViolation(result), `block ${height} was rejected: ${isViolation(result) ? result.message : ''}`);
   return result.state;
 }
 

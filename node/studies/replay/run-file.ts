@@ -75,7 +75,7 @@ function fail(place: string, problem: string): never {
   throw new WattmeshError({
     code: 'RUN_FILE_INVALID',
     message: `${place}: ${problem}`,
-    remedy: 'correct the file at this place; "wattmesh market replay --help" describes its shape',
+    remedy: 'fix this field; "wattmesh market replay --help" describes the format',
     details: { place },
   });
 }

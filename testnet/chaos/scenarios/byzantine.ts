@@ -43,7 +43,7 @@ async function attackOne(context: ChaosContext): Promise<void> {
 
 export const byzantinePeer: Scenario = {
   name: 'byzantine-peer',
-  describe: 'a hostile peer sends every attack that we know to one node, with the key of an admitted miner',
+  describe: "a hostile peer with an admitted miner's key runs every attack against one node",
   // A stolen key makes blocks that compete with honest ones; they may win for a moment, and nothing final may change.
   partitions: true,
   asked: 'owner',

@@ -27,7 +27,7 @@ function killBars({ bar, figures }: ChaosContext): void {
 
 export const killMinority: Scenario = {
   name: 'kill-minority',
-  describe: 'SIGKILL of one to three nodes at a time, again and again; --kills in all (default 12)',
+  describe: 'repeated SIGKILL of one to three nodes; --kills sets the total (default 12)',
   partitions: false,
   asked: 'anybody',
   async run(context) {
@@ -44,7 +44,7 @@ export const killMinority: Scenario = {
 
 export const killNineOfTen: Scenario = {
   name: 'kill-9-of-10',
-  describe: 'SIGKILL of all miners but one for half a minute; the last one goes on alone',
+  describe: 'SIGKILL of all miners but one for 30 seconds',
   partitions: false,
   asked: 'anybody',
   async run(context) {
@@ -53,7 +53,7 @@ export const killNineOfTen: Scenario = {
     const before = await context.topHeight();
     for (const name of victims) await context.actions.kill(name);
     await context.sleep(30_000);
-    context.log(`the last miner made ${(await context.topHeight()) - before} blocks alone`);
+    context.log(`the last miner mined ${(await context.topHeight()) - before} blocks alone`);
     const startMs = performance.now();
     // As many at a time as one would start by hand; all at once they would wait for the processor.
     for (let i = 0; i < victims.length; i += 2) {
@@ -72,7 +72,7 @@ export const killNineOfTen: Scenario = {
 
 export const rollingRestart: Scenario = {
   name: 'rolling-restart',
-  describe: 'every node in turn ends in order and starts again, as for an upgrade',
+  describe: 'graceful restart of each node in turn, as in an upgrade',
   partitions: false,
   asked: 'anybody',
   async run(context) {
@@ -91,8 +91,7 @@ export const rollingRestart: Scenario = {
 
 export const corruptAndHeal: Scenario = {
   name: 'corrupt-and-heal',
-  describe:
-    'bytes of the databases of three nodes are flipped; they say so and fetch from peers what is damaged',
+  describe: 'database corruption on three nodes, which detect it and repair from peers',
   partitions: false,
   asked: 'anybody',
   async run(context) {
@@ -103,7 +102,7 @@ export const corruptAndHeal: Scenario = {
       const times = await context.waitOneTip({ names: [name], limitMs: 60_000 });
       const ms = times.get(name);
       if (ms !== undefined)
-        context.log(`${name} is back after ${Math.round(ms)} ms${refused ? ', from nothing' : ''}`);
+        context.log(`${name} recovered after ${Math.round(ms)} ms${refused ? ', with a full resync' : ''}`);
     }
   },
 };

@@ -16,7 +16,7 @@ export async function healToOneTip(context: ChaosContext, endFaults: () => Promi
   const times = [...waited.values()].map((ms) => endedMs + ms);
   context.figures.oneTipMs.push(...times);
   const slowest = quantile(times, 1);
-  context.log(`one tip after ${(slowest / 1000).toFixed(1)} s`);
+  context.log(`converged after ${(slowest / 1000).toFixed(1)} s`);
   context.bar({ name: 'one tip after heal', valueMs: slowest, limitMs: ONE_TIP_MS });
 }
 
@@ -38,7 +38,7 @@ export const splitInHalves: Scenario = {
 
 export const pauseMiner: Scenario = {
   name: 'pause-miner',
-  describe: 'a miner stands still for half a minute with its connections open (SIGSTOP), then goes on',
+  describe: 'a miner is paused for 30 seconds with its connections open (SIGSTOP), then resumed',
   partitions: true,
   asked: 'owner',
   async run(context) {
@@ -68,7 +68,7 @@ export const hashrateShock: Scenario = {
     const fast = await context.topHeight();
     context.log(`${slow - before} blocks in 40 s by three miners, then ${fast - slow} in 20 s by all`);
     if (fast === slow) {
-      const detail = 'no block within 20 s after the miners were back';
+      const detail = 'no block within 20 s after mining resumed';
       context.violate({ invariant: 'the chain goes on', nodes: stopped, heights: [fast], detail });
     }
   },

@@ -25,7 +25,7 @@ export function requireScenario(name: string): Scenario {
   const names = SCENARIOS.map((known) => known.name);
   throw new WattmeshError({
     code: 'SCENARIO_NOT_FOUND',
-    message: `there is no scenario "${name}"`,
+    message: `unknown scenario "${name}"`,
     remedy: `choose one of: ${names.join(', ')}`,
     details: { scenario: name, scenarios: names },
   });

@@ -17,7 +17,7 @@ const BY_NODE = '{{node}}';
 export const PANELS: readonly Panel[] = [
   {
     title: 'Nodes up',
-    text: 'Nodes that answered the last scrape',
+    text: 'Nodes that responded to the last scrape',
     unit: 'none',
     width: 4,
     kind: 'stat',
@@ -25,7 +25,7 @@ export const PANELS: readonly Panel[] = [
   },
   {
     title: 'Height',
-    text: 'The highest tip',
+    text: 'Highest chain tip',
     unit: 'none',
     width: 4,
     kind: 'stat',
@@ -56,8 +56,8 @@ export const PANELS: readonly Panel[] = [
     queries: [['fund', 'max(wattmesh_fund_euros)']],
   },
   {
-    title: 'Damaged records',
-    text: 'Wait for repair; 0 is right',
+    title: 'Corrupt records',
+    text: 'Records awaiting repair; normally 0',
     unit: 'none',
     width: 4,
     kind: 'stat',
@@ -65,28 +65,28 @@ export const PANELS: readonly Panel[] = [
   },
   {
     title: 'Height by node',
-    text: 'One line: all nodes agree',
+    text: 'Lines overlap when all nodes agree',
     unit: 'none',
     width: 12,
     queries: [[BY_NODE, 'wattmesh_chain_height']],
   },
   {
     title: 'Behind the best header',
-    text: 'Blocks that a node knows of and has not executed',
+    text: 'Known blocks not yet executed',
     unit: 'none',
     width: 12,
     queries: [[BY_NODE, 'wattmesh_chain_best_header_height - wattmesh_chain_height']],
   },
   {
     title: 'Blocks per minute by miner',
-    text: 'Its share is its share of hash power',
+    text: 'Expected to be proportional to hash power',
     unit: 'none',
     width: 12,
     queries: [[BY_NODE, 'rate(wattmesh_blocks_mined_total[5m]) * 60']],
   },
   {
     title: 'Stale blocks',
-    text: 'Own blocks that lost against another of the same height, of all',
+    text: 'Share of mined blocks that became stale',
     unit: 'percentunit',
     width: 12,
     queries: [
@@ -95,7 +95,7 @@ export const PANELS: readonly Panel[] = [
   },
   {
     title: 'Reorganisations',
-    text: 'In five minutes, and the deepest since the start',
+    text: 'Count per five minutes, and maximum depth since startup',
     unit: 'none',
     width: 12,
     queries: [
@@ -105,7 +105,7 @@ export const PANELS: readonly Panel[] = [
   },
   {
     title: 'Hash rate',
-    text: 'Measured, and what miners may do at most',
+    text: 'Measured rate and declared limit',
     unit: 'none',
     width: 12,
     queries: [
@@ -115,7 +115,7 @@ export const PANELS: readonly Panel[] = [
   },
   {
     title: 'Peers',
-    text: 'Connections, and those in the mesh of blocks',
+    text: 'Connected peers and block mesh peers',
     unit: 'none',
     width: 12,
     queries: [
@@ -124,21 +124,21 @@ export const PANELS: readonly Panel[] = [
     ],
   },
   {
-    title: 'Waiting transactions',
+    title: 'Pending transactions',
     text: 'The largest mempool',
     unit: 'none',
     width: 6,
     queries: [['transactions', 'max(wattmesh_mempool_transactions)']],
   },
   {
-    title: 'Waiting bytes',
+    title: 'Pending bytes',
     text: 'The largest mempool',
     unit: 'bytes',
     width: 6,
     queries: [['bytes', 'max(wattmesh_mempool_bytes)']],
   },
   {
-    title: 'Left out by author',
+    title: 'Omissions by miner',
     text: 'Known, valid transactions that would have fitted',
     unit: 'none',
     width: 12,
@@ -156,7 +156,7 @@ export const PANELS: readonly Panel[] = [
   },
   {
     title: 'CPU by node',
-    text: 'Seconds in a second',
+    text: 'CPU seconds per second',
     unit: 'percentunit',
     width: 8,
     queries: [[BY_NODE, 'rate(wattmesh_process_cpu_seconds_total[1m])']],
@@ -170,7 +170,7 @@ export const PANELS: readonly Panel[] = [
   },
   {
     title: 'Event loop',
-    text: 'Lag of 99 of 100',
+    text: '99th percentile lag',
     unit: 's',
     width: 8,
     queries: [[BY_NODE, 'wattmesh_nodejs_eventloop_lag_p99_seconds']],

@@ -9,12 +9,12 @@ import { printLine, printNote, printResult } from '../../output.ts';
 function listCommand(y: Argv): Argv {
   return y.command(
     'list',
-    'predictions of the chain and the blocks that hold them, newest first',
+    'List on-chain predictions and their blocks, newest first',
     (options) =>
       withNodeOptions(options)
-        .option('limit', { type: 'number', default: 20, describe: 'rows, at most 500' })
-        .option('to', { type: 'number', describe: 'newest settled step to show' })
-        .example('$0 audit list --limit 5', 'the last five'),
+        .option('limit', { type: 'number', default: 20, describe: 'Maximum rows (up to 500)' })
+        .option('to', { type: 'number', describe: 'Latest settled step to show' })
+        .example('$0 audit list --limit 5', 'Show the last five'),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const { client } = await findNode(args);
@@ -44,23 +44,23 @@ function listCommand(y: Argv): Argv {
 function verifyCommand(y: Argv): Argv {
   return y.command(
     'verify [file]',
-    'makes predictions again from their inputs and checks them up to the headers; a file with no node',
+    'Recompute predictions and verify them against block headers; files are verified offline',
     (options) =>
       withNodeOptions(options)
-        .positional('file', { type: 'string', describe: 'a file of "audit export" (default: ask a node)' })
+        .positional('file', { type: 'string', describe: 'File from "audit export" (default: query a node)' })
         .option('genesis', {
           type: 'string',
-          describe: 'of a file: the community that you trust, its genesis.json or genesis root',
+          describe: 'Trusted genesis.json or genesis root to verify the file against',
         })
-        .option('from', { type: 'number', describe: 'first settled step' })
-        .option('to', { type: 'number', describe: 'last settled step' })
+        .option('from', { type: 'number', describe: 'First settled step' })
+        .option('to', { type: 'number', describe: 'Last settled step' })
         .option('steps', {
           type: 'number',
           default: 168,
-          describe: 'steps at most, newest first; at most 1000',
+          describe: 'Maximum steps, newest first (up to 1000)',
         })
-        .example('$0 audit verify', 'what the node has stored; exit code 7 when anything is wrong')
-        .example('$0 audit verify audit.json --genesis genesis.json', 'a file, with no node'),
+        .example('$0 audit verify', 'Verify stored predictions; exit code 7 on failure')
+        .example('$0 audit verify audit.json --genesis genesis.json', 'Verify a file offline'),
     async (args) => {
       const { failureLines, verifyBundleFile } = await import('./verify.ts');
       if (args.file !== undefined) {
@@ -80,10 +80,12 @@ function verifyCommand(y: Argv): Argv {
             'steps',
             result.steps === 0 ? 'none' : `${result.fromStep} to ${result.toStep}, ${result.steps} checked`,
           ],
-          ['predictions', `${result.predictions} made again from their inputs`],
+          ['predictions', `${result.predictions} recomputed from their inputs`],
           [
             'result',
-            result.ok ? 'sound, up to the receiptsRoot of every header' : 'NOT what the chain decided',
+            result.ok
+              ? 'valid: matches the receiptsRoot of every header'
+              : 'INVALID: does not match the chain',
           ],
         ]),
         ...result.failures.flatMap(failureLines),
@@ -92,7 +94,7 @@ function verifyCommand(y: Argv): Argv {
       const { receipt, blockHeight } = result.failures[0]!;
       throw new WattmeshError({
         code: 'CHECK_FAILED',
-        message: `a stored prediction is not what the chain decided: block ${blockHeight}, ${receipt ?? 'its receipts'}`,
+        message: `stored prediction does not match the chain: block ${blockHeight}, ${receipt ?? 'its receipts'}`,
         remedy: 'repair the node from its own blocks: wattmesh chain verify',
       });
     },
@@ -102,17 +104,17 @@ function verifyCommand(y: Argv): Argv {
 function exportCommand(y: Argv): Argv {
   return y.command(
     'export',
-    'predictions of a step with inputs, proofs and genesis: a file that anybody can verify with no node',
+    "Export a step's predictions, inputs, proofs and genesis for offline verification",
     (options) =>
       withNodeOptions(options)
         .option('step', {
           type: 'number',
-          describe: 'settled step after which it was predicted (default: the newest)',
+          describe: 'Settled step after which the predictions were issued (default: latest)',
         })
-        .option('member', { type: 'string', describe: 'only the community and this household' })
-        .option('out', { type: 'string', describe: 'file to write to (default: stdout)' })
-        .example('$0 audit export --out audit.json', 'then: wattmesh audit verify audit.json')
-        .example('$0 audit export --member p-0003 --out mine.json', 'one household of the newest step'),
+        .option('member', { type: 'string', describe: 'Include only the community and this member' })
+        .option('out', { type: 'string', describe: 'Output file (default: stdout)' })
+        .example('$0 audit export --out audit.json', 'Then: wattmesh audit verify audit.json')
+        .example('$0 audit export --member p-0003 --out mine.json', 'Export one member for the latest step'),
     async (args) => {
       const [{ findNode }, { writeText }] = await Promise.all([
         import('../../target.ts'),
@@ -134,8 +136,8 @@ function exportCommand(y: Argv): Argv {
 }
 
 export function auditCommand(y: Argv): Argv {
-  return y.command('audit', 'predictions that anybody can make again and prove', (group) => {
+  return y.command('audit', 'List, export and verify price predictions', (group) => {
     for (const register of [listCommand, verifyCommand, exportCommand]) register(group);
-    return group.demandCommand(1, 'name one of: list, verify, export');
+    return group.demandCommand(1, 'expected a subcommand: list, verify, export');
   });
 }

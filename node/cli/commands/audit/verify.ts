@@ -54,9 +54,9 @@ export function bundleLines(checked: CheckedBundle): string[] {
     ...fieldLines([
       ['steps', checked.steps.length === 0 ? '-' : checked.steps.join(', ')],
       ['blocks', checked.heights.length === 0 ? '-' : checked.heights.join(', ')],
-      ['predictions', `${checked.predictions} proven, and made again from their inputs`],
+      ['predictions', `${checked.predictions} proven and recomputed from their inputs`],
       ['genesis root', checked.genesisRoot === null ? '-' : toHex(checked.genesisRoot)],
-      ['result', checked.ok ? 'sound' : 'NOT what the chain decided'],
+      ['result', checked.ok ? 'valid' : 'INVALID: does not match the chain'],
     ]),
     ...checked.failures.flatMap((failure) => failureLines(shown(failure))),
   ];
@@ -82,5 +82,5 @@ export async function verifyBundleFile(
   if (first !== undefined) throw invalid(`${first.where} ${first.message}`);
   if (trusted === null || checked.genesisRoot === null || toHex(trusted) === toHex(checked.genesisRoot))
     return;
-  throw invalid(`its genesis root is ${toHex(checked.genesisRoot)}, of another community`);
+  throw invalid(`genesis root ${toHex(checked.genesisRoot)} belongs to another community`);
 }

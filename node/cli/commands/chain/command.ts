@@ -9,8 +9,8 @@ import { printResult } from '../../output.ts';
 function infoCommand(y: Argv): Argv {
   return y.command(
     'info',
-    'tip, finality, work and market clock',
-    (options) => withNodeOptions(options).example('$0 chain info --json', 'as JSON'),
+    'Show the chain tip, finality, work and market clock',
+    (options) => withNodeOptions(options).example('$0 chain info --json', 'Print JSON'),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const info = await (await findNode(args)).client.call('chain_getInfo');
@@ -40,13 +40,17 @@ function infoCommand(y: Argv): Argv {
 function blockCommand(y: Argv): Argv {
   return y.command(
     'block <id>',
-    'one block, by height or hash',
+    'Show a block by height or hash',
     (options) =>
       withNodeOptions(options)
-        .positional('id', { type: 'string', demandOption: true, describe: 'height or hash' })
-        .option('full', { type: 'boolean', default: false, describe: 'whole transactions, not their ids' })
-        .example('$0 chain block 12', 'by height')
-        .example('$0 chain block 12 --full --json', 'with everything in it'),
+        .positional('id', { type: 'string', demandOption: true, describe: 'Block height or hash' })
+        .option('full', {
+          type: 'boolean',
+          default: false,
+          describe: 'Include full transactions instead of IDs',
+        })
+        .example('$0 chain block 12', 'Show block 12')
+        .example('$0 chain block 12 --full --json', 'Include full transactions'),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const { client } = await findNode(args);
@@ -88,12 +92,12 @@ function blockCommand(y: Argv): Argv {
 function verifyCommand(y: Argv): Argv {
   return y.command(
     'verify',
-    'reads every block of a node back and executes it again',
+    'Verify stored blocks by re-executing them',
     (options) =>
       withNodeOptions(options)
-        .option('from', { type: 'number', describe: 'first height' })
-        .option('to', { type: 'number', describe: 'last height (default: the tip)' })
-        .example('$0 chain verify --node n03', 'exit code 7 when a block is damaged'),
+        .option('from', { type: 'number', describe: 'First height' })
+        .option('to', { type: 'number', describe: 'Last height (default: the tip)' })
+        .example('$0 chain verify --node n03', 'Exit code 7 if a block is corrupt'),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const { client } = await findNode({ ...args, timeout: Math.max(args.timeout, 300) });
@@ -104,7 +108,7 @@ function verifyCommand(y: Argv): Argv {
       const result = await client.call('chain_verify', range);
       const failure = result.firstFailure;
       printResult(args.json, result, () => [
-        `${result.checked} blocks from ${result.from} to ${result.to} in ${result.durationMs} ms: ${result.ok ? 'sound' : 'DAMAGED'}`,
+        `${result.checked} blocks from ${result.from} to ${result.to} in ${result.durationMs} ms: ${result.ok ? 'valid' : 'CORRUPT'}`,
         ...(result.stateRoot === null ? [] : [`state root ${result.stateRoot}`]),
         ...result.damage.map(
           ({ what, height, hash, reason, repaired }) =>
@@ -116,10 +120,9 @@ function verifyCommand(y: Argv): Argv {
         code: 'CHECK_FAILED',
         message:
           failure === null
-            ? 'the chain does not verify'
-            : `block ${failure.height} is damaged: ${failure.message} (${failure.rule})`,
-        remedy:
-          'the node fetches damaged blocks from its peers; verify again in a moment, or restart the node',
+            ? 'chain verification failed'
+            : `block ${failure.height} is corrupt: ${failure.message} (${failure.rule})`,
+        remedy: 'the node refetches corrupt blocks from its peers; verify again shortly, or restart the node',
       });
     },
   );
@@ -128,18 +131,18 @@ function verifyCommand(y: Argv): Argv {
 function proofCommand(y: Argv): Argv {
   return y.command(
     'proof [trade]',
-    'a proof of a trade or transaction, checked here against its block hash',
+    'Fetch a trade or transaction proof and verify it against its block hash',
     (options) =>
       withNodeOptions(options)
-        .positional('trade', { type: 'string', describe: 'id of a trade' })
-        .option('tx', { type: 'string', describe: 'id of a transaction instead' })
+        .positional('trade', { type: 'string', describe: 'Trade ID' })
+        .option('tx', { type: 'string', describe: 'Transaction ID, instead of a trade ID' })
         .conflicts('tx', 'trade')
         .check((args) => {
           if (args.trade === undefined && args.tx === undefined)
-            throw new Error('name a trade, or a transaction by --tx');
+            throw new Error('specify a trade ID, or a transaction with --tx');
           return true;
         })
-        .example('$0 chain proof 7b02ce41…', 'a trade by its id (market trades lists them)'),
+        .example('$0 chain proof 7b02ce41…', 'Prove a trade ("market trades" lists the IDs)'),
     async (args) => {
       const [{ findNode }, { proofRoot }] = await Promise.all([
         import('../../target.ts'),
@@ -155,22 +158,22 @@ function proofCommand(y: Argv): Argv {
           ['block', `${proof.blockHeight} ${proof.blockHash}`],
           ['confirmations', `${proof.confirmations}${proof.final ? ', final' : ''}`],
           ['branch', `${proof.branch.length} hashes, generalised index ${proof.gindex}`],
-          ['verified', verified ? 'yes: the branch leads to the block hash' : 'NO'],
+          ['verified', verified ? 'yes: the Merkle branch matches the block hash' : 'NO'],
         ]),
       );
       if (verified) return;
       throw new WattmeshError({
         code: 'PROOF_INVALID',
-        message: 'the branch does not lead to the block hash',
-        remedy: 'do not trust this node; ask another one',
+        message: 'the Merkle branch does not match the block hash',
+        remedy: 'do not trust this node; query another one',
       });
     },
   );
 }
 
 export function chainCommand(y: Argv): Argv {
-  return y.command('chain', 'blocks, verification and proofs', (group) => {
+  return y.command('chain', 'Inspect and verify the chain', (group) => {
     for (const register of [infoCommand, blockCommand, verifyCommand, proofCommand]) register(group);
-    return group.demandCommand(1, 'name one of: info, block, verify, proof');
+    return group.demandCommand(1, 'expected a subcommand: info, block, verify, proof');
   });
 }

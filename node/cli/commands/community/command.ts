@@ -8,13 +8,13 @@ import { printResult } from '../../output.ts';
 function kpisCommand(y: Argv): Argv {
   return y.command(
     'kpis',
-    'energy, money and blocks of the community',
+    'Show energy, financial and block metrics',
     (options) =>
       withNodeOptions(options)
-        .option('from-step', { type: 'number', describe: 'first step (default: 0)' })
-        .option('to-step', { type: 'number', describe: 'last step (default: the last one settled)' })
-        .example('$0 community kpis', 'of all steps so far')
-        .example('$0 community kpis --from-step 0 --to-step 5 --json', 'of six steps, as JSON'),
+        .option('from-step', { type: 'number', describe: 'First step (default: 0)' })
+        .option('to-step', { type: 'number', describe: 'Last step (default: last settled)' })
+        .example('$0 community kpis', 'Cover all steps so far')
+        .example('$0 community kpis --from-step 0 --to-step 5 --json', 'Cover six steps, as JSON'),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const { client } = await findNode(args);
@@ -49,7 +49,7 @@ function kpisCommand(y: Argv): Argv {
 }
 
 export function communityCommand(y: Argv): Argv {
-  return y.command('community', 'the community as a whole', (group) =>
-    kpisCommand(group).demandCommand(1, 'name one of: kpis'),
+  return y.command('community', 'Show community metrics', (group) =>
+    kpisCommand(group).demandCommand(1, 'expected a subcommand: kpis'),
   );
 }

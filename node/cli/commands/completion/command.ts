@@ -43,11 +43,11 @@ export function withCompletion(y: Argv): Argv {
   completion.call(y, 'completion-words', false, complete);
   return y.command(
     'completion',
-    'a script that lets bash or zsh complete commands, options and nodes',
+    'Generate a bash or zsh completion script',
     (options) =>
       options
-        .example('$0 completion >> ~/.bashrc', 'for bash')
-        .example('$0 completion > ~/.zfunc/_wattmesh', 'for zsh, with ~/.zfunc in fpath'),
+        .example('$0 completion >> ~/.bashrc', 'Enable completion in bash')
+        .example('$0 completion > ~/.zfunc/_wattmesh', 'Install for zsh, with ~/.zfunc in fpath'),
     () => {
       y.showCompletionScript();
     },

@@ -67,7 +67,7 @@ export function show(args: ConfigArguments & { origin: boolean }): void {
   const rows = rowsOf(layered);
   printResult(args.json, args.origin ? rows : layered.config, () =>
     tableLines(
-      args.origin ? ['SETTING', 'VALUE', 'FROM'] : ['SETTING', 'VALUE'],
+      args.origin ? ['SETTING', 'VALUE', 'SOURCE'] : ['SETTING', 'VALUE'],
       rows.map(({ setting, value, origin }) => [
         setting,
         JSON.stringify(value),
@@ -87,11 +87,11 @@ export function strangeVariables(env: Readonly<Record<string, string | undefined
 export function check(args: ConfigArguments): void {
   const { path, origins } = read(args);
   const strange = strangeVariables(process.env);
-  for (const name of strange) printNote(`${name} is no setting and has no effect`);
+  for (const name of strange) printNote(`unknown setting ${name} is ignored`);
   const count = (layer: Origin['layer']) =>
     [...origins.values()].filter((origin) => origin.layer === layer).length;
   const counts = { file: count('file'), environment: count('environment'), flag: count('flag') };
   printResult(args.json, { ok: true, path, settings: counts, unknownVariables: strange }, () => [
-    `${path} is right: ${counts.file} settings of the file, ${counts.environment} of the environment, ${counts.flag} of the command line.`,
+    `${path} is valid: ${counts.file} settings from the file, ${counts.environment} from the environment, ${counts.flag} from the command line.`,
   ]);
 }

@@ -63,7 +63,7 @@ describe('config', () => {
         .replace('"p2p": {', '// peers\n"p2p": {')
         .replace(/\n}\s*$/, ',\n}\n'),
     );
-    expect(await run('config', 'check')).toContain('is right');
+    expect(await run('config', 'check')).toContain('is valid');
     expect(process.exitCode).toBeUndefined();
     appendFileSync(config, '}');
     await run('config', 'check');

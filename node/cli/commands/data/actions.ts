@@ -31,7 +31,7 @@ export function listData(args: FolderArguments): void {
   const rows = folderContents(folder);
   printResult(args.json, rows, () =>
     tableLines(
-      ['PATH', '>BYTES', 'HOLDS', 'KEPT'],
+      ['PATH', '>BYTES', 'CONTENTS', 'RETENTION'],
       rows.map(({ path, bytes, what, kept }) => [path, String(bytes), what, kept]),
     ),
   );
@@ -52,20 +52,20 @@ export function deleteData(
   if (args.what === 'everything' && !existsSync(folder.genesis)) {
     throw new WattmeshError({
       code: 'DATA_NOT_FOUND',
-      message: `${path} holds no node`,
-      remedy: 'name its folder with --data-dir',
+      message: `no node data in ${path}`,
+      remedy: 'specify the data directory with --data-dir',
     });
   }
   if (!args.yes) {
     throw new WattmeshError({
       code: 'USAGE',
-      message: `${path} would be deleted for good`,
-      remedy: `to do so, add --yes${args.what === 'everything' ? '; keep the member first: wattmesh data backup' : ''}`,
+      message: `${path} would be permanently deleted`,
+      remedy: `add --yes to confirm${args.what === 'everything' ? '; back up the keys first: wattmesh data backup' : ''}`,
     });
   }
   const siblings = args.what === 'readings' ? readingsSiblings(path) : [];
   for (const target of [...siblings, path]) rmSync(target, { recursive: true, force: true });
-  printResult(args.json, { deleted: path }, () => [`${path} is deleted. What is on the chain stays there.`]);
+  printResult(args.json, { deleted: path }, () => [`Deleted ${path}. On-chain data is not affected.`]);
 }
 
 export function backupData(args: FolderArguments & { out: string }): void {
@@ -73,10 +73,10 @@ export function backupData(args: FolderArguments & { out: string }): void {
   const path = resolve(args.out);
   const { isEncrypted } = writeBackup(folder, path);
   printResult(args.json, { path, encrypted: isEncrypted }, () => [
-    `${path} is the member: keep it apart from this computer.`,
+    `${path} contains the member's keys: store it securely, off this computer.`,
     isEncrypted
-      ? 'Its keys are under the password of keys.json, which is not in it.'
-      : 'Its keys are in the clear. Better: wattmesh key encrypt, then again.',
+      ? 'The keys are encrypted with the keys.json password, which is not in the backup.'
+      : 'The keys are unencrypted. Run "wattmesh key encrypt", then back up again.',
   ]);
 }
 
@@ -85,10 +85,10 @@ export function restoreData(args: FolderArguments & { file: string }): void {
   const { isMiner } = restoreBackup(folder, resolve(args.file));
   const start = `wattmesh start --data-dir ${folder.root}`;
   printResult(args.json, { path: folder.root, miner: isMiner }, () => [
-    `${folder.root} is ready. Two nodes must never run with these keys.`,
+    `${folder.root} is ready. Never run two nodes with these keys.`,
     ...(isMiner
       ? [
-          'It mined before, and what it signed is not in the backup: let it hear that first.',
+          'This node was a miner and the backup has no record of the blocks it signed: sync before mining.',
           `${start} --set mining.enabled=false`,
           `wattmesh mine start --data-dir ${folder.root}    # when "wattmesh status" says ready`,
         ]

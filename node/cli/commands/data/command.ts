@@ -4,8 +4,8 @@ import { defaultDataDir } from '../../paths.ts';
 
 function withFolder<T>(y: Argv<T>) {
   return y
-    .option('data-dir', { type: 'string', describe: `folder (default: ${defaultDataDir()})` })
-    .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' });
+    .option('data-dir', { type: 'string', describe: `Data directory (default: ${defaultDataDir()})` })
+    .option('json', { type: 'boolean', default: false, describe: 'Print JSON' });
 }
 
 const load = () => import('./actions.ts');
@@ -14,56 +14,66 @@ function ownDataCommands(y: Argv): Argv {
   return y
     .command(
       'list',
-      'what the folder holds, how much, and for how long',
-      (options) => withFolder(options).example('$0 data list', 'docs/privacy.md says what is on the chain'),
+      'List stored data with its size and retention',
+      (options) => withFolder(options).example('$0 data list', 'See docs/privacy.md for on-chain data'),
       async (args) => (await load()).listData(args),
     )
     .command(
       'export',
-      "the household's own data as JSON: its settings, its state, every reading; the node is down",
+      'Export household settings, state and readings as JSON (node must be stopped)',
       (options) =>
         withFolder(options)
-          .option('out', { type: 'string', demandOption: true, describe: 'new file' })
-          .example('$0 data export --out mine.json', 'bills and trades: wattmesh prosumer statement'),
+          .option('out', { type: 'string', demandOption: true, describe: 'Output file (must not exist)' })
+          .example(
+            '$0 data export --out mine.json',
+            'For bills and trades, use: wattmesh prosumer statement',
+          ),
       async (args) => (await load()).exportData(args),
     )
     .command(
       'delete <what>',
-      'deletes local data for good; the node is down',
+      'Permanently delete local data (node must be stopped)',
       (options) =>
         withFolder(options)
           .positional('what', {
             choices: ['readings', 'log', 'everything'] as const,
             demandOption: true,
-            describe: 'everything: the whole folder, its keys too',
+            describe: 'Data to delete; "everything" is the whole directory, including keys',
           })
-          .option('yes', { type: 'boolean', default: false, describe: 'really' })
-          .example('$0 data delete readings --yes', 'what settlement needs is on the chain'),
+          .option('yes', { type: 'boolean', default: false, describe: 'Confirm the deletion' })
+          .example('$0 data delete readings --yes', 'Delete readings; settlement data stays on the chain'),
       async (args) => (await load()).deleteData(args),
     );
 }
 
 export function dataCommand(y: Argv): Argv {
-  return y.command('data', 'what a node keeps: export, deletion, backup', (group) =>
+  return y.command('data', 'Export, delete, back up and restore node data', (group) =>
     ownDataCommands(group)
       .command(
         'backup',
-        'genesis, settings and keys in one file: what cannot be fetched again',
+        'Back up genesis, settings and keys to one file',
         (options) =>
           withFolder(options)
-            .option('out', { type: 'string', demandOption: true, describe: 'new file, for this user only' })
-            .example('$0 data backup --out member.json', 'also while the node runs; encrypt the keys before'),
+            .option('out', {
+              type: 'string',
+              demandOption: true,
+              describe: 'Output file (must not exist; readable only by you)',
+            })
+            .example('$0 data backup --out member.json', 'Works while the node runs; encrypt the keys first'),
         async (args) => (await load()).backupData(args),
       )
       .command(
         'restore <file>',
-        'makes a data folder from such a file; the old node is down for ever',
+        'Restore a data directory from a backup; never start the old node again',
         (options) =>
           withFolder(options)
-            .positional('file', { type: 'string', demandOption: true, describe: 'as backup wrote it' })
-            .example('$0 data restore member.json --data-dir ./node', 'the chain comes from peers'),
+            .positional('file', { type: 'string', demandOption: true, describe: 'File from "data backup"' })
+            .example(
+              '$0 data restore member.json --data-dir ./node',
+              'Restore a node; it syncs the chain from peers',
+            ),
         async (args) => (await load()).restoreData(args),
       )
-      .demandCommand(1, 'name one of: list, export, delete, backup, restore'),
+      .demandCommand(1, 'expected a subcommand: list, export, delete, backup, restore'),
   );
 }

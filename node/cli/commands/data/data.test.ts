@@ -81,7 +81,7 @@ it('exports every reading of the household, and deletes them when it is really m
 it('makes the same node from a backup, in an empty folder only', async () => {
   expect(await data('node', 'backup', '--out', at('saved'))).toMatchObject({
     code: 0,
-    out: expect.stringContaining('in the clear'),
+    out: expect.stringContaining('unencrypted'),
   });
   expect(await data('node', 'restore', at('saved'))).toMatchObject({ code: 5 });
   const restored = await data('again', 'restore', at('saved'));

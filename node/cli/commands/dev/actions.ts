@@ -39,7 +39,7 @@ function failed(message: string): WattmeshError {
   return new WattmeshError({
     code: 'NODE_FAILED',
     message,
-    remedy: 'read what it said above, then: wattmesh doctor',
+    remedy: 'check the output above, then run: wattmesh doctor',
   });
 }
 
@@ -106,14 +106,14 @@ async function run(dataDir: string, args: DevArguments, signal: AbortSignal): Pr
     const home = await startHome(dataDir, url);
     parts.unshift(home);
     if (args.json) printJson({ url, dataDir });
-    else printLine('It mines and trades with the grid; a simulated home sends it the readings of its meter.');
-    printNote(`See it: wattmesh status --rpc ${url}    End it: Ctrl-C`);
+    else printLine('The node mines and trades with the grid, using readings from a simulated home.');
+    printNote(`Status: wattmesh status --rpc ${url}    Stop: Ctrl-C`);
     const interrupted = new Promise<void>((done) => signal.addEventListener('abort', () => done()));
     const limitMs = args.for === undefined ? null : args.for * 1000;
     // The end of the wait is not the end of the command: an interrupt is an ordinary end here.
     const limit = limitMs === null ? [] : [setTimeout(limitMs, undefined, { signal }).catch(() => {})];
     const first = await Promise.race([interrupted, ...limit, ...parts.map(({ ended }) => ended)]);
-    if (first === 'ended') throw failed('the node or its simulated home has ended');
+    if (first === 'ended') throw failed('the node or its simulated home exited');
   } finally {
     for (const { child, ended } of parts) {
       child.kill('SIGTERM');

@@ -4,21 +4,21 @@ import type { Argv } from 'yargs';
 export function devCommand(y: Argv): Argv {
   return y.command(
     'dev',
-    'one node that mines, with a simulated home and the dashboard: nothing to set up, nothing left behind',
+    'Run a temporary mining node with a simulated home and dashboard',
     (options) =>
       options
-        .option('preset', { type: 'string', default: 'demo', describe: 'rules and pace of the chain' })
+        .option('preset', { type: 'string', default: 'demo', describe: 'Chain parameter preset' })
         .option('data-dir', {
           type: 'string',
-          describe: 'new folder to keep (default: one that goes at the end)',
+          describe: 'New data directory to keep (default: temporary)',
         })
         .option('rpc-port', {
           type: 'number',
-          describe: 'port of the dashboard (default: 8645, or any free one)',
+          describe: 'Dashboard port (default: 8645, or any free port)',
         })
-        .option('for', { type: 'number', describe: 'seconds until it ends (default: until Ctrl-C)' })
-        .option('json', { type: 'boolean', default: false, describe: 'address and folder as JSON on stdout' })
-        .example('$0 dev', 'then open the address that it prints'),
+        .option('for', { type: 'number', describe: 'Run time in seconds (default: until Ctrl-C)' })
+        .option('json', { type: 'boolean', default: false, describe: 'Print the URL and directory as JSON' })
+        .example('$0 dev', 'Start a node and print its dashboard URL'),
     async (args) => (await import('./actions.ts')).dev(args),
   );
 }

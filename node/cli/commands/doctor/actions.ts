@@ -37,7 +37,7 @@ function runningUrl(dataDir: string): string | null {
 export async function findAll(place: Place): Promise<Finding[]> {
   const folder = checkFolder(place);
   const url = runningUrl(place.dataDir);
-  const isWritable = !folder.detail.includes('may not be written');
+  const isWritable = !folder.detail.includes('not writable');
   return [
     checkNode(process.versions.node),
     checkSignatures(),

@@ -72,7 +72,9 @@ export function checkNode(version: string): Finding {
 
 export function checkSignatures(name: 'sodium' | 'node' = loadVerifier().name): Finding {
   const detail =
-    name === 'sodium' ? 'signatures by libsodium' : "signatures by Node's own code, several times slower";
+    name === 'sodium'
+      ? 'signatures use libsodium'
+      : 'signatures use Node.js crypto, which is several times slower';
   return finding(
     'signatures',
     name === 'sodium' ? 'ok' : 'note',
@@ -87,7 +89,7 @@ export async function checkHashes(): Promise<Finding> {
   return finding(
     'hashes',
     isFast ? 'ok' : 'note',
-    `Merkle trees by ${name}`,
+    `Merkle trees use ${name}`,
     'install the optional package: npm install --include=optional',
   );
 }
@@ -108,8 +110,8 @@ export function checkFolder({ dataDir }: Place, platform = process.platform): Fi
     return finding(
       'folder',
       'bad',
-      `${place} may not be written`,
-      `give it to this user: chown -R $(id -u) ${place}`,
+      `${place} is not writable`,
+      `change its owner: chown -R $(id -u) ${place}`,
     );
   }
   const { keys, genesis } = dataFolder(dataDir);
@@ -117,8 +119,8 @@ export function checkFolder({ dataDir }: Place, platform = process.platform): Fi
     return finding(
       'folder',
       'note',
-      `${dataDir} holds no node yet`,
-      `make one: wattmesh init --data-dir ${dataDir}`,
+      `${dataDir} is not initialised`,
+      `initialise it: wattmesh init --data-dir ${dataDir}`,
     );
   }
   const mode = existsSync(keys) ? statSync(keys).mode & 0o777 : null;
@@ -127,7 +129,7 @@ export function checkFolder({ dataDir }: Place, platform = process.platform): Fi
       'folder',
       'bad',
       `${keys} is missing`,
-      'restore it from a backup: without it the member is lost',
+      'restore it from a backup; the member account is inaccessible without it',
     );
   // Windows uses access control lists; the mode that Node reports there is the same for every user.
   if (platform === 'win32') {
@@ -143,7 +145,7 @@ export function checkFolder({ dataDir }: Place, platform = process.platform): Fi
     'folder',
     isClosed ? 'ok' : 'bad',
     `${keys} has mode ${mode.toString(8).padStart(4, '0')}`,
-    `close it: chmod 600 ${keys}`,
+    `restrict access: chmod 600 ${keys}`,
   );
 }
 
@@ -174,8 +176,8 @@ export function checkDisk({ dataDir }: Place, times = syncTimes): Finding {
   return finding(
     'disk',
     p99 <= SLOW_SYNC_MS ? 'ok' : 'note',
-    `99 of 100 writes are on disk within ${p99.toFixed(1)} ms`,
-    'use a disk of flash memory, no network folder, and stop what else writes to it',
+    `disk sync latency p99: ${p99.toFixed(1)} ms`,
+    'use local flash storage instead of a network share, and reduce other disk writes',
   );
 }
 
@@ -184,8 +186,8 @@ export async function checkTimer(watch = watchTimer): Promise<Finding> {
   return finding(
     'timer',
     lagMs <= SLOW_LAG_MS ? 'ok' : 'note',
-    `timers are late by ${lagMs.toFixed(1)} ms at most in 99 of 100`,
-    'the computer is busy: stop what loads it, or lower mining.hashPower',
+    `timer lag p99: ${lagMs.toFixed(1)} ms`,
+    'reduce the system load, or lower mining.hashPower',
   );
 }
 
@@ -203,8 +205,8 @@ export function checkClock(nowMs: number): Finding {
   return finding(
     'clock',
     nowMs >= EARLIEST_MS ? 'ok' : 'bad',
-    `it is ${text}`,
-    'set the clock, best by NTP: timedatectl set-ntp true',
+    `system time is ${text}`,
+    'set the clock, preferably with NTP: timedatectl set-ntp true',
   );
 }
 
@@ -213,8 +215,8 @@ export function checkMemory(freeBytes = freemem()): Finding {
   return finding(
     'memory',
     freeBytes >= LEAST_FREE_BYTES ? 'ok' : 'note',
-    `${mb} MB are free`,
-    'a node needs about 130 MB: end other programs',
+    `${mb} MB free`,
+    'a node needs about 130 MB: close other programs',
   );
 }
 
@@ -233,22 +235,22 @@ export async function checkConfig({ dataDir, env }: Place, isRunning: boolean): 
   if (!existsSync(genesis)) return [];
   try {
     const { config } = readNodeConfig({ path, env, settings: [] });
-    const settings = finding('settings', 'ok', `${path} is right`);
-    if (isRunning) return [settings, finding('ports', 'ok', 'the node runs')];
+    const settings = finding('settings', 'ok', `${path} is valid`);
+    if (isRunning) return [settings, finding('ports', 'ok', 'the node is running')];
     const wanted = [
       ['p2p', config.p2p.host, config.p2p.port],
       ['rpc', config.rpc.host, config.rpc.port],
     ] as const;
     const ports = wanted.map(async ([name, host, port]) => {
       const problem = await portProblem(bindHost(host), port);
-      const where = port === 0 ? `any free port of ${host}` : hostAndPort(host, port);
+      const where = port === 0 ? `any free port on ${host}` : hostAndPort(host, port);
       return finding(
         `port ${name}`,
         problem === null ? 'ok' : 'bad',
         problem === null ? `${where} is free` : `${where} cannot be used (${problem})`,
         problem === 'EADDRINUSE'
-          ? `end what listens there, or set another ${name}.port`
-          : `set another ${name}.host`,
+          ? `stop the process using the port, or change ${name}.port`
+          : `change ${name}.host`,
       );
     });
     return [settings, ...(await Promise.all(ports))];
@@ -281,14 +283,14 @@ export function checkPrograms({ env }: Place): Finding[] {
     finding(
       'browser',
       browser === null ? 'note' : 'ok',
-      browser ?? 'none is installed',
-      'open the dashboard from another computer by an SSH tunnel',
+      browser ?? 'not installed',
+      'open the dashboard from another computer through an SSH tunnel',
     ),
     finding(
       'mosquitto',
       mosquitto === null ? 'note' : 'ok',
-      mosquitto ?? 'none is installed',
-      'not needed: a node has a broker of its own',
+      mosquitto ?? 'not installed',
+      'not required: the node has a built-in broker',
     ),
   ];
 }

@@ -5,12 +5,12 @@ import { defaultDataDir } from '../../paths.ts';
 export function doctorCommand(y: Argv): Argv {
   return y.command(
     'doctor',
-    'whether this computer and data folder are fit for a node, and what to do where not',
+    'Check the system and data directory, and suggest fixes',
     (options) =>
       options
-        .option('data-dir', { type: 'string', describe: `folder (default: ${defaultDataDir()})` })
-        .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' })
-        .example('$0 doctor --data-dir ./node1', 'ends with 7 where a node will not work'),
+        .option('data-dir', { type: 'string', describe: `Data directory (default: ${defaultDataDir()})` })
+        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .example('$0 doctor --data-dir ./node1', 'Exit code 7 if a check fails'),
     async (args) => (await import('./actions.ts')).doctor(args),
   );
 }

@@ -80,7 +80,10 @@ describe('doctor', () => {
     expect(checkFolder(place())).toMatchObject({ state: 'ok', remedy: null });
     const { keys } = dataFolder(place().dataDir);
     chmodSync(keys, 0o640);
-    expect(checkFolder(place())).toMatchObject({ state: 'bad', remedy: `close it: chmod 600 ${keys}` });
+    expect(checkFolder(place())).toMatchObject({
+      state: 'bad',
+      remedy: `restrict access: chmod 600 ${keys}`,
+    });
     rmSync(keys);
     expect(checkFolder(place()).remedy).toContain('backup');
   });

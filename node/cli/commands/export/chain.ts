@@ -36,8 +36,8 @@ async function receiptsHex(store: ChainStore, id: Uint8Array): Promise<string | 
 function missing(height: number): WattmeshError {
   return new WattmeshError({
     code: 'CHAIN_BLOCK_NOT_FOUND',
-    message: `the folder lacks block ${height}`,
-    remedy: 'start the node: it fetches the block again from its peers; then stop it and export again',
+    message: `block ${height} is missing from the data directory`,
+    remedy: 'start the node to refetch the block from peers, then stop it and export again',
   });
 }
 

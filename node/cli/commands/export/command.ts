@@ -6,12 +6,12 @@ import { printNote, printResult } from '../../output.ts';
 function csvCommand(y: Argv): Argv {
   return y.command(
     'csv',
-    'prosumer_stats.csv and blockchain_stats.csv of the steps that final blocks have settled',
+    'Export prosumer_stats.csv and blockchain_stats.csv for finalised steps',
     (options) =>
       withNodeOptions(options)
-        .option('out', { type: 'string', default: '.', describe: 'folder to write to' })
-        .option('steps', { type: 'number', describe: 'only steps below this number' })
-        .example('$0 export csv --out results', 'into the folder results'),
+        .option('out', { type: 'string', default: '.', describe: 'Output directory' })
+        .option('steps', { type: 'number', describe: 'Export only steps below this number' })
+        .example('$0 export csv --out results', 'Write to the results directory'),
     async (args) => {
       const [{ findNode }, { exportCsv }] = await Promise.all([
         import('../../target.ts'),
@@ -29,16 +29,19 @@ function csvCommand(y: Argv): Argv {
 function chainCommand(y: Argv): Argv {
   return y.command(
     'chain',
-    'genesis, blocks and receipts as JSON lines of SSZ in hex, for verifiers: docs/guides/verifier.md',
+    'Export genesis, blocks and receipts as JSON lines of hex SSZ (see docs/guides/verifier.md)',
     (options) =>
       options
-        .option('out', { type: 'string', demandOption: true, describe: 'file to write to' })
-        .option('to', { type: 'number', describe: 'last height (default: the tip)' })
-        .option('data-dir', { type: 'string', describe: 'data folder of a node that is down' })
-        .option('node', { type: 'string', describe: 'a node of the testnet that is down, such as n03' })
-        .option('dir', { type: 'string', describe: 'folder of the testnet (default: the one started last)' })
-        .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' })
-        .example('$0 export chain --data-dir ./node --out chain.jsonl', 'the folder itself stays as it is'),
+        .option('out', { type: 'string', demandOption: true, describe: 'Output file' })
+        .option('to', { type: 'number', describe: 'Last height (default: the tip)' })
+        .option('data-dir', { type: 'string', describe: 'Data directory of a stopped node' })
+        .option('node', { type: 'string', describe: 'Stopped testnet node, such as n03' })
+        .option('dir', { type: 'string', describe: 'Testnet directory (default: most recently started)' })
+        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .example(
+          '$0 export chain --data-dir ./node --out chain.jsonl',
+          'Leaves the data directory unchanged',
+        ),
     async (args) => {
       const [{ stoppedFolder }, { exportChain }] = await Promise.all([
         import('../lesson/folder.ts'),
@@ -47,14 +50,14 @@ function chainCommand(y: Argv): Argv {
       const folder = stoppedFolder({ 'data-dir': args['data-dir'], node: args.node, dir: args.dir });
       const result = await exportChain(folder, { out: args.out, to: args.to });
       if (result.withoutReceipts > 0)
-        printNote(`note: this folder lacks the receipts of ${result.withoutReceipts} blocks`);
+        printNote(`note: receipts are missing for ${result.withoutReceipts} blocks`);
       printResult(args.json, result, () => [`${result.file}: blocks 0 to ${result.height}`]);
     },
   );
 }
 
 export function exportCommand(y: Argv): Argv {
-  return y.command('export', 'files for spreadsheets and notebooks', (group) =>
-    chainCommand(csvCommand(group)).demandCommand(1, 'name one of: csv, chain'),
+  return y.command('export', 'Export statistics or chain data', (group) =>
+    chainCommand(csvCommand(group)).demandCommand(1, 'expected a subcommand: csv, chain'),
   );
 }

@@ -101,51 +101,56 @@ function reportLines(report: Report, market: string): string[] {
   const naive = Object.entries(report.naive).map(([name, figures]) => figureRow(name, figures, digits));
   return [
     ...tableLines(titles, [figureRow('model', report.model, digits), ...naive]),
-    `${report.n} periods, errors in ${unit}; ${report.secondsPerRefit.toFixed(3)} s to learn a day and forecast the next`,
+    `${report.n} periods, errors in ${unit}; ${report.secondsPerRefit.toFixed(3)} s per daily refit and forecast`,
   ];
 }
 
-const FIGURES = `Every period is forecast from what was known before it: --horizon 24 from the values up to the end of the day
+const FIGURES = `Each forecast uses only earlier data: --horizon 24 uses values up to the end of the day
 before, --horizon 1 up to the hour before. rMAE: MAE / MAE of the same time last week. COVER 80 is the share of values
 between the 10 % and the 90 % quantile, WIDTH 80 their mean distance, PINBALL the mean loss over the deciles.
 pun: any file that "wattmesh inspect prices" reads; days are Italian market days.
-epf: layout of epftoolbox: date and hour, price, forecasts known the day before. All files may be gzip'd.`;
+epf: epftoolbox format: date and hour, price, forecasts known the day before. All files may be gzipped.`;
 
 const WEATHER_BOUND =
-  'the weather is taken as known the day before: observed weather gives the least error that a forecast of it could leave';
+  'weather is treated as known a day ahead: observed weather gives a lower bound on the forecast error';
 
 function evaluateCommand(y: Argv): Argv {
   return y.command(
     'evaluate',
-    'forecasts a past period day by day and compares with what came, naive forecasts beside the model',
+    'Backtest the model day by day against actual values and naive baselines',
     (options) =>
       withPriceReadOptions(options)
-        .option('market', { choices: MARKETS, demandOption: true, describe: 'what is forecast' })
-        .option('prices', { type: 'string', describe: 'file of prices: history and period together' })
-        .option('pv', { type: 'string', describe: 'file of PV output, for --market pv' })
+        .option('market', { choices: MARKETS, demandOption: true, describe: 'Series to forecast' })
+        .option('prices', {
+          type: 'string',
+          describe: 'Price file covering the training history and the test period',
+        })
+        .option('pv', { type: 'string', describe: 'PV output file, for --market pv' })
         .option('weather', {
           type: 'string',
-          describe:
-            'pv, a day ahead: answer of Open-Meteo (JSON) with the sky of these days and of some before',
+          describe: 'Open-Meteo JSON response covering the period and earlier days (day-ahead pv only)',
         })
-        .option('latitude', { type: 'number', describe: 'pv: degrees north (default: Turin)' })
-        .option('longitude', { type: 'number', describe: 'pv: degrees east' })
+        .option('latitude', {
+          type: 'number',
+          describe: 'Latitude in degrees north, for pv (default: Turin)',
+        })
+        .option('longitude', { type: 'number', describe: 'Longitude in degrees east, for pv' })
         .option('from', {
           type: 'string',
           demandOption: true,
-          describe: 'first day, YYYY-MM-DD (local; pv: UTC)',
+          describe: 'First day, YYYY-MM-DD (local; pv: UTC)',
         })
-        .option('to', { type: 'string', demandOption: true, describe: 'last day, included' })
+        .option('to', { type: 'string', demandOption: true, describe: 'Last day, inclusive' })
         .option('horizon', {
           choices: [1, 24] as const,
           default: 24 as const,
-          describe: 'hours ahead',
+          describe: 'Forecast horizon in hours',
         })
-        .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' })
+        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
         .epilogue(FIGURES)
         .example(
           '$0 forecast evaluate --market pun --prices pun.csv.gz --from 2024-11-01 --to 2025-04-30',
-          'half a year, a day ahead',
+          'Evaluate six months of day-ahead forecasts',
         ),
     async (args) => {
       if (!args.json) printNote('forecasting day by day ...');
@@ -158,7 +163,7 @@ function evaluateCommand(y: Argv): Argv {
 }
 
 export function forecastCommand(y: Argv): Argv {
-  return y.command('forecast', 'forecasts of prices and of PV output', (group) =>
-    evaluateCommand(group).demandCommand(1, 'name a command').strict(),
+  return y.command('forecast', 'Evaluate price and PV forecasts', (group) =>
+    evaluateCommand(group).demandCommand(1, 'missing command').strict(),
   );
 }

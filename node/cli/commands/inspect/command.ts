@@ -6,13 +6,13 @@ import { priceReadOptions, withPriceReadOptions } from '../../price-options.ts';
 function pricesCommand(y: Argv): Argv {
   return y.command(
     'prices <file>',
-    'shows the format, unit, time zone, periods and gaps of a price file',
+    'Show the format, unit, time zone, periods and gaps of a price file',
     (options) =>
       withPriceReadOptions(options)
         .alias('price-time-zone', 'time-zone')
         .positional('file', { type: 'string', demandOption: true, describe: 'CSV, workbook or XML file' })
-        .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' })
-        .example('$0 inspect prices prices.csv --zone NORD', 'one zone of a file that has several'),
+        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .example('$0 inspect prices prices.csv --zone NORD', 'Select one zone of a multi-zone file'),
     async (args) => {
       const { inspectPrices } = await import('./prices.ts');
       await inspectPrices(args.file, priceReadOptions(args), args.json);
@@ -23,25 +23,35 @@ function pricesCommand(y: Argv): Argv {
 function telemetryCommand(y: Argv): Argv {
   return y.command(
     'telemetry <file>',
-    'shows the energy that a node counts from captured MQTT messages',
+    'Show the energy computed from captured MQTT messages',
     (options) =>
       options
-        .positional('file', { type: 'string', demandOption: true, describe: 'one JSON message per line' })
+        .positional('file', {
+          type: 'string',
+          demandOption: true,
+          describe: 'Capture file with one JSON message per line',
+        })
         .option('payload', {
           type: 'string',
           choices: PAYLOAD_MAPS,
           default: 'wattmesh',
-          describe: 'kind of device',
+          describe: 'Device payload format',
         })
         .option('device', {
           type: 'string',
-          describe: 'device name in the topics; for wattmesh, the meter id',
+          describe: 'Device name in the topics; for wattmesh, the meter id',
         })
         .option('time-zone', { type: 'string', describe: 'IANA zone of timestamps without an offset' })
         .option('mapping', { type: 'string', describe: 'JSON file with a mapping, as in node.json' })
-        .option('max-power-w', { type: 'number', describe: 'faster rises of a register are faults, W' })
-        .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' })
-        .example('$0 inspect telemetry plug.jsonl --payload tasmota --device plug', 'a Tasmota device'),
+        .option('max-power-w', {
+          type: 'number',
+          describe: 'Maximum plausible power in W; faster register increases are faults',
+        })
+        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .example(
+          '$0 inspect telemetry plug.jsonl --payload tasmota --device plug',
+          'Inspect a Tasmota capture',
+        ),
     async (args) => {
       const { inspectTelemetry } = await import('./telemetry.ts');
       await inspectTelemetry(args.file, args, args.json);
@@ -50,7 +60,7 @@ function telemetryCommand(y: Argv): Argv {
 }
 
 export function inspectCommand(y: Argv): Argv {
-  return y.command('inspect', 'shows how an input file is read; needs no node', (group) =>
-    telemetryCommand(pricesCommand(group)).demandCommand(1, 'name a command').strict(),
+  return y.command('inspect', 'Show how an input file is parsed (offline)', (group) =>
+    telemetryCommand(pricesCommand(group)).demandCommand(1, 'missing command').strict(),
   );
 }

@@ -27,7 +27,7 @@ const MAX_CAPTURE_BYTES = 32 * MIB;
 const GAP_PERIODS = 1.5;
 const FLAGS: Record<string, string> = { id: 'device', timeZone: 'time-zone', maxPowerW: 'max-power-w' };
 const EVENTS = {
-  corrected: 'the previous value was a spike and is taken back',
+  corrected: 'the previous value was a spike and is discarded',
   restarted: 'the counter continues from a new value; the jump is not counted',
 };
 
@@ -141,7 +141,7 @@ export async function inspectTelemetry(
       ['format', report.payload],
       ['topics', report.topics.join(', ')],
       ['unit', report.unit],
-      ['time zone', report.timeZone ?? 'none: local timestamps give way to the time of arrival'],
+      ['time zone', report.timeZone ?? 'none: arrival times replace local timestamps'],
       ['period', report.periodSeconds === null ? null : `${report.periodSeconds} s`],
       ['gaps', report.gaps.length || 'none'],
       ...report.gaps.map(({ start, end }) => ['', `${start} to ${end}`] as const),
@@ -158,7 +158,7 @@ export async function inspectTelemetry(
   if (report.readings === 0) {
     const first = JSON.stringify(report.messages[0]!.topic);
     printNote(
-      `warning: no message gave a reading; check --payload and --device (the first topic is ${first})`,
+      `warning: no message contained a reading; check --payload and --device (the first topic is ${first})`,
     );
   }
 }

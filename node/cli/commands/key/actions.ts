@@ -43,18 +43,19 @@ export async function openKeys({
   passwordFile,
 }: Pick<FolderArguments, 'dataDir' | 'passwordFile'>): Promise<KeysFile & { folder: DataFolder }> {
   const folder = dataFolder(resolve(dataDir ?? defaultDataDir()));
-  const question = `Password of ${folder.keys}: `;
+  const question = `Password for ${folder.keys}: `;
   return { folder, ...(await readKeysFile(folder.keys, () => findPassword(fileOf(passwordFile), question))) };
 }
 
 /** A password that nobody has typed before is typed twice. Throws KEYS_PASSWORD_DIFFERS. */
 async function newPassword(file: string | undefined, what: string): Promise<string> {
-  const { text: password } = await findPassword(fileOf(file), `New password of ${what}: `);
-  if (file !== undefined || password === (await findPassword(null, 'The same again: ')).text) return password;
+  const { text: password } = await findPassword(fileOf(file), `New password for ${what}: `);
+  if (file !== undefined || password === (await findPassword(null, 'Confirm password: ')).text)
+    return password;
   throw new WattmeshError({
     code: 'KEYS_PASSWORD_DIFFERS',
-    message: 'the two passwords differ',
-    remedy: 'nothing was changed; give the command again',
+    message: 'passwords do not match',
+    remedy: 'nothing was changed; run the command again',
   });
 }
 
@@ -71,10 +72,10 @@ export async function listKeys(args: FolderArguments): Promise<void> {
       ['KEY', 'PUBLIC KEY', 'SIGNS'],
       rows.map(({ name, publicKey, usedFor }) => [name, publicKey, usedFor]),
     ),
-    ...(next === null ? [] : [`Waits for the regulator: ${next}; see: wattmesh key rotate`]),
+    ...(next === null ? [] : [`Awaiting regulator approval: ${next}; see: wattmesh key rotate`]),
     isEncrypted
       ? `${folder.keys} is encrypted.`
-      : `${folder.keys} is in the clear; encrypt it: wattmesh key encrypt`,
+      : `${folder.keys} is unencrypted; encrypt it: wattmesh key encrypt`,
   ]);
 }
 
@@ -90,7 +91,7 @@ async function writeKey(name: string, seedHex: string, args: OutArguments): Prom
   const password = await newPassword(args.keyPasswordFile, path);
   writeNewKeyFile(path, keystoreOfKey(name, seedHex, password, args.kdf));
   const publicKey = publicKeyHex(seedHex);
-  printResult(args.json, { path, publicKey }, () => [`${publicKey} is in ${path}`]);
+  printResult(args.json, { path, publicKey }, () => [`Saved key ${publicKey} to ${path}`]);
 }
 
 export function newKey(args: OutArguments): Promise<void> {
@@ -104,7 +105,7 @@ export async function exportKey(args: FolderArguments & OutArguments & { name: K
   throw new WattmeshError({
     code: 'KEY_NOT_FOUND',
     message: `${folder.keys} has no ${args.name} key`,
-    remedy: 'see which it has: wattmesh key list',
+    remedy: 'list the available keys: wattmesh key list',
   });
 }
 
@@ -120,12 +121,12 @@ export async function importKey(args: ImportArguments): Promise<void> {
   const { name } = args;
   const path = resolve(args.file);
   const seed = await readKeystoreOfKey(path, () =>
-    findPassword(fileOf(args.keyPasswordFile), `Password of ${path}: `),
+    findPassword(fileOf(args.keyPasswordFile), `Password for ${path}: `),
   );
   storeKey(folder, file, { name, seed, replace: args.replace });
   const publicKey = publicKeyHex(seed);
   printResult(args.json, { name, publicKey }, () => [
-    `${name} is ${publicKey} from the next start of the node on.`,
+    `The ${name} key will be ${publicKey} when the node next starts.`,
   ]);
 }
 
@@ -136,8 +137,8 @@ export async function encryptKeys(
   const password = await newPassword(args.newPasswordFile, folder.keys);
   writeKeysFile(folder.keys, { keys, password, kdf: args.kdf });
   printResult(args.json, { path: folder.keys, encrypted: true }, () => [
-    `${folder.keys} is encrypted. Without the password the member is lost: keep it elsewhere.`,
-    'The node asks for it when it starts; alone it starts with: wattmesh start --password-file FILE',
+    `${folder.keys} is encrypted. Store the password separately: the keys cannot be recovered without it.`,
+    'The node prompts for it at startup. To start unattended: wattmesh start --password-file FILE',
   ]);
 }
 
@@ -145,7 +146,7 @@ export async function decryptKeys(args: FolderArguments): Promise<void> {
   const { folder, ...file } = await openKeys(args);
   writeKeysFile(folder.keys, { ...file, password: null });
   printResult(args.json, { path: folder.keys, encrypted: false }, () => [
-    `${folder.keys} holds the keys in the clear, for this user only.`,
+    `${folder.keys} is now unencrypted and readable only by you.`,
   ]);
 }
 
@@ -154,14 +155,14 @@ export async function rotateKey(args: FolderArguments): Promise<void> {
   const { isDone, publicKey, member } = await advanceRotation(folder, file);
   if (isDone) {
     printResult(args.json, { status: 'done', publicKey }, () => [
-      `The node signs with ${publicKey}; the old key is gone from ${folder.keys}.`,
+      `The node signs with ${publicKey}; the old key was removed from ${folder.keys}.`,
     ]);
     return;
   }
   printResult(args.json, { status: 'waiting', publicKey }, () => [
-    `The next key is ${publicKey}. Until the regulator has put it in force the old one counts.`,
-    `1. A regulator: wattmesh regulator rotate-key ${member ?? 'MEMBER'} ${publicKey}`,
-    '2. When "wattmesh member status" says unknown, start the node again: it takes the new key.',
-    '3. wattmesh key rotate, once more: drops the old key.',
+    `The new key is ${publicKey}. The old key stays valid until the regulator's rotation takes effect.`,
+    `1. A regulator runs: wattmesh regulator rotate-key ${member ?? 'MEMBER'} ${publicKey}`,
+    '2. When "wattmesh member status" shows unknown, restart the node to load the new key.',
+    '3. Run "wattmesh key rotate" again to remove the old key.',
   ]);
 }

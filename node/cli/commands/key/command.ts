@@ -7,44 +7,50 @@ const NAMES = ['peer', 'account', 'meter', 'oracle', 'regulator', 'feeder'] as c
 
 function withFolder<T>(y: Argv<T>) {
   return y
-    .option('data-dir', { type: 'string', describe: `folder (default: ${defaultDataDir()})` })
+    .option('data-dir', { type: 'string', describe: `Data directory (default: ${defaultDataDir()})` })
     .option('password-file', {
       type: 'string',
-      describe: 'file of the password of keys.json; /dev/fd/3: an open descriptor (default: asked for)',
+      describe: 'Password file for keys.json, or a descriptor such as /dev/fd/3 (default: prompt)',
     })
-    .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' });
+    .option('json', { type: 'boolean', default: false, describe: 'Print JSON' });
 }
 
 const KDF = {
   choices: KDFS,
   default: 'scrypt',
-  describe: 'how the password becomes a key; pbkdf2 needs no 256 MB of memory',
+  describe: 'Key derivation function; pbkdf2 avoids the 256 MB memory requirement',
 } as const;
-const NEW_PASSWORD = { type: 'string', describe: 'file of the new password (default: asked for)' } as const;
+const NEW_PASSWORD = {
+  type: 'string',
+  describe: 'File containing the new password (default: prompt)',
+} as const;
 const KEY_PASSWORD = {
   type: 'string',
-  describe: 'file of the password of FILE (default: asked for)',
+  describe: 'Password file for FILE (default: prompt)',
 } as const;
-const NAME = { choices: NAMES, demandOption: true, describe: 'which key' } as const;
-const OUT = { type: 'string', demandOption: true, describe: 'new file' } as const;
+const NAME = { choices: NAMES, demandOption: true, describe: 'Key name' } as const;
+const OUT = { type: 'string', demandOption: true, describe: 'Output file (must not exist)' } as const;
 
 function fileCommands(y: Argv): Argv {
   return y
     .command(
       'new',
-      'writes a fresh key to a file of its own, under a password',
+      'Generate a key in an encrypted file',
       (options) =>
         options
           .option('out', OUT)
           .option('key-password-file', KEY_PASSWORD)
           .option('kdf', KDF)
-          .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' })
-          .example('$0 key new --out regulator.json', 'prints the public key, for a genesis or a regulator'),
+          .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+          .example(
+            '$0 key new --out regulator.json',
+            'Print the new public key, for a genesis or a regulator',
+          ),
       async (args) => (await import('./actions.ts')).newKey(args),
     )
     .command(
       'export <name>',
-      'writes one key of the folder to a file of its own, under a password',
+      'Export a key to an encrypted file',
       (options) =>
         withFolder(options)
           .positional('name', NAME)
@@ -53,20 +59,24 @@ function fileCommands(y: Argv): Argv {
           .option('kdf', KDF)
           .example(
             '$0 key export account --out account.json',
-            'who has the file and its password is the member',
+            'Anyone with the file and password can act as the member',
           ),
       async (args) => (await import('./actions.ts')).exportKey(args),
     )
     .command(
       'import <name> <file>',
-      'puts the key of such a file into the folder; counts from the next start',
+      'Import a key file; takes effect at the next start',
       (options) =>
         withFolder(options)
           .positional('name', NAME)
-          .positional('file', { type: 'string', demandOption: true, describe: 'as new and export write it' })
+          .positional('file', {
+            type: 'string',
+            demandOption: true,
+            describe: 'File from "key new" or "key export"',
+          })
           .option('key-password-file', KEY_PASSWORD)
-          .option('replace', { type: 'boolean', default: false, describe: 'give up the key that is there' })
-          .example('$0 key import regulator regulator.json', 'the node then signs acts of the regulator'),
+          .option('replace', { type: 'boolean', default: false, describe: 'Replace the existing key' })
+          .example('$0 key import regulator regulator.json', 'Let the node sign regulator actions'),
       async (args) => (await import('./actions.ts')).importKey(args),
     );
 }
@@ -75,44 +85,43 @@ function passwordCommands(y: Argv): Argv {
   return y
     .command(
       'encrypt',
-      'puts keys.json under a password, or under another one',
+      'Encrypt keys.json or change its password',
       (options) =>
         withFolder(options)
           .option('new-password-file', NEW_PASSWORD)
           .option('kdf', KDF)
-          .example('$0 key encrypt', 'asks for the password twice; start then asks for it')
-          .example('$0 key encrypt --new-password-file ~/.wattmesh-password', 'for a node that starts alone'),
+          .example('$0 key encrypt', 'Prompt for a password, which start then requires')
+          .example(
+            '$0 key encrypt --new-password-file ~/.wattmesh-password',
+            'Use a password file, for unattended starts',
+          ),
       async (args) => (await import('./actions.ts')).encryptKeys(args),
     )
     .command(
       'decrypt',
-      'takes the password away: keys.json holds the keys in the clear',
-      (options) =>
-        withFolder(options).example('$0 key decrypt', 'the file stays readable for this user only'),
+      'Decrypt keys.json and store the keys unencrypted',
+      (options) => withFolder(options).example('$0 key decrypt', 'The file stays readable only by you'),
       async (args) => (await import('./actions.ts')).decryptKeys(args),
     );
 }
 
 export function keyCommand(y: Argv): Argv {
-  return y.command('key', "a node's keys: passwords, copies, a new one for a member", (group) => {
+  return y.command('key', 'Manage node keys', (group) => {
     group.command(
       'list',
-      'the public keys of the folder',
-      (options) => withFolder(options).example('$0 key list', 'nothing of it is secret'),
+      'List public keys',
+      (options) => withFolder(options).example('$0 key list', 'Prints no secrets'),
       async (args) => (await import('./actions.ts')).listKeys(args),
     );
     passwordCommands(fileCommands(group));
     return group
       .command(
         'rotate',
-        'a new account key for a member: makes it, says what the regulator has to do, and ends with the old one',
+        "Rotate the account key: generate a new key, show the regulator's step, then remove the old key",
         (options) =>
-          withFolder(options).example(
-            '$0 key rotate --data-dir ./home',
-            'give it again to see where the change stands',
-          ),
+          withFolder(options).example('$0 key rotate --data-dir ./home', 'Run again to check progress'),
         async (args) => (await import('./actions.ts')).rotateKey(args),
       )
-      .demandCommand(1, 'name one of: list, new, export, import, encrypt, decrypt, rotate');
+      .demandCommand(1, 'expected a subcommand: list, new, export, import, encrypt, decrypt, rotate');
   });
 }

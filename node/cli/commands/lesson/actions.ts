@@ -16,7 +16,7 @@ export function list({ json }: { json: boolean }): void {
       ['LAB', '>MINUTES', 'QUESTION'],
       rows.map(({ name, minutes, question }) => [name, String(minutes), question]),
     ),
-    'Begin: wattmesh testnet up, then: wattmesh lesson start NAME. Shown at once: wattmesh lesson tamper',
+    'To begin, run "wattmesh testnet up", then "wattmesh lesson start NAME". For a quick demo: wattmesh lesson tamper',
   ]);
 }
 
@@ -47,7 +47,7 @@ export async function check(
   if (passed) return;
   throw new WattmeshError({
     code: 'CHECK_FAILED',
-    message: `lab ${lesson.name} is not done yet`,
-    remedy: `what there is to do: wattmesh lesson start ${lesson.name}`,
+    message: `lab ${lesson.name} is not complete`,
+    remedy: `show the instructions: wattmesh lesson start ${lesson.name}`,
   });
 }

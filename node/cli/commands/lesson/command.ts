@@ -15,15 +15,15 @@ interface LessonOptions {
 function tamperCommand(y: Argv): Argv {
   return y.command(
     'tamper',
-    'changes one stored prediction in a copy of a node, and in a bundle, and shows how both are found',
+    'Demonstrate tamper detection on a copy of a node and an audit bundle',
     (options) =>
       options
-        .option('data-dir', { type: 'string', describe: 'data folder of a node that is down' })
-        .option('node', { type: 'string', describe: 'a node of the testnet that is down, such as n03' })
-        .option('dir', { type: 'string', describe: 'folder of the testnet (default: the one started last)' })
-        .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' })
-        .example('$0 testnet kill n03 && $0 lesson tamper --node n03', 'on a node of a running testnet')
-        .example('$0 lesson tamper --data-dir ./node', 'the folder itself stays as it is'),
+        .option('data-dir', { type: 'string', describe: 'Data directory of a stopped node' })
+        .option('node', { type: 'string', describe: 'Stopped testnet node, such as n03' })
+        .option('dir', { type: 'string', describe: 'Testnet directory (default: most recently started)' })
+        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .example('$0 testnet kill n03 && $0 lesson tamper --node n03', 'Use a node from a running testnet')
+        .example('$0 lesson tamper --data-dir ./node', 'Leaves the data directory unchanged'),
     (args) => runTamper(args as unknown as LessonOptions),
   );
 }
@@ -45,68 +45,68 @@ async function runTamper(args: LessonOptions): Promise<void> {
   const shown = { ...lesson, node: named(node), bundle: named(bundle), found };
   const price = priceText(edit.afterMicroEurPerKwh);
   printResult(args.json, shown, () => [
-    `1. Before: the newest predictions of this node are ${soundBefore ? 'sound' : 'NOT sound'}, in its store and in an exported bundle.`,
+    `1. Before: the newest predictions of this node are ${soundBefore ? 'valid' : 'INVALID'}, in its store and in an exported bundle.`,
     `2. The edit: in block ${edit.blockHeight}, receipt predictions[${edit.index}] of ${edit.member}: the price of step ${edit.targetStep}`,
-    `   becomes ${price} EUR/kWh instead of ${priceText(edit.beforeMicroEurPerKwh)}. The record's checksum is made to fit.`,
+    `   becomes ${price} EUR/kWh instead of ${priceText(edit.beforeMicroEurPerKwh)}. The record's checksum is updated to match.`,
     '',
-    '3. What the node finds when it reads the record back:',
+    '3. Result when the node reads the record:',
     ...named(node).flatMap((failure) => failureLines(failure).map((line) => `   ${line}`)),
-    '   The price does not follow from the inputs that stand beside it; and the receipts hash to another root than',
-    '   the one in the header, which the author signed and worked for. To hide the edit one would have to mine this',
-    '   block and every later one again, under the keys of their authors.',
+    '   The price does not match its stored inputs, and the receipts root differs from',
+    '   the one in the signed, mined header. Hiding the edit would require re-mining this',
+    '   block and every later one with the keys of their authors.',
     '',
-    '4. What anybody finds in the bundle with the same edit, with no node:',
+    '4. Result of verifying the edited bundle offline:',
     ...named(bundle).flatMap((failure) => failureLines(failure).map((line) => `   ${line}`)),
     '',
     `5. The same edit in a ledger whose hash covers number, previous hash, time and the number of transactions:`,
-    `   ${seed.blocks} blocks, ${seed.broken === null ? 'every hash and every link is right' : `block ${seed.broken} is broken`}; it shows ${seed.shows} EUR/kWh as if that had always stood there.`,
+    `   ${seed.blocks} blocks, ${seed.broken === null ? 'every hash and every link is valid' : `block ${seed.broken} is broken`}; it shows ${seed.shows} EUR/kWh with no trace of the edit.`,
   ]);
   if (found && soundBefore && seed.broken === null) return;
   throw new WattmeshError({
     code: 'CHECK_FAILED',
-    message: 'the lesson did not go as it should: an edit was not found, or the data was damaged before',
+    message: 'lesson failed: an edit was not detected, or the data was already corrupt',
     remedy: 'check the node first: wattmesh audit verify',
   });
 }
 
 function labCommands(y: Argv): Argv {
-  const name = { type: 'string', demandOption: true, describe: 'as "lesson list" names it' } as const;
+  const name = { type: 'string', demandOption: true, describe: 'Lab name from "lesson list"' } as const;
   return y
     .command(
       'list',
-      'the labs, each with its question',
+      'List the labs',
       (options) =>
         options
-          .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' })
-          .example('$0 lesson list', 'they need a running testnet: wattmesh testnet up'),
+          .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+          .example('$0 lesson list', 'Labs require a running testnet: wattmesh testnet up'),
       async (args) => (await import('./actions.ts')).list(args),
     )
     .command(
       'start <name>',
-      'what there is to do in a lab',
+      'Show the instructions for a lab',
       (options) =>
         options
           .positional('name', name)
-          .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' })
-          .example('$0 lesson start finality', 'commands, in their order'),
+          .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+          .example('$0 lesson start finality', 'Show the commands to run, in order'),
       async (args) => (await import('./actions.ts')).start(args),
     )
     .command(
       'check <name>',
-      'marks a lab by what the nodes and your files say; exit code 7: not done yet',
+      'Check your work on a lab; exit code 7 if incomplete',
       (options) =>
         withNodeOptions(options)
           .positional('name', name)
-          .option('file', { type: 'string', describe: 'file that you made in the lab' })
-          .option('answer', { type: 'string', describe: 'your answer to its question' })
-          .example('$0 lesson check finality --answer 2', 'may be given again and again'),
+          .option('file', { type: 'string', describe: 'File you created in the lab' })
+          .option('answer', { type: 'string', describe: 'Your answer to the lab question' })
+          .example('$0 lesson check finality --answer 2', 'Submit an answer; retries are unlimited'),
       async (args) => (await import('./actions.ts')).check(args),
     );
 }
 
 export function lessonCommand(y: Argv): Argv {
-  return y.command('lesson', 'labs that mark themselves, and experiments', (group) => {
+  return y.command('lesson', 'Run self-checking labs and demos', (group) => {
     tamperCommand(labCommands(group));
-    return group.demandCommand(1, 'name one of: list, start, check, tamper');
+    return group.demandCommand(1, 'expected a subcommand: list, start, check, tamper');
   });
 }

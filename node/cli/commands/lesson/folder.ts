@@ -19,7 +19,7 @@ function isAlive(pid: number): boolean {
 function runs(what: string, remedy: string): WattmeshError {
   return new WattmeshError({
     code: 'NODE_RUNNING',
-    message: `${what} runs: its data folder cannot be copied while it writes`,
+    message: `${what} is running: cannot copy a data directory that is in use`,
     remedy,
   });
 }

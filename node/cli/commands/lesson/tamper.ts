@@ -63,8 +63,8 @@ async function newestBlock(
   }
   throw new WattmeshError({
     code: 'PREDICTION_NOT_FOUND',
-    message: 'this chain has settled no step yet, so it has predicted nothing',
-    remedy: 'let the community trade some steps: wattmesh testnet run --steps 4',
+    message: 'no predictions yet: the chain has not settled a step',
+    remedy: 'run a few steps first: wattmesh testnet run --steps 4',
   });
 }
 

@@ -14,18 +14,18 @@ function feederText(check: NonNullable<Result<'market_getStep'>['feederCheck']>)
   const [feeder, members] = [feederImportWh - feederExportWh, membersImportWh - membersExportWh].map((wh) =>
     kwhText(wh),
   );
-  return `${feeder} kWh by the feeder, ${members} kWh by the members: ${outside ? 'too far apart' : 'they agree'}`;
+  return `${feeder} kWh at the feeder, ${members} kWh at member meters: ${outside ? 'outside tolerance' : 'within tolerance'}`;
 }
 
 function stepCommand(y: Argv): Argv {
   return y.command(
     'step [step]',
-    'windows, phase, prices and energy of a step (default: the one that delivers)',
+    "Show a step's windows, phase, prices and energy (default: current delivery step)",
     (options) =>
       withNodeOptions(options)
-        .positional('step', { type: 'number', describe: 'number of the step' })
-        .example('$0 market step', 'the step that delivers now')
-        .example('$0 market step 3 --json', 'step 3, as JSON'),
+        .positional('step', { type: 'number', describe: 'Step number' })
+        .example('$0 market step', 'Show the current delivery step')
+        .example('$0 market step 3 --json', 'Show step 3 as JSON'),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const { client } = await findNode(args);
@@ -55,12 +55,12 @@ function stepCommand(y: Argv): Argv {
 function bookCommand(y: Argv): Argv {
   return y.command(
     'book [step]',
-    'open orders by price (default: the next step to clear)',
+    'Show the order book (default: next step to clear)',
     (options) =>
       withNodeOptions(options)
-        .positional('step', { type: 'number', describe: 'number of the step' })
-        .option('depth', { type: 'number', default: 20, describe: 'price levels per side' })
-        .example('$0 market book', 'what is bid and asked for the next step'),
+        .positional('step', { type: 'number', describe: 'Step number' })
+        .option('depth', { type: 'number', default: 20, describe: 'Price levels per side' })
+        .example('$0 market book', 'Show bids and asks for the next step'),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const { client } = await findNode(args);
@@ -87,16 +87,16 @@ function bookCommand(y: Argv): Argv {
 function tradesCommand(y: Argv): Argv {
   return y.command(
     'trades',
-    'trades of the chain, newest first',
+    'List trades, newest first',
     (options) =>
       withNodeOptions(options)
-        .option('step', { type: 'number', describe: 'of one step' })
-        .option('kind', { choices: TRADE_KIND_NAMES, describe: 'of one tier' })
-        .option('member', { type: 'string', describe: 'of one member, such as p-0003' })
-        .option('limit', { type: 'number', default: 20, describe: 'rows, at most 500' })
-        .option('cursor', { type: 'string', describe: 'nextCursor of the page before' })
-        .example('$0 market trades --limit 5', 'the last five')
-        .example('$0 market trades --kind AUCTION --json', 'of the local market, as JSON'),
+        .option('step', { type: 'number', describe: 'Filter by step' })
+        .option('kind', { choices: TRADE_KIND_NAMES, describe: 'Filter by tier' })
+        .option('member', { type: 'string', describe: 'Filter by member, such as p-0003' })
+        .option('limit', { type: 'number', default: 20, describe: 'Maximum rows (up to 500)' })
+        .option('cursor', { type: 'string', describe: 'Pagination cursor (nextCursor of the previous page)' })
+        .example('$0 market trades --limit 5', 'Show the last five')
+        .example('$0 market trades --kind AUCTION --json', 'List auction trades as JSON'),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const { client } = await findNode(args);
@@ -134,7 +134,7 @@ function scaled(value: number, factor: number, what: string, positive: boolean):
   if (Number.isFinite(result) && (!positive || result > 0)) return result;
   throw new WattmeshError({
     code: 'USAGE',
-    message: `"${value}" is no ${what}`,
+    message: `invalid ${what}: "${value}"`,
     remedy: 'See: wattmesh market order --help',
   });
 }
@@ -142,24 +142,24 @@ function scaled(value: number, factor: number, what: string, positive: boolean):
 function orderCommand(y: Argv): Argv {
   return y.command(
     'order <side>',
-    "signs an order with the node's member key and publishes it",
+    "Sign and submit an order with the node's member key",
     (options) =>
       withNodeOptions(options)
         .positional('side', {
           choices: ['buy', 'sell'] as const,
           demandOption: true,
-          describe: 'buy or sell',
+          describe: 'Order side',
         })
-        .option('kwh', { type: 'number', demandOption: true, describe: 'energy in kWh' })
+        .option('kwh', { type: 'number', demandOption: true, describe: 'Energy in kWh' })
         .option('price', {
           alias: ['max', 'min'],
           type: 'number',
           demandOption: true,
-          describe: 'limit in EUR/kWh: the most you pay, the least you take',
+          describe: 'Limit price in EUR/kWh: maximum to buy, minimum to sell',
         })
-        .option('step', { type: 'number', describe: 'step (default: the last one that takes orders)' })
-        .example('$0 market order buy --kwh 1 --max 0.25', 'for the next open step')
-        .example('$0 market order sell --kwh 0.5 --min 0.1 --node n03', 'as the member of n03'),
+        .option('step', { type: 'number', describe: 'Delivery step (default: latest step open for orders)' })
+        .example('$0 market order buy --kwh 1 --max 0.25', 'Buy in the next open step')
+        .example('$0 market order sell --kwh 0.5 --min 0.1 --node n03', 'Sell as the member of n03'),
     async (args) => {
       const energyWh = scaled(args.kwh, 1000, 'energy in kWh', true);
       const limitMicroEurPerKwh = scaled(args.price, 1_000_000, 'price in EUR/kWh', false);
@@ -177,9 +177,9 @@ function orderCommand(y: Argv): Argv {
 }
 
 export function marketCommand(y: Argv): Argv {
-  return y.command('market', 'steps, orders and trades', (group) => {
+  return y.command('market', 'View the market and submit orders', (group) => {
     const commands = [stepCommand, bookCommand, orderCommand, tradesCommand, marketReplayCommand];
     for (const register of commands) register(group);
-    return group.demandCommand(1, 'name one of: step, book, order, trades, replay');
+    return group.demandCommand(1, 'expected a subcommand: step, book, order, trades, replay');
   });
 }

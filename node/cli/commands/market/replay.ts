@@ -9,7 +9,7 @@ import { parseHours } from '../../../studies/replay/run-file.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { printLine, printResult } from '../../output.ts';
 
-const SHAPE = `FILE is JSON: {"hours": [HOUR, ...]}, hours in a row, from any hour of the day.
+const SHAPE = `FILE is JSON: {"hours": [HOUR, ...]}, consecutive hours starting at any hour of the day.
 HOUR: "hour", "marketPriceMicroEurPerKwh", "orders" (each "member", "side" buy, sell or none, "energyWh",
 "limitMicroEurPerKwh", and after the hour "p2pHoursAfter", "gridBuyHoursAfter", "bonusAfter", "penaltyAfter"),
 "expectedTrades" and "gridSettlements", against which the replay is compared.`;
@@ -44,15 +44,19 @@ function hourRow({ hour, trades, settlements }: ReplayHour): string[] {
 export function marketReplayCommand(y: Argv): Argv {
   return y.command(
     'replay <file>',
-    'executes a published run again by the rule of pairs, and names every difference',
+    'Replay a published run with pairwise matching and report differences',
     (options) =>
       options
-        .positional('file', { type: 'string', demandOption: true, describe: 'hours of orders and results' })
-        .option('strict', { type: 'boolean', default: false, describe: 'exit 7 when anything differs' })
-        .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' })
+        .positional('file', {
+          type: 'string',
+          demandOption: true,
+          describe: 'JSON file of hourly orders and results',
+        })
+        .option('strict', { type: 'boolean', default: false, describe: 'Exit with code 7 on any difference' })
+        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
         .epilogue(SHAPE)
-        .example('$0 market replay hours.json', 'hour by hour')
-        .example('$0 market replay hours.json --strict --json', 'for scripts'),
+        .example('$0 market replay hours.json', 'Compare hour by hour')
+        .example('$0 market replay hours.json --strict --json', 'Print JSON for scripts'),
     (args) => {
       const parsed = parseHours(readText(args.file));
       if (parsed instanceof WattmeshError) throw parsed;
@@ -72,7 +76,7 @@ export function marketReplayCommand(y: Argv): Argv {
       if (!args.strict || differences.length === 0) return;
       throw new WattmeshError({
         code: 'CHECK_FAILED',
-        message: `${differences.length} differences to the published run`,
+        message: `${differences.length} differences from the published run`,
         remedy: 'See the differences above, or with --json.',
       });
     },

@@ -7,19 +7,19 @@ import { printResult } from '../../output.ts';
 function registerCommand(y: Argv): Argv {
   return y.command(
     'register',
-    "asks the community to take in the node's household",
+    'Apply for community membership',
     (options) =>
       withNodeOptions(options).example(
         '$0 member register --data-dir ./home',
-        'the household that "wattmesh init --join" wrote there',
+        'Register the household created by "wattmesh init --join"',
       ),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const sent = await (await findNode(args)).client.call('member_register');
       printResult(args.json, sent, () => [
-        `registration ${sent.registration}: on its way into a block`,
-        `The regulator admits it: wattmesh regulator admit ${sent.registration}`,
-        'See where it stands: wattmesh member status',
+        `registration ${sent.registration}: submitted`,
+        `The regulator approves it with: wattmesh regulator admit ${sent.registration}`,
+        'Check progress: wattmesh member status',
       ]);
     },
   );
@@ -27,20 +27,20 @@ function registerCommand(y: Argv): Argv {
 
 /** What a status means for who asks, and the next command. */
 const MEANING = {
-  unknown: 'the community does not know this node; register it: wattmesh member register',
-  submitted: 'its registration waits for a block',
-  registered: 'its registration waits for the regulator',
-  admitted: 'it is a member',
+  unknown: 'this node is not registered; run: wattmesh member register',
+  submitted: 'registration is awaiting inclusion in a block',
+  registered: 'registration is awaiting regulator approval',
+  admitted: 'this node is a member',
 } as const;
 
 function statusCommand(y: Argv): Argv {
   return y.command(
     'status',
-    'whether a node is a member, or on its way to be one',
+    'Show membership status',
     (options) =>
       withNodeOptions(options)
-        .example('$0 member status', 'unknown, submitted, registered or admitted')
-        .example('$0 member status --json', 'as JSON'),
+        .example('$0 member status', 'Prints unknown, submitted, registered or admitted')
+        .example('$0 member status --json', 'Print JSON'),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const status = await (await findNode(args)).client.call('member_status');
@@ -61,37 +61,37 @@ function statusCommand(y: Argv): Argv {
 function appealCommand(y: Argv): Argv {
   return y.command(
     'appeal <action>',
-    'objects to an act of the regulator, on the chain; puts off an expulsion that still waits, once',
+    'Appeal a regulator action on-chain; postpones a pending expulsion once',
     (options) =>
       withNodeOptions(options)
         .positional('action', {
           type: 'string',
           demandOption: true,
-          describe: 'as "wattmesh regulator actions" names it',
+          describe: 'Action ID from "wattmesh regulator actions"',
         })
         .option('evidence', {
           type: 'string',
           demandOption: true,
-          describe: 'hash of the transaction or block that speaks for the member',
+          describe: 'Hash of the transaction or block supporting the appeal',
         })
-        .example('$0 member appeal 5e7d... --evidence 00a1...', 'both are 64 hex digits'),
+        .example('$0 member appeal 5e7d... --evidence 00a1...', 'Both values are 64 hex digits'),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const { client } = await findNode(args);
       const sent = await client.call('member_appeal', { action: args.action, evidence: args.evidence });
       printResult(args.json, sent, () => [
-        `${sent.member} appeals: on its way into a block`,
-        'See what waits: wattmesh regulator actions',
+        `appeal by ${sent.member}: submitted`,
+        'List pending actions: wattmesh regulator actions',
       ]);
     },
   );
 }
 
 export function memberCommand(y: Argv): Argv {
-  return y.command('member', 'joining a community, and objecting', (group) =>
+  return y.command('member', 'Manage membership and appeals', (group) =>
     appealCommand(statusCommand(registerCommand(group))).demandCommand(
       1,
-      'name one of: register, status, appeal',
+      'expected a subcommand: register, status, appeal',
     ),
   );
 }

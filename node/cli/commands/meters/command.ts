@@ -13,7 +13,7 @@ import { withSimulateMetersOptions } from './simulate-options.ts';
 type Listed = Result<'meters_list'>;
 
 function listLines(list: Listed): string[] {
-  if (list.broker === null) return ['This node reads no meters by MQTT (metering in node.json).'];
+  if (list.broker === null) return ['No MQTT meters are configured (see metering in node.json).'];
   const rows = list.meters.map(({ meterId, payload, latest, lastStep }) => [
     meterId,
     payload,
@@ -29,7 +29,7 @@ function listLines(list: Listed): string[] {
     ...fieldLines([
       ['broker', `${list.broker}${list.isConnected ? '' : ' (not connected)'}`],
       ['messages', counted.map(([outcome, count]) => `${count} ${outcome}`).join(', ') || 'none yet'],
-      ['sync', list.syncP99Ms === null ? null : `${list.syncP99Ms} ms for 99 of 100`],
+      ['sync', list.syncP99Ms === null ? null : `${list.syncP99Ms} ms (p99)`],
     ]),
     '',
     ...tableLines(
@@ -42,8 +42,8 @@ function listLines(list: Listed): string[] {
 function listCommand(y: Argv): Argv {
   return y.command(
     'list',
-    'the meters of a node, their newest readings, and what became of all messages',
-    (options) => withNodeOptions(options).example('$0 meters list --node n03', 'of a node of the testnet'),
+    'List meters, latest readings and message counts',
+    (options) => withNodeOptions(options).example('$0 meters list --node n03', 'Query a testnet node'),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const list = await (await findNode(args)).client.call('meters_list');
@@ -55,26 +55,26 @@ function listCommand(y: Argv): Argv {
 function nodeGone(url: string): WattmeshError {
   return new WattmeshError({
     code: 'NODE_UNREACHABLE',
-    message: `${url} has ended the connection`,
-    remedy: 'start the node again, then this command',
+    message: `${url} closed the connection`,
+    remedy: 'restart the node, then retry',
   });
 }
 
 function watchCommand(y: Argv): Argv {
   return y.command(
     'watch',
-    'each reading as it reaches the disk of the node',
+    'Stream readings as the node stores them',
     (options) =>
       withNodeOptions(options)
-        .option('meter', { type: 'string', describe: 'only this one' })
-        .example('$0 meters watch --json', 'JSON lines'),
+        .option('meter', { type: 'string', describe: 'Filter by meter ID' })
+        .example('$0 meters watch --json', 'Print JSON lines'),
     async (args) => {
       const [{ findNode }, { withInterrupt }] = await Promise.all([
         import('../../target.ts'),
         import('../../interrupt.ts'),
       ]);
       const { client, url } = await findNode(args);
-      printNote(`readings of ${url}; end with Ctrl-C`);
+      printNote(`watching readings from ${url}; press Ctrl-C to stop`);
       await withInterrupt(async (signal) => {
         const { closed } = await client.subscribe('meter', ({ data }) => {
           if (args.meter !== undefined && data.meterId !== args.meter) return;
@@ -97,15 +97,15 @@ function watchCommand(y: Argv): Argv {
 function passwordCommand(y: Argv): Argv {
   return y.command(
     'password <meter>',
-    "the password of a meter, or of reader, at a node's own broker",
+    "Show the built-in broker's password for a meter or the reader user",
     (options) =>
       options
-        .positional('meter', { type: 'string', demandOption: true, describe: 'id of the meter, or reader' })
-        .option('data-dir', { type: 'string', describe: 'data folder of the node' })
-        .option('password-file', { type: 'string', describe: 'file of the password of keys.json' })
-        .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' })
-        .example('$0 meters password p-0003', 'for the settings of the meter')
-        .example('$0 meters password reader', 'for Home Assistant: may read everything, write nothing'),
+        .positional('meter', { type: 'string', demandOption: true, describe: 'Meter ID, or "reader"' })
+        .option('data-dir', { type: 'string', describe: 'Node data directory' })
+        .option('password-file', { type: 'string', describe: 'Password file for keys.json' })
+        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .example('$0 meters password p-0003', 'Get the password to configure on the meter')
+        .example('$0 meters password reader', 'Get the read-only password for Home Assistant'),
     async (args) => {
       const { meterPassword } = await import('./password.ts');
       const password = await meterPassword(args.meter, args);
@@ -117,11 +117,11 @@ function passwordCommand(y: Argv): Argv {
 function simulateCommand(y: Argv): Argv {
   return y.command(
     'simulate',
-    'simulated homes that send readings like real ones',
+    'Publish readings from simulated homes',
     (options) =>
       withSimulateMetersOptions(options).example(
         '$0 meters simulate --stdout --speed 0 --for 24h',
-        "a day's readings, printed",
+        'Print one day of readings',
       ),
     async (args) => {
       const { simulateMeters } = await import('./simulate.ts');
@@ -131,10 +131,10 @@ function simulateCommand(y: Argv): Argv {
 }
 
 export function metersCommand(y: Argv): Argv {
-  return y.command('meters', 'smart meters by MQTT', (group) =>
+  return y.command('meters', 'Manage MQTT smart meters', (group) =>
     simulateCommand(passwordCommand(watchCommand(listCommand(group)))).demandCommand(
       1,
-      'name one of: list, watch, password, simulate',
+      'expected a subcommand: list, watch, password, simulate',
     ),
   );
 }

@@ -80,7 +80,7 @@ describe('meters', () => {
     expect(await meterPassword('reader', place)).not.toBe(password);
     writeFileSync(join(home, 'keys.json'), JSON.stringify({ ...keys, meter: null }));
     expect(await meterPassword('p-0003', place)).not.toBe(password);
-    await expect(meterPassword('a b', place)).rejects.toThrow(/not the id of a meter/);
+    await expect(meterPassword('a b', place)).rejects.toThrow(/invalid meter ID/);
     await expect(meterPassword('p-0003', { ...place, dataDir: join(home, 'none') })).rejects.toThrow(
       /there is no/,
     );

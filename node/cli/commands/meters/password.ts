@@ -14,8 +14,8 @@ export async function meterPassword(
   if (user !== READER && !METER_ID.test(user)) {
     throw new WattmeshError({
       code: 'USAGE',
-      message: `"${user}" is not the id of a meter`,
-      remedy: 'give letters, digits, dashes and underscores, such as p-0003',
+      message: `invalid meter ID "${user}"`,
+      remedy: 'use letters, digits, dashes and underscores, such as p-0003',
     });
   }
   const { keys } = await openKeys(place);

@@ -22,10 +22,10 @@ function lineIn(path: string, option: string): string {
   } catch (cause) {
     rethrowTooLarge(cause, 'USAGE');
     const { code } = cause as NodeJS.ErrnoException;
-    throw usageError(`--${option} ${path} cannot be read (${code})`, 'name a file that this user may read');
+    throw usageError(`--${option} ${path} cannot be read (${code})`, 'specify a readable file');
   }
   if (line !== '') return line;
-  throw usageError(`--${option} ${path} is empty`, 'write one line into it');
+  throw usageError(`--${option} ${path} is empty`, 'write the value to the file as a single line');
 }
 
 /** The password of each user at the broker; undefined: none is given. Throws USAGE. */
@@ -40,8 +40,8 @@ function passwordsOf({
   const secret = fromHex(lineIn(secretFile, 'secret-file'));
   if (secret !== null) return (user) => brokerPassword(secret, user);
   throw usageError(
-    `--secret-file ${secretFile} holds no hex`,
-    "name a file of the secret of the node's broker",
+    `--secret-file ${secretFile} is not valid hex`,
+    "specify a file containing the node's broker secret",
   );
 }
 

@@ -402,7 +402,7 @@ describe('what leaves the process', () => {
     it('say what is wrong with the file', async () => {
       const none = join(folder, 'none');
       const cases: [Partial<SimulateMetersArguments>, string][] = [
-        [{ secretFile: fileOf('no') }, 'holds no hex'],
+        [{ secretFile: fileOf('no') }, 'is not valid hex'],
         [{ passwordFile: none }, `--password-file ${none} cannot be read (ENOENT)`],
         [{ secretFile: none }, `--secret-file ${none} cannot be read (ENOENT)`],
       ];

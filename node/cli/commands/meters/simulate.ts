@@ -22,7 +22,7 @@ export async function simulateMeters(
   args: SimulateMetersArguments,
   ports: SimulateMetersPorts = realPorts(args),
 ): Promise<MetersSummary> {
-  checkAddress(args.broker, 'give --username, and --password-file with a file that holds the password');
+  checkAddress(args.broker, 'use --username and --password-file');
   return runMeters(args, ports, (loop) => {
     if (args.dieWithParent) endWithParent();
     return withInterrupt(loop);

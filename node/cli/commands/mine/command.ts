@@ -7,13 +7,13 @@ import { printResult } from '../../output.ts';
 function switchCommand(y: Argv, verb: 'start' | 'stop'): Argv {
   return y.command(
     verb,
-    verb === 'start' ? 'lets a node mine' : 'ends the mining of a node, which still follows the chain',
-    (options) => withNodeOptions(options).example(`$0 mine ${verb} --node n03`, 'a node of the testnet'),
+    verb === 'start' ? 'Start mining' : 'Stop mining; the node keeps following the chain',
+    (options) => withNodeOptions(options).example(`$0 mine ${verb} --node n03`, 'Target a testnet node'),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const { client, url } = await findNode(args);
       const result = await client.call(verb === 'start' ? 'mining_start' : 'mining_stop');
-      printResult(args.json, result, () => [`${url} mines: ${result.enabled ? 'yes' : 'no'}`]);
+      printResult(args.json, result, () => [`${url} mining: ${result.enabled ? 'yes' : 'no'}`]);
     },
   );
 }
@@ -21,8 +21,8 @@ function switchCommand(y: Argv, verb: 'start' | 'stop'): Argv {
 function infoCommand(y: Argv): Argv {
   return y.command(
     'info',
-    'what a node mines: declared and performed hashes, blocks won and lost',
-    (options) => withNodeOptions(options).example('$0 mine info --node n03 --json', 'as JSON'),
+    'Show declared and measured hash rate, and mined and stale blocks',
+    (options) => withNodeOptions(options).example('$0 mine info --node n03 --json', 'Print JSON'),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const info = await (await findNode(args)).client.call('mining_getInfo');
@@ -32,7 +32,7 @@ function infoCommand(y: Argv): Argv {
           ['member', info.member],
           [
             'hash rate',
-            `${info.hashesPerSecond} H/s of ${info.declaredHashesPerSecond ?? 'any number'} declared`,
+            `${info.hashesPerSecond} H/s of ${info.declaredHashesPerSecond ?? 'unlimited'} declared`,
           ],
           ['hashes', info.hashesTotal],
           ['hasher', info.hasher],
@@ -47,16 +47,16 @@ function infoCommand(y: Argv): Argv {
 function omissionsCommand(y: Argv): Argv {
   return y.command(
     'omissions',
-    'what each miner left out although it was known, valid and would have fitted',
+    'Show known, valid transactions that miners omitted from blocks with room for them',
     (options) =>
       withNodeOptions(options)
-        .example('$0 mine omissions', 'as the first node that answers saw it')
-        .example('$0 mine omissions --node n03 --json', 'as another one did, as JSON'),
+        .example('$0 mine omissions', 'Query the first reachable node')
+        .example('$0 mine omissions --node n03 --json', 'Query n03 and print JSON'),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const result = await (await findNode(args)).client.call('mining_getOmissions');
       printResult(args.json, result, () => [
-        `Transactions that were here ${result.toleranceMs / 1000} s before a block that left them out:`,
+        `Transactions received at least ${result.toleranceMs / 1000} s before a block that omitted them:`,
         ...tableLines(
           ['author', '>blocks', '>with omissions', '>omitted'],
           result.authors.map(({ author, ...count }) => [
@@ -72,10 +72,10 @@ function omissionsCommand(y: Argv): Argv {
 }
 
 export function mineCommand(y: Argv): Argv {
-  return y.command('mine', 'mining', (group) =>
+  return y.command('mine', 'Control and monitor mining', (group) =>
     omissionsCommand(infoCommand(switchCommand(switchCommand(group, 'start'), 'stop'))).demandCommand(
       1,
-      'name one of: start, stop, info, omissions',
+      'expected a subcommand: start, stop, info, omissions',
     ),
   );
 }

@@ -10,11 +10,11 @@ import { warningLines } from '../../warning-lines.ts';
 export function statusCommand(y: Argv): Argv {
   return y.command(
     'status',
-    'identity, health and warnings of a node',
+    'Show node status',
     (options) =>
       withNodeOptions(options)
-        .example('$0 status', 'the first node of the testnet that answers')
-        .example('$0 status --node n03 --json', 'one node, as JSON'),
+        .example('$0 status', 'Query the first reachable testnet node')
+        .example('$0 status --node n03 --json', 'Query n03 and print JSON'),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const { client, url } = await findNode(args);
@@ -31,10 +31,7 @@ export function statusCommand(y: Argv): Argv {
           ['member', info.member],
           ['chain', `${info.chainName} ${info.genesisHash.slice(0, 16)}`],
           ['height', `${chain.height} ${chain.hash.slice(0, 16)}`],
-          [
-            'final',
-            `${chain.finalHeight}${chain.finality.reached ? '' : ' (no quorum: nothing becomes final)'}`,
-          ],
+          ['final', `${chain.finalHeight}${chain.finality.reached ? '' : ' (no quorum: finality stalled)'}`],
           ['step', `${chain.step} ${chain.phase}`],
           ['started', timeText(info.startedMs)],
           ['data', info.dataDir],
@@ -50,12 +47,12 @@ export function statusCommand(y: Argv): Argv {
 export function peersCommand(y: Argv): Argv {
   return y.command(
     'peers',
-    'the peers that a node is connected to',
+    'List connected peers',
     (options) =>
       withNodeOptions(options)
-        .option('banned', { type: 'boolean', default: false, describe: 'those that are kept out, and why' })
-        .example('$0 peers --node n03', 'of one node of the testnet')
-        .example('$0 peers --banned', 'with the reason, and until when'),
+        .option('banned', { type: 'boolean', default: false, describe: 'List banned peers instead' })
+        .example('$0 peers --node n03', 'Query a testnet node')
+        .example('$0 peers --banned', 'Show ban reasons and expiry times'),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const { client } = await findNode(args);

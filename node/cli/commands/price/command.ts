@@ -12,7 +12,7 @@ interface PriceOptions extends NodeOptions {
 function withPriceOptions<T>(y: Argv<T>): Argv<T & PriceOptions> {
   return withNodeOptions(y).option('member', {
     type: 'string',
-    describe: 'a household, such as p-0003 (default: the community)',
+    describe: 'Member, such as p-0003 (default: the community)',
   }) as unknown as Argv<T & PriceOptions>;
 }
 
@@ -28,12 +28,12 @@ async function clientFor(args: NodeOptions) {
 function nowCommand(y: Argv): Argv {
   return y.command(
     'now',
-    'what electricity costs now, as the chain predicted it',
+    'Show the predicted price for the current step',
     (options) =>
       withPriceOptions(options)
-        .option('explain', { type: 'boolean', default: false, describe: 'why, factor by factor' })
-        .example('$0 price now', 'of the community')
-        .example('$0 price now --member p-0003 --explain', 'of one household, factor by factor'),
+        .option('explain', { type: 'boolean', default: false, describe: 'Break the price down by factor' })
+        .example('$0 price now', 'Show the community price')
+        .example('$0 price now --member p-0003 --explain', "Explain one member's price"),
     async (args) => {
       const client = await clientFor(args);
       const current = await client.call('price_getCurrent', ofMember(args));
@@ -54,9 +54,9 @@ function nowCommand(y: Argv): Argv {
           : [
               '',
               ...tableLines(
-                ['FACTOR', '>TIMES', '>EUR/kWh', 'WHY'],
+                ['FACTOR', '>MULTIPLIER', '>EUR/kWh', 'REASON'],
                 [
-                  ['', '', priceText(explained.baseMicroEurPerKwh), 'the newest reference price'],
+                  ['', '', priceText(explained.baseMicroEurPerKwh), 'the latest reference price'],
                   ...explained.factors.map(({ factor, factorBps, priceMicroEurPerKwh, reason }) => [
                     factor,
                     (factorBps / 10_000).toFixed(4),
@@ -75,12 +75,12 @@ function nowCommand(y: Argv): Argv {
 function cheapestCommand(y: Argv): Argv {
   return y.command(
     'cheapest',
-    'the cheapest of the next 24 steps, which is as far as the chain predicts: a day of hours, six hours of quarters',
+    'List the cheapest of the next 24 steps (24 h with hourly steps, 6 h with 15-minute steps)',
     (options) =>
       withPriceOptions(options)
-        .option('count', { type: 'number', default: 5, describe: 'so many steps, at most 24' })
-        .example('$0 price cheapest', 'when to run the washing machine')
-        .example('$0 price cheapest --member p-0003 --count 3 --json', 'of one household, as JSON'),
+        .option('count', { type: 'number', default: 5, describe: 'Number of steps (up to 24)' })
+        .example('$0 price cheapest', 'Find the best time to run an appliance')
+        .example('$0 price cheapest --member p-0003 --count 3 --json', 'Show one member as JSON'),
     async (args) => {
       const client = await clientFor(args);
       const forecast = await client.call('price_getForecast', { ...ofMember(args), cheapest: args.count });
@@ -92,7 +92,7 @@ function cheapestCommand(y: Argv): Argv {
       const untilMs = lastMs! + nextMs! - fromMs!;
       const hours = (untilMs - fromMs!) / 3_600_000;
       printResult(args.json, forecast, () => [
-        `cheapest steps for ${whoseText(forecast.member)} in the ${hours} h from ${timeText(fromMs!)} to ${timeText(untilMs)}; the dearest costs ${priceText(dearest)} EUR/kWh`,
+        `cheapest steps for ${whoseText(forecast.member)} in the ${hours} h from ${timeText(fromMs!)} to ${timeText(untilMs)}; the highest price is ${priceText(dearest)} EUR/kWh`,
         ...tableLines(
           ['>STEP', 'FROM', '>EUR/kWh', '>CONFIDENCE'],
           forecast.cheapest.map((point) => [
@@ -110,12 +110,12 @@ function cheapestCommand(y: Argv): Argv {
 function historyCommand(y: Argv): Argv {
   return y.command(
     'history',
-    'what settled steps cost beside what was predicted for them, newest first',
+    'Compare settled and predicted prices, newest first',
     (options) =>
       withPriceOptions(options)
-        .option('limit', { type: 'number', default: 24, describe: 'rows, at most 500' })
-        .option('to', { type: 'number', describe: 'newest step to show' })
-        .example('$0 price history', 'the last 24 steps'),
+        .option('limit', { type: 'number', default: 24, describe: 'Maximum rows (up to 500)' })
+        .option('to', { type: 'number', describe: 'Latest step to show' })
+        .example('$0 price history', 'Show the last 24 steps'),
     async (args) => {
       const client = await clientFor(args);
       const to = args.to === undefined ? {} : { toStep: args.to };
@@ -142,19 +142,23 @@ function historyCommand(y: Argv): Argv {
 function accuracyCommand(y: Argv): Argv {
   return y.command(
     'accuracy',
-    'how far predictions were from what was then paid, beside naive ones',
+    'Show prediction errors against settled prices, with naive baselines',
     (options) =>
       withPriceOptions(options)
-        .option('steps', { type: 'number', default: 336, describe: 'newest settled steps, at most 2000' })
-        .example('$0 price accuracy', 'by horizon, over the last 336 steps')
-        .example('$0 price accuracy --member p-0003 --json', 'of one household, as JSON'),
+        .option('steps', {
+          type: 'number',
+          default: 336,
+          describe: 'Number of recent settled steps (up to 2000)',
+        })
+        .example('$0 price accuracy', 'Show errors by horizon over the last 336 steps')
+        .example('$0 price accuracy --member p-0003 --json', 'Show one member as JSON'),
     async (args) => {
       const client = await clientFor(args);
       const accuracy = await client.call('price_getAccuracy', { ...ofMember(args), steps: args.steps });
       printResult(args.json, accuracy, () => [
         `${whoseText(accuracy.member)}, steps ${accuracy.fromStep ?? '-'} to ${accuracy.toStep ?? '-'}; mean absolute error in EUR/kWh and as a share of the price`,
         ...tableLines(
-          ['>AHEAD', '>N', '>MODEL', '>%', '>AS LAST', '>%', '>N', '>DAY BEFORE', '>%', '>MODEL'],
+          ['>HORIZON', '>N', '>MODEL', '>%', '>LAST VALUE', '>%', '>N', '>DAY BEFORE', '>%', '>MODEL'],
           accuracy.horizons
             .filter((row) => row.predictions > 0)
             .map((row) => [
@@ -176,8 +180,8 @@ function accuracyCommand(y: Argv): Argv {
 }
 
 export function priceCommand(y: Argv): Argv {
-  return y.command('price', 'predicted prices, why, and how good they were', (group) => {
+  return y.command('price', 'Show price predictions and their accuracy', (group) => {
     for (const register of [nowCommand, cheapestCommand, historyCommand, accuracyCommand]) register(group);
-    return group.demandCommand(1, 'name one of: now, cheapest, history, accuracy');
+    return group.demandCommand(1, 'expected a subcommand: now, cheapest, history, accuracy');
   });
 }

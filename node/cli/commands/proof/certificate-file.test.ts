@@ -41,7 +41,7 @@ describe("a step's certificate", () => {
     const checked = check(text)!;
     expect(checked.certificate.tradedWh).toBe(answer.tradedWh);
     expect(certificateLines(checked)[0]).toMatch(
-      /^auction of step \d+: .* kWh at .* follows from \d+ orders$/,
+      /^auction of step \d+: .* kWh at .* verified against \d+ orders$/,
     );
   });
 

@@ -12,11 +12,11 @@ interface ExportOptions extends NodeOptions {
 
 function withExportOptions<T>(y: Argv<T>): Argv<T & ExportOptions> {
   return withNodeOptions(y)
-    .option('out', { type: 'string', describe: 'file to write to (default: stdout)' })
+    .option('out', { type: 'string', describe: 'Output file (default: stdout)' })
     .option('headers', {
       type: 'number',
       default: 0,
-      describe: 'further headers above the block, as a chain; at most 500',
+      describe: 'Number of subsequent headers to include (up to 500)',
     }) as unknown as Argv<T & ExportOptions>;
 }
 
@@ -43,11 +43,11 @@ async function exportProof(args: ExportOptions, asked: ParamsInput<'chain_getPro
 function tradeCommand(y: Argv): Argv {
   return y.command(
     'trade <id>',
-    'that a trade is on the chain',
+    'Export an inclusion proof for a trade',
     (options) =>
       withExportOptions(options)
-        .positional('id', { type: 'string', demandOption: true, describe: 'id of the trade' })
-        .example('$0 proof trade 7b02ce41… --out trade.json', 'market trades lists the ids'),
+        .positional('id', { type: 'string', demandOption: true, describe: 'Trade ID' })
+        .example('$0 proof trade 7b02ce41… --out trade.json', 'Find IDs with "market trades"'),
     (args) => exportProof(args, { tradeId: args.id }),
   );
 }
@@ -55,11 +55,11 @@ function tradeCommand(y: Argv): Argv {
 function transactionCommand(y: Argv): Argv {
   return y.command(
     'transaction <id>',
-    'that a transaction is on the chain',
+    'Export an inclusion proof for a transaction',
     (options) =>
       withExportOptions(options)
-        .positional('id', { type: 'string', demandOption: true, describe: 'id of the transaction' })
-        .example('$0 proof transaction 7b02ce41… --out tx.json', 'an order, a reading, a contract'),
+        .positional('id', { type: 'string', demandOption: true, describe: 'Transaction ID' })
+        .example('$0 proof transaction 7b02ce41… --out tx.json', 'Prove an order, reading or contract'),
     (args) => exportProof(args, { transactionId: args.id }),
   );
 }
@@ -67,30 +67,33 @@ function transactionCommand(y: Argv): Argv {
 function settlementCommand(y: Argv): Argv {
   return y.command(
     'settlement',
-    'how a step was settled for a member',
+    "Export a proof of a member's settlement for a step",
     (options) =>
       withExportOptions(options)
-        .option('step', { type: 'number', demandOption: true, describe: 'number of the step' })
-        .option('member', { type: 'string', demandOption: true, describe: 'such as p-0003' })
-        .example('$0 proof settlement --step 3 --member p-0003 --out line.json', 'its settlement line'),
+        .option('step', { type: 'number', demandOption: true, describe: 'Step number' })
+        .option('member', { type: 'string', demandOption: true, describe: 'Member, such as p-0003' })
+        .example('$0 proof settlement --step 3 --member p-0003 --out line.json', 'Prove one settlement line'),
     ({ step, member, ...args }) => exportProof(args, { settlement: { step, member } }),
   );
 }
 
 const heightOption = {
   type: 'number',
-  describe: 'after this block, from the final one to the tip (default: the final one)',
+  describe: 'Block height, between the final block and the tip (default: final block)',
 } as const;
 
 function balanceCommand(y: Argv): Argv {
   return y.command(
     'balance',
-    'what stood on an account after a block',
+    'Export a proof of an account balance',
     (options) =>
       withExportOptions(options)
-        .option('member', { type: 'string', demandOption: true, describe: 'such as p-0003, or fund' })
+        .option('member', { type: 'string', demandOption: true, describe: 'Account, such as p-0003 or fund' })
         .option('height', heightOption)
-        .example('$0 proof balance --member p-0003 --out balance.json', 'after the newest final block'),
+        .example(
+          '$0 proof balance --member p-0003 --out balance.json',
+          'Prove the balance at the latest final block',
+        ),
     ({ member, height, ...args }) =>
       exportProof(args, { balance: { account: member, ...(height === undefined ? {} : { height }) } }),
   );
@@ -99,19 +102,22 @@ function balanceCommand(y: Argv): Argv {
 function actionCommand(y: Argv): Argv {
   return y.command(
     'action [id]',
-    'what the regulator or its policy did',
+    'Export a proof of a regulator or policy action',
     (options) =>
       withExportOptions(options)
-        .positional('id', { type: 'string', describe: 'id of the action (regulator actions lists them)' })
-        .option('kind', { choices: ACTION_NAMES, describe: 'the newest of a kind' })
-        .option('member', { type: 'string', describe: 'about one member' })
+        .positional('id', { type: 'string', describe: 'Action ID from "regulator actions"' })
+        .option('kind', { choices: ACTION_NAMES, describe: 'Select the latest action of this kind' })
+        .option('member', { type: 'string', describe: 'Filter by member' })
         .check((args) => {
           if (args.id === undefined && args.kind === undefined)
-            throw new Error('name an action, or a kind by --kind');
+            throw new Error('specify an action ID or --kind');
           return true;
         })
-        .example('$0 proof action 7b02ce41… --out action.json', 'by its id')
-        .example('$0 proof action --kind suspended-by-policy --member p-0003', 'the newest that fits'),
+        .example('$0 proof action 7b02ce41… --out action.json', 'Select an action by ID')
+        .example(
+          '$0 proof action --kind suspended-by-policy --member p-0003',
+          'Select the latest matching action',
+        ),
     ({ id, kind, member, ...args }) =>
       exportProof(args, {
         action: {
@@ -126,11 +132,11 @@ function actionCommand(y: Argv): Argv {
 function policyCommand(y: Argv): Argv {
   return y.command(
     'policy',
-    'the policy in force after a block',
+    'Export a proof of the policy in force after a block',
     (options) =>
       withExportOptions(options)
         .option('height', heightOption)
-        .example('$0 proof policy --out policy.json', 'after the newest final block'),
+        .example('$0 proof policy --out policy.json', 'Prove the balance at the latest final block'),
     ({ height, ...args }) => exportProof(args, { policy: height === undefined ? {} : { height } }),
   );
 }
@@ -138,15 +144,18 @@ function policyCommand(y: Argv): Argv {
 function clearingCommand(y: Argv): Argv {
   return y.command(
     'clearing [step]',
-    'why the auction of a step came out as it did; checked without holding it again',
+    'Export a certificate that verifies an auction result without rerunning it',
     (options) =>
       withNodeOptions(options)
         .positional('step', {
           type: 'number',
-          describe: 'number of the step (default: the newest cleared one)',
+          describe: 'Step number (default: last cleared)',
         })
-        .option('out', { type: 'string', describe: 'file to write to (default: stdout)' })
-        .example('$0 proof clearing --out clearing.json', 'orders, fills and prices, with their proofs'),
+        .option('out', { type: 'string', describe: 'Output file (default: stdout)' })
+        .example(
+          '$0 proof clearing --out clearing.json',
+          'Export orders, fills and prices with their proofs',
+        ),
     async (args) => {
       const [{ findNode }, { certificateLines }, { certificateText, requireCertificate }, { writeText }] =
         await Promise.all([
@@ -170,17 +179,20 @@ function clearingCommand(y: Argv): Argv {
 function verifyCommand(y: Argv): Argv {
   return y.command(
     'verify <file>',
-    'checks a file of proofs with no node: work, authors, links and branches',
+    'Verify a proof file offline: work, signatures, header links and Merkle branches',
     (options) =>
       options
-        .positional('file', { type: 'string', demandOption: true, describe: 'file of proofs' })
+        .positional('file', { type: 'string', demandOption: true, describe: 'Proof file' })
         .option('genesis', {
           type: 'string',
-          describe: 'the community that you trust: its genesis.json, or its genesis root in hex',
+          describe: 'Trusted genesis.json, or genesis root in hex',
         })
-        .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' })
-        .example('$0 proof verify trade.json', 'exit code 7 when anything is wrong, with the place')
-        .example('$0 proof verify trade.json --genesis genesis.json', 'and of this community'),
+        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .example('$0 proof verify trade.json', 'On failure, show the location and exit with code 7')
+        .example(
+          '$0 proof verify trade.json --genesis genesis.json',
+          'Also check which community it belongs to',
+        ),
     async (args) => {
       const [
         { certificateLines, provenLines },
@@ -210,8 +222,8 @@ function verifyCommand(y: Argv): Argv {
         ...(certified === null ? provenLines(proven) : certificateLines(certified)),
         `checked in ${tookMs.toFixed(1)} ms`,
         trusted === null
-          ? 'sound, in the community of that genesis root; compare it, or name yours by --genesis'
-          : 'sound',
+          ? 'valid for the genesis root shown; compare it with yours, or pass --genesis'
+          : 'valid',
       ]);
     },
   );
@@ -228,11 +240,11 @@ export function proofCommand(y: Argv): Argv {
     clearingCommand,
     verifyCommand,
   ];
-  return y.command('proof', 'proofs that anybody can check with no node', (group) => {
+  return y.command('proof', 'Export proofs and verify them offline', (group) => {
     for (const register of commands) register(group);
     return group.demandCommand(
       1,
-      'name one of: trade, transaction, settlement, balance, action, policy, clearing, verify',
+      'expected a subcommand: trade, transaction, settlement, balance, action, policy, clearing, verify',
     );
   });
 }

@@ -45,7 +45,7 @@ export function factText(fact: ProvenFact): string {
     case 'settlement': {
       const { step, member, importWh, exportWh, flags } = fact.value;
       const how = (flags & 1) === 0 ? 'metered' : 'substituted';
-      return `settlement of step ${step}: ${nameOf(member)} drew ${kwhText(importWh)} kWh and fed in ${kwhText(exportWh)} kWh (${how})`;
+      return `settlement of step ${step}: ${nameOf(member)} imported ${kwhText(importWh)} kWh and exported ${kwhText(exportWh)} kWh (${how})`;
     }
     case 'action': {
       const { kind, member, fromStep, untilStep } = fact.value;
@@ -109,7 +109,7 @@ export function certificateLines({ proven, certificate }: CheckedCertificate): s
   );
   const outcome = prices.length === 0 ? 'nothing traded' : `${kwhText(tradedWh)} kWh at ${prices.join(', ')}`;
   return [
-    `auction of step ${step}: ${outcome}; this follows from ${orders.length} orders`,
+    `auction of step ${step}: ${outcome}; verified against ${orders.length} orders`,
     ...provenLines(proven),
   ];
 }

@@ -17,8 +17,8 @@ async function ownMember(client: RpcClient): Promise<string> {
   if (member !== null) return member;
   throw new WattmeshError({
     code: 'USAGE',
-    message: `${name} is no member`,
-    remedy: 'name one by --member, such as --member p-0003',
+    message: `${name} is not a member`,
+    remedy: 'specify a member, such as --member p-0003',
   });
 }
 
@@ -32,18 +32,24 @@ async function textOf(statement: Statement, format: (typeof FORMATS)[number]): P
 function statementCommand(y: Argv): Argv {
   return y.command(
     'statement',
-    'what moved the balance of a member, line by line, and whether it adds up',
+    "Show a member's itemised statement, reconciled with the ledger",
     (options) =>
       withNodeOptions(options)
-        .option('member', { type: 'string', describe: "such as p-0003 (default: the node's own)" })
-        .option('from-step', { type: 'number', default: 0, describe: 'first step' })
-        .option('to-step', { type: 'number', describe: 'last step (default: the last that has cleared)' })
-        .option('format', { choices: FORMATS, default: 'text' as const, describe: 'form of the statement' })
-        .option('out', { type: 'string', describe: 'file to write to (default: stdout)' })
-        .option('proofs', { type: 'string', describe: 'file for a proof of every line (see: proof verify)' })
-        .example('$0 prosumer statement --member p-0003 --from-step 3', 'for people')
-        .example('$0 prosumer statement --format html --out statement.html', 'to print')
-        .example('$0 prosumer statement --format csv --proofs proofs.json', 'for a spreadsheet, with proofs'),
+        .option('member', {
+          type: 'string',
+          describe: "Member, such as p-0003 (default: this node's member)",
+        })
+        .option('from-step', { type: 'number', default: 0, describe: 'First step' })
+        .option('to-step', { type: 'number', describe: 'Last step (default: last cleared)' })
+        .option('format', { choices: FORMATS, default: 'text' as const, describe: 'Output format' })
+        .option('out', { type: 'string', describe: 'Output file (default: stdout)' })
+        .option('proofs', {
+          type: 'string',
+          describe: 'Write a proof of every line to this file (see "proof verify")',
+        })
+        .example('$0 prosumer statement --member p-0003 --from-step 3', 'Print as text')
+        .example('$0 prosumer statement --format html --out statement.html', 'Write a printable page')
+        .example('$0 prosumer statement --format csv --proofs proofs.json', 'Export CSV with proofs'),
     async (args) => {
       const [{ findNode }, { writeText }] = await Promise.all([
         import('../../target.ts'),
@@ -66,16 +72,16 @@ function statementCommand(y: Argv): Argv {
       if (statement.residualNanoEur === '0') return;
       throw new WattmeshError({
         code: 'CHECK_FAILED',
-        message: `the lines miss the balance of the ledger by ${statement.residualNanoEur} nanoEUR`,
-        remedy: 'ask another node, and report it: the receipts and the state of this one do not agree',
+        message: `the statement differs from the ledger balance by ${statement.residualNanoEur} nanoEUR`,
+        remedy: "query another node and report this bug: this node's receipts and state are inconsistent",
       });
     },
   );
 }
 
 export function prosumerCommand(y: Argv): Argv {
-  return y.command('prosumer', 'a member: its statement and its decisions', (group) => {
+  return y.command('prosumer', 'Show member statements and trading decisions', (group) => {
     for (const register of [statementCommand, decisionsCommand]) register(group);
-    return group.demandCommand(1, 'name one of: statement, decisions');
+    return group.demandCommand(1, 'expected a subcommand: statement, decisions');
   });
 }

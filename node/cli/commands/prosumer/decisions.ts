@@ -19,7 +19,7 @@ function stepLines(steps: Decisions['steps']): string[] {
     '>kWh',
     '>contracts',
     '>limit',
-    'why',
+    'reason',
   ];
   const rows = steps.map((decision) => [
     String(decision.step),
@@ -49,32 +49,32 @@ function negotiationLines(negotiations: Decisions['negotiations']): string[] {
     ],
     ...decision.others.map(({ member, reason }) => ['', '', '  not', member, '', '', reason]),
   ]);
-  return tableLines(['>step', 'time', 'what', 'with', '>kWh', '>EUR/kWh', 'why'], rows);
+  return tableLines(['>step', 'time', 'action', 'counterparty', '>kWh', '>EUR/kWh', 'reason'], rows);
 }
 
 function linesOf({ steps, negotiations, complete }: Decisions): string[] {
   if (steps.length + negotiations.length === 0)
-    return ['Nothing was decided yet; a node forgets when it ends.'];
+    return ['No decisions yet; the history is cleared when the node restarts.'];
   return [
-    'Steps: forecast, battery, what was to be traded (kWh, EUR/kWh)',
+    'Steps: forecast, battery and planned trades (kWh, EUR/kWh)',
     ...stepLines(steps),
     '',
     'Negotiations',
     ...(negotiations.length === 0 ? ['  none'] : negotiationLines(negotiations)),
-    ...(complete ? [] : ['', 'There are more: see --step and --limit.']),
+    ...(complete ? [] : ['', 'More results are available: use --step or --limit.']),
   ];
 }
 
 export function decisionsCommand(y: Argv): Argv {
   return y.command(
     'decisions',
-    "what a node's household decided: how much, at which price, with whom, and why",
+    'Show trading decisions: quantity, price, counterparty and reason',
     (options) =>
       withNodeOptions(options)
-        .option('step', { type: 'number', describe: 'one step (default: the latest ones)' })
-        .option('limit', { type: 'number', default: 50, describe: 'of each kind at most' })
-        .example('$0 prosumer decisions --node n03', 'of a node of the testnet')
-        .example('$0 prosumer decisions --data-dir ./home --step 7 --json', 'one step, as JSON'),
+        .option('step', { type: 'number', describe: 'Filter by step (default: latest steps)' })
+        .option('limit', { type: 'number', default: 50, describe: 'Maximum entries of each kind' })
+        .example('$0 prosumer decisions --node n03', 'Query a testnet node')
+        .example('$0 prosumer decisions --data-dir ./home --step 7 --json', 'Show one step as JSON'),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const { client } = await findNode(args);

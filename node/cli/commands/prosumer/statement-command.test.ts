@@ -88,7 +88,7 @@ describe('wattmesh proof', () => {
       expect([argv, code]).toEqual([argv, 0]);
       expect(err).toContain('proven: ');
       const verified = await run('proof', 'verify', out);
-      expect([verified.code, verified.out.includes('sound')]).toEqual([0, true]);
+      expect([verified.code, verified.out.includes(' valid')]).toEqual([0, true]);
     }
     const { out } = await ask('proof', 'policy');
     expect(out).toBe(readFileSync(file('proof-5.json'), 'utf8'));
@@ -112,7 +112,7 @@ describe('wattmesh proof', () => {
     expect((await run('proof', 'verify', sound, '--genesis', 'f'.repeat(64))).code).toBe(7);
     writeFileSync(file('genesis.json'), genesisToJson(fixture.community.document));
     const trusted = await run('proof', 'verify', sound, '--genesis', file('genesis.json'));
-    expect([trusted.code, trusted.out.trimEnd().endsWith('sound')]).toEqual([0, true]);
+    expect([trusted.code, trusted.out.trimEnd().endsWith(' valid')]).toEqual([0, true]);
     expect((await run('proof', 'verify', file('none.json'))).code).toBe(4);
     expect((await run('proof', 'verify', sound, '--genesis', 'x')).code).toBe(2);
     expect((await run('proof', 'verify', sound, '--genesis', './genesis.jsn')).code).toBe(4);
@@ -129,8 +129,8 @@ describe('wattmesh proof', () => {
   it('refuses what is not there, and what was not named', async () => {
     expect((await ask('proof', 'trade', 'a'.repeat(64))).code).toBe(4);
     expect((await ask('proof', 'action', '--kind', 'expel')).code).toBe(4);
-    expect((await run('proof', 'action')).err).toContain('name an action, or a kind by --kind');
-    expect((await run('proof')).err).toContain('name one of: trade, transaction');
+    expect((await run('proof', 'action')).err).toContain('specify an action ID or --kind');
+    expect((await run('proof')).err).toContain('expected a subcommand: trade, transaction');
     const gone = await ask('proof', 'balance', '--member', '1', '--height', '0');
     expect([gone.code, gone.err.includes('states are kept of the blocks')]).toEqual([2, true]);
   });
@@ -172,6 +172,6 @@ describe('wattmesh prosumer statement', () => {
     expect((await ask('prosumer', 'statement', '--member', 'p-0099')).code).toBe(4);
     const backwards = ['--from-step', '3', '--to-step', '2'];
     expect((await ask('prosumer', 'statement', '--member', '1', ...backwards)).code).toBe(2);
-    expect((await run('prosumer')).err).toContain('name one of: statement, decisions');
+    expect((await run('prosumer')).err).toContain('expected a subcommand: statement, decisions');
   });
 });

@@ -19,7 +19,7 @@ const timeOfDay = (minute: number): string =>
 
 function tariffFields(tariff: Tariff): [string, string][] {
   const { bands, vatBps } = tariff;
-  if (bands.length === 0) return [['tariff', 'the wholesale price and the margin']];
+  if (bands.length === 0) return [['tariff', 'wholesale price plus margin']];
   const perKwh = (microEur: number) => `${priceText(microEur)} EUR/kWh`;
   return [
     ...bands.map((band): [string, string] => [
@@ -46,7 +46,7 @@ function policyFields(policy: Policy['pending'][number]['policy']): [string, str
     ['objective', policy.objective],
     ['aggregator margin', percent(policy.aggregatorFeeBps)],
     ['network fee', percent(policy.networkFeeBps)],
-    ['miner share of it', percent(policy.minerFeeShareBps)],
+    ['miner fee share', percent(policy.minerFeeShareBps)],
     ['bonus', tiersText(policy.bonusTiers)],
     ['penalty', tiersText(policy.penaltyTiers)],
     ...tariffFields(policy.tariff),
@@ -56,11 +56,11 @@ function policyFields(policy: Policy['pending'][number]['policy']): [string, str
 function policyCommand(y: Argv): Argv {
   return y.command(
     'policy',
-    'the policy in force, those that wait, and who may change it',
+    'Show the current policy, pending changes and required signers',
     (options) =>
       withNodeOptions(options)
-        .example('$0 regulator policy', 'for people')
-        .example('$0 regulator policy --json', 'with the names that "set-policy --file" takes'),
+        .example('$0 regulator policy', 'Print as text')
+        .example('$0 regulator policy --json', 'Show the field names used by "set-policy --file"'),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const policy = await (await findNode(args)).client.call('regulator_getPolicy');
@@ -84,11 +84,11 @@ function policyCommand(y: Argv): Argv {
 function registrationsCommand(y: Argv): Argv {
   return y.command(
     'registrations',
-    'households that wait to be admitted',
+    'List pending registrations',
     (options) =>
       withNodeOptions(options).example(
         '$0 regulator registrations',
-        'then: wattmesh regulator admit REGISTRATION',
+        'Then: wattmesh regulator admit REGISTRATION',
       ),
     async (args) => {
       const { findNode } = await import('../../target.ts');
@@ -124,15 +124,15 @@ function registrationsCommand(y: Argv): Argv {
 function actionsCommand(y: Argv): Argv {
   return y.command(
     'actions',
-    'what the regulator and its policy did, newest first, and what waits',
+    'List past and pending regulator and policy actions, newest first',
     (options) =>
       withNodeOptions(options)
-        .option('member', { type: 'string', describe: 'about one member, such as p-0003' })
-        .option('kind', { choices: ACTION_NAMES, describe: 'of one kind' })
-        .option('limit', { type: 'number', default: 20, describe: 'rows, at most 500' })
-        .option('cursor', { type: 'string', describe: 'nextCursor of the page before' })
-        .example('$0 regulator actions --member p-0012', 'all about one member')
-        .example('$0 regulator actions --kind suspend --json', 'as JSON'),
+        .option('member', { type: 'string', describe: 'Filter by member, such as p-0003' })
+        .option('kind', { choices: ACTION_NAMES, describe: 'Filter by kind' })
+        .option('limit', { type: 'number', default: 20, describe: 'Maximum rows (up to 500)' })
+        .option('cursor', { type: 'string', describe: 'Pagination cursor (nextCursor of the previous page)' })
+        .example('$0 regulator actions --member p-0012', 'List the actions affecting one member')
+        .example('$0 regulator actions --kind suspend --json', 'Print JSON'),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const { client } = await findNode(args);
@@ -145,7 +145,7 @@ function actionsCommand(y: Argv): Argv {
       printResult(args.json, page, () => [
         ...page.pending.map(
           ({ kind, member, fromStep, action }) =>
-            `waits for step ${fromStep}: ${kind}${member === null ? '' : ` of ${member}`}${action === null ? '' : ` (${action})`}`,
+            `scheduled for step ${fromStep}: ${kind}${member === null ? '' : ` of ${member}`}${action === null ? '' : ` (${action})`}`,
         ),
         ...tableLines(
           ['ACTION', 'KIND', 'MEMBER', '>FROM', '>UNTIL', '>BLOCK', ''],
@@ -166,7 +166,7 @@ function actionsCommand(y: Argv): Argv {
 }
 
 export function regulatorCommand(y: Argv): Argv {
-  return y.command('regulator', 'the rules of the community: who is in, and what counts', (group) => {
+  return y.command('regulator', 'Manage community membership and policy', (group) => {
     const commands = [
       policyCommand,
       registrationsCommand,
@@ -177,7 +177,7 @@ export function regulatorCommand(y: Argv): Argv {
     for (const register of commands) register(group);
     return group.demandCommand(
       1,
-      'name one of: policy, registrations, actions, simulate-policy, admit, suspend, lift, expel, rotate-key, set-policy, cosign',
+      'expected a subcommand: policy, registrations, actions, simulate-policy, admit, suspend, lift, expel, rotate-key, set-policy, cosign',
     );
   });
 }

@@ -14,8 +14,8 @@ export async function simulatePolicyInFolder(
     const [issue] = checked.error.issues;
     throw new WattmeshError({
       code: 'USAGE',
-      message: `${issue?.path.join('.') ?? ''} ${issue?.message ?? 'the policy is not one'}`.trim(),
-      remedy: 'see its parts: wattmesh regulator policy --json',
+      message: `${issue?.path.join('.') ?? ''} ${issue?.message ?? 'invalid policy'}`.trim(),
+      remedy: 'list the policy fields: wattmesh regulator policy --json',
     });
   }
   return withChainCopy(dataDir, (chain) => simulatePolicy(chain, checked.data));

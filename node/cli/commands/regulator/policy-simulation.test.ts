@@ -72,7 +72,7 @@ it('shows what moved, in EUR', async () => {
   const { out } = await run('--policy', 'none');
   expect(out).toMatch(/bonuses +0\.0150 EUR +0\.0000 EUR +-0\.0150 EUR/);
   expect(out).toMatch(/p-0003 +0\.1350 +0\.1500 +0\.0150 +1\/1 1\.02\/1\.00 +1\/1 1\.00\/1\.00/);
-  expect(out).toContain('gives the state root of the chain');
+  expect(out).toContain('matches the state root of the chain');
 });
 
 it('takes a policy from a file, and says what it cannot read', async () => {

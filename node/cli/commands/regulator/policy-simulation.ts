@@ -37,8 +37,8 @@ export function policyChangeOf(argument: string): Change {
     rethrowTooLarge(cause, 'USAGE');
     throw new WattmeshError({
       code: 'USAGE',
-      message: `"${argument}" is neither an objective nor a JSON file that can be read: ${(cause as Error).message}`,
-      remedy: `name one of ${OBJECTIVE_NAMES.join(', ')}, or a file such as {"objective": "none", "tariff": {"vatBps": 1000}}`,
+      message: `"${argument}" is neither an objective nor a readable JSON file: ${(cause as Error).message}`,
+      remedy: `use one of ${OBJECTIVE_NAMES.join(', ')}, or a file such as {"objective": "none", "tariff": {"vatBps": 1000}}`,
       cause,
     });
   }
@@ -111,9 +111,9 @@ function linesOf(answer: Answer): string[] {
   return [
     `${steps}: ${settledSteps} settled steps, ${blocks} blocks replayed`,
     exact
-      ? 'under its own policy the replay gives the state root of the chain'
-      : 'WARNING: under its own policy the replay does not give the state root of the chain',
-    'Orders, contracts and readings are those of the chain: nobody answers to the other policy.',
+      ? 'replay with the actual policy matches the state root of the chain'
+      : 'WARNING: replay with the actual policy does not match the state root of the chain',
+    'Orders, contracts and readings are replayed unchanged: members do not react to the simulated policy.',
     '',
     ...tableLines(['', '>ACTUAL', '>SIMULATED', '>DIFFERENCE'], sumRows(answer)),
     '',
@@ -122,7 +122,9 @@ function linesOf(answer: Answer): string[] {
       memberRows(answer),
     ),
     ...(answer.members.length > SHOWN_MEMBERS ? [`all ${answer.members.length} members: --json`] : []),
-    ...refused.map(({ code, count }) => `refused under the other policy: ${count} transactions, ${code}`),
+    ...refused.map(
+      ({ code, count }) => `rejected under the simulated policy: ${count} transactions, ${code}`,
+    ),
   ];
 }
 

@@ -5,20 +5,20 @@ import { withNodeOptions } from '../../options.ts';
 export function simulatePolicyCommand(y: Argv): Argv {
   return y.command(
     'simulate-policy',
-    "replays the chain's own orders, contracts and readings under another policy and shows the difference",
+    'Replay on-chain orders, contracts and readings under another policy and show the difference',
     (options) =>
       withNodeOptions(options)
         .option('policy', {
           type: 'string',
           demandOption: true,
-          describe: 'name of an objective, or a JSON file as "set-policy --file" takes it',
+          describe: 'Objective name, or a JSON file as for "set-policy --file"',
         })
-        .option('from', { type: 'number', default: 0, describe: 'step from which it is in force' })
-        .option('to', { type: 'number', describe: 'last step that counts (default: the last settled)' })
-        .example('$0 regulator simulate-policy --policy none', 'what the policy in force has done')
+        .option('from', { type: 'number', default: 0, describe: 'First step under the simulated policy' })
+        .option('to', { type: 'number', describe: 'Last step to include (default: last settled)' })
+        .example('$0 regulator simulate-policy --policy none', 'Measure the effect of the current policy')
         .example(
           '$0 regulator simulate-policy --policy tariff.json --from 96 --to 191 --json',
-          'a tariff over one day',
+          'Simulate a tariff for one day',
         ),
     async (args) => (await import('./policy-simulation.ts')).simulatePolicy(args),
   );

@@ -13,21 +13,21 @@ type PolicyChange = Extract<Proposal, { kind: 'policy' }>['change'];
 const EVIDENCE = {
   type: 'string',
   demandOption: true,
-  describe: 'hash of the transaction or block that it rests on',
+  describe: 'Hash of the transaction or block cited as evidence',
 } as const;
-const MEMBER = { type: 'string', demandOption: true, describe: 'such as p-0003' } as const;
+const MEMBER = { type: 'string', demandOption: true, describe: 'Member, such as p-0003' } as const;
 
 function actLines(act: Result<'regulator_propose'>): string[] {
   const from = act.fromStep === null ? '' : `, from step ${act.fromStep}`;
   if (act.status === 'pending') {
     return [
-      `${act.kind}${from}: on its way into a block`,
+      `${act.kind}${from}: submitted`,
       `transaction ${act.id}`,
-      'See what came of it: wattmesh regulator actions',
+      'Check the result: wattmesh regulator actions',
     ];
   }
   return [
-    `${act.kind}${from}: ${act.missing} more to sign, before step ${act.step} begins`,
+    `${act.kind}${from}: needs ${act.missing} more signature(s) before step ${act.step} begins`,
     'The next regulator signs with:',
     `wattmesh regulator cosign ${act.transaction}`,
   ];
@@ -42,15 +42,15 @@ async function propose(args: NodeOptions, action: Proposal): Promise<void> {
 function admitCommand(y: Argv): Argv {
   return y.command(
     'admit <registration>',
-    'takes a household into the community',
+    'Admit a registered household',
     (options) =>
       withNodeOptions(options)
         .positional('registration', {
           type: 'string',
           demandOption: true,
-          describe: 'as "wattmesh regulator registrations" lists it',
+          describe: 'Registration ID from "wattmesh regulator registrations"',
         })
-        .example('$0 regulator admit 3f2a...', 'it is metered from the next step on'),
+        .example('$0 regulator admit 3f2a...', 'Metering starts at the next step'),
     ({ registration, ...args }) => propose(args, { kind: 'admit', registration }),
   );
 }
@@ -58,17 +58,20 @@ function admitCommand(y: Argv): Argv {
 function suspendCommand(y: Argv): Argv {
   return y.command(
     'suspend <member>',
-    'keeps a member from trading with the others for a while; the aggregator goes on supplying it',
+    'Suspend a member from local trading; the aggregator continues to supply it',
     (options) =>
       withNodeOptions(options)
         .positional('member', MEMBER)
         .option('until-step', {
           type: 'number',
           demandOption: true,
-          describe: 'first step in which it may trade again',
+          describe: 'First step in which the member may trade again',
         })
         .option('evidence', EVIDENCE)
-        .example('$0 regulator suspend p-0003 --until-step 40 --evidence 00a1...', 'at most 672 steps'),
+        .example(
+          '$0 regulator suspend p-0003 --until-step 40 --evidence 00a1...',
+          'A suspension lasts up to 672 steps',
+        ),
     ({ member, untilStep, evidence, ...args }) =>
       propose(args, { kind: 'suspend', member, untilStep, evidence }),
   );
@@ -77,11 +80,11 @@ function suspendCommand(y: Argv): Argv {
 function liftCommand(y: Argv): Argv {
   return y.command(
     'lift <member>',
-    'ends a suspension at once and withdraws an expulsion that still waits',
+    'Lift a suspension immediately and cancel any pending expulsion',
     (options) =>
       withNodeOptions(options)
         .positional('member', MEMBER)
-        .example('$0 regulator lift p-0003', 'it may trade from the next step on'),
+        .example('$0 regulator lift p-0003', 'Trading resumes at the next step'),
     ({ member, ...args }) => propose(args, { kind: 'lift', member }),
   );
 }
@@ -89,14 +92,14 @@ function liftCommand(y: Argv): Argv {
 function expelCommand(y: Argv): Argv {
   return y.command(
     'expel <member>',
-    'excludes a member for ever, after the time lock',
+    'Permanently expel a member after the time lock',
     (options) =>
       withNodeOptions(options)
         .positional('member', MEMBER)
         .option('evidence', EVIDENCE)
         .example(
           '$0 regulator expel p-0003 --evidence 00a1...',
-          'until then: wattmesh regulator lift p-0003',
+          'Cancel while pending: wattmesh regulator lift p-0003',
         ),
     ({ member, evidence, ...args }) => propose(args, { kind: 'expel', member, evidence }),
   );
@@ -105,16 +108,16 @@ function expelCommand(y: Argv): Argv {
 function rotateKeyCommand(y: Argv): Argv {
   return y.command(
     'rotate-key <member> <key>',
-    'gives a member who lost its account key another one, after the time lock',
+    "Replace a member's account key after the time lock",
     (options) =>
       withNodeOptions(options)
         .positional('member', MEMBER)
         .positional('key', {
           type: 'string',
           demandOption: true,
-          describe: 'ed25519 public key, 64 hex digits; "wattmesh member status" shows it',
+          describe: 'Ed25519 public key (64 hex digits) from "wattmesh member status"',
         })
-        .example('$0 regulator rotate-key p-0003 8a88...', 'until then the old key counts'),
+        .example('$0 regulator rotate-key p-0003 8a88...', 'The old key stays valid during the time lock'),
     ({ member, key, ...args }) => propose(args, { kind: 'rotateKey', member, key }),
   );
 }
@@ -131,7 +134,7 @@ async function changeOf(args: { file?: string | undefined } & PolicyChange): Pro
       throw new WattmeshError({
         code: 'USAGE',
         message: `${file} cannot be read as JSON: ${(cause as Error).message}`,
-        remedy: 'give a file such as {"objective": "none", "tariff": {"vatBps": 1000}}',
+        remedy: 'use a file such as {"objective": "none", "tariff": {"vatBps": 1000}}',
         cause,
       });
     }
@@ -139,30 +142,43 @@ async function changeOf(args: { file?: string | undefined } & PolicyChange): Pro
   if (Object.keys(change).length > 0) return change;
   throw new WattmeshError({
     code: 'USAGE',
-    message: 'nothing is to change',
-    remedy: 'name what changes, for example --objective none; see: wattmesh regulator set-policy --help',
+    message: 'no policy changes specified',
+    remedy: 'specify a change, for example --objective none; see: wattmesh regulator set-policy --help',
   });
 }
 
 function setPolicyCommand(y: Argv): Argv {
   return y.command(
     'set-policy',
-    'changes parts of the policy after the time lock; what is not named stays',
+    'Update the policy after the time lock; omitted fields are unchanged',
     (options) =>
       withNodeOptions(options)
-        .option('objective', { choices: OBJECTIVE_NAMES, describe: 'what the regulator rewards' })
-        .option('aggregator-fee-bps', { type: 'number', describe: 'margin of the aggregator; 100: 1 %' })
-        .option('network-fee-bps', { type: 'number', describe: 'fee of trades across neighbourhoods' })
-        .option('miner-fee-share-bps', { type: 'number', describe: "the block author's share of that fee" })
+        .option('objective', { choices: OBJECTIVE_NAMES, describe: 'Objective that the policy rewards' })
+        .option('aggregator-fee-bps', {
+          type: 'number',
+          describe: 'Aggregator margin in basis points (100 = 1 %)',
+        })
+        .option('network-fee-bps', {
+          type: 'number',
+          describe: 'Fee on trades between neighbourhoods, in basis points',
+        })
+        .option('miner-fee-share-bps', {
+          type: 'number',
+          describe: "Miner's share of the network fee, in basis points",
+        })
         .option('file', {
           type: 'string',
-          describe: 'JSON with the names of "wattmesh regulator policy --json"; tariff and tiers go this way',
+          describe:
+            'JSON file with fields from "wattmesh regulator policy --json"; required to set tariff and tiers',
         })
-        .option('from-step', { type: 'number', describe: 'default: as early as the time lock allows' })
-        .example('$0 regulator set-policy --objective none', 'no bonus and no penalty')
+        .option('from-step', {
+          type: 'number',
+          describe: 'Effective step (default: earliest allowed by the time lock)',
+        })
+        .example('$0 regulator set-policy --objective none', 'Disable bonuses and penalties')
         .example(
           '$0 regulator set-policy --file tariff.json --from-step 96',
-          'a new tariff from that step on',
+          'Apply a new tariff from step 96',
         ),
     async (args) => {
       const { objective, aggregatorFeeBps, networkFeeBps, minerFeeShareBps, file, fromStep } = args;
@@ -175,15 +191,15 @@ function setPolicyCommand(y: Argv): Argv {
 function cosignCommand(y: Argv): Argv {
   return y.command(
     'cosign <transaction>',
-    'adds a signature to an act that another regulator proposed, and submits it once it is complete',
+    "Co-sign another regulator's proposal and submit it once fully signed",
     (options) =>
       withNodeOptions(options)
         .positional('transaction', {
           type: 'string',
           demandOption: true,
-          describe: 'hex, as the other regulator was given it',
+          describe: 'Hex transaction from the previous signer',
         })
-        .example('$0 regulator cosign 0c00...', 'look at it first: it is signed as it stands'),
+        .example('$0 regulator cosign 0c00...', 'Review the transaction first: it is signed as is'),
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const { client } = await findNode(args);

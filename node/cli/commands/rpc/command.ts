@@ -26,12 +26,12 @@ export function parseRpcParams(words: readonly string[]): unknown {
     try {
       return JSON.parse(first);
     } catch {
-      throw usage(`the parameters are not JSON: ${first}`);
+      throw usage(`invalid JSON parameters: ${first}`);
     }
   }
   const entries = words.map((word) => {
     const at = word.indexOf('=');
-    if (at <= 0) throw usage(`"${word}" is not key=value`);
+    if (at <= 0) throw usage(`invalid parameter "${word}": expected key=value`);
     return [word.slice(0, at), paramValue(word.slice(at + 1))];
   });
   return Object.fromEntries(entries);
@@ -40,18 +40,18 @@ export function parseRpcParams(words: readonly string[]): unknown {
 export function rpcCommand(y: Argv): Argv {
   return y.command(
     'rpc <method> [params..]',
-    'calls any method of a node; the answer is JSON',
+    'Call a JSON-RPC method and print the result',
     (options) =>
       withNodeOptions(options)
         .positional('method', {
           type: 'string',
           demandOption: true,
-          describe: 'name; rpc_methods lists them',
+          describe: 'Method name (see rpc_methods)',
         })
         .positional('params', { type: 'string', array: true, describe: 'key=value pairs, or one JSON value' })
-        .example('$0 rpc chain_getBlock height=3', 'named parameters')
-        .example(`$0 rpc chain_getBlock '[3]'`, 'positional parameters')
-        .example('$0 rpc rpc.discover', 'the description of all methods (OpenRPC)'),
+        .example('$0 rpc chain_getBlock height=3', 'Named parameters')
+        .example(`$0 rpc chain_getBlock '[3]'`, 'Positional parameters')
+        .example('$0 rpc rpc.discover', 'Print the OpenRPC description'),
     async (args) => {
       const params = parseRpcParams((args.params ?? []).map(String));
       const { findNode } = await import('../../target.ts');

@@ -15,83 +15,85 @@ function withMarketOnly<T>(y: Argv<T>) {
       type: 'boolean',
       default: false,
       conflicts: 'strategy',
-      describe: 'one executing node without work, network and negotiation: a year in a minute',
+      describe: 'Simulate only the market, without mining, networking or negotiation (much faster)',
     })
     .option('forecast', {
       choices: ['own', 'perfect'] as const,
       implies: 'market-only',
-      describe:
-        'with --market-only, what members know of the steps to come (default: own; polito-2025: perfect)',
+      describe: 'Member forecast mode, with --market-only (default: own; polito-2025: perfect)',
     })
     .option('sizing', {
       choices: ['hedged', 'point'] as const,
       implies: 'market-only',
       describe:
-        'with --market-only, orders are hedged against forecast errors, or all that is expected (default: as nodes of the preset do; point where the forecast is perfect)',
+        'Order sizing, with --market-only: hedged against forecast errors, or the point forecast (default: from the preset; point with perfect forecasts)',
     })
     .option('battery', {
       choices: ['look-ahead', 'greedy'] as const,
       implies: 'market-only',
       describe:
-        'with --market-only, how batteries are used: planned a day ahead, or deficit and surplus first (default: as the preset says)',
+        'Battery control, with --market-only: day-ahead planning, or self-consumption first (default: from the preset)',
     })
     .option('replay', {
       type: 'boolean',
       implies: 'market-only',
-      describe: 'with --market-only, executes every block again and compares state roots',
+      describe: 'Re-execute every block and compare state roots, with --market-only',
     });
 }
 
 function runCommand(y: Argv): Argv {
   return y.command(
     'run',
-    'a community trades in virtual time; its books are the same for the same seed',
+    'Simulate a community in virtual time; deterministic for a given seed',
     (options) =>
       withMarketOnly(
         withPriceReplayOptions(options)
           .option('preset', {
             type: 'string',
-            describe: 'kind of community (default: turin-100; with --config polito-2025)',
+            describe: 'Community preset (default: turin-100; with --config polito-2025)',
           })
           .option('config', {
             type: 'string',
-            describe: "file of the Prosumers project's shape: docs/guides/seed-config.md",
+            describe: 'Prosumers project config file (see docs/guides/seed-config.md)',
           })
           .option('steps', {
             type: 'number',
-            describe: 'market steps (default: as the preset or the configuration says)',
+            describe: 'Number of market steps (default: from the preset or config)',
           })
           .option('seed', {
             type: 'string',
             default: '42',
             coerce: checkSeed,
-            describe: 'everything follows from it',
+            describe: 'Random seed',
           })
           .option('out', {
             type: 'string',
             demandOption: true,
-            describe: 'folder for prosumer_stats.csv, blockchain_stats.csv and summary.json',
+            describe: 'Output directory for prosumer_stats.csv, blockchain_stats.csv and summary.json',
           })
           .option('strategy', {
             type: 'string',
-            describe: 'file of an own negotiation strategy: docs/guides/strategies.md',
+            describe: 'Custom negotiation strategy file (see docs/guides/strategies.md)',
           })
           .option('strategy-member', {
             type: 'string',
             implies: 'strategy',
             describe:
-              'the one member that uses it; its decisions go to decisions.json (default: all members)',
+              'Apply the strategy to this member only and write decisions.json (default: all members)',
           }),
       )
-        .option('json', { type: 'boolean', default: false, describe: 'the summary as JSON on stdout' })
-        .example('$0 simulate run --out ./books', 'a day of 100 prosumers, ten of them mining')
-        .example('$0 simulate run --market-only --steps 8760 --out ./year', 'the market of a year')
-        .example('$0 simulate run --prices pun.csv.gz --date 2024-08-15 --out ./books', 'with real prices')
-        .example('$0 simulate run --config ./config.json --out ./books', 'as the file describes it')
-        .example('$0 simulate run --preset demo --steps 3 --seed 7 --out ./books', 'smaller and shorter')
+        .option('json', { type: 'boolean', default: false, describe: 'Print the summary as JSON' })
+        .example('$0 simulate run --out ./books', 'Simulate one day with 100 prosumers, including ten miners')
+        .example('$0 simulate run --market-only --steps 8760 --out ./year', 'Simulate the market for a year')
+        .example('$0 simulate run --prices pun.csv.gz --date 2024-08-15 --out ./books', 'Use real prices')
+        .example('$0 simulate run --config ./config.json --out ./books', 'Use a config file')
+        .example(
+          '$0 simulate run --preset demo --steps 3 --seed 7 --out ./books',
+          'Run a small, short simulation',
+        )
         .example(
           '$0 simulate run --strategy ./patient.mjs --strategy-member p-0003 --out ./books',
-          'tried out',
+          'Test a strategy on one member',
         ),
     async (args) => {
       if (!args.marketOnly) return (await import('./run-actions.ts')).run(args);
@@ -108,7 +110,7 @@ function runCommand(y: Argv): Argv {
 }
 
 export function simulateCommand(y: Argv): Argv {
-  return y.command('simulate', 'communities in virtual time, in one process', (group) => {
+  return y.command('simulate', 'Run simulations and studies in virtual time', (group) => {
     for (const register of [
       runCommand,
       compareCommand,
@@ -118,6 +120,9 @@ export function simulateCommand(y: Argv): Argv {
       replayCommand,
     ])
       register(group);
-    return group.demandCommand(1, 'name one of: run, compare, objectives, manipulation, swarm, replay');
+    return group.demandCommand(
+      1,
+      'expected a subcommand: run, compare, objectives, manipulation, swarm, replay',
+    );
   });
 }

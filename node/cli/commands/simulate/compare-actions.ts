@@ -51,8 +51,8 @@ function seedsOf({ seeds, firstSeed }: CompareArguments): string[] {
   if (!Number.isInteger(seeds) || seeds < 1 || seeds > MOST_SEEDS) {
     throw new WattmeshError({
       code: 'USAGE',
-      message: `--seeds ${seeds} is not a number of communities`,
-      remedy: `give a whole number from 1 to ${MOST_SEEDS}`,
+      message: `invalid --seeds ${seeds}`,
+      remedy: `use an integer from 1 to ${MOST_SEEDS}`,
     });
   }
   return Array.from({ length: seeds }, (_, i) => String(BigInt(firstSeed) + BigInt(i)));
@@ -69,8 +69,8 @@ async function choiceOf(args: CompareArguments): Promise<CompareChoice> {
   if ((rules.length === 0 && args.rule === undefined) || policies.length === 0) {
     throw new WattmeshError({
       code: 'USAGE',
-      message: 'there is nothing to compare',
-      remedy: 'name rules and policies, for example --rules kda --policies none',
+      message: 'nothing to compare',
+      remedy: 'specify rules and policies, for example --rules kda --policies none',
     });
   }
   return {
@@ -89,7 +89,7 @@ async function choiceOf(args: CompareArguments): Promise<CompareChoice> {
 }
 
 const SHOWN = [
-  ['communitySavingsNanoEur', '>saves EUR'],
+  ['communitySavingsNanoEur', '>savings EUR'],
   ['localShare', '>local share'],
   ['welfareEfficiencyShare', '>welfare'],
   ['participationShare', '>not worse'],

@@ -31,8 +31,8 @@ function checkArguments({ markets, sizes }: ManipulationArguments): void {
   }
   throw new WattmeshError({
     code: 'USAGE',
-    message: `${markets} markets of ${sizes.join(', ')} orders cannot be studied`,
-    remedy: `give 1 to ${MOST_MARKETS} markets and sizes of ${LEAST_ORDERS} to ${MOST_ORDERS} orders, as --sizes 10,50`,
+    message: `invalid study size: ${markets} markets of ${sizes.join(', ')} orders`,
+    remedy: `use 1 to ${MOST_MARKETS} markets and sizes of ${LEAST_ORDERS} to ${MOST_ORDERS} orders, such as --sizes 10,50`,
   });
 }
 
@@ -77,6 +77,6 @@ export function manipulation(args: ManipulationArguments): void {
   }
   for (const line of tableLines(TITLES, rows.map(cellsOf))) printLine(line);
   printLine(
-    'Gains are of one member while all others are truthful; mean: all gains over all honest surpluses.',
+    'Gains assume one member misreports and all others are truthful; mean: total gains / total truthful surplus.',
   );
 }

@@ -5,30 +5,30 @@ import { checkSeed } from '../../options.ts';
 export function manipulationCommand(y: Argv): Argv {
   return y.command(
     'manipulation',
-    'what a member could gain by misreporting, rule by rule: a search for best responses in random markets',
+    'Estimate the gain from misreporting under each rule by best-response search in random markets',
     (options) =>
       options
-        .option('markets', { type: 'number', default: 50, describe: 'random markets of each size' })
+        .option('markets', { type: 'number', default: 50, describe: 'Number of random markets per size' })
         .option('sizes', {
           type: 'string',
           default: '4,10,20,50',
           coerce: (text: string) => text.split(',').map(Number),
-          describe: 'orders per market, separated by commas',
+          describe: 'Orders per market, separated by commas',
         })
         .option('seed', {
           type: 'string',
           default: '1',
           coerce: checkSeed,
-          describe: 'the markets follow from it',
+          describe: 'Random seed for the markets',
         })
         .option('unit', {
           type: 'boolean',
           default: false,
-          describe: 'every order has 1 kWh, as in the theorems (default: 50 to 2 000 Wh)',
+          describe: 'Use 1 kWh orders, as the theorems assume (default: 50 to 2 000 Wh)',
         })
-        .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' })
-        .example('$0 simulate manipulation', 'every rule, four sizes')
-        .example('$0 simulate manipulation --unit --sizes 10 --markets 200 --json', 'orders of one energy'),
+        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .example('$0 simulate manipulation', 'Test every rule at four market sizes')
+        .example('$0 simulate manipulation --unit --sizes 10 --markets 200 --json', 'Use equal-sized orders'),
     async (args) => (await import('./manipulation-actions.ts')).manipulation(args),
   );
 }

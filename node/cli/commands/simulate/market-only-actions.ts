@@ -25,7 +25,7 @@ function predictionFields(horizons: readonly HorizonAccuracy[]): [string, string
   const percent = (bps: number) => `${(bps / 100).toFixed(1)} %`;
   return shown.map(({ horizon, model, last, sameTime, confidenceBps }) => [
     `price, ${horizon} ahead`,
-    `off by ${priceText(model.maeMicroEurPerKwh)} EUR/kWh (${percent(model.errorBps)}; it said ${percent(10_000 - confidenceBps)}); as last ${priceText(last.maeMicroEurPerKwh)}, as a day before ${priceText(sameTime.maeMicroEurPerKwh)}`,
+    `MAE ${priceText(model.maeMicroEurPerKwh)} EUR/kWh (${percent(model.errorBps)}; expected ${percent(10_000 - confidenceBps)}); last-value baseline ${priceText(last.maeMicroEurPerKwh)}, previous-day baseline ${priceText(sameTime.maeMicroEurPerKwh)}`,
   ]);
 }
 
@@ -43,13 +43,13 @@ function summaryLines(summary: MarketOnlySummary): string[] {
     ['traded between members', kwh('boughtAuctionWh')],
     ['bought from the grid', kwh('boughtGridWh')],
     ['sold to the grid', kwh('soldGridWh')],
-    ['community pays', `${eur('communityCostNanoEur')}, its fund included`],
-    ['with the grid alone', eur('gridOnlyCostNanoEur')],
+    ['community cost', `${eur('communityCostNanoEur')}, including the fund`],
+    ['grid-only cost', eur('gridOnlyCostNanoEur')],
     ['members not worse off', `${summary.membersNotWorse} of ${summary.members}`],
     ['trades as good as the tariff', `${trades.goodForBoth} of ${trades.trades}, for both sides`],
     ...predictionFields(summary.predictions),
     ['refused', JSON.stringify(summary.refused)],
-    ['executed again', `${summary.replayedBlocks} blocks`],
+    ['re-executed', `${summary.replayedBlocks} blocks`],
     ['state root', summary.stateRoot],
   ]);
 }

@@ -26,16 +26,13 @@ const MOST_SEEDS = 1000;
 function checked({ seeds, firstSeed, patience, steps, preset, config }: ObjectivesArguments): string[] {
   checkSteps(steps);
   if (!Number.isInteger(seeds) || seeds < LEAST_SEEDS || seeds > MOST_SEEDS) {
-    throw usageError(
-      `--seeds ${seeds} is not a number of communities`,
-      `give ${LEAST_SEEDS} to ${MOST_SEEDS}`,
-    );
+    throw usageError(`invalid --seeds ${seeds}`, `use an integer from ${LEAST_SEEDS} to ${MOST_SEEDS}`);
   }
   if (!(patience >= 0 && patience <= 1)) {
-    throw usageError(`--patience ${patience} is no share`, 'give a number from 0 to 1');
+    throw usageError(`invalid --patience ${patience}`, 'use a number from 0 to 1');
   }
   if (steps !== undefined && preset === undefined && config === undefined) {
-    throw usageError(`the model community has ${MODEL_STEPS} steps`, 'leave --steps out, or name a --preset');
+    throw usageError(`the model community has ${MODEL_STEPS} steps`, 'omit --steps, or specify --preset');
   }
   return Array.from({ length: seeds }, (_, i) => String(BigInt(firstSeed) + BigInt(i)));
 }
@@ -81,7 +78,7 @@ export async function objectives(args: ObjectivesArguments): Promise<void> {
   if (args.json) printJson(document);
   else {
     printLine(
-      `${document.members} members that answer to factors, ${document.steps} steps, ${document.seeds.length} seeds, patience ${document.patience}`,
+      `${document.members} members responding to incentives, ${document.steps} steps, ${document.seeds.length} seeds, patience ${document.patience}`,
     );
     for (const line of tableOf(document)) printLine(line);
   }

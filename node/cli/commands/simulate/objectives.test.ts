@@ -98,7 +98,7 @@ describe('the experiment', () => {
   it.each([
     [{ seeds: 1 }, '--seeds 1'],
     [{ patience: 1.1 }, '--patience 1.1'],
-    [{ steps: 12 }, 'leave --steps out'],
+    [{ steps: 12 }, 'omit --steps'],
   ])('refuses %j', async (change, text) => {
     const failed = await objectivesDocument({ ...args, ...change }, signal).catch((error) => error);
     expect(`${failed.message} ${failed.remedy}`).toContain(text);

@@ -5,33 +5,33 @@ import { checkSeed } from '../../options.ts';
 export function objectivesCommand(y: Argv): Argv {
   return y.command(
     'objectives',
-    'what each objective of the regulator moves, against no policy, in communities that answer to its factors',
+    'Compare each regulator objective with no policy, for members that respond to incentives',
     (options) =>
       options
         .option('preset', {
           type: 'string',
-          describe: 'homes, weather and prices of a preset (default: a model community of 30 homes)',
+          describe: 'Preset for homes, weather and prices (default: a model community of 30 homes)',
         })
         .option('config', {
           type: 'string',
-          describe: "file of the Prosumers project's shape: docs/guides/seed-config.md",
+          describe: 'Prosumers project config file (see docs/guides/seed-config.md)',
         })
-        .option('seeds', { type: 'number', default: 30, describe: 'communities' })
+        .option('seeds', { type: 'number', default: 30, describe: 'Number of communities' })
         .option('first-seed', {
           type: 'string',
           default: '1',
           coerce: checkSeed,
-          describe: 'of the first community; the others follow',
+          describe: 'First random seed; later communities use consecutive seeds',
         })
-        .option('steps', { type: 'number', describe: 'with --preset, market steps (default: 24)' })
+        .option('steps', { type: 'number', describe: 'Number of market steps, with --preset (default: 24)' })
         .option('patience', {
           type: 'number',
           default: 0.5,
-          describe: 'how much of a factor to come counts for members today, 0 to 1',
+          describe: 'Weight that members give to future incentives (0 to 1)',
         })
-        .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' })
-        .example('$0 simulate objectives', '30 model communities, one day, five policies')
-        .example('$0 simulate objectives --patience 0 --json', 'members that answer to present factors only'),
+        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .example('$0 simulate objectives', 'Compare five policies on 30 model communities for one day')
+        .example('$0 simulate objectives --patience 0 --json', 'Model members that ignore future incentives'),
     async (args) => (await import('./objectives-actions.ts')).objectives(args),
   );
 }

@@ -26,7 +26,7 @@ function strategyOf({ strategy, strategyMember }: SimulateRunArguments): MemberS
   if (strategy === undefined) return null;
   const member = strategyMember === undefined ? null : accountFromName(strategyMember);
   if (strategyMember !== undefined && member === null) throw noMember(strategyMember);
-  const onSwitchedOff = (reason: string) => printNote(`${strategy} is switched off: ${reason}`);
+  const onSwitchedOff = (reason: string) => printNote(`${strategy} is disabled: ${reason}`);
   return { use: loadSimulatedStrategy({ path: strategy, onSwitchedOff }), member };
 }
 
@@ -46,7 +46,7 @@ export async function run(args: SimulateRunArguments): Promise<void> {
   const cpu = process.cpuUsage();
   const seconds = (ms: number) => (ms / 1000).toFixed(1);
   printNote(
-    `${seconds(summary.simulation.durationMs)} s of the community in ${seconds(performance.now() - startedMs)} s, ${seconds((cpu.user + cpu.system) / 1000)} s of CPU`,
+    `${seconds(summary.simulation.durationMs)} s simulated in ${seconds(performance.now() - startedMs)} s, ${seconds((cpu.user + cpu.system) / 1000)} s of CPU`,
   );
   if (args.json) printJson(summary);
   const failed = summary.checks.filter((check) => !check.ok);
@@ -63,7 +63,7 @@ function simulationLines(summary: SimulationSummary): string[] {
   return [
     `Simulation ${summary.preset}: ${summary.nodes.length} nodes, ${summary.steps} steps; seed ${summary.seed}`,
     ...summaryLines(summary),
-    `Proof of work: ${hashes} hashes; all miners together ${hashesPerSecond} per second of virtual time`,
+    `Proof of work: ${hashes} hashes; combined rate ${hashesPerSecond} per second of virtual time`,
     'Checks',
     ...summary.checks.map(({ ok, name, detail }) => `  ${ok ? 'ok    ' : 'FAILED'} ${name}: ${detail}`),
     `Trace ${traceHash}`,

@@ -8,8 +8,8 @@ describe('the end of a swarm', () => {
     const failure = failureOf({ seeds: 9, overdue: ['sleep'] }, kept);
     expect(failure).toMatchObject({
       code: 'CHECK_FAILED',
-      message: '2 of 9 seeds broke an invariant',
-      remedy: 'run one again: wattmesh simulate replay swarm-failures/liveness-4.json',
+      message: '2 of 9 seeds violated an invariant',
+      remedy: 'reproduce a failure: wattmesh simulate replay swarm-failures/liveness-4.json',
     });
   });
 

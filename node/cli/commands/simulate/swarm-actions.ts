@@ -80,16 +80,16 @@ export function failureOf(
   if (kept.length > 0) {
     return new WattmeshError({
       code: 'CHECK_FAILED',
-      message: `${kept.length} of ${seeds} seeds broke an invariant`,
-      remedy: `run one again: wattmesh simulate replay ${kept[0]}`,
+      message: `${kept.length} of ${seeds} seeds violated an invariant`,
+      remedy: `reproduce a failure: wattmesh simulate replay ${kept[0]}`,
       details: { plans: kept },
     });
   }
   if (overdue.length === 0) return null;
   return new WattmeshError({
     code: 'CHECK_FAILED',
-    message: `faults that plans had and that never came to pass: ${overdue.join(', ')}`,
-    remedy: 'look at how node/simulation/swarm/faults.ts performs them',
+    message: `planned faults were never triggered: ${overdue.join(', ')}`,
+    remedy: 'check the fault injection in node/simulation/swarm/faults.ts',
   });
 }
 
@@ -107,9 +107,11 @@ function reportLines(report: SwarmReport): string[] {
     `deepest reorganisation ${report.deepestReorganisation}; violations ${report.violations.length}`,
     ...(healing === null
       ? []
-      : [`one chain after healing: p50 ${healing.p50}, p99 ${healing.p99}, max ${healing.max} spacings`]),
+      : [
+          `convergence after healing: p50 ${healing.p50}, p99 ${healing.p99}, max ${healing.max} block intervals`,
+        ]),
     `faults: ${happened.map(([name, count]) => `${name} ${count}`).join(', ')}`,
-    ...(report.missing.length > 0 ? [`never: ${report.missing.join(', ')}`] : []),
+    ...(report.missing.length > 0 ? [`never triggered: ${report.missing.join(', ')}`] : []),
   ];
 }
 
@@ -140,7 +142,7 @@ export async function replay(args: ReplayArguments): Promise<void> {
   throw new WattmeshError({
     code: 'CHECK_FAILED',
     message: violationLine(first),
-    remedy: 'the plan and this version fail every time: look at that node and that time',
+    remedy: 'the failure is deterministic for this plan and version: inspect the reported node and time',
     details: { seed: plan.seed, traceHash: result.traceHash },
   });
 }

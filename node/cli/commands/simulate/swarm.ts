@@ -10,8 +10,8 @@ export function parseSeeds(text: string): { from: bigint; to: bigint } {
   if (from <= to) return { from, to };
   throw new WattmeshError({
     code: 'USAGE',
-    message: `"${text}" is no range of seeds`,
-    remedy: 'give the first and the last one, for example --seeds 1..100',
+    message: `invalid seed range "${text}"`,
+    remedy: 'use FIRST..LAST, for example --seeds 1..100',
   });
 }
 
@@ -20,51 +20,53 @@ export function checkNodes(nodes: number | undefined): number | undefined {
   if (nodes === undefined || (Number.isInteger(nodes) && nodes >= 3 && nodes <= 200)) return nodes;
   throw new WattmeshError({
     code: 'USAGE',
-    message: `--nodes ${nodes} is not a size of a simulated community`,
-    remedy: 'give a whole number from 3 to 200',
+    message: `invalid --nodes ${nodes}`,
+    remedy: 'use an integer from 3 to 200',
   });
 }
 
 const PACE = {
   choices: ['lesson', 'pilot'] as const,
   default: 'lesson' as const,
-  describe:
-    'a market step every six blocks, or every quarter of an hour with blocks every 10 s, for six hours',
+  describe: 'Market timing: a step every six blocks, or 15-minute steps with 10 s blocks for six hours',
 };
 
 export function swarmCommand(y: Argv): Argv {
   return y.command(
     'swarm',
-    'simulated communities under random faults, one per seed, watched after every event',
+    'Simulate one community per seed under random faults, checking invariants after every event',
     (options) =>
       options
-        .option('seeds', { type: 'string', default: '1..100', describe: 'first..last' })
+        .option('seeds', { type: 'string', default: '1..100', describe: 'Seed range (FIRST..LAST)' })
         .option('nodes', {
           type: 'number',
           coerce: checkNodes,
-          describe: 'nodes of each community (default: 3 to 40, drawn)',
+          describe: 'Nodes per community (default: random, 3 to 40)',
         })
         .option('everything', {
           type: 'boolean',
           default: false,
           describe:
-            'spacing 5 s, every class of fault in every seed, and adversaries, whose kinds take turns; how nodes are built stays as usual',
+            'Use 5 s blocks, every fault class in each seed and rotating adversary types; node setup is unchanged',
         })
         .option('pace', PACE)
         .option('execute', {
           choices: ['shared', 'all'] as const,
           default: 'shared' as const,
           describe:
-            'results shared and one in eight made again, or every node executing every block (after a restart: one in eight of those before it)',
+            'Block execution: share results and recheck one in eight, or execute on every node (one in eight earlier blocks after a restart)',
         })
         .option('keep', {
           type: 'string',
           default: 'swarm-failures',
-          describe: 'folder for the minimised plans of failing seeds',
+          describe: 'Output directory for the minimised plans of failing seeds',
         })
-        .option('json', { type: 'boolean', default: false, describe: 'the report as JSON on stdout' })
-        .example('$0 simulate swarm --seeds 1..200', 'two hundred communities')
-        .example('$0 simulate swarm --seeds 1..20 --nodes 10 --everything --json', 'how fast it is'),
+        .option('json', { type: 'boolean', default: false, describe: 'Print the report as JSON' })
+        .example('$0 simulate swarm --seeds 1..200', 'Simulate 200 communities')
+        .example(
+          '$0 simulate swarm --seeds 1..20 --nodes 10 --everything --json',
+          'Measure simulator throughput',
+        ),
     async (args) => (await import('./swarm-actions.ts')).swarm({ ...args, ...parseSeeds(args.seeds) }),
   );
 }
@@ -72,21 +74,29 @@ export function swarmCommand(y: Argv): Argv {
 export function replayCommand(y: Argv): Argv {
   return y.command(
     'replay <plan>',
-    'runs one plan of a simulation again: a file, or the seed of a swarm',
+    'Replay a simulation from a plan file or swarm seed',
     (options) =>
       options
-        .positional('plan', { type: 'string', demandOption: true, describe: 'file, or seed' })
-        .option('nodes', { type: 'number', coerce: checkNodes, describe: 'as the swarm was given' })
-        .option('everything', { type: 'boolean', default: false, describe: 'as the swarm was given' })
-        .option('pace', { ...PACE, describe: 'as the swarm was given' })
+        .positional('plan', { type: 'string', demandOption: true, describe: 'Plan file or seed' })
+        .option('nodes', {
+          type: 'number',
+          coerce: checkNodes,
+          describe: 'Same value as in the original swarm run',
+        })
+        .option('everything', {
+          type: 'boolean',
+          default: false,
+          describe: 'Same value as in the original swarm run',
+        })
+        .option('pace', { ...PACE, describe: 'Same value as in the original swarm run' })
         .option('minimise', {
           type: 'boolean',
           default: false,
-          describe: 'look for a smaller plan that fails the same way, and print it',
+          describe: 'Find and print a smaller plan with the same failure',
         })
-        .option('json', { type: 'boolean', default: false, describe: 'the result as JSON on stdout' })
-        .example('$0 simulate replay 4711', 'the seed of a swarm')
-        .example('$0 simulate replay swarm-failures/liveness-4711.json', 'a kept plan'),
+        .option('json', { type: 'boolean', default: false, describe: 'Print the result as JSON' })
+        .example('$0 simulate replay 4711', 'Replay a swarm seed')
+        .example('$0 simulate replay swarm-failures/liveness-4711.json', 'Replay a saved plan'),
     async (args) => (await import('./swarm-actions.ts')).replay({ ...args, plan: String(args.plan) }),
   );
 }

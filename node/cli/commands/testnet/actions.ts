@@ -135,7 +135,7 @@ export async function up(
     if (args.json) return printJson({ nodes });
     printLine(`${nodes.length} nodes are up`);
     printLine(dashboardLine(nodes));
-    printLine('See them: wattmesh testnet status    End them: wattmesh testnet down');
+    printLine('Status: wattmesh testnet status    Stop: wattmesh testnet down');
   });
 }
 
@@ -152,8 +152,8 @@ function pattern(text: string | undefined): RegExp | null {
   } catch {
     throw new WattmeshError({
       code: 'USAGE',
-      message: `"${text}" is not a regular expression`,
-      remedy: 'escape special characters by a backslash',
+      message: `invalid regular expression "${text}"`,
+      remedy: 'escape special characters with a backslash',
     });
   }
 }
@@ -180,7 +180,7 @@ export async function logs(args: {
 
 export async function kill(args: { dir: string | undefined; name: string }): Promise<void> {
   const { pid } = await killNode(findTestnet(args.dir), args.name);
-  printLine(`${args.name} (pid ${pid}) is dead; start it again: wattmesh testnet start ${args.name}`);
+  printLine(`Killed ${args.name} (pid ${pid}); to restart: wattmesh testnet start ${args.name}`);
 }
 
 export async function start(args: { dir: string | undefined; name: string }): Promise<void> {
@@ -205,7 +205,7 @@ export async function down(args: { dir: string | undefined }): Promise<void> {
   if (result.left.length === 0 && result.busyPorts.length === 0) return;
   throw new WattmeshError({
     code: 'DOWN_INCOMPLETE',
-    message: 'something of the testnet is left',
-    remedy: 'end the processes named above, then: wattmesh testnet down',
+    message: 'testnet shutdown is incomplete',
+    remedy: 'stop the processes listed above, then run: wattmesh testnet down',
   });
 }

@@ -12,50 +12,56 @@ function withLaunchOptions<T>(y: Argv<T>): Argv<T & LaunchArguments> {
   const community = y
     .option('preset', {
       type: 'string',
-      describe: 'kind of community (default: demo; with --config polito-2025)',
+      describe: 'Community preset (default: demo; with --config polito-2025)',
     })
     .option('config', {
       type: 'string',
-      describe: "file of the Prosumers project's shape: docs/guides/seed-config.md",
+      describe: 'Prosumers project config file (see docs/guides/seed-config.md)',
     })
-    .option('dir', { type: 'string', describe: 'folder (default: a new one in the state directory)' })
+    .option('dir', {
+      type: 'string',
+      describe: 'Testnet directory (default: a new one in the state directory)',
+    })
     .option('seed', {
       type: 'string',
       coerce: checkSeed,
-      describe: 'keys, homes and weather follow from it (default: 42)',
+      describe: 'Random seed for keys, homes and weather (default: 42)',
     })
-    .option('port-base', { type: 'number', describe: 'first of a range of ports (default: a free range)' })
+    .option('port-base', {
+      type: 'number',
+      describe: 'First port of the range to use (default: a free range)',
+    })
     .option('nodes-per-process', {
       type: 'number',
-      describe: 'households become light nodes, so many to a process (default: as the preset says)',
+      describe: 'Run households as light nodes, this many per process (default: from the preset)',
     })
     .option('prosumers', {
       type: 'number',
-      describe: 'households on light nodes (default: as many as the preset has)',
+      describe: 'Number of light-node households (default: from the preset)',
     });
   return withPriceReplayOptions(community).option('json', {
     type: 'boolean',
     default: false,
-    describe: 'JSON on stdout',
+    describe: 'Print JSON',
   }) as unknown as Argv<T & LaunchArguments & { json: boolean }>;
 }
 
 function runCommand(y: Argv): Argv {
   return y.command(
     'run',
-    'a community trades, is verified on every node, and is taken down again',
+    'Start a testnet, trade, verify every node and shut down',
     (options) =>
       withLaunchOptions(options)
         .option('steps', {
           type: 'number',
           describe:
-            'market steps; as many more are run as began before all nodes were there (default: as the preset or the configuration says)',
+            'Number of market steps, excluding any that begin during startup (default: from the preset or config)',
         })
-        .option('keep', { type: 'boolean', default: false, describe: 'leave the nodes running at the end' })
-        .option('json', { type: 'boolean', default: false, describe: 'the summary as JSON on stdout' })
-        .example('$0 testnet run', 'the demo: 12 nodes, 24 steps, about 6 minutes')
-        .example('$0 testnet run --steps 6 --dir ./run1', 'shorter, with its files in ./run1')
-        .example('$0 testnet run --prices pun.csv.gz --date 2024-08-15', 'with real prices'),
+        .option('keep', { type: 'boolean', default: false, describe: 'Leave the nodes running at the end' })
+        .option('json', { type: 'boolean', default: false, describe: 'Print the summary as JSON' })
+        .example('$0 testnet run', 'Run the demo: 12 nodes, 24 steps, about 6 minutes')
+        .example('$0 testnet run --steps 6 --dir ./run1', 'Run six steps and write to ./run1')
+        .example('$0 testnet run --prices pun.csv.gz --date 2024-08-15', 'Use real prices'),
     async (args) => (await import('./actions.ts')).run(args),
   );
 }
@@ -63,7 +69,7 @@ function runCommand(y: Argv): Argv {
 function upCommand(y: Argv): Argv {
   return y.command(
     'up',
-    'starts a testnet that trades on until "down"; starts what is down of one that is there',
+    'Start a testnet in the background, or restart its stopped nodes',
     (options) =>
       withLaunchOptions(options)
         .option('meter', {
@@ -72,10 +78,10 @@ function upCommand(y: Argv): Argv {
           nargs: 1,
           describe: 'NODE=PAYLOAD[:DEVICE]: this node reads your own MQTT meter instead of a simulated home',
         })
-        .option('json', { type: 'boolean', default: false, describe: 'the nodes as JSON on stdout' })
-        .example('$0 testnet up', 'the demo in a new folder')
+        .option('json', { type: 'boolean', default: false, describe: 'Print the nodes as JSON' })
+        .example('$0 testnet up', 'Start the demo in a new directory')
         .example('$0 testnet up --meter n03=tasmota:kitchen', 'n03 reads tele/kitchen/SENSOR')
-        .example('$0 testnet up --preset demo --dir ./net --json', 'for scripts'),
+        .example('$0 testnet up --preset demo --dir ./net --json', 'Print JSON for scripts'),
     async (args) => (await import('./actions.ts')).up(args),
   );
 }
@@ -83,11 +89,11 @@ function upCommand(y: Argv): Argv {
 function statusCommand(y: Argv): Argv {
   return y.command(
     'status',
-    'every node and the community',
+    'Show node and community status',
     (options) =>
       withTestnetOptions(options)
-        .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' })
-        .example('$0 testnet status', 'of the testnet started last'),
+        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .example('$0 testnet status', 'Show the most recently started testnet'),
     async (args) => (await import('./actions.ts')).status(args),
   );
 }
@@ -95,22 +101,22 @@ function statusCommand(y: Argv): Argv {
 function logsCommand(y: Argv): Argv {
   return y.command(
     'logs [nodes..]',
-    'the logs of all nodes, or of some, merged by time',
+    'Show node logs, merged by time',
     (options) =>
       withTestnetOptions(options)
-        .positional('nodes', { type: 'string', array: true, describe: 'names, such as n03 n05' })
-        .option('level', { choices: LOG_LEVELS, default: 'info' as const, describe: 'this level and above' })
-        .option('grep', { type: 'string', describe: 'only lines that this regular expression matches' })
-        .option('tail', { type: 'number', default: 100, describe: 'how many of the lines that are there' })
+        .positional('nodes', { type: 'string', array: true, describe: 'Node names, such as n03 n05' })
+        .option('level', { choices: LOG_LEVELS, default: 'info' as const, describe: 'Minimum log level' })
+        .option('grep', { type: 'string', describe: 'Filter lines by regular expression' })
+        .option('tail', { type: 'number', default: 100, describe: 'Number of existing lines to show' })
         .option('follow', {
           alias: 'f',
           type: 'boolean',
           default: false,
-          describe: 'go on as they are written',
+          describe: 'Follow new log output',
         })
-        .option('json', { type: 'boolean', default: false, describe: 'one JSON object per line' })
-        .example('$0 testnet logs -f n03 n05 --level warn', 'follow the warnings of two nodes')
-        .example('$0 testnet logs --grep reorg', 'of all nodes'),
+        .option('json', { type: 'boolean', default: false, describe: 'Print one JSON object per line' })
+        .example('$0 testnet logs -f n03 n05 --level warn', 'Follow the warnings of two nodes')
+        .example('$0 testnet logs --grep reorg', 'Search the logs of all nodes'),
     async (args) => (await import('./actions.ts')).logs({ ...args, nodes: (args.nodes ?? []).map(String) }),
   );
 }
@@ -118,11 +124,11 @@ function logsCommand(y: Argv): Argv {
 function killCommand(y: Argv): Argv {
   return y.command(
     'kill <name>',
-    'ends a node at once (SIGKILL)',
+    'Kill a node (SIGKILL)',
     (options) =>
       withTestnetOptions(options)
-        .positional('name', { type: 'string', demandOption: true, describe: 'node, such as n03' })
-        .example('$0 testnet kill n03', 'then: $0 testnet start n03'),
+        .positional('name', { type: 'string', demandOption: true, describe: 'Node name, such as n03' })
+        .example('$0 testnet kill n03', 'Then: $0 testnet start n03'),
     async (args) => (await import('./actions.ts')).kill(args),
   );
 }
@@ -130,11 +136,11 @@ function killCommand(y: Argv): Argv {
 function startCommand(y: Argv): Argv {
   return y.command(
     'start <name>',
-    'starts a node that is down, with the identity and data it had',
+    'Restart a stopped node with its existing identity and data',
     (options) =>
       withTestnetOptions(options)
-        .positional('name', { type: 'string', demandOption: true, describe: 'node, such as n03' })
-        .example('$0 testnet start n03', 'after: $0 testnet kill n03'),
+        .positional('name', { type: 'string', demandOption: true, describe: 'Node name, such as n03' })
+        .example('$0 testnet start n03', 'After: $0 testnet kill n03'),
     async (args) => (await import('./actions.ts')).start(args),
   );
 }
@@ -142,14 +148,15 @@ function startCommand(y: Argv): Argv {
 function downCommand(y: Argv): Argv {
   return y.command(
     'down',
-    'ends every node and looks whether anything is left',
-    (options) => withTestnetOptions(options).example('$0 testnet down', 'the testnet started last'),
+    'Stop all nodes and check for leftover processes',
+    (options) =>
+      withTestnetOptions(options).example('$0 testnet down', 'Stop the most recently started testnet'),
     async (args) => (await import('./actions.ts')).down(args),
   );
 }
 
 export function testnetCommand(y: Argv): Argv {
-  return y.command('testnet', 'a community of node processes on this machine', (group) => {
+  return y.command('testnet', 'Run and manage a local test network', (group) => {
     const verbs = [
       runCommand,
       upCommand,
@@ -164,6 +171,6 @@ export function testnetCommand(y: Argv): Argv {
     for (const register of verbs) register(group);
     const names =
       'run, up, status, logs, kill, start, pause, resume, partition, heal, slow, skew, corrupt, add, rm, folder';
-    return group.demandCommand(1, `name one of: ${names}, chaos, down`);
+    return group.demandCommand(1, `expected a subcommand: ${names}, chaos, down`);
   });
 }

@@ -42,19 +42,19 @@ function usage(message: string, remedy: string): WattmeshError {
 export async function pause({ dir, name, json }: OnNode): Promise<void> {
   pauseNode(findTestnet(dir), name);
   printResult(json, { node: name, paused: true }, () => [
-    `${name} stands still; let it go on: wattmesh testnet resume ${name}`,
+    `${name} is paused; to resume: wattmesh testnet resume ${name}`,
   ]);
 }
 
 export async function resume({ dir, name, json }: OnNode): Promise<void> {
   await resumeNode(findTestnet(dir), name);
-  printResult(json, { node: name, paused: false }, () => [`${name} goes on`]);
+  printResult(json, { node: name, paused: false }, () => [`${name} resumed`]);
 }
 
 function silentLines(silent: readonly string[]): string[] {
   return silent.length === 0
     ? []
-    : [`Did not answer, and will hear of it on resume or start: ${silent.join(' ')}`];
+    : [`No response (the change applies on resume or start): ${silent.join(' ')}`];
 }
 
 export async function cut(args: {
@@ -65,10 +65,7 @@ export async function cut(args: {
   json: boolean;
 }): Promise<void> {
   if (args.halves === args.sets.length > 0) {
-    throw usage(
-      'name sets of nodes, or say --halves',
-      'for example: wattmesh testnet partition n01,n02 n03,n04',
-    );
+    throw usage('specify node sets or --halves', 'for example: wattmesh testnet partition n01,n02 n03,n04');
   }
   const testnet = findTestnet(args.dir);
   const named = args.halves
@@ -78,13 +75,16 @@ export async function cut(args: {
   printResult(args.json, { ...imposed, oneWay: args.oneWay }, () => [
     imposed.sets.map((set) => set.join(' ')).join(args.oneWay ? '  >|  ' : '  |  '),
     ...silentLines(imposed.silent),
-    'End it: wattmesh testnet heal',
+    'To undo: wattmesh testnet heal',
   ]);
 }
 
 export async function heal(args: { dir: string | undefined; json: boolean }): Promise<void> {
   const healed = await healLinks(findTestnet(args.dir));
-  printResult(args.json, healed, () => ['every link is whole and fast again', ...silentLines(healed.silent)]);
+  printResult(args.json, healed, () => [
+    'all partitions and link limits removed',
+    ...silentLines(healed.silent),
+  ]);
 }
 
 export async function slow(
@@ -94,14 +94,14 @@ export async function slow(
   const whole = [args.delay, args.jitter].every((ms) => Number.isInteger(ms) && ms >= 0 && ms <= 60_000);
   if (!whole || (args.kbit !== undefined && (!Number.isInteger(args.kbit) || args.kbit < 1))) {
     throw usage(
-      '--delay and --jitter are whole milliseconds up to 60000, --kbit a whole number from 1',
+      '--delay and --jitter must be integers up to 60000 ms, and --kbit a positive integer',
       'for example: wattmesh testnet slow n03 --delay 300 --jitter 50 --kbit 512',
     );
   }
   await slowNode(findTestnet(args.dir), args.name, slowness);
   const width = args.kbit === undefined ? '' : ` at ${args.kbit} kbit/s`;
   printResult(args.json, { node: args.name, ...slowness }, () => [
-    `what ${args.name} sends leaves ${args.delay} to ${args.delay + args.jitter} ms later${width}; end it: wattmesh testnet heal`,
+    `outgoing traffic from ${args.name} is delayed by ${args.delay} to ${args.delay + args.jitter} ms${width}; to undo: wattmesh testnet heal`,
   ]);
 }
 
@@ -112,8 +112,8 @@ export function parseOffset(text: string): number {
   const ms = match === null ? Number.NaN : Number(match[1]) * unitMs;
   if (ms <= 86_400_000) return ms;
   throw usage(
-    `"${text}" is no offset of a clock`,
-    'give up to a day: +14s, 300ms, 2m; behind: --behind 14s; right again: 0',
+    `invalid clock offset "${text}"`,
+    'use an offset of up to a day, such as +14s, 300ms, 2m or --behind 14s; 0 resets the clock',
   );
 }
 
@@ -122,21 +122,21 @@ export async function skew(
 ): Promise<void> {
   const behind = args.behind === undefined ? 0 : parseOffset(args.behind);
   if (args.behind === undefined && args.offset === undefined) {
-    throw usage('say how far the clock is off', 'for example: wattmesh testnet skew n03 +14s');
+    throw usage('missing clock offset', 'for example: wattmesh testnet skew n03 +14s');
   }
   const skewMs = args.offset === undefined ? 0 - behind : parseOffset(args.offset);
   await skewNode(findTestnet(args.dir), args.name, skewMs);
   printResult(args.json, { node: args.name, skewMs }, () => [
     skewMs === 0
-      ? `the clock of ${args.name} is right`
-      : `${args.name} believes to be ${Math.abs(skewMs)} ms ${skewMs > 0 ? 'ahead' : 'behind'}; right again: wattmesh testnet skew ${args.name} 0`,
+      ? `the clock of ${args.name} is reset`
+      : `the clock of ${args.name} is ${Math.abs(skewMs)} ms ${skewMs > 0 ? 'ahead' : 'behind'}; to reset: wattmesh testnet skew ${args.name} 0`,
   ]);
 }
 
 export async function corrupt(args: OnNode & { seed: string; bytes: number }): Promise<void> {
   if (!Number.isInteger(args.bytes) || args.bytes < 1 || args.bytes > MAX_FLIPS) {
     throw usage(
-      `--bytes is a whole number from 1 to ${MAX_FLIPS}`,
+      `--bytes must be an integer from 1 to ${MAX_FLIPS}`,
       'for example: wattmesh testnet corrupt n03 --bytes 3',
     );
   }
@@ -154,8 +154,8 @@ export async function corrupt(args: OnNode & { seed: string; bytes: number }): P
     }
   }
   printResult(args.json, { node: args.name, flips, restarted: record !== undefined }, () => [
-    ...flips.map(({ file, offset }) => `flipped a bit of ${file} at ${offset}`),
-    `see what it finds: wattmesh chain verify --node ${args.name}`,
+    ...flips.map(({ file, offset }) => `flipped a bit in ${file} at offset ${offset}`),
+    `check for corruption: wattmesh chain verify --node ${args.name}`,
   ]);
 }
 
@@ -170,7 +170,7 @@ export async function add(args: { dir: string | undefined; json: boolean }): Pro
 
 export async function rm({ dir, name, json }: OnNode): Promise<void> {
   await removeNode(findTestnet(dir), name);
-  printResult(json, { removed: name }, () => [`${name} is gone, with its data`]);
+  printResult(json, { removed: name }, () => [`Removed ${name} and its data`]);
 }
 
 export async function chaos(args: {
@@ -185,7 +185,7 @@ export async function chaos(args: {
   const scenario = requireScenario(args.scenario);
   if (!(args.minutes > 0) || !Number.isInteger(args.kills) || args.kills < 1) {
     throw usage(
-      '--minutes is above 0, --kills a whole number from 1',
+      '--minutes must be positive, and --kills a positive integer',
       'for example: wattmesh testnet chaos storm --minutes 5',
     );
   }
@@ -213,12 +213,12 @@ export async function chaos(args: {
     ),
     ...report.bars
       .filter(({ verdict }) => verdict === 'failed')
-      .map(({ name, valueMs, limitMs }) => `${name}: ${Math.round(valueMs)} ms, at most ${limitMs} ms`),
+      .map(({ name, valueMs, limitMs }) => `${name}: ${Math.round(valueMs)} ms, limit ${limitMs} ms`),
   ];
   throw new WattmeshError({
     code: 'CHECK_FAILED',
     message: reasons.join('; '),
-    remedy: `the logs are in ${report.dir}; again: wattmesh testnet chaos ${report.scenario} --seed ${report.seed}`,
+    remedy: `the logs are in ${report.dir}; to reproduce: wattmesh testnet chaos ${report.scenario} --seed ${report.seed}`,
     details: { logLines: report.logLines },
   });
 }

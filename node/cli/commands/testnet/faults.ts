@@ -8,7 +8,7 @@ function withJson<T>(y: Argv<T>): Argv<T & TestnetOptions & { json: boolean }> {
   return withTestnetOptions(y).option('json', {
     type: 'boolean',
     default: false,
-    describe: 'JSON on stdout',
+    describe: 'Print JSON',
   }) as unknown as Argv<T & TestnetOptions & { json: boolean }>;
 }
 
@@ -16,7 +16,7 @@ function onNode<T>(y: Argv<T>): Argv<T & TestnetOptions & { json: boolean; name:
   return withJson(y).positional('name', {
     type: 'string',
     demandOption: true,
-    describe: 'node, such as n03',
+    describe: 'Node name, such as n03',
   }) as unknown as Argv<T & TestnetOptions & { json: boolean; name: string }>;
 }
 
@@ -24,14 +24,14 @@ function pauseCommands(y: Argv): Argv {
   return y
     .command(
       'pause <name>',
-      'lets a node stand still with its connections open (SIGSTOP)',
-      (options) => onNode(options).example('$0 testnet pause n03', 'then: $0 testnet resume n03'),
+      'Pause a node, keeping its connections open (SIGSTOP)',
+      (options) => onNode(options).example('$0 testnet pause n03', 'Then: $0 testnet resume n03'),
       async (args) => (await load()).pause(args),
     )
     .command(
       'resume <name>',
-      'lets a paused node go on (SIGCONT)',
-      (options) => onNode(options).example('$0 testnet resume n03', 'after: $0 testnet pause n03'),
+      'Resume a paused node (SIGCONT)',
+      (options) => onNode(options).example('$0 testnet resume n03', 'After: $0 testnet pause n03'),
       async (args) => (await load()).resume(args),
     );
 }
@@ -40,28 +40,28 @@ function partitionCommands(y: Argv): Argv {
   return y
     .command(
       'partition [sets..]',
-      'cuts sets of nodes off from each other; all others are one more set',
+      'Partition the network; unlisted nodes form one more set',
       (options) =>
         withJson(options)
-          .positional('sets', { type: 'string', array: true, describe: 'such as n01,n02 n03,n04' })
+          .positional('sets', { type: 'string', array: true, describe: 'Node sets, such as n01,n02 n03,n04' })
           .option('halves', {
             type: 'boolean',
             default: false,
-            describe: 'two sides with as many miners each',
+            describe: 'Split into two sets with equal numbers of miners',
           })
           .option('one-way', {
             type: 'boolean',
             default: false,
-            describe: 'only what the first set sends vanishes; it still hears the others',
+            describe: 'Drop only traffic sent by the first set',
           })
-          .example('$0 testnet partition n01,n02 n03', 'three sides: these two, n03, and the rest')
-          .example('$0 testnet partition --halves', 'then: $0 testnet heal'),
+          .example('$0 testnet partition n01,n02 n03', 'Create three sets: n01 and n02, n03, and the rest')
+          .example('$0 testnet partition --halves', 'Then: $0 testnet heal'),
       async (args) => (await load()).cut({ ...args, sets: (args.sets ?? []).map(String) }),
     )
     .command(
       'heal',
-      'ends every partition and makes slow links fast again',
-      (options) => withJson(options).example('$0 testnet heal', 'after: $0 testnet partition --halves'),
+      'Remove all partitions and link limits',
+      (options) => withJson(options).example('$0 testnet heal', 'After: $0 testnet partition --halves'),
       async (args) => (await load()).heal(args),
     );
 }
@@ -69,13 +69,13 @@ function partitionCommands(y: Argv): Argv {
 function slowCommand(y: Argv): Argv {
   return y.command(
     'slow <name>',
-    'lets everything that a node sends leave later',
+    "Delay a node's outgoing traffic",
     (options) =>
       onNode(options)
-        .option('delay', { type: 'number', demandOption: true, describe: 'ms' })
-        .option('jitter', { type: 'number', default: 0, describe: 'ms at most on top, at random' })
-        .option('kbit', { type: 'number', describe: 'kilobits per second to each peer (default: no limit)' })
-        .example('$0 testnet slow n03 --delay 300 --jitter 50', 'then: $0 testnet heal'),
+        .option('delay', { type: 'number', demandOption: true, describe: 'Delay in ms' })
+        .option('jitter', { type: 'number', default: 0, describe: 'Maximum additional random delay in ms' })
+        .option('kbit', { type: 'number', describe: 'Bandwidth per peer in kbit/s (default: unlimited)' })
+        .example('$0 testnet slow n03 --delay 300 --jitter 50', 'Then: $0 testnet heal'),
     async (args) => (await load()).slow(args),
   );
 }
@@ -83,11 +83,14 @@ function slowCommand(y: Argv): Argv {
 function skewCommand(y: Argv): Argv {
   return y.command(
     'skew <name> [offset]',
-    'lets a node believe in another time',
+    "Offset a node's clock",
     (options) =>
       onNode(options)
-        .positional('offset', { type: 'string', describe: 'ahead: +14s, 300ms, 2m; right again: 0' })
-        .option('behind', { type: 'string', describe: 'behind instead: 14s', conflicts: 'offset' })
+        .positional('offset', {
+          type: 'string',
+          describe: 'Forward offset, such as +14s, 300ms or 2m (0: reset)',
+        })
+        .option('behind', { type: 'string', describe: 'Backward offset, such as 14s', conflicts: 'offset' })
         .example('$0 testnet skew n03 +14s', '14 seconds ahead')
         .example('$0 testnet skew n03 --behind 14s', '14 seconds behind'),
     async (args) => (await load()).skew(args),
@@ -97,17 +100,17 @@ function skewCommand(y: Argv): Argv {
 function corruptCommand(y: Argv): Argv {
   return y.command(
     'corrupt <name>',
-    'flips bits in the database of a node; a running one is stopped and started again',
+    "Flip bits in a node's database; a running node is restarted",
     (options) =>
       onNode(options)
         .option('seed', {
           type: 'string',
           default: '1',
           coerce: checkSeed,
-          describe: 'which bits follows from it',
+          describe: 'Random seed selecting the bits to flip',
         })
-        .option('bytes', { type: 'number', default: 3, describe: 'how many bytes are touched' })
-        .example('$0 testnet corrupt n03 --seed 7', 'then: $0 chain verify --node n03'),
+        .option('bytes', { type: 'number', default: 3, describe: 'Number of bytes to corrupt' })
+        .example('$0 testnet corrupt n03 --seed 7', 'Then: $0 chain verify --node n03'),
     async (args) => (await load()).corrupt(args),
   );
 }
@@ -116,14 +119,14 @@ function membershipCommands(y: Argv): Argv {
   return y
     .command(
       'add',
-      'one more full node with a fresh identity, which belongs to no member',
-      (options) => withJson(options).example('$0 testnet add', 'then: $0 status --node x01'),
+      'Add a non-member full node with a new identity',
+      (options) => withJson(options).example('$0 testnet add', 'Then: $0 status --node x01'),
       async (args) => (await load()).add(args),
     )
     .command(
       'rm <name>',
-      'ends a node for good and deletes its data',
-      (options) => onNode(options).example('$0 testnet rm x01', 'after: $0 testnet add'),
+      'Remove a node and delete its data',
+      (options) => onNode(options).example('$0 testnet rm x01', 'After: $0 testnet add'),
       async (args) => (await load()).rm(args),
     );
 }
@@ -131,26 +134,34 @@ function membershipCommands(y: Argv): Argv {
 function chaosCommand(y: Argv): Argv {
   return y.command(
     'chaos <scenario>',
-    'a scenario of faults on real processes, judged by what the nodes say; exit code 7: a promise was broken',
+    'Run a fault scenario on real processes; exit code 7 if a check fails',
     (options) =>
       withJson(options)
         .positional('scenario', {
           type: 'string',
           demandOption: true,
-          describe: 'see docs/guides/chaos.md; kill-minority, split-5-5, storm and others',
+          describe: 'Scenario, such as kill-minority, split-5-5 or storm (see docs/guides/chaos.md)',
         })
         .option('seed', {
           type: 'string',
           default: '42',
           coerce: checkSeed,
-          describe: 'which nodes and when follows from it',
+          describe: 'Random seed for fault targets and timing',
         })
-        .option('minutes', { type: 'number', default: 5, describe: 'length of a storm' })
-        .option('kills', { type: 'number', default: 12, describe: 'kills of kill-minority' })
-        .option('quick', { type: 'boolean', default: false, describe: 'shorter faults of the same shape' })
-        .example('$0 testnet chaos split-5-5', 'on a new testnet, which is taken down again')
-        .example('$0 testnet chaos kill-minority --kills 100', 'a hundred SIGKILLs')
-        .example('$0 testnet chaos storm --minutes 10 --dir ./net', 'on the running testnet of ./net'),
+        .option('minutes', {
+          type: 'number',
+          default: 5,
+          describe: 'Duration of the storm scenario in minutes',
+        })
+        .option('kills', {
+          type: 'number',
+          default: 12,
+          describe: 'Number of kills in the kill-minority scenario',
+        })
+        .option('quick', { type: 'boolean', default: false, describe: 'Shorten fault durations' })
+        .example('$0 testnet chaos split-5-5', 'Run on a temporary testnet')
+        .example('$0 testnet chaos kill-minority --kills 100', 'Kill nodes 100 times')
+        .example('$0 testnet chaos storm --minutes 10 --dir ./net', 'Use the running testnet in ./net'),
     async (args) => (await load()).chaos(args),
   );
 }

@@ -14,8 +14,8 @@ export function genesisTimeMs(text: string): number {
   if (ms >= 0) return ms;
   throw new WattmeshError({
     code: 'USAGE',
-    message: `--genesis-time ${text} is no instant with its time zone`,
-    remedy: 'give for example --genesis-time 2026-06-01T10:00:00Z, the same on every machine',
+    message: `invalid --genesis-time ${text}: expected a timestamp with a time zone`,
+    remedy: 'use the same value on every machine, for example --genesis-time 2026-06-01T10:00:00Z',
   });
 }
 
@@ -23,8 +23,8 @@ function checkPort(name: string, port: number): number {
   if (Number.isInteger(port) && port >= 1 && port <= 65_535) return port;
   throw new WattmeshError({
     code: 'USAGE',
-    message: `--${name} ${port} is no port`,
-    remedy: 'give a number from 1 to 65535: the other machines must know it',
+    message: `invalid --${name} ${port}: expected 1-65535`,
+    remedy: 'use a fixed port so that other machines can connect',
   });
 }
 
@@ -52,7 +52,7 @@ async function folder(args: FolderArguments): Promise<void> {
     import('../../../../testnet/setup/machine-folder.ts'),
   ]);
   const { preset, seed, node, hosts, rpcHost, insecureRpc, broker } = args;
-  checkAddress(broker ?? '', 'name them in node.json: metering.username, metering.passwordFile');
+  checkAddress(broker ?? '', 'set them in node.json: metering.username, metering.passwordFile');
   const options = {
     preset,
     seed,
@@ -70,20 +70,20 @@ async function folder(args: FolderArguments): Promise<void> {
   if (args.all === true) {
     const made = await writeCommunityFolder(options);
     printResult(args.json, made, () => [
-      `${made.nodes} nodes of ${made.chainName} stand in ${made.dataDir}.`,
+      `Initialised ${made.nodes} nodes of ${made.chainName} in ${made.dataDir}.`,
     ]);
     return;
   }
   if (node === undefined) {
     throw new WattmeshError({
       code: 'USAGE',
-      message: 'no node is named',
-      remedy: 'give --node n03, --node 2, or --all',
+      message: 'no node specified',
+      remedy: 'use --node n03, --node 2, or --all',
     });
   }
   const made = await writeMachineFolder({ ...options, node });
   printResult(args.json, made, () => [
-    `${made.node} of ${made.chainName} ${made.isNew ? 'stands' : 'stood already'} in ${made.dataDir}.`,
+    `${made.node} of ${made.chainName} ${made.isNew ? 'created' : 'already exists'} in ${made.dataDir}.`,
     `Start it: wattmesh start --data-dir ${made.dataDir}`,
   ]);
 }
@@ -91,48 +91,56 @@ async function folder(args: FolderArguments): Promise<void> {
 export function folderCommand(y: Argv): Argv {
   return y.command(
     'folder',
-    'makes the data folder of one node, for machines and containers apart (its keys follow from the seed: no secret)',
+    "Create a node's data directory for a multi-host testnet (keys derive from the seed and are not secret)",
     (options) =>
       options
-        .option('preset', { type: 'string', default: 'demo', describe: 'kind of community' })
-        .option('config', { type: 'string', describe: "file of the Prosumers project's shape" })
-        .option('seed', { type: 'string', default: '42', coerce: checkSeed, describe: 'as on all machines' })
+        .option('preset', { type: 'string', default: 'demo', describe: 'Community preset' })
+        .option('config', { type: 'string', describe: 'Prosumers project config file' })
+        .option('seed', {
+          type: 'string',
+          default: '42',
+          coerce: checkSeed,
+          describe: 'Must match on all machines',
+        })
         .option('genesis-time', {
           type: 'string',
           demandOption: true,
-          describe: 'start of the chain, ISO 8601 with time zone, the same on all machines',
+          describe: 'Genesis time (ISO 8601 with time zone); must match on all machines',
         })
-        .option('node', { type: 'string', describe: 'name (n03) or position from 0 (2)' })
+        .option('node', { type: 'string', describe: 'Node name (n03) or zero-based index (2)' })
         .option('all', {
           type: 'boolean',
           // A default would count as given.
           conflicts: 'node',
-          describe: 'all nodes below one folder, as for meters simulate --testnet',
+          describe: 'Create all nodes in one directory, for meters simulate --testnet',
         })
         .option('hosts', {
           type: 'string',
           demandOption: true,
-          describe: "names of the machines: 'n{nn}'; {name} is n03, {nn} 03, {n} 3, {i} 2",
+          describe: "Hostname pattern, such as 'n{nn}'; {name} is n03, {nn} 03, {n} 3, {i} 2",
         })
-        .option('out', { type: 'string', demandOption: true, describe: 'data folder to make' })
+        .option('out', { type: 'string', demandOption: true, describe: 'Data directory to create' })
         .option('p2p-port', {
           type: 'number',
           default: P2P_PORT,
-          describe: 'port for peers on every machine',
+          describe: 'P2P port on every machine',
         })
-        .option('rpc-port', { type: 'number', default: RPC_PORT, describe: 'port of JSON-RPC' })
-        .option('rpc-host', { type: 'string', default: '127.0.0.1', describe: 'address of JSON-RPC' })
+        .option('rpc-port', { type: 'number', default: RPC_PORT, describe: 'JSON-RPC port' })
+        .option('rpc-host', { type: 'string', default: '127.0.0.1', describe: 'JSON-RPC listen address' })
         .option('insecure-rpc', {
           type: 'boolean',
           default: false,
-          describe: 'allow an --rpc-host that other machines reach: no TLS, everybody there reads',
+          describe: 'Allow a non-loopback --rpc-host (no TLS; reads are unauthenticated)',
         })
-        .option('allowed-hosts', { type: 'string', describe: 'further names for JSON-RPC, commas between' })
-        .option('broker', { type: 'string', describe: 'MQTT broker with the readings, mqtt://HOST:PORT' })
-        .option('json', { type: 'boolean', default: false, describe: 'JSON on stdout' })
+        .option('allowed-hosts', {
+          type: 'string',
+          describe: 'Additional JSON-RPC hostnames, comma-separated',
+        })
+        .option('broker', { type: 'string', describe: 'MQTT broker for meter readings (mqtt://HOST:PORT)' })
+        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
         .example(
           "$0 testnet folder --genesis-time 2026-06-01T10:00:00Z --node n03 --hosts 'n{nn}' --out ./data",
-          'then: $0 start --data-dir ./data',
+          'Then: $0 start --data-dir ./data',
         ),
     async (args) => folder(args),
   );

@@ -5,13 +5,13 @@ import { withNodeOptions } from '../../options.ts';
 export function topCommand(y: Argv): Argv {
   return y.command(
     'top',
-    'the community live in the terminal: energy, prices, steps, trades, miners',
+    'Monitor energy, prices, steps, trades and miners in the terminal',
     (options) =>
       withNodeOptions(options)
-        .option('once', { type: 'boolean', default: false, describe: 'one picture, then end' })
-        .option('interval', { type: 'number', default: 1, describe: 'seconds between two pictures' })
-        .example('$0 top', 'until Ctrl+C')
-        .example('$0 top --once --node n03', 'what one node sees now'),
+        .option('once', { type: 'boolean', default: false, describe: 'Print once and exit' })
+        .option('interval', { type: 'number', default: 1, describe: 'Refresh interval in seconds' })
+        .example('$0 top', 'Refresh until Ctrl-C')
+        .example('$0 top --once --node n03', 'Print a snapshot from n03'),
     async (args) => (await import('./actions.ts')).top(args),
   );
 }

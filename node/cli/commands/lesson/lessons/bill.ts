@@ -6,11 +6,11 @@ import { readText } from '../../../document-files.ts';
 import type { Attempt, Lesson, Mark } from './interface.ts';
 
 async function check({ client, file, answer }: Attempt): Promise<Mark[]> {
-  if (file === undefined) return [{ ok: false, text: 'name the file of proofs: --file bill.json' }];
+  if (file === undefined) return [{ ok: false, text: 'specify the proof file: --file bill.json' }];
   const { headers, facts } = requireProof(readText(file));
   const traded = facts.flatMap((fact) => (fact.subject === 'settlement' ? [fact.value] : []));
   const [line] = traded;
-  if (line === undefined) return [{ ok: false, text: `${file} proves no settled step: give more steps` }];
+  if (line === undefined) return [{ ok: false, text: `${file} proves no settled step: export more steps` }];
   const foreign: number[] = [];
   for (const { height, id } of headers) {
     if ((await client.call('chain_getBlock', { height })).hash !== toHex(id)) foreign.push(height);
@@ -27,7 +27,7 @@ async function check({ client, file, answer }: Attempt): Promise<Mark[]> {
   const dearest = statement.lines.filter(({ amountNanoEur }) => BigInt(amountNanoEur) === least);
   const right = dearest.some(({ blockHeight }) => String(blockHeight) === answer);
   return [
-    { ok: true, text: `${facts.length} lines of ${statement.member} are proven, with no node` },
+    { ok: true, text: `${facts.length} lines for ${statement.member} verified offline` },
     {
       ok: foreign.length === 0,
       text:
@@ -39,21 +39,21 @@ async function check({ client, file, answer }: Attempt): Promise<Mark[]> {
       ok: right,
       text:
         answer === undefined
-          ? 'now say which block holds the dearest line of these steps: --answer HEIGHT'
-          : `your answer, block ${answer}, is ${right ? 'right' : 'wrong'}`,
+          ? 'now enter the block containing the most expensive line of these steps: --answer HEIGHT'
+          : `your answer, block ${answer}, is ${right ? 'correct' : 'wrong'}`,
     },
   ];
 }
 
 export const billLesson: Lesson = {
   name: 'bill',
-  question: 'Who says that I owe this?',
+  question: 'How can I verify my bill?',
   minutes: 10,
   steps: [
     'wattmesh prosumer statement --member p-0002 --to-step 1 --proofs bill.json',
-    'wattmesh proof verify bill.json           # works with the testnet down, and on another computer',
+    'wattmesh proof verify bill.json           # works offline, on any computer',
     'wattmesh prosumer statement --member p-0002 --to-step 1 --json    # each line has its blockHeight',
-    'wattmesh lesson check bill --file bill.json --answer HEIGHT       # of the dearest line',
+    'wattmesh lesson check bill --file bill.json --answer HEIGHT       # block of the most expensive line',
   ],
   check,
 };

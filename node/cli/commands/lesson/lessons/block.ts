@@ -21,8 +21,8 @@ export interface Refusal {
 function damaged(line: number): WattmeshError {
   return new WattmeshError({
     code: 'CHAIN_FILE',
-    message: `line ${line} is no line of an exported chain`,
-    remedy: 'change digits inside of a block only; export anew: wattmesh export chain --help',
+    message: `line ${line} is not a valid chain export record`,
+    remedy: 'change digits only inside a block; to export again, see: wattmesh export chain --help',
   });
 }
 
@@ -41,14 +41,14 @@ function refusalOf(
   bytes: Uint8Array,
 ): Omit<Refusal, 'height'> | Block {
   const block = decode(Block, bytes);
-  if (block === null) return { code: 'BLOCK_ENCODING', message: 'the bytes are no block' };
+  if (block === null) return { code: 'BLOCK_ENCODING', message: 'the block cannot be decoded' };
   const violation = checkHeader(rules, parent, rules.genesis.miners, block.signedHeader);
   if (violation !== null) return violation;
   const { transactionsRoot: root } = block.signedHeader.header.body;
   if (equalBytes(transactionsRoot(block.transactions), root)) return block;
   return {
     code: 'TRANSACTIONS_ROOT',
-    message: 'the transactions hash to another root than the header names',
+    message: 'the transactions root does not match the header',
   };
 }
 
@@ -71,21 +71,21 @@ export function firstRefusal(text: string): { refusal: Refusal | null; blocks: n
 }
 
 async function check({ client, file, answer }: Attempt): Promise<Mark[]> {
-  if (file === undefined) return [{ ok: false, text: 'name the file that you changed: --file chain.jsonl' }];
+  if (file === undefined) return [{ ok: false, text: 'specify the edited file: --file chain.jsonl' }];
   const text = readText(file);
   const { refusal, blocks } = firstRefusal(text);
   if (refusal === null)
-    return [{ ok: false, text: `all ${blocks} blocks of ${file} are right: change a digit` }];
+    return [{ ok: false, text: `all ${blocks} blocks of ${file} are valid: change a digit` }];
   const { height, code, message } = refusal;
   const own = await client.call('chain_getBlock', { height });
   return [
-    { ok: true, text: `block ${height} is refused: ${message} (${code})` },
+    { ok: true, text: `block ${height} is rejected: ${message} (${code})` },
     { ok: true, text: `the network's block ${height} is still ${own.hash.slice(0, 16)}…, by ${own.author}` },
     {
       ok: answer === code,
       text:
         answer === undefined
-          ? 'now say which rule refuses it: --answer CODE, from the line above'
+          ? 'now enter the rule that rejects it: --answer CODE, from the line above'
           : `your answer: ${answer}`,
     },
   ];
@@ -101,7 +101,7 @@ export const blockLesson: Lesson = {
     'wattmesh testnet start n05',
     'Open chain.jsonl in an editor. Each line after the first is a block, in hex. Change one digit of one "block".',
     'wattmesh lesson check block --file chain.jsonl',
-    'Try the beginning of a block (its header), its middle (a transaction) and the signature: which rule refuses which?',
+    'Try the beginning of a block (its header), its middle (a transaction) and the signature: which rule rejects each edit?',
   ],
   check,
 };

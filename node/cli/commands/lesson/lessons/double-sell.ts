@@ -37,29 +37,29 @@ async function check(attempt: Attempt): Promise<Mark[]> {
     return [
       {
         ok: false,
-        text: 'say which rule refuses the second order: --answer CODE, as the command printed it',
+        text: 'enter the error code of the rejected second order: --answer CODE',
       },
     ];
   }
   const refusal = await sellTwice(attempt);
   if (refusal === null)
-    return [{ ok: false, text: 'the second order was taken: ask again in the next step' }];
+    return [{ ok: false, text: 'the second order was accepted: try again in the next step' }];
   return [
-    { ok: true, text: `more than the connection carries is refused: ${refusal.message}` },
+    { ok: true, text: `orders above the connection capacity are rejected: ${refusal.message}` },
     { ok: refusal.code === answer, text: `your answer: ${answer}` },
   ];
 }
 
 export const doubleSellLesson: Lesson = {
   name: 'double-sell',
-  question: 'Who keeps a member from selling the same kilowatt-hour twice?',
+  question: 'What prevents a member from selling the same kilowatt-hour twice?',
   minutes: 5,
   steps: [
-    'wattmesh rpc prosumer_get id=p-0002                       # connectionW: what n03 can deliver in an hour',
-    'wattmesh market order sell --kwh 3 --min 10 --node n03    # as much as that, at a price that nobody pays',
-    'wattmesh market order sell --kwh 3 --min 10 --node n03    # the same again, once the first is in a block',
-    'wattmesh lesson check double-sell --answer CODE           # the word in brackets at the end of the error',
-    'Every node checks this rule in every block: a changed program of the seller does not help.',
+    'wattmesh rpc prosumer_get id=p-0002                       # connectionW: the connection capacity of n03',
+    'wattmesh market order sell --kwh 3 --min 10 --node n03    # offer the full capacity at a price that will not match',
+    'wattmesh market order sell --kwh 3 --min 10 --node n03    # repeat once the first is in a block',
+    'wattmesh lesson check double-sell --answer CODE           # the code in parentheses at the end of the error',
+    'Every node enforces this rule in every block, so a seller cannot bypass it with modified software.',
   ],
   check,
 };

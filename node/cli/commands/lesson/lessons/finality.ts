@@ -22,12 +22,12 @@ async function check({ client, answer, signal }: Attempt): Promise<Mark[]> {
   const { quorum } = after.finality;
   const stands = after.finalHeight === before.finalHeight;
   const marks = [
-    { ok: true, text: `the chain went on from block ${before.height} to ${after.height}` },
+    { ok: true, text: `the chain advanced from block ${before.height} to ${after.height}` },
     {
       ok: stands,
       text: stands
-        ? `block ${after.finalHeight} stayed the last final one; a quorum is ${quorum} miners`
-        : `finality went on, to block ${after.finalHeight}: more miners have to go`,
+        ? `finality stalled at block ${after.finalHeight}; the quorum is ${quorum} miners`
+        : `finality advanced to block ${after.finalHeight}: stop more miners`,
     },
     {
       ok: authors.size < quorum,
@@ -39,8 +39,8 @@ async function check({ client, answer, signal }: Attempt): Promise<Mark[]> {
   const right = answer === String(spared);
   const text =
     answer === undefined
-      ? 'now say how many miners may fail while finality goes on: --answer NUMBER'
-      : `your answer, ${answer}, is ${right ? 'right' : 'wrong'}`;
+      ? 'now enter how many miners can fail without stalling finality: --answer NUMBER'
+      : `your answer, ${answer}, is ${right ? 'correct' : 'wrong'}`;
   return [...marks, { ok: right, text }];
 }
 
@@ -51,13 +51,13 @@ async function minerCount(client: Attempt['client']): Promise<number> {
 
 export const finalityLesson: Lesson = {
   name: 'finality',
-  question: 'How many miners may fail before nothing becomes final any more?',
+  question: 'How many miners can fail before finality stalls?',
   minutes: 10,
   steps: [
-    'wattmesh chain info            # look at "final", twice',
-    'wattmesh testnet kill n10      # one miner after the other: n09, n08, …',
-    'wattmesh lesson check finality # after each: does the last final block still rise?',
-    'wattmesh testnet start n10     # bring them back, and watch finality catch up',
+    'wattmesh chain info            # run twice and compare "final"',
+    'wattmesh testnet kill n10      # stop miners one at a time: n09, n08, …',
+    'wattmesh lesson check finality # after each: does the final height still advance?',
+    'wattmesh testnet start n10     # restart them and watch finality catch up',
   ],
   check,
 };

@@ -14,7 +14,7 @@ export function requireLesson(name: string): Lesson {
   if (found !== undefined) return found;
   throw new WattmeshError({
     code: 'LESSON_NOT_FOUND',
-    message: `there is no lab "${name}"`,
-    remedy: 'see them all: wattmesh lesson list',
+    message: `unknown lab "${name}"`,
+    remedy: 'list the labs: wattmesh lesson list',
   });
 }
