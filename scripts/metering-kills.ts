@@ -173,7 +173,7 @@ function lines({ broker, kills, seconds, ...audit }: Report): string {
   const killed = broker === 'embedded' ? 'node with its broker, simulator' : 'mosquitto, node, simulator';
   return [
     `${broker} broker, ${seconds} s; killed ${kills} times each: ${killed}`,
-    `  readings stored ${audit.stored}, sent again although they were ${audit.duplicates}`,
+    `  readings stored ${audit.stored}, duplicates received ${audit.duplicates}`,
     `  lost ${audit.lost}, counted twice ${audit.countedTwice}, refused ${audit.refused}`,
     '',
   ].join('\n');
@@ -188,7 +188,7 @@ export async function main(given: Arguments): Promise<number> {
   const isKnown = ['', 'embedded', 'mosquitto'].includes(given.broker);
   if (!isKnown || !numbers.every((text) => /^[1-9]\d{0,8}$/.test(text)) || Number(given.meters) > 64) {
     process.stderr.write(
-      'error: whole numbers from 1, at most 64 meters, and --broker embedded or mosquitto\n',
+      'error: expected positive integers, at most 64 meters, and --broker embedded or mosquitto\n',
     );
     return EXIT.usage;
   }

@@ -11,8 +11,8 @@
  * Returns `{ fills }`, whole numbers only: `sellerIndex`, `buyerIndex` (rows), `energyWh` (at least 1),
  *   `sellerPriceMicroEurPerKwh` (at least the ask's limit), `buyerPriceMicroEurPerKwh` (at most the bid's limit, at least
  *   the seller's price and the fee; what is left over goes to the community fund), `networkFeeMicroEurPerKwh`.
- * No order may be filled beyond its energy, nothing given may be changed, and the same book must give the same fills:
- * whatever breaks this ends the comparison and is named.
+ * No order may be filled beyond its energy, the inputs must not be mutated, and the same book must give the same fills:
+ * a violation stops the comparison with an error.
  */
 const BID = 0;
 

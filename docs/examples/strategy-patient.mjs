@@ -1,7 +1,7 @@
 /**
  * A negotiation strategy that can wait: it asks for a good price and concedes only when time runs out
  * ("Boulware", Faratin, Sierra and Jennings 1998, Robotics and Autonomous Systems 24: conceded share t^(1/beta),
- * here with beta = 1/2). Words are few (60 in a step), so it keeps its own for the second half of the time.
+ * here with beta = 1/2). Messages are limited to 60 per step, so it saves its proposals for the second half.
  *
  * Try it:   wattmesh simulate run --preset demo --steps 3 --strategy docs/examples/strategy-patient.mjs
  *               --strategy-member p-0003 --out ./books
@@ -9,10 +9,10 @@
  */
 const ASK = 1;
 const LAST_ROUND = 4;
-/** Share of the time, of 10 000, in which it only listens. */
+/** Share of the negotiation time without proposals, in basis points. */
 const LISTENS_BPS = 5_000;
 
-/** What is better for this member in prices: up for a seller, down for a buyer. */
+/** Favourable price direction: up for a seller, down for a buyer. */
 const direction = (view) => (view.side === ASK ? 1 : -1);
 
 /** The worst price that the member takes now, microEUR/kWh: from beyond the expected price down to its reservation. */
@@ -28,7 +28,7 @@ function wanted(view, partner) {
 export default {
   name: 'patient',
 
-  /** With whom to talk, best first: much energy at a good expected price; equal ones by lot. */
+  /** Ranks partners by energy and expected price; ties are broken at random. */
   choosePartners(view, partners, rng) {
     if (view.elapsedBps < LISTENS_BPS) return [];
     const sign = direction(view);
@@ -42,7 +42,7 @@ export default {
       .map(({ account, energyWh }) => ({ account, reason: `${energyWh} Wh within reach` }));
   },
 
-  /** The first word to a partner. */
+  /** Makes the opening offer. */
   firstOffer(view, partner) {
     return {
       energyWh: Math.min(view.freeWh, partner.maxWh),
@@ -51,7 +51,7 @@ export default {
     };
   },
 
-  /** The answer to an offer. */
+  /** Responds to an offer. */
   respond(offer, view) {
     const price = wanted(view, offer.partner);
     if (direction(view) * (offer.priceMicroEurPerKwh - price) >= 0) {

@@ -159,7 +159,7 @@ describe('what goes wrong', () => {
     const first = untilSent(buyer)!;
     const second = untilSent(buyer, START_MS + 2000)!;
     expect([first.to, second.to].sort()).toEqual([1, 3]);
-    expect(reasons(buyer, 'lapsed')).toEqual(['no answer within 1500 ms']);
+    expect(reasons(buyer, 'lapsed')).toEqual(['no response within 1500 ms']);
   });
 
   it('a partner that cannot be reached is left out at once', () => {

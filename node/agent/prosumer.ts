@@ -211,7 +211,7 @@ function decideStep(
   const { limitMicroEurPerKwh } = order;
   const energyWh = Math.min(order.energyWh, leftWh);
   const what = `${side === 'bid' ? 'deficit' : 'surplus'} of ${leftWh} Wh after the battery`;
-  if (energyWh < MIN_ORDER_WH) return nothing(`${what}, of which no more than ${energyWh} Wh is sure enough`);
+  if (energyWh < MIN_ORDER_WH) return nothing(`${what}, limited to ${energyWh} Wh by forecast uncertainty`);
   const part = energyWh === leftWh ? '' : `, ${energyWh} Wh of it hedged against forecast errors`;
   const reason = `${what}${part}, priced by ${pricing.name}`;
   return { plan, decision: { ...base, side, energyWh, limitMicroEurPerKwh, reason } };

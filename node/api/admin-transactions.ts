@@ -10,22 +10,25 @@ import { WattmeshError } from '../util/errors.ts';
 const NEXT: Readonly<Record<string, string>> = {
   REGISTER_FULL: 'wait until the regulator has admitted others, and register again: wattmesh member register',
   REGISTER_MEMBER: 'correct "household.home" in node.json, start the node again, and register again',
-  REGISTER_KEY: 'give 64 hex digits of an ed25519 public key',
-  ADMIT_UNKNOWN: 'see who waits: wattmesh regulator registrations',
-  TX_UNKNOWN_ACCOUNT: 'see the members: wattmesh rpc prosumer_list',
-  TX_EXPELLED: 'nothing can be done for or against an expelled member: wattmesh regulator actions',
-  SUSPEND_LONG: 'name an earlier step: wattmesh regulator policy shows the next one',
-  SANCTION_EVIDENCE: 'cite the transaction or block that the sanction rests on: --evidence HASH',
-  POLICY_TIME_LOCK: 'leave out --from-step, or see the time lock: wattmesh regulator policy',
+  REGISTER_KEY: 'specify an ed25519 public key as 64 hex digits',
+  ADMIT_UNKNOWN: 'list pending registrations: wattmesh regulator registrations',
+  TX_UNKNOWN_ACCOUNT: 'list members: wattmesh rpc prosumer_list',
+  TX_EXPELLED: 'no action applies to an expelled member: wattmesh regulator actions',
+  SUSPEND_LONG: 'specify an earlier step: wattmesh regulator policy shows the next one',
+  SANCTION_EVIDENCE: 'cite a transaction or block as evidence: --evidence HASH',
+  POLICY_TIME_LOCK: 'omit --from-step, or check the time lock: wattmesh regulator policy',
   POLICY_RANGE: 'correct the policy: shares at most 10000, factors at least 10000, feed-in below every price',
   ADMIN_FULL: 'wait until some of them take effect: wattmesh regulator actions',
-  ADMIN_SEQUENCE: 'another act came first: propose this one again',
-  ROTATE_MINER: 'a miner keeps its key for as long as the chain lasts',
-  TX_WINDOW_CLOSED: 'it was not in a block in time: sign it again',
+  ADMIN_SEQUENCE: 'another action was included first: propose this one again',
+  ROTATE_MINER: 'miner keys cannot be changed',
+  TX_WINDOW_CLOSED: 'it expired before inclusion: sign it again',
 };
 
 /** The refusal of an act, with the next command. */
-export function refusedAct(violation: Violation, duplicate = 'see what waits: wattmesh regulator actions') {
+export function refusedAct(
+  violation: Violation,
+  duplicate = 'list pending actions: wattmesh regulator actions',
+) {
   if (violation.code === 'TX_DUPLICATE') return rejected(violation, duplicate);
   return rejected(violation, NEXT[violation.code]);
 }
@@ -36,7 +39,7 @@ export function lastOpenStep(access: NodeAccess): number {
   if (end > first) return end - 1;
   throw new WattmeshError({
     code: 'TX_WINDOW_NOT_OPEN',
-    message: 'the order window of the first step has not begun',
-    remedy: 'try again in a moment; "wattmesh market step 0" shows when it begins',
+    message: 'the first order window has not opened',
+    remedy: 'retry shortly; "wattmesh market step 0" shows when it opens',
   });
 }

@@ -92,8 +92,8 @@ async function exported(
       'PREDICTION',
       issuedStep === undefined
         ? 'no step has been settled yet'
-        : `nothing was predicted after step ${issuedStep}`,
-      'audit_list gives the steps after which the chain predicted',
+        : `no prediction was issued after step ${issuedStep}`,
+      'audit_list lists the steps with predictions',
     );
   }
   const { genesis, genesisRoot } = access.core.chain.rules;

@@ -34,7 +34,7 @@ export async function readBlock(access: NodeAccess, node: HeaderNode): Promise<B
   throw notFound(
     'BLOCK',
     `block ${node.height} ${node.idHex} is not on disk`,
-    'wait until it has come from peers; chain_verify names what is missing',
+    'wait until it is fetched from peers; chain_verify lists missing records',
   );
 }
 

@@ -24,18 +24,16 @@ export async function getCertificate(
   const newest = tipState(access).market().nextToClear - 1;
   const step = asked.step ?? newest;
   const missing = (message: string) =>
-    notFound('CERTIFICATE', message, `the newest cleared step is ${newest}; ask for that one`);
+    notFound('CERTIFICATE', message, `request the latest cleared step, ${newest}`);
   const cleared = await findClearing(queries, step);
-  if (cleared === null) throw missing(`no block of the main chain has cleared orders of step ${step}`);
+  if (cleared === null) throw missing(`no orders of step ${step} were cleared on the main chain`);
   const { node, receipts, index } = cleared;
   const clearing = receipts.clearings[index]!;
   if (!hasCertificate(clearing)) {
-    throw invalidParams(
-      `step: only auctions by the rule kda have a certificate, and step ${step} had another`,
-    );
+    throw invalidParams(`step: only kda auctions have a certificate; step ${step} used another rule`);
   }
   const after = stateBeforeNext(queries, node, step);
-  if (after === null) throw missing(`the state in which step ${step} was cleared is not held any more`);
+  if (after === null) throw missing(`the clearing state of step ${step} has been pruned`);
   const parts = partsOf(after.state, step);
   const { trades } = receipts;
   const { orders, ...certificate } = certifyStep({ clearing, trades, ...parts });

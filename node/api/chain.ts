@@ -107,8 +107,8 @@ function findNode(access: NodeAccess, { height, hash }: Params<'chain_getBlock'>
   if (node !== null) return node;
   throw notFound(
     'BLOCK',
-    hash === undefined ? `the chain has no height ${height} yet` : `no block ${hash} is known`,
-    `the tip is at height ${chain.tip().height}; chain_getBlocks lists what there is`,
+    hash === undefined ? `no block at height ${height} yet` : `unknown block ${hash}`,
+    `the tip is at height ${chain.tip().height}; chain_getBlocks lists available blocks`,
   );
 }
 
@@ -179,7 +179,7 @@ function createVerify(access: NodeAccess): RpcHandlers['chain_verify'] {
     const tipHeight = access.core.chain.tip().height;
     if ((from ?? 0) > tipHeight) throw invalidParams(`from: the tip is at height ${tipHeight}`);
     if (running !== null && wanted !== undefined && wanted !== running.to) {
-      throw limitExceeded('VERIFY_BUSY', 'another verification is under way', 'call again when it is done');
+      throw limitExceeded('VERIFY_BUSY', 'another verification is running', 'retry when it has finished');
     }
     const startedMs = performance.now();
     if (running === null) {

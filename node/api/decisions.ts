@@ -57,8 +57,8 @@ function decisionsOf(access: NodeAccess, params: Params<'prosumer_getDecisions'>
   if (agent === null) {
     throw new WattmeshError({
       code: 'HOUSEHOLD_DISABLED',
-      message: 'this node decides for no household',
-      remedy: 'ask the node of a member that has one; "wattmesh member status" says whether it is admitted',
+      message: 'this node runs no household agent',
+      remedy: 'query a member node with a household; "wattmesh member status" shows whether it is admitted',
     });
   }
   const { kind } = params;

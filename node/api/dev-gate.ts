@@ -12,7 +12,7 @@ function controls({ dev, config }: NodeAccess): DevControls {
   throw new WattmeshError({
     code: 'DEV_DISABLED',
     message: `node ${config.name} is not configured for development`,
-    remedy: 'set "dev": true in its node.json and start it again; never do so where money is at stake',
+    remedy: 'set "dev": true in its node.json and restart it; never do this in production',
   });
 }
 
@@ -20,8 +20,8 @@ function labFolder({ config, dataDir }: NodeAccess): string {
   if (config.dev && config.lab !== null) return resolve(dataDir, config.lab);
   throw new WattmeshError({
     code: 'LAB_DISABLED',
-    message: 'this node belongs to no testnet whose faults it may steer',
-    remedy: 'start a testnet: wattmesh testnet up; its nodes have a laboratory',
+    message: 'this node is not part of a testnet that it can control',
+    remedy: 'start a testnet, whose nodes support fault injection: wattmesh testnet up',
   });
 }
 

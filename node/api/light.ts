@@ -37,7 +37,7 @@ const isAnswered = (method: string): boolean => ANSWERED.has(method) || OWN.test
 /** Other methods throw LIGHT_DISABLED. */
 export function lightHandlers(access: NodeAccess, all: RpcHandlers): RpcHandlers {
   const refuse = (method: string) => () => {
-    throw notHeld(`what ${method} asks for`);
+    throw notHeld(`the data for ${method}`);
   };
   const entries = Object.entries(all).map(([method, handler]) => [
     method,

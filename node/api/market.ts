@@ -77,8 +77,8 @@ function openStep(access: NodeAccess, account: number, side: number): number {
     if (ownOrders(access, account, step).every((order) => order.side === side)) return step;
   }
   throw rejected(
-    { code: 'ORDER_WINDOW_CLOSED', message: 'no open step takes an order on this side of the book' },
-    'try again in the next step, or name a step',
+    { code: 'ORDER_WINDOW_CLOSED', message: 'no open step accepts an order on this side of the book' },
+    'retry in the next step, or specify a step',
   );
 }
 
@@ -89,8 +89,8 @@ function freeSequence(access: NodeAccess, account: number, step: number): number
   for (let sequence = 1; sequence < orderQuota; sequence++) if (!taken.has(sequence)) return sequence;
   if (!taken.has(0)) return 0;
   throw rejected(
-    { code: 'TX_OVER_QUOTA', message: `all ${orderQuota} orders of step ${step} are used` },
-    'order for another step',
+    { code: 'TX_OVER_QUOTA', message: `the quota of ${orderQuota} orders for step ${step} is exhausted` },
+    'place the order in another step',
   );
 }
 
@@ -112,8 +112,8 @@ async function submitOrder(
   if (signer === null || account === null) {
     throw new WattmeshError({
       code: 'MEMBER_DISABLED',
-      message: 'this node has no member account to order for',
-      remedy: 'ask the node of the member; node_info names it',
+      message: 'this node has no member account',
+      remedy: "use the member's node; node_info shows a node's account",
     });
   }
   const { energyWh, limitMicroEurPerKwh } = given;

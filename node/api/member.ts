@@ -24,16 +24,16 @@ function householdOf(access: NodeAccess): { signer: Signer; member: Member } {
   if (signer === null || meterKey === undefined) {
     throw new WattmeshError({
       code: 'MEMBER_KEYS_MISSING',
-      message: `node ${config.name} has no keys of an account and a meter`,
-      remedy: 'make a data folder with keys: wattmesh init --join ADDRESS --data-dir DIR',
+      message: `node ${config.name} has no account and meter keys`,
+      remedy: 'create a data folder with keys: wattmesh init --join ADDRESS --data-dir DIR',
     });
   }
   const home = config.household?.home ?? null;
   if (home === null) {
     throw new WattmeshError({
       code: 'MEMBER_HOME_MISSING',
-      message: `node.json of ${config.name} does not say what household it stands for`,
-      remedy: 'fill "household.home" in node.json and start the node again; "wattmesh init --join" writes it',
+      message: `node.json of ${config.name} does not describe a household`,
+      remedy: 'set "household.home" in node.json and restart the node; "wattmesh init --join" writes it',
     });
   }
   const { heating, creditLimitNanoEur, ...rest } = home;
@@ -60,10 +60,10 @@ async function send(access: NodeAccess, given: { body: TransactionBody; signer: 
 }
 
 async function register(access: NodeAccess): Promise<Result<'member_register'>> {
-  const duplicate = 'see where it stands: wattmesh member status';
+  const duplicate = 'check its status: wattmesh member status';
   const { member: held } = access.config;
   if (held !== null) {
-    const message = `this node is member ${accountName(held)} already`;
+    const message = `this node is already member ${accountName(held)}`;
     throw refusedAct({ code: 'TX_DUPLICATE', message }, duplicate);
   }
   const { signer, member } = householdOf(access);
@@ -75,7 +75,7 @@ async function register(access: NodeAccess): Promise<Result<'member_register'>> 
     payload: { member },
   });
   if (submittedRegistration(access, member.key) !== null) {
-    const message = 'a registration of this key waits for a block';
+    const message = 'a registration for this key is already pending';
     throw refusedAct({ code: 'TX_DUPLICATE', message }, duplicate);
   }
   return { ...(await send(access, { body, signer, duplicate })), registration: toHex(bodyRoot(body)) };
@@ -90,8 +90,8 @@ async function appeal(
   if (signer === null || account === null) {
     throw new WattmeshError({
       code: 'MEMBER_DISABLED',
-      message: 'this node is no member that could appeal',
-      remedy: 'ask the node of the member: wattmesh member status',
+      message: 'cannot appeal: this node is not a member',
+      remedy: "use the member's node: wattmesh member status",
     });
   }
   const body = createBody({

@@ -56,7 +56,11 @@ function findMeter(metering: Metering | undefined, meterId: string | undefined) 
   if (metering !== undefined && wanted !== undefined && known.includes(wanted)) {
     return { store: metering.store, wanted };
   }
-  throw notFound('METER', `this node reads no meter ${wanted ?? 'at all'}`, 'meters_list names its meters');
+  throw notFound(
+    'METER',
+    `this node has no meter ${wanted ?? 'configured'}`,
+    'list the meters with meters_list',
+  );
 }
 
 export function meterHandlers({ access }: Queries): MeterHandlers {

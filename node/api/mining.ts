@@ -23,7 +23,7 @@ function switchMining(access: NodeAccess, on: boolean): { enabled: boolean } {
     throw new WattmeshError({
       code: 'MINING_DISABLED',
       message: 'this node has no miner',
-      remedy: 'ask a node with the role miner; node_info names the roles',
+      remedy: 'use a node with the miner role; node_info lists the roles',
     });
   }
   access.setMining(on);

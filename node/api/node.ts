@@ -38,11 +38,11 @@ export function healthOf(access: NodeAccess): Result<'node_health'> {
         ok: core.chain.safeMode() === null,
         detail: core.chain.safeMode() ?? 'not in safe mode',
       },
-      { name: 'storage', ok: damaged === 0, detail: `${damaged} damaged records wait for repair` },
+      { name: 'storage', ok: damaged === 0, detail: `${damaged} corrupt records await repair` },
       {
         name: 'disk',
         ok: waiting === null,
-        detail: waiting === null ? 'every write is on disk' : `${waiting.code}: ${waiting.message}`,
+        detail: waiting === null ? 'no pending writes' : `${waiting.code}: ${waiting.message}`,
       },
       ...unready.map((detail) => ({ name: 'readiness', ok: false, detail })),
     ],

@@ -36,7 +36,7 @@ function noPrediction(message: string): Error {
   return notFound(
     'PREDICTION',
     message,
-    'the chain predicts after every settled step, for the community and every active member; market_getStep says where a step stands',
+    "predictions are issued after each settled step for the community and each active member; market_getStep shows a step's phase",
   );
 }
 

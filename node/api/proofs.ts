@@ -100,11 +100,7 @@ function authorsOf({ access }: Queries, nodes: readonly HeaderNode[]): Result<'c
 async function ofTrade(queries: Queries, id: string): Promise<Proven> {
   const found = await findTrade(queries, id);
   if (found === null) {
-    throw notFound(
-      'TRADE',
-      `no block of the main chain holds trade ${id}`,
-      'market_listTrades gives the ids',
-    );
+    throw notFound('TRADE', `trade ${id} not found on the main chain`, 'market_listTrades lists the ids');
   }
   const { node, index, entry } = found;
   const { receipts } = entry;
@@ -119,7 +115,7 @@ async function ofTrade(queries: Queries, id: string): Promise<Proven> {
 async function ofTransaction(queries: Queries, id: string): Promise<Proven> {
   const found = await findIncluded(queries, id);
   if (found === null) {
-    throw notFound('TX', `no block of the main chain holds transaction ${id}`, 'tx_get says where it stands');
+    throw notFound('TX', `transaction ${id} not found on the main chain`, 'check its status with tx_get');
   }
   const { node, index, transactions } = found;
   return {
@@ -144,8 +140,8 @@ async function ofSettlement(
   if (node === undefined || receipts === null || index < 0) {
     throw notFound(
       'SETTLEMENT',
-      `no block of the main chain has settled step ${step} for ${accountName(account)}`,
-      'market_getStep says where the step stands; a member has lines from the step after it joined',
+      `step ${step} is not settled for ${accountName(account)} on the main chain`,
+      "check the step's phase with market_getStep; settlement starts the step after a member joins",
     );
   }
   return {
@@ -179,8 +175,8 @@ async function ofAction(queries: Queries, given: NonNullable<Asked['action']>): 
   }
   throw notFound(
     'ACTION',
-    'no block of the main chain holds such an action',
-    'regulator_listActions gives the actions with their kinds and ids',
+    'action not found on the main chain',
+    'regulator_listActions lists action kinds and ids',
   );
 }
 
@@ -194,8 +190,8 @@ function stateNode({ access }: Queries, height: number | undefined): HeaderNode 
   if (wanted >= Math.max(1, final) && wanted <= tip) return chain.mainChainAt(wanted)!;
   throw invalidParams(
     tip === 0
-      ? 'height: nobody signs block 0, and there is no other yet'
-      : `height: states are kept of the blocks ${Math.max(1, final)} to ${tip}`,
+      ? 'height: only block 0 exists, and it is unsigned'
+      : `height: state is available for blocks ${Math.max(1, final)} to ${tip}`,
   );
 }
 
@@ -211,7 +207,7 @@ function ofBalance(queries: Queries, { account: name, height }: NonNullable<Aske
     return { subject, node, encoded: encode(Balance, state.systemBalance(account)), proof };
   }
   if (account >= state.memberCount()) {
-    throw notFound('PROSUMER', `${name} was no member at block ${node.height}`, 'ask for a later height');
+    throw notFound('PROSUMER', `${name} was not a member at block ${node.height}`, 'request a later height');
   }
   const subject = 'balance';
   const proof = proveState(header, state.tree(), { subject, index: account });

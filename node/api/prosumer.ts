@@ -63,7 +63,7 @@ function prosumerOf({ state, openStep, miners }: Reading, index: number): Prosum
 function startOf(cursor: string | undefined): number {
   if (cursor === undefined) return 0;
   const account = accountFromName(cursor);
-  if (account === null || isSystemAccount(account)) throw invalidParams('cursor: not one of this method');
+  if (account === null || isSystemAccount(account)) throw invalidParams('cursor: invalid for this method');
   return account;
 }
 
@@ -90,7 +90,7 @@ export function prosumerHandlers({ access }: Queries): ProsumerHandlers {
       if (isSystemAccount(index)) {
         throw notFound(
           'PROSUMER',
-          `${id} is no member`,
+          `${id} is not a member`,
           'community_getKpis has the balances of such accounts',
         );
       }

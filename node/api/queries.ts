@@ -66,7 +66,7 @@ export function accountOf(access: NodeAccess, name: string): number {
   if (account !== null && (isSystemAccount(account) || account < tipState(access).memberCount())) {
     return account;
   }
-  throw notFound('PROSUMER', `there is no account ${name}`, 'prosumer_list names the members');
+  throw notFound('PROSUMER', `unknown account ${name}`, 'list the members with prosumer_list');
 }
 
 /** This node's member; null: it has none. */

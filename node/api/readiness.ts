@@ -6,7 +6,7 @@ import type { Network } from '../p2p/interface.ts';
 /** A light node is ready when a full one has told it the state after the tip. */
 export function lacksState({ chain, sync }: Core): string[] {
   if (sync.peerCount() === 0) return ['no full node among the peers'];
-  return isProven(chain.execution(chain.tip()).state) ? [] : ['no full node has told the state yet'];
+  return isProven(chain.execution(chain.tip()).state) ? [] : ['no state received from a full node yet'];
 }
 
 /** A node is ready with peers in its mesh and nothing known to catch up with. */

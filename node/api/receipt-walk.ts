@@ -53,7 +53,7 @@ export function createReceiptWalk(chain: Chain, store: ChainStore): ReceiptWalk 
     throw new WattmeshError({
       code: 'RECEIPTS_MISSING',
       message: `the receipts of block ${node.height} are not on disk`,
-      remedy: 'restart the node: it executes the chain again and writes them anew',
+      remedy: 'restart the node to rebuild them by re-executing the chain',
       details: { height: node.height, hash: node.idHex },
     });
   };

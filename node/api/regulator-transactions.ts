@@ -36,16 +36,16 @@ function ownKey(access: NodeAccess): { signer: Signer; regulator: number } {
   if (signer === undefined) {
     throw new WattmeshError({
       code: 'REGULATOR_KEY_MISSING',
-      message: `node ${access.config.name} has no regulator's key`,
-      remedy: 'ask the node of a regulator, or put its key into keys.json as "regulator" and start it again',
+      message: `node ${access.config.name} has no regulator key`,
+      remedy: 'use a regulator node, or add the key to keys.json as "regulator" and restart',
     });
   }
   const regulator = genesisOf(access).regulators.findIndex((key) => equalBytes(key, signer.publicKey));
   if (regulator >= 0) return { signer, regulator };
   throw new WattmeshError({
     code: 'REGULATOR_KEY_UNKNOWN',
-    message: `the key ${toHex(signer.publicKey)} of this node is no regulator's of this community`,
-    remedy: 'see whose are: wattmesh regulator policy --json',
+    message: `this node's key ${toHex(signer.publicKey)} is not a regulator key of this community`,
+    remedy: 'list the regulator keys: wattmesh regulator policy --json',
   });
 }
 
@@ -73,7 +73,7 @@ function bodyOf(access: NodeAccess, proposal: Proposal): TransactionBody {
       const { untilStep } = proposal;
       // By the time it is in a block that step may have begun, and what was a suspension would lift one.
       if (untilStep <= place.step) {
-        throw invalidParams(`untilStep: a suspension that begins now ends after step ${place.step}`);
+        throw invalidParams(`untilStep: the suspension must end after step ${place.step}`);
       }
       const member = accountOf(access, proposal.member);
       const payload = { member, untilStep, evidence: bytesOf(proposal.evidence) };
@@ -121,10 +121,8 @@ function checkPosition(access: NodeAccess, body: TransactionBody): void {
   if ([latitudeMicroDeg, longitudeMicroDeg].every((at) => at % LOCATION_GRID_MICRO_DEG === 0)) return;
   throw new WattmeshError({
     code: 'ADMIT_POSITION',
-    message:
-      'the household registered with its exact position, which everybody would see in the list of members',
-    remedy:
-      'let the registration run out; then the household registers again, its position in hundredths of a degree',
+    message: 'the household registered its exact position, which the member list would make public',
+    remedy: 'let the registration expire, then register again with the position in hundredths of a degree',
   });
 }
 
@@ -134,7 +132,7 @@ function checkAct(access: NodeAccess, body: TransactionBody): void {
   if (access.core.clockMs() >= orderWindow(genesisOf(access), body.step).untilMs) {
     throw refusedAct({
       code: 'TX_WINDOW_CLOSED',
-      message: `it had to be in a block before step ${body.step} began`,
+      message: `the transaction expired at the start of step ${body.step}`,
     });
   }
   const refused = foresee(access, body);
@@ -192,8 +190,8 @@ function votesOf(access: NodeAccess, { signatures }: Transaction, message: Uint8
     if (regulator < 0 || votes.some((vote) => vote.regulator === regulator)) {
       throw new WattmeshError({
         code: 'COSIGN_SIGNATURE',
-        message: `signature ${index} is ${regulator < 0 ? "no regulator's" : 'given twice'}`,
-        remedy: 'take the transaction as the other regulator got it, whole and unchanged',
+        message: `signature ${index} is ${regulator < 0 ? 'not from a regulator' : 'a duplicate'}`,
+        remedy: "use the other regulator's transaction, complete and unmodified",
       });
     }
     votes.push({ regulator, signature });
@@ -208,7 +206,7 @@ export async function cosign(access: NodeAccess, hex: string): Promise<Act> {
   if (transaction === null) {
     throw rejected(
       { code: 'TX_MALFORMED', message: 'these bytes are not the canonical SSZ encoding of a transaction' },
-      'copy the whole line that the other regulator was given',
+      "copy the whole line from the other regulator's output",
     );
   }
   const { body } = transaction;
@@ -216,7 +214,7 @@ export async function cosign(access: NodeAccess, hex: string): Promise<Act> {
     throw new WattmeshError({
       code: 'COSIGN_KIND',
       message: `a transaction of kind ${kindOf(body)} needs no regulator`,
-      remedy: 'whoever signed it submits it: tx_submit',
+      remedy: 'submit it directly with tx_submit',
     });
   }
   const message = transactionMessage(access.core.chain.rules.genesisRoot, body);

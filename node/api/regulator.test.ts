@@ -81,7 +81,7 @@ describe('a household', () => {
     const homeless = fixture.as({ config, signer: JOINER, meterKey: keyOf(10).publicKey });
     expect(await homeless.fail('member_register')).toMatchObject({ data: { reason: 'MEMBER_HOME_MISSING' } });
     expect(await joiner(2).fail('member_register')).toMatchObject({
-      message: 'this node is member p-0002 already',
+      message: 'this node is already member p-0002',
       data: { reason: 'TX_DUPLICATE' },
     });
   });

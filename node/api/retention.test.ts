@@ -6,7 +6,9 @@ const chainFrom = (base: number) => ({ baseHeight: () => base }) as Chain;
 
 it('names the first height that is here where an older one is asked for', () => {
   expect([firstKept(chainFrom(0)), firstKept(chainFrom(128))]).toEqual([0, 129]);
-  expect(() => requireKept(chainFrom(128), 128)).toThrow('from height 129 on, not block 128');
+  expect(() => requireKept(chainFrom(128), 128)).toThrow(
+    'block 128 is unavailable: this node stores blocks from height 129',
+  );
   expect(() => requireKept(chainFrom(128), 129)).not.toThrow();
   // Everybody has the genesis, and an old block of a node that keeps all is missing for another reason.
   expect(() => requireKept(chainFrom(128), 0)).not.toThrow();

@@ -14,8 +14,8 @@ export function requireKept(chain: Chain, height: number): void {
   if (height >= first || height === 0) return;
   throw new WattmeshError({
     code: 'HISTORY_NOT_KEPT',
-    message: `this node has the blocks from height ${first} on, not block ${height}`,
-    remedy: 'ask a node that keeps every block: one with chain.start "genesis" and chain.keepBlocks null',
+    message: `block ${height} is unavailable: this node stores blocks from height ${first}`,
+    remedy: 'query an archive node: one with chain.start "genesis" and chain.keepBlocks null',
     details: { height, firstHeight: first },
   });
 }

@@ -67,8 +67,8 @@ export async function simulatePolicy(
   if (nodes.length > MAX_BLOCKS) {
     throw limitExceeded(
       'POLICY_REPLAY_TOO_LARGE',
-      `the chain has ${nodes.length} blocks, a node replays ${MAX_BLOCKS} at most`,
-      'replay it where there is time: wattmesh simulate compare has the same rules and policies',
+      `the chain has ${nodes.length} blocks; the replay limit is ${MAX_BLOCKS}`,
+      'simulate offline: wattmesh simulate compare has the same rules and policies',
     );
   }
   let last: HeaderNode = access.core.chain.genesis;
@@ -158,11 +158,7 @@ export function simulatePolicyHandlers({ access }: Queries): Pick<RpcHandlers, '
   return {
     async regulator_simulatePolicy(asked) {
       if (busy.has(access)) {
-        throw limitExceeded(
-          'POLICY_REPLAY_BUSY',
-          'this node replays its chain for somebody else at the moment',
-          'ask again in a while',
-        );
+        throw limitExceeded('POLICY_REPLAY_BUSY', 'another policy replay is running', 'retry later');
       }
       busy.add(access);
       try {

@@ -46,7 +46,11 @@ async function getStatement(
   const { access } = queries;
   const member = accountOf(access, id);
   if (isSystemAccount(member)) {
-    throw notFound('PROSUMER', `${id} is no member`, 'community_getKpis has the balances of such accounts');
+    throw notFound(
+      'PROSUMER',
+      `${id} is not a member`,
+      'community_getKpis has the balances of such accounts',
+    );
   }
   const { chain } = access.core;
   // The tip and its state are taken together: what is read afterwards is of that very branch.
@@ -107,7 +111,7 @@ async function post(
       throw limitExceeded(
         'STATEMENT_TOO_LARGE',
         `the statement has more than ${maxLines} lines`,
-        'ask for fewer steps by fromStep and toStep',
+        'request fewer steps with fromStep and toStep',
       );
     }
   };

@@ -35,7 +35,7 @@ export async function stepStateOf(access: NodeAccess, step: number): Promise<Ste
   const genesis = genesisOf(access);
   const readings = readingWindow(genesis, step);
   if (!Number.isSafeInteger(readings.untilMs) || !Number.isSafeInteger(calendarMs(genesis, step))) {
-    throw invalidParams(`step: ${step} lies too far in the future`);
+    throw invalidParams(`step: ${step} is too far in the future`);
   }
   const state = tipState(access);
   const market = state.market();

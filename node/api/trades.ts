@@ -24,13 +24,13 @@ export function encodeCursor({ height, hash, index }: Position): string {
 
 export function decodeCursor(queries: Queries, cursor: string): Position {
   const match = /^(\d{1,10})\.(\d{1,6})\.([0-9a-f]{64})$/.exec(cursor);
-  if (match === null) throw invalidParams('cursor: not one of this method');
+  if (match === null) throw invalidParams('cursor: invalid for this method');
   const position = { height: Number(match[1]), index: Number(match[2]), hash: match[3]! };
   if (queries.access.core.chain.mainChainAt(position.height)?.idHex === position.hash) return position;
   throw new WattmeshError({
     code: 'CURSOR_CONFLICT',
     message: `block ${position.height} of the cursor is no longer on the main chain`,
-    remedy: 'begin again without cursor',
+    remedy: 'start again without a cursor',
     details: { height: position.height, hash: position.hash },
   });
 }

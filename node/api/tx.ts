@@ -18,7 +18,7 @@ function decodeTransaction(hex: string): Transaction {
   if (transaction !== null) return transaction;
   throw rejected(
     { code: 'TX_MALFORMED', message: 'these bytes are not the canonical SSZ encoding of a transaction' },
-    'encode it as docs/protocol.md says, without trailing bytes',
+    'encode it as specified in docs/protocol.md, without trailing bytes',
   );
 }
 
@@ -48,8 +48,8 @@ async function get(queries: Queries, id: string): Promise<Row> {
   if (last.status !== 'dropped') {
     throw notFound(
       'TX',
-      `no transaction ${id} waits or is in the chain`,
-      'submit it again, or ask another node',
+      `transaction ${id} not found in the mempool or the chain`,
+      'resubmit it, or query another node',
     );
   }
   throw new WattmeshError({

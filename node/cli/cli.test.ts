@@ -158,7 +158,7 @@ describe('the command line', () => {
     [['init', '--preset', 'nix'], 'unknown preset "nix"'],
     [['init', '--rpc-port', '70000'], 'invalid port 70000: expected 0-65535'],
     [['init', '--pv-wp', '100'], '--pv-wp needs --join'],
-    [['init', '--join', 'somewhere'], '"somewhere" is not the address of a peer'],
+    [['init', '--join', 'somewhere'], 'invalid peer address "somewhere"'],
     [['regulator', 'suspend', 'p-0001'], 'missing: until-step, evidence'],
     [['regulator', 'rotate-kye'], 'Did you mean: wattmesh regulator rotate-key'],
     [['member'], 'expected a subcommand: register, status, appeal'],

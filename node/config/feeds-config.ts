@@ -44,22 +44,21 @@ export const FeedsConfig = z
         'File of wholesale prices (CSV, workbook or XML, may be gzipped); null: the built-in synthetic year.',
     }),
     pricesFromMs: z.int().nullable().default(null).meta({
-      description:
-        'Instant (UTC ms) in the price file that stands for the calendar start; null: the same instant.',
+      description: 'Time (UTC ms) in the price file that maps to the calendar start; null: no shift.',
     }),
     ...PRICE_READ_FIELDS,
     seed: z
       .string()
       .regex(/^\d+$/)
       .default('1')
-      .meta({ description: 'Seed of the simulated weather of the community.' }),
+      .meta({ description: 'Random seed for the simulated weather.' }),
     weather: z
       .union([z.enum(['climate', 'open-meteo']), z.string().regex(/^https?:\/\/\S+$/)])
-      .check(withoutUser('name a service that asks for no password'))
+      .check(withoutUser('use a service that requires no password'))
       .default('climate')
       .meta({
         description:
-          'Where an oracle has temperatures from: the simulated climate, Open-Meteo over the internet, or the URL of a service that answers like it. Without an answer the climate stands in.',
+          'Oracle temperature source: the simulated climate, Open-Meteo, or the URL of a compatible service. Falls back to the simulated climate if the service does not respond.',
       }),
   })
-  .meta({ description: 'Prices and weather that come from outside of the chain.' });
+  .meta({ description: 'External price and weather feeds.' });

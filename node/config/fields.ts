@@ -10,7 +10,7 @@ export const uint32 = z.int().min(0).max(0xffff_ffff);
 /** Refuses an address with a user or a password in it; the remedy says where they belong. */
 export const withoutUser = (remedy: string) =>
   z.refine<string>((address) => !holdsUser(address), {
-    message: 'a user or a password does not belong into an address, which is shown and logged',
+    message: 'addresses are displayed and logged, so they must not contain credentials',
     params: { remedy },
   });
 

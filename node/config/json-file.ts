@@ -10,8 +10,8 @@ export function readJsonFile<T>(path: string, schema: z.ZodType<T>, maxBytes = M
   if (!existsSync(path)) {
     throw new WattmeshError({
       code: 'CONFIG_MISSING',
-      message: `there is no ${path}`,
-      remedy: 'make a data folder with `wattmesh init`, or name another with --data-dir',
+      message: `file not found: ${path}`,
+      remedy: 'create a data folder with `wattmesh init`, or select another with --data-dir',
     });
   }
   let parsed: unknown;
@@ -24,7 +24,7 @@ export function readJsonFile<T>(path: string, schema: z.ZodType<T>, maxBytes = M
     throw new WattmeshError({
       code: 'CONFIG_INVALID',
       message: `${path}: line ${cause.line}: not JSON: ${cause.message}`,
-      remedy: 'mend the file, or restore it from a backup',
+      remedy: 'fix the file, or restore it from a backup',
       cause,
     });
   }
@@ -34,6 +34,6 @@ export function readJsonFile<T>(path: string, schema: z.ZodType<T>, maxBytes = M
   throw new WattmeshError({
     code: 'CONFIG_INVALID',
     message: `${path}: ${issue!.path.join('.')}: ${issue!.message}`,
-    remedy: 'mend this field',
+    remedy: 'fix this field',
   });
 }

@@ -116,8 +116,8 @@ describe('the layers of a configuration', () => {
       'environment WATTMESH_P2P_PORT: p2p.port: ',
     );
     expect(problemOf({ settings: ['p2p.port=-1'] })).toContain('--set p2p.port: p2p.port: ');
-    expect(problemOf({ settings: ['p2p.prot=1'] })).toContain('"p2p.prot" is not a setting');
-    expect(problemOf({ settings: ['p2p.port'] })).toContain('there is no "="');
+    expect(problemOf({ settings: ['p2p.prot=1'] })).toContain('unknown setting "p2p.prot"');
+    expect(problemOf({ settings: ['p2p.port'] })).toContain('missing "="');
     expect(problemOf({ text: '[]' })).toContain('expected an object');
     expect(problemOf({ text: '{\n"a"}' })).toContain('node.json: line 2: not JSON');
     expect(() => readNodeConfig({ path: join(dir, 'none.json'), env: {}, settings: [] })).toThrow(

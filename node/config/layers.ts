@@ -104,8 +104,8 @@ function readFile(path: string) {
   if (!existsSync(path)) {
     throw new WattmeshError({
       code: 'CONFIG_MISSING',
-      message: `there is no ${path}`,
-      remedy: 'make a data folder with `wattmesh init`, or name another with --data-dir',
+      message: `file not found: ${path}`,
+      remedy: 'create a data folder with `wattmesh init`, or select another with --data-dir',
     });
   }
   try {
@@ -116,10 +116,10 @@ function readFile(path: string) {
     if (!(error instanceof JsonTextError)) throw error;
     throw invalid(
       `${path}: line ${error.line}: not JSON: ${error.message}`,
-      'mend the file, or restore it from a backup',
+      'fix the file, or restore it from a backup',
     );
   }
-  throw invalid(`${path}: expected an object of settings`, 'mend the file, or restore it from a backup');
+  throw invalid(`${path}: expected an object of settings`, 'fix the file, or restore it from a backup');
 }
 
 function parseSetting(text: string): [string, string] {
@@ -129,8 +129,8 @@ function parseSetting(text: string): [string, string] {
   if (path.length === at && SETTINGS.has(path)) return [path, text.slice(at + 1)];
   throw new WattmeshError({
     code: 'CONFIG_KEY_UNKNOWN',
-    message: `--set ${path}: ${at < 0 ? 'there is no "="' : `"${path}" is not a setting of a node`}`,
-    remedy: 'give it as --set NAME=VALUE; all names: wattmesh config show --origin',
+    message: `--set ${path}: ${at < 0 ? 'missing "="' : `unknown setting "${path}"`}`,
+    remedy: 'use --set NAME=VALUE; list the settings: wattmesh config show --origin',
     details: { setting: path },
   });
 }
@@ -188,7 +188,7 @@ export function readNodeConfig({ path, env, settings }: ConfigLayers): LayeredCo
   );
   throw invalid(
     `${where}: ${place}: ${issue!.message}`,
-    remedyOf(issue!) ?? 'mend this setting; all of them: wattmesh config show --origin',
+    remedyOf(issue!) ?? 'fix this setting; list the settings: wattmesh config show --origin',
     { setting: place, origin: origin.layer },
   );
 }

@@ -60,7 +60,7 @@ const Mapping = z
 export const MeterConfig = z
   .strictObject({
     id: meterName.meta({
-      description: 'Id of the meter: its topic is energy/meters/ID, its user name is ID.',
+      description: 'Meter id, used in its topic energy/meters/ID and as its user name.',
     }),
     payload: z
       .enum([
@@ -75,9 +75,10 @@ export const MeterConfig = z
         'custom',
       ])
       .default('wattmesh')
-      .meta({ description: 'Form of its messages.' }),
+      .meta({ description: 'Payload format.' }),
     device: topicText(100).nullable().default(null).meta({
-      description: 'Name of the device in its topics, for DSMR and AMS the topic; null: the id, dsmr/json.',
+      description:
+        'Device name in its topics, or the whole topic for DSMR and AMS; null: the id, or dsmr/json.',
     }),
     mapping: Mapping.nullable().default(null).meta({
       description: 'Topic, JSON path and unit of each value; replaces the built-in mapping of payload.',
@@ -99,14 +100,21 @@ export const MeterConfig = z
         description: "Public ed25519 key of a meter that signs its readings; null: the node's own meter key.",
       }),
     maxPowerW: uint32.nullable().default(null).meta({
-      description: 'Faster rises of a register are faults, W; null: twice the connection, at least 45 kW.',
+      description:
+        'Maximum plausible power, W; faster register increases are faults. null: twice the connection capacity, at least 45 kW.',
     }),
     importOffsetWh: z
       .int()
       .min(0)
       .default(0)
-      .meta({ description: 'Added to the import register, Wh: what the meter before this one had counted.' }),
-    exportOffsetWh: z.int().min(0).default(0).meta({ description: 'The same for the export register, Wh.' }),
+      .meta({
+        description: 'Offset added to the import register, Wh, such as the total of a replaced meter.',
+      }),
+    exportOffsetWh: z
+      .int()
+      .min(0)
+      .default(0)
+      .meta({ description: 'Offset added to the export register, Wh.' }),
   })
   .refine(({ payload, mapping }) => payload !== 'custom' || mapping !== null, {
     path: ['mapping'],
@@ -118,25 +126,25 @@ export type MeterConfig = z.infer<typeof MeterConfig>;
 export const MeteringConfig = z.strictObject({
   broker: z
     .union([z.literal('embedded'), z.string().regex(/^(?:mqtts?|wss?|tcp|tls|ssl):\/\/\S+$/)])
-    .check(
-      withoutUser(
-        'name the user in metering.username, and in metering.passwordFile a file that holds the password',
-      ),
-    )
+    .check(withoutUser('use metering.username and metering.passwordFile instead'))
     .default('embedded')
-    .meta({ description: 'embedded: a broker inside the node; or the URL of another, mqtt://HOST:PORT.' }),
+    .meta({ description: 'embedded: the built-in broker; or an external broker URL, mqtt://HOST:PORT.' }),
   host: listenHost.default('127.0.0.1').meta({ description: 'Address of the embedded broker.' }),
-  port: port.default(1883).meta({ description: 'TCP port of the embedded broker; 0: any free one.' }),
+  port: port.default(1883).meta({ description: 'TCP port of the embedded broker; 0: any free port.' }),
   protocolVersion: z
     .union([z.literal(4), z.literal(5)])
     .default(5)
-    .meta({ description: 'Spoken to another broker: 4 is MQTT 3.1.1.' }),
-  username: z.string().nullable().default(null).meta({ description: 'User at another broker; null: none.' }),
+    .meta({ description: 'Protocol version for an external broker; 4 is MQTT 3.1.1.' }),
+  username: z
+    .string()
+    .nullable()
+    .default(null)
+    .meta({ description: 'User name for an external broker; null: none.' }),
   passwordFile: z
     .string()
     .nullable()
     .default(null)
-    .meta({ description: 'File of the password at another broker, from the data folder; null: none.' }),
+    .meta({ description: 'Password file for an external broker, relative to the data folder; null: none.' }),
   caFile: z.string().min(1).nullable().default(null).meta({
     description: "CA certificates for a TLS broker, relative to the data folder; null: Node.js's defaults.",
   }),
@@ -156,11 +164,14 @@ export const MeteringConfig = z.strictObject({
     .array(MeterConfig)
     .max(64)
     .refine((meters) => new Set(meters.map(({ id }) => id)).size === meters.length, {
-      message: 'every meter has an id of its own',
+      message: 'meter ids must be unique',
     })
     .default([])
-    .meta({ description: "Meters; the first is the member's. None: one named like the member, p-0003." }),
-  keepDays: z.int().min(1).max(3650).default(31).meta({ description: 'Days that readings are kept.' }),
+    .meta({
+      description:
+        "Meters; the first is the member's. Empty: one meter named after the member, such as p-0003.",
+    }),
+  keepDays: z.int().min(1).max(3650).default(31).meta({ description: 'Retention period of readings, days.' }),
   homeAssistant: z
     .string()
     .regex(/^[A-Za-z0-9_-]+$/)

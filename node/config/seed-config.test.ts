@@ -87,7 +87,7 @@ describe('parseSeedConfig', () => {
     expect(config.steps).toBe(5);
     expect(config.neighbourhoodPool[0]!.name).toBe('Via A.-B');
     const name = errorOf('{"community": {"neighbourhoods_pool": {\n"a//b": [45, 46, 7, 8]}}}').message;
-    expect(name).toMatch(/^line 2, community\.neighbourhoods_pool\.a\/\/b: a name has /);
+    expect(name).toMatch(/^line 2, community\.neighbourhoods_pool\.a\/\/b: a name must have /);
     expect(errorOf('{"price_forecaster": {"price_type": "\\"//"}}').message).toContain('found "\\"//"');
   });
 
@@ -104,7 +104,7 @@ describe('parseSeedConfig', () => {
       '{"grid": {"network_fee": 0,\n"network_fee": 1}}',
       /^line 2, grid\.network_fee: given twice, first in line 1$/,
     ],
-    ['{"grid.network_fee": 0.5}', /^line 1, grid\.network_fee: a key stands inside its section$/],
+    ['{"grid.network_fee": 0.5}', /^line 1, grid\.network_fee: the key must be nested in its section$/],
   ])('rejects %s', (text, message) => {
     const error = errorOf(text);
     expect(error.code).toBe('CONFIG_INVALID');
@@ -118,22 +118,26 @@ describe('parseSeedConfig', () => {
 
 describe('an unknown key', () => {
   it.each([
-    ['{\n\n"hour": 24}', 'line 3: "hour" is not', 'hours'],
+    ['{\n\n"hour": 24}', 'line 3: unknown key "hour"', 'hours'],
     [
       '{"community": {\n"num_prosumer": 5}}',
-      'line 2: "community.num_prosumer" is not',
+      'line 2: unknown key "community.num_prosumer"',
       'community.num_prosumers',
     ],
-    ['{"network_fees": 0.1}', 'line 1: "network_fees" is not', 'grid.network_fee'],
-    ['{"regulator": {"aggregator_fee": 0.1}}', '"regulator.aggregator_fee" is not', 'grid.aggregator_fee'],
-    ['{"comunity": {}}', 'line 1: "comunity" is not', 'community'],
-    ['{"blockchain": {"Difficulty": 3}}', '"blockchain.Difficulty" is not', 'blockchain.difficulty'],
-    ['{"stepMinutes": 5}', '"stepMinutes" is not', 'step_minutes'],
+    ['{"network_fees": 0.1}', 'line 1: unknown key "network_fees"', 'grid.network_fee'],
+    [
+      '{"regulator": {"aggregator_fee": 0.1}}',
+      'unknown key "regulator.aggregator_fee"',
+      'grid.aggregator_fee',
+    ],
+    ['{"comunity": {}}', 'line 1: unknown key "comunity"', 'community'],
+    ['{"blockchain": {"Difficulty": 3}}', 'unknown key "blockchain.Difficulty"', 'blockchain.difficulty'],
+    ['{"stepMinutes": 5}', 'unknown key "stepMinutes"', 'step_minutes'],
   ])('in %s is named with its place and the nearest', (text, place, nearest) => {
     const error = errorOf(text);
     expect(error.code).toBe('CONFIG_KEY_UNKNOWN');
     expect(error.message).toContain(place);
-    expect(error.message).toContain(`the nearest is "${nearest}"`);
+    expect(error.message).toContain(`did you mean "${nearest}"`);
     expect(error.details.nearest).toBe(nearest);
   });
 });
@@ -199,10 +203,10 @@ describe('community', () => {
     expect(withKey('blockchain.number_of_miners', 10).community.miners).toBe(10);
     expect(problemOf('blockchain.number_of_miners', 9)).toContain('from 10 to 1024');
     expect(withKey('blockchain.number_of_miners', 100).community.miners).toBe(100);
-    expect(problemOf('blockchain.number_of_miners', 101)).toContain('there are only 100');
+    expect(problemOf('blockchain.number_of_miners', 101)).toContain('number of members, 100');
     expect(withKey('community.num_prosumers', 10).community.prosumers).toBe(10);
     expect(errorOf(fileWith('community.num_prosumers', 9)).message).toBe(
-      'blockchain.number_of_miners: miners are members, and there are only 9',
+      'blockchain.number_of_miners: cannot exceed the number of members, 9',
     );
   });
 
@@ -268,7 +272,7 @@ describe('community', () => {
       [45, 46, 8, 7],
     ]) {
       expect(errorOf(fileWith('community.neighbourhoods_pool', { A: box })).message).toContain(
-        'south must lie',
+        'expected south < north',
       );
     }
     expect(errorOf(fileWith('community.neighbourhoods_pool', { '': [45, 46, 7, 8] })).message).toContain(
@@ -326,7 +330,7 @@ describe('rules', () => {
   it('explains why the difficulty is three', () => {
     expect(withKey('blockchain.difficulty', 3).steps).toBe(24);
     for (const difficulty of [2, 4]) {
-      expect(problemOf('blockchain.difficulty', difficulty)).toContain('floor is 3 hex zeros');
+      expect(problemOf('blockchain.difficulty', difficulty)).toContain('fixed at 3 hex zeros');
     }
     expect(problemOf('blockchain.difficulty', '3')).toContain('expected a whole number');
   });

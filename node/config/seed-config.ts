@@ -50,7 +50,7 @@ function fail(place: string, problem: string): never {
   throw new WattmeshError({
     code: 'CONFIG_INVALID',
     message: `${place}: ${problem}`,
-    remedy: 'correct the value; leave the key out to use its default',
+    remedy: 'correct the value, or omit the key to use its default',
     details: { place },
   });
 }
@@ -115,8 +115,8 @@ function failUnknown(path: string, line: number | undefined): never {
   const nearest = known.reduce((best, key) => (distance(key) < distance(best) ? key : best));
   throw new WattmeshError({
     code: 'CONFIG_KEY_UNKNOWN',
-    message: `line ${line}: "${path}" is not a key of the configuration; the nearest is "${nearest}"`,
-    remedy: 'correct the key or remove it; the reference of the configuration lists all keys',
+    message: `line ${line}: unknown key "${path}"; did you mean "${nearest}"?`,
+    remedy: 'correct or remove the key; the configuration reference lists all keys',
     details: { key: path, line, nearest },
   });
 }
@@ -150,7 +150,7 @@ function sourceOf(text: string): Source {
     given.set(key, value);
   };
   for (const [name, value] of Object.entries(root)) {
-    if (name.includes('.')) fail(`line ${lines.get(name)}, ${name}`, 'a key stands inside its section');
+    if (name.includes('.')) fail(`line ${lines.get(name)}, ${name}`, 'the key must be nested in its section');
     else if (!SECTIONS.includes(name)) add(name, value);
     else if (!isObject(value)) fail(`line ${lines.get(name)}, ${name}`, 'expected an object of keys');
     else for (const [key, inner] of Object.entries(value)) add(`${name}.${key}`, inner);
@@ -218,7 +218,8 @@ function readPool(source: Source): Neighbourhood[] {
     const place = `${key}.${name}`;
     const line = source.lines.get(place);
     const bad = (problem: string) => fail(line === undefined ? place : `line ${line}, ${place}`, problem);
-    if (!/^[\p{L}\p{N}_ .'-]{1,64}$/u.test(name)) bad("a name has 1 to 64 letters, digits, spaces or _.'-");
+    if (!/^[\p{L}\p{N}_ .'-]{1,64}$/u.test(name))
+      bad("a name must have 1 to 64 letters, digits, spaces or _.'-");
     const corners = (Array.isArray(box) ? box : []).map((degrees: unknown, index) => {
       const limit = (index < 2 ? 90 : 180) * MICRO_DEG;
       return scaled(degrees, { scale: MICRO_DEG, min: -limit, max: limit });
@@ -227,7 +228,7 @@ function readPool(source: Source): Neighbourhood[] {
     if (corners.length !== 4 || south == null || north == null || west == null || east == null) {
       return bad('expected [south, north, west, east] in degrees with at most six decimals');
     }
-    if (south >= north || west >= east) bad('south must lie below north and west below east');
+    if (south >= north || west >= east) bad('expected south < north and west < east');
     return { name, latitude: [south, north], longitude: [west, east] } as const;
   });
   if (pool.length === 0 || pool.length > MAX_ZONES) failAt(source, key, `expected 1 to ${MAX_ZONES} boxes`);
@@ -239,7 +240,7 @@ function readPanels(source: Source, panelWp: number): { min: number; max: number
   const value = settingOf(source, key);
   const [least, end] = Array.isArray(value) && value.length === 2 ? value : [];
   if (!Number.isSafeInteger(least) || !Number.isSafeInteger(end) || least < 0 || end <= least) {
-    failAt(source, key, 'expected [least, end] in whole panels, 0 <= least < end');
+    failAt(source, key, 'expected [min, end] in whole panels, 0 <= min < end');
   }
   if ((end - 1) * panelWp > MAX_UINT32) failAt(source, key, `more than ${MAX_UINT32} W on a roof`);
   // numpy.random.randint, with which the seed draws, never gives the upper end.
@@ -273,7 +274,7 @@ function readCommunity(source: Source, poolSize: number): SeedConfig['community'
   }
   const miners = count(source, 'blockchain.number_of_miners', MIN_MINERS, MAX_MINERS);
   if (miners > prosumers) {
-    failAt(source, 'blockchain.number_of_miners', `miners are members, and there are only ${prosumers}`);
+    failAt(source, 'blockchain.number_of_miners', `cannot exceed the number of members, ${prosumers}`);
   }
   const panelWp = amount(source, 'community.pv_capacity', { ...THOUSANDTHS, min: 1 });
   const panels = readPanels(source, panelWp);
@@ -293,7 +294,7 @@ export function parseSeedConfig(text: string): SeedConfig {
   const steps = amount(source, 'hours', { scale: stepsPerHour, min: 1, max: MAX_STEPS });
   const difficulty = count(source, 'blockchain.difficulty', 0, 64);
   if (difficulty !== FLOOR_HEX_ZEROS) {
-    const why = `the protocol's floor is ${FLOOR_HEX_ZEROS} hex zeros, and the work above it adjusts itself`;
+    const why = `the minimum difficulty is fixed at ${FLOOR_HEX_ZEROS} hex zeros; difficulty adjusts automatically`;
     failAt(source, 'blockchain.difficulty', why);
   }
   const price = settingOf(source, 'price_forecaster.price_type');

@@ -87,7 +87,7 @@ export function checkSignatures(
 ): Violation | null {
   const { body, signatures } = transaction;
   const signers = signersOf(rules.genesis, state, body);
-  if (signers === null) return violation('TX_UNKNOWN_ACCOUNT', 'nobody may sign this');
+  if (signers === null) return violation('TX_UNKNOWN_ACCOUNT', 'no authorised signer');
   const { keys, needed } = signers;
   if (signatures.length !== needed) {
     return violation('TX_SIGNATURE', `${signatures.length} signatures, ${needed} are needed`);
@@ -102,7 +102,7 @@ export function checkSignatures(
       found = verifySignature(rules.verifier, { publicKey: keys[next]!, message, signature });
       next++;
     }
-    if (!found) return violation('TX_SIGNATURE', `signature ${i} is not of the key that must sign`);
+    if (!found) return violation('TX_SIGNATURE', `signature ${i} does not match the required key`);
   }
   return kindOf(body) === 'evidence' ? checkEvidence(rules, payloadOf(body, 'evidence')) : null;
 }
@@ -122,7 +122,7 @@ function checkEvidence(
       header.body.target > FLOOR_TARGET ||
       !verifySignature(rules.verifier, { publicKey: miner.key, message, signature })
     ) {
-      return violation('EVIDENCE_NONE', 'a block without work, or not signed by a miner');
+      return violation('EVIDENCE_NONE', 'a block lacks proof of work or a miner signature');
     }
   }
   return null;
@@ -146,7 +146,7 @@ function checkBody(
   if (bytes > maxBlockBytes) return violation('BLOCK_BYTES', `${bytes} bytes, ${maxBlockBytes} are allowed`);
   for (let i = 1; i < transactions.length; i++) {
     if (compareTransactions(transactions[i - 1]!, transactions[i]!) >= 0) {
-      return violation('BLOCK_ORDER', `transaction ${i} is not above its predecessor in canonical order`);
+      return violation('BLOCK_ORDER', `transaction ${i} is out of canonical order`);
     }
   }
   for (const [i, transaction] of transactions.entries()) {

@@ -50,7 +50,7 @@ export function checkGenesis(genesis: GenesisValue, options: { development: bool
   }
   if (miners.length === 0) return violation('GENESIS_MINERS', 'a chain needs a miner');
   if (params.spacingMs < 2000 || params.spacingMs > 10_000) {
-    return violation('GENESIS_SPACING', `spacing ${params.spacingMs} ms, allowed are 2000 to 10000 ms`);
+    return violation('GENESIS_SPACING', `invalid spacing ${params.spacingMs} ms: expected 2000 to 10000 ms`);
   }
   const misfit = checkWindows(genesis);
   if (misfit) return misfit;
@@ -65,7 +65,7 @@ export function checkGenesis(genesis: GenesisValue, options: { development: bool
     const member = members[miner.member];
     if (member === undefined) return violation('GENESIS_MINERS', `miner ${miner.member} is not a member`);
     if (member.key.some((byte, i) => byte !== miner.key[i])) {
-      return violation('GENESIS_MINERS', `miner ${miner.member} has another key than the member`);
+      return violation('GENESIS_MINERS', `the key of miner ${miner.member} differs from its member key`);
     }
   }
   if (new Set(miners.map((miner) => miner.member)).size !== miners.length) {
@@ -119,7 +119,7 @@ function checkRanges(genesis: GenesisValue): Violation | null {
   const { params, members, grantNanoEur } = genesis;
   const { defaultWholesaleMicroEurPerKwh: price, defaultTemperatureCentiC: centiC } = params;
   if (Math.abs(price) > MAX_WHOLESALE_MICRO_EUR_PER_KWH || Math.abs(centiC) > MAX_TEMPERATURE_CENTI_C) {
-    return violation('GENESIS_RANGE', `defaults of ${price} microEUR/kWh and ${centiC} centiC`);
+    return violation('GENESIS_RANGE', `defaults out of range: ${price} microEUR/kWh, ${centiC} centiC`);
   }
   const limitWh = meterLimitWh(members.length);
   if (members.some(({ connectionW }) => connectionLimitWh(genesis, connectionW) > limitWh)) {
@@ -141,7 +141,7 @@ export function requireGenesis(genesis: GenesisValue, options: { development: bo
   if (refused === null) return;
   throw new WattmeshError({
     code: refused.code,
-    message: `the genesis cannot start a chain: ${refused.message}`,
+    message: `invalid genesis: ${refused.message}`,
     remedy: 'choose another preset or parameters; "dev": true in node.json allows fewer than ten miners',
   });
 }
@@ -154,7 +154,7 @@ function hasDuplicates(keys: readonly Uint8Array[]): boolean {
 /** Choices that no rule knows, and sealed orders without the time to seal and to reveal them. */
 function checkChoices({ params, regulators, regulatorThreshold }: GenesisValue): Violation | null {
   if (params.clearingRule >= Object.keys(AUCTION_RULES).length) {
-    return violation('GENESIS_RULE', `there is no clearing rule ${params.clearingRule}`);
+    return violation('GENESIS_RULE', `unknown clearing rule ${params.clearingRule}`);
   }
   const { sealedOrders, revealWindowMs, orderWindowMs, spacingMs } = params;
   if (sealedOrders && (revealWindowMs < 6 * spacingMs || orderWindowMs - revealWindowMs < 6 * spacingMs)) {
@@ -240,7 +240,7 @@ export function createGenesisBlock(genesis: GenesisValue, state: StateStore, kno
   if (!isBelowTarget(blockId(header), FLOOR_TARGET)) {
     throw new WattmeshError({
       code: 'GENESIS_NONCE',
-      message: `the genesis was changed, or made for another version of the protocol than ${PROTOCOL_VERSION}`,
+      message: `the genesis was modified, or is not for protocol version ${PROTOCOL_VERSION}`,
       remedy: 'run the release of wattmesh that made this chain, or start a new chain with this one',
     });
   }

@@ -58,15 +58,15 @@ export function checkHeader(
 ): Violation | null {
   const { body } = signed.header;
   const { spacingMs, authorSpacing } = rules.genesis.params;
-  if (body.version !== PROTOCOL_VERSION) return violation('BLOCK_VERSION', `version ${body.version}`);
-  if (!equalBytes(body.parent, parent.id))
-    return violation('BLOCK_PARENT', 'the header names another parent');
+  if (body.version !== PROTOCOL_VERSION)
+    return violation('BLOCK_VERSION', `unsupported version ${body.version}`);
+  if (!equalBytes(body.parent, parent.id)) return violation('BLOCK_PARENT', 'parent hash mismatch');
   if (body.height !== parent.height + 1) {
     return violation('BLOCK_HEIGHT', `height ${body.height} on a parent at ${parent.height}`);
   }
   const target = targetAfter(parent, spacingMs);
   if (body.target !== target)
-    return violation('BLOCK_TARGET', `target ${body.target}, the rule gives ${target}`);
+    return violation('BLOCK_TARGET', `invalid target ${body.target}: expected ${target}`);
   if (body.timestampMs < earliestTimestampMs(parent, spacingMs)) {
     return violation('BLOCK_TIME_TOO_OLD', `timestamp ${body.timestampMs}, parent ${parent.timestampMs}`);
   }

@@ -61,7 +61,7 @@ it.each([
   const core = begin();
   const effects = other.flatMap((mined) => tell(core, mined));
   expect(core.chain.tip().idHex).toBe((isTaken ? other.at(-1)! : at).node.idHex);
-  expect(core.chain.safeMode()).toEqual(isTaken ? null : expect.stringContaining('leaves the chain at 1'));
+  expect(core.chain.safeMode()).toEqual(isTaken ? null : expect.stringContaining('forks at 1'));
   const told = effects.filter((effect) => effect.type === 'notify' && effect.notice.type === 'safeMode');
   expect(told).toHaveLength(isTaken ? 0 : 1);
 });

@@ -97,7 +97,7 @@ function judgeIncomplete(machine: Machine, node: HeaderNode, { transactions }: B
     told !== null &&
     equalBytes(transactionsRoot(told.transactions), node.signed.header.body.transactionsRoot);
   if (!isTrue) {
-    penalise(machine, from, 50, violation('PEER_BLOCKS', 'it announced a block with other transactions'));
+    penalise(machine, from, 50, violation('PEER_BLOCKS', 'block transactions differ from the announcement'));
   }
   emit(machine, { type: 'verdict', messageId, from, verdict: isTrue ? 'accept' : 'reject' });
 }
@@ -109,12 +109,7 @@ export function onBlocksAnswer(
   const { peer, blocks, asked } = answer;
   if (blocks.some((block, i) => toHex(blockId(block.signedHeader.header)) !== asked[i])) {
     machine.sync.failed(peer);
-    return penalise(
-      machine,
-      peer,
-      50,
-      violation('PEER_BLOCKS', 'it answers with blocks that nobody asked for'),
-    );
+    return penalise(machine, peer, 50, violation('PEER_BLOCKS', 'peer sent unrequested blocks'));
   }
   for (const block of blocks) if (!repair(machine, block)) addBlock(machine, announce(block), peer);
   advance(machine);
@@ -154,7 +149,7 @@ export function onHeadersAnswer(
     // A peer answers with its main chain, which it has executed.
     if (result.outcome === 'invalid') penalise(machine, peer, 100, result.violation);
     if (result.outcome === 'known' && machine.chain.isInvalid(result.node.idHex)) {
-      penalise(machine, peer, 100, violation('BLOCK_PARENT_INVALID', 'a block of its chain breaks a rule'));
+      penalise(machine, peer, 100, violation('BLOCK_PARENT_INVALID', 'peer chain contains an invalid block'));
       break;
     }
     // What the locator named may have been let go of since.

@@ -167,7 +167,7 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
       if (tree.invalid.has(parent.idHex)) {
         return {
           outcome: 'invalid',
-          violation: violation('BLOCK_PARENT_INVALID', 'an ancestor broke a rule'),
+          violation: violation('BLOCK_PARENT_INVALID', 'invalid ancestor'),
         };
       }
       const refused = checkHeader(rules, parent, miners, signed);
@@ -182,10 +182,10 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
 
     addBody(node, block) {
       if (!equalBytes(blockId(block.signedHeader.header), node.id)) {
-        return violation('BLOCK_BODY', 'the body came with another header');
+        return violation('BLOCK_BODY', 'the body belongs to a different header');
       }
       if (!equalBytes(transactionsRoot(block.transactions), node.signed.header.body.transactionsRoot)) {
-        return violation('BLOCK_BODY', 'the transactions are not those of the header');
+        return violation('BLOCK_BODY', 'the transactions do not match the header');
       }
       keepBody(tree, node, underChecked(node, block));
       return null;
@@ -298,7 +298,7 @@ function advance(data: ChainData, isKnown: KnownSignatures) {
     const path = branch(best, fork).reverse();
     // It began at a state and lost the blocks above: the branch leaves the chain below.
     if (lastExecuted(tree, path[0]!) === null) {
-      tree.safeMode = `a branch with more work leaves the chain at ${fork.height}, below the oldest state that is here`;
+      tree.safeMode = `a branch with more work forks at ${fork.height}, below the oldest stored state`;
       break;
     }
     let reached = fork;

@@ -87,7 +87,7 @@ function mayReorganise(tree: BlockTree, node: HeaderNode): boolean {
   const tip = tipOf(tree);
   const depth = tip.height - commonAncestor(node, tip).height;
   if (depth > MAX_REORG_DEPTH) {
-    tree.safeMode = `a branch with more work leaves the chain ${depth} blocks below the tip`;
+    tree.safeMode = `a branch with more work forks ${depth} blocks below the tip`;
     return false;
   }
   return true;

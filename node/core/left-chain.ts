@@ -18,7 +18,7 @@ export function createLeftChain(): LeftChain {
   return {
     readmitted(transaction, admission) {
       if (!('violation' in admission)) return;
-      const why = `its block left the chain, and it cannot wait again: ${admission.violation.message}`;
+      const why = `its block was orphaned and it cannot re-enter the mempool: ${admission.violation.message}`;
       const notice: Notice = { type: 'dropped', transaction, violation: violation('TX_EXPIRED', why) };
       dropped.set(transactionIdHex(transaction), notice);
     },

@@ -103,10 +103,12 @@ export function createMempool(rules: ChainRules, limits: CoreLimits = DEFAULT_LI
       const refused =
         outsideWindow(rules, transaction.body, clockMs) ??
         (included.has(slot)
-          ? violation('TX_DUPLICATE', 'the chain holds a transaction of this slot')
+          ? violation('TX_DUPLICATE', 'a confirmed transaction already occupies this slot')
           : null) ??
-        (slots.has(slot) ? violation('TX_DUPLICATE', 'another transaction waits for this slot') : null) ??
-        (isFull ? violation('MEMPOOL_FULL', 'too many transactions wait') : null);
+        (slots.has(slot)
+          ? violation('TX_DUPLICATE', 'a pending transaction already occupies this slot')
+          : null) ??
+        (isFull ? violation('MEMPOOL_FULL', 'the mempool is full') : null);
       if (refused) return { outcome: 'refused', violation: refused };
       const entry = { transaction, idHex, bytes: size, receivedMs: nowMs };
       endOf(transaction.body);

@@ -168,11 +168,11 @@ function replay(chain: Chain, blocks: readonly Block[]): void {
     const added = chain.addHeader(block.signedHeader, Number.MAX_SAFE_INTEGER);
     if (added.outcome !== 'added') throw new Error(`a stored block does not link: ${added.outcome}`);
     const refused = chain.addBody(added.node, block);
-    if (refused) throw new Error(`a stored block is damaged: ${refused.message}`);
+    if (refused) throw new Error(`a stored block is corrupt: ${refused.message}`);
   }
   // What is on disk was executed before it was written there: its signatures are known.
   const { invalid } = chain.advance(() => true);
-  if (invalid.length > 0) throw new Error(`a stored block breaks a rule: ${invalid[0]!.violation.message}`);
+  if (invalid.length > 0) throw new Error(`a stored block is invalid: ${invalid[0]!.violation.message}`);
 }
 
 function handle(machine: Machine, event: CoreEvent): void {
@@ -209,7 +209,7 @@ function onRequest(machine: Machine, event: Extract<CoreEvent, { type: 'request'
   if (status !== null) sync.onStatus(from, status, now.monoMs);
   const answer = answerRequest(chain, event);
   if (answer.type === 'respond' && answer.bytes === null) {
-    penalise(machine, from, 20, violation('PEER_MALFORMED', `its ${protocol} request does not decode`));
+    penalise(machine, from, 20, violation('PEER_MALFORMED', `malformed ${protocol} request`));
   }
   emit(machine, answer);
 }
@@ -242,7 +242,7 @@ function onAnswer(machine: Machine, requestId: number, bytes: Uint8Array | null)
         machine,
         answer.peer,
         50,
-        violation('PEER_MALFORMED', `its ${answer.protocol} answer does not decode`),
+        violation('PEER_MALFORMED', `malformed ${answer.protocol} response`),
       );
     case 'status': {
       if (equalBytes(answer.status.genesisId, machine.chain.genesis.id)) return;

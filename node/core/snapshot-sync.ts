@@ -98,7 +98,7 @@ function finish(machine: Machine, transfer: Transfer, target: HeaderNode): void 
   if (others.length === 0) {
     transfer.refused.add(only!);
     machine.sync.failed(only!);
-    penalise(machine, only!, 100, violation('PEER_SNAPSHOT', 'its state is not that of the block'));
+    penalise(machine, only!, 100, violation('PEER_SNAPSHOT', 'the snapshot does not match the block'));
   }
   transfer.isStrict = true;
   restart(transfer);

@@ -33,6 +33,6 @@ function install(hasher: Hasher): void {
   const expected = sha256(sha256(chunks), sha256(new Uint8Array(64)));
   const root = new Uint8Array(32);
   hasher.merkleizeBlocksBytes(chunks, 4, root, 0);
-  assert(equalBytes(root, expected), `the hasher ${hasher.name} computes no SHA-256`);
+  assert(equalBytes(root, expected), `the hasher ${hasher.name} does not compute SHA-256`);
   setHasher(hasher);
 }

@@ -19,9 +19,7 @@ function report(thrown: unknown): void {
     process.stderr.write(`error: ${error.message}\n  ${error.remedy}\n  code ${error.code}\n`);
   } else {
     const { message } = error as Error;
-    process.stderr.write(
-      `error: ${message}\n  this is a defect of wattmesh: please report it with node.log\n`,
-    );
+    process.stderr.write(`error: ${message}\n  this is a bug in wattmesh: please report it with node.log\n`);
     if (process.env.WATTMESH_DEBUG) console.error(error);
   }
 }
@@ -66,7 +64,7 @@ async function main(): Promise<void> {
     if (nodes.size === 0) await stop(code);
   };
   const uncaught = (error: unknown): void => {
-    if (isEndedLink(error)) process.stderr.write(`a link ended: ${(error as Error).message}\n`);
+    if (isEndedLink(error)) process.stderr.write(`connection closed: ${(error as Error).message}\n`);
     else fatal(error);
   };
   process.on('SIGTERM', () => void stop(EXIT.ok));

@@ -17,7 +17,7 @@ export function createDevControls(given: {
     setLinks(next) {
       rules = next;
       network.setLinkPolicy(policyOf(next));
-      log.warn({ rules: next }, 'link rules of development set');
+      log.warn({ rules: next }, 'development link rules set');
     },
     clockSkewMs: () => clock.skewMs,
     setClockSkew(ms) {

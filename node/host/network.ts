@@ -12,7 +12,7 @@ import { type LiveNode, VERSION } from './assembly.ts';
 /** The genesis for who wants to join; a community that is too large for it is joined with a copy of the file. */
 function offerOf({ assembly, chain }: LiveNode): Uint8Array | null {
   const offer = encodeOffer(chain.document);
-  if (offer === null) assembly.log.warn('the genesis is too large to be given to peers');
+  if (offer === null) assembly.log.warn('the genesis is too large to serve to peers');
   return offer;
 }
 
@@ -24,7 +24,7 @@ export async function createPeerNetwork(
   const { core, store, document } = node.chain;
   const addressKey = addressesKey();
   const saved = await store.raw.get(addressKey).catch((error: unknown) => {
-    log.warn({ err: error }, 'the address book is damaged and starts anew');
+    log.warn({ err: error }, 'the address book is corrupt and was reset');
     return null;
   });
   return createNetwork(

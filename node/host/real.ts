@@ -52,13 +52,13 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
       try {
         await stop();
       } catch (error) {
-        log.error({ part: name, err: error }, 'a part did not stop cleanly');
+        log.error({ part: name, err: error }, 'a component did not stop cleanly');
       }
     }
   };
   try {
     const url = await assemble({ options, folder, config, keys, log, stack, unwind });
-    return { url, stop: unwind, logFatal: (err) => log.fatal({ err }, 'the process cannot go on') };
+    return { url, stop: unwind, logFatal: (err) => log.fatal({ err }, 'fatal process error') };
   } catch (error) {
     log.fatal({ err: error }, 'the node cannot start');
     await unwind();
@@ -234,7 +234,10 @@ function onNotice(node: LiveNode, notice: Notice): void {
     const { transaction, violation: why } = notice;
     const given = { code: why.code, step: transaction.body.step, id: transactionIdHex(transaction) };
     if (why.code === 'TX_EXPIRED')
-      log.info({ event: 'expired', kind: kindOf(transaction.body), ...given }, 'no block took it in time');
+      log.info(
+        { event: 'expired', kind: kindOf(transaction.body), ...given },
+        'not included in a block in time',
+      );
     else log.debug(given, 'transaction dropped');
     return;
   }
@@ -244,12 +247,12 @@ function onNotice(node: LiveNode, notice: Notice): void {
     return;
   }
   if (notice.type === 'safeMode') {
-    log.error({ reason: notice.reason }, 'safe mode: an operator must decide');
+    log.error({ reason: notice.reason }, 'entered safe mode: operator action required');
     return;
   }
   if (notice.type === 'adopted') {
     const { height, idHex } = notice.node;
-    log.info({ height, hash: idHex }, 'a final state came from peers; older blocks are not here');
+    log.info({ height, hash: idHex }, 'synced from a finalised snapshot; older blocks are not stored');
     return;
   }
   const tip = core.chain.tip();
@@ -273,6 +276,6 @@ async function serve(node: LiveNode, parts: Served): Promise<string> {
 }
 
 function fail(node: LiveNode, error: unknown): void {
-  node.assembly.log.fatal({ err: error }, 'the node cannot go on');
+  node.assembly.log.fatal({ err: error }, 'fatal node error');
   void node.assembly.unwind().then(() => node.assembly.options.onFatal(error));
 }

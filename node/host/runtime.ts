@@ -147,13 +147,13 @@ function setWake(runtime: RuntimeState, atMonoMs: number): void {
 function onWaiting(runtime: RuntimeState, cause: WattmeshError | null): void {
   const { log, miner } = runtime.parts;
   if (cause === null) {
-    log.info({}, 'there is space again: every block is on disk, mining goes on');
+    log.info({}, 'disk space recovered: all blocks written, mining resumed');
     if (runtime.job !== null) mine(runtime, runtime.job);
     for (const effect of runtime.unasked.splice(0)) void request(runtime, effect);
     return;
   }
   const { code, remedy } = cause;
-  log.error({ code, remedy, err: cause }, 'no space on the disk: mining stops, and blocks wait');
+  log.error({ code, remedy, err: cause }, 'disk full: mining paused, block writes queued');
   miner?.cancel();
 }
 
@@ -184,7 +184,7 @@ function write(runtime: RuntimeState, effect: Extract<Effect, { type: 'persist' 
   };
   const done = perform().catch((error: unknown) => {
     if (!runtime.isStopped || store.waiting() === null) return onFatal(error);
-    log.warn({ err: error }, 'blocks that waited for space come again from peers');
+    log.warn({ err: error }, 'unwritten blocks will be refetched from peers');
   });
   runtime.writes = runtime.writes.then(() => done);
 }
@@ -215,7 +215,7 @@ async function request(
       maxResponseBytes: MAX_RESPONSE_BYTES,
     });
   } catch (error) {
-    log.debug({ peer: effect.peer, protocol: effect.protocol, err: error }, 'a request got no answer');
+    log.debug({ peer: effect.peer, protocol: effect.protocol, err: error }, 'peer request failed');
   }
   if (!isUnasked(runtime, effect)) dispatch(runtime, { type: 'answer', requestId: effect.requestId, bytes });
 }
@@ -243,7 +243,7 @@ async function respondBlocks(
   try {
     respond(runtime, requestId, await readBlocks(runtime.parts.store, blocks));
   } catch (error) {
-    runtime.parts.log.warn({ err: error }, 'blocks for a peer cannot be read');
+    runtime.parts.log.warn({ err: error }, 'cannot read blocks requested by a peer');
     respond(runtime, requestId, null);
   }
 }
@@ -255,7 +255,7 @@ async function respondSnapshot(
   try {
     respond(runtime, requestId, await runtime.parts.store.snapshotPart(height, id, offset));
   } catch (error) {
-    runtime.parts.log.warn({ err: error }, 'a state for a peer cannot be read');
+    runtime.parts.log.warn({ err: error }, 'cannot read the snapshot requested by a peer');
     respond(runtime, requestId, null);
   }
 }
@@ -265,7 +265,7 @@ async function publish(runtime: RuntimeState, effect: Extract<Effect, { type: 'p
   try {
     const { recipients } = await network.publish(effect.topic, effect.bytes);
     // Peers that come later find blocks by sync; transactions wait in the mempool for a template.
-    if (recipients === 0) log.debug({ topic: effect.topic }, 'published to nobody');
+    if (recipients === 0) log.debug({ topic: effect.topic }, 'no peers to publish to');
   } catch (error) {
     log.warn({ topic: effect.topic, err: error }, 'a message cannot be published');
   }

@@ -72,7 +72,7 @@ function lifeStartMs({ startMs, durationMs }: Interval, nextStartMs: number | nu
   if (!Number.isSafeInteger(startMs) || startMs < 0 || !Number.isSafeInteger(durationMs) || durationMs < 1) {
     throw invalid(
       'HOUSEHOLD_INTERVAL_INVALID',
-      'an interval begins at a whole millisecond and lasts at least one',
+      'invalid interval: expected whole milliseconds and a positive duration',
       'pass startMs >= 0 and durationMs >= 1 as integers',
       details,
     );
@@ -89,8 +89,8 @@ function lifeStartMs({ startMs, durationMs }: Interval, nextStartMs: number | nu
   if ((startMs - nextStartMs) / durationMs > MAX_GAP_INTERVALS) {
     throw invalid(
       'HOUSEHOLD_GAP_TOO_LONG',
-      `the house has not lived for more than ${MAX_GAP_INTERVALS} intervals`,
-      'deliver the time between in longer intervals, or start a new house',
+      `the household simulation has a gap of more than ${MAX_GAP_INTERVALS} intervals`,
+      'simulate the gap in longer intervals, or create a new household',
       details,
     );
   }

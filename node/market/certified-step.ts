@@ -84,7 +84,7 @@ export function checkStepCertificate(evidence: StepEvidence, certificate: StepCe
     return fault('clearing.rule', `is ${clearing.rule}, which has no certificate`);
   if (clearing.step !== step)
     return fault('step', `is ${step}, but the receipt clears step ${clearing.step}`);
-  if (book.step !== step) return fault('step', `is ${step}, but the book is that of step ${book.step}`);
+  if (book.step !== step) return fault('step', `is ${step}, but the book is for step ${book.step}`);
   if (market.nextToClear !== step + 1)
     return fault('step', `is ${step}, but the state is not the one after it`);
   const rows = rowsOf(evidence, orders);
@@ -115,34 +115,34 @@ function rowsOf(
       before === undefined ||
       before.account < order.account ||
       (before.account === order.account && before.sequence < order.sequence);
-    if (!follows) return fault(`orders[${i}]`, 'does not follow the one before by account and sequence');
+    if (!follows) return fault(`orders[${i}]`, 'is not sorted by account and sequence');
     const row = known.get(key(order));
-    if (row === undefined) return fault(`orders[${i}]`, 'is no order of the proven book that may trade');
+    if (row === undefined) return fault(`orders[${i}]`, 'is not an eligible order in the proven book');
     rows.push(row);
   }
   if (rows.length === known.size) return rows;
-  return fault('orders', `leave out ${known.size - rows.length} of the proven book`);
+  return fault('orders', `omit ${known.size - rows.length} of the proven book`);
 }
 
 function faultOf(found: CertificateFault): StepFault {
   switch (found.kind) {
     case 'shape':
-      return fault(found.part, 'is missing or out of its range');
+      return fault(found.part, 'is missing or out of range');
     case 'inside-not-full':
     case 'outside-not-empty':
     case 'margin-share':
       return fault(
         `orders[${found.row}]`,
-        `is filled with ${found.statedWh} Wh; ${found.expectedWh} Wh follow`,
+        `is filled with ${found.statedWh} Wh; expected ${found.expectedWh} Wh`,
       );
     case 'zone-price':
     case 'imported-energy':
     case 'price-low':
     case 'price-high':
-      return fault(`zones[${found.zone}]`, `has ${found.kind} ${found.stated}; ${found.expected} follows`);
+      return fault(`zones[${found.zone}]`, `has ${found.kind} ${found.stated}; expected ${found.expected}`);
     case 'hub-price':
     case 'traded-energy':
-      return fault(found.kind, `is ${found.stated}; ${found.expected} follows`);
+      return fault(found.kind, `is ${found.stated}; expected ${found.expected}`);
     case 'unsupported':
       return fault('orders', 'have fills that no prices support');
   }
@@ -178,7 +178,7 @@ function checkTrades(
     const fee = valueNanoEur(energyWh, from === to ? 0 : fees[from]! + fees[to]!);
     const isPriced = trade.priceMicroEurPerKwh === certificate.zones[from]!.priceMicroEurPerKwh;
     if (!isPriced || trade.feeNanoEur !== fee)
-      return fault(`trades[${i}]`, 'has another price or fee than its zones');
+      return fault(`trades[${i}]`, 'does not match the price or fee of its zones');
   }
   for (const [side, left] of openWh.entries()) {
     for (const [account, wh] of left) {

@@ -9,34 +9,37 @@ interface MetricDefinition {
 
 /** Name -> kind and meaning. Base units; totals end in `_total`. */
 export const METRICS = {
-  wattmesh_chain_height: { kind: 'gauge', help: 'Height of the tip' },
-  wattmesh_chain_final_height: { kind: 'gauge', help: 'Height of the highest final block' },
+  wattmesh_chain_height: { kind: 'gauge', help: 'Tip height' },
+  wattmesh_chain_final_height: { kind: 'gauge', help: 'Finalised height' },
   wattmesh_chain_best_header_height: { kind: 'gauge', help: 'Height of the best known header' },
-  wattmesh_chain_reorganisations_total: { kind: 'counter', help: 'Reorganisations since the start' },
+  wattmesh_chain_reorganisations_total: { kind: 'counter', help: 'Reorganisations since startup' },
   wattmesh_chain_deepest_reorganisation: {
     kind: 'gauge',
-    help: 'Blocks that the deepest reorganisation undid',
+    help: 'Depth of the deepest reorganisation, in blocks',
   },
-  wattmesh_chain_market_clock_seconds: { kind: 'gauge', help: 'Market clock of the next block, since 1970' },
-  wattmesh_chain_damaged_records: { kind: 'gauge', help: 'Damaged records that are not repaired yet' },
-  wattmesh_blocks_mined_total: { kind: 'counter', help: 'Blocks that this node mined since the start' },
+  wattmesh_chain_market_clock_seconds: {
+    kind: 'gauge',
+    help: 'Market clock of the next block, as Unix time',
+  },
+  wattmesh_chain_damaged_records: { kind: 'gauge', help: 'Corrupt records awaiting repair' },
+  wattmesh_blocks_mined_total: { kind: 'counter', help: 'Blocks mined by this node since startup' },
   wattmesh_blocks_stale_total: {
     kind: 'counter',
-    help: 'Own blocks that left the main chain since the start',
+    help: 'Own blocks orphaned since startup',
   },
-  wattmesh_mempool_transactions: { kind: 'gauge', help: 'Transactions that wait for a block' },
-  wattmesh_mempool_bytes: { kind: 'gauge', help: 'Bytes of waiting transactions' },
-  wattmesh_miner_hashes_total: { kind: 'counter', help: 'Hashes really performed' },
+  wattmesh_mempool_transactions: { kind: 'gauge', help: 'Pending transactions' },
+  wattmesh_mempool_bytes: { kind: 'gauge', help: 'Size of pending transactions, in bytes' },
+  wattmesh_miner_hashes_total: { kind: 'counter', help: 'Hashes computed' },
   wattmesh_miner_hashes_per_second: { kind: 'gauge', help: 'Measured hash rate' },
   wattmesh_miner_declared_hashes_per_second: { kind: 'gauge', help: 'Cap on the hash rate' },
   wattmesh_miner_omitted_transactions_total: {
     kind: 'counter',
-    help: 'Transactions that an author left out although they were known, valid and would have fitted',
+    help: 'Known, valid transactions omitted from blocks with room for them',
     label: 'author',
   },
   wattmesh_agent_failures_total: {
     kind: 'counter',
-    help: "Times that the household's agent failed since the start; its node went on",
+    help: 'Household agent failures since startup',
   },
   wattmesh_warning: {
     kind: 'gauge',

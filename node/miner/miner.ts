@@ -244,7 +244,7 @@ function assertRate(hashesPerSecond: number | null): void {
   if (hashesPerSecond === null || (Number.isFinite(hashesPerSecond) && hashesPerSecond > 0)) return;
   throw new WattmeshError({
     code: 'MINER_INVALID_RATE',
-    message: `${hashesPerSecond} is no hash rate`,
+    message: `invalid hash rate ${hashesPerSecond}`,
     remedy: 'Give a positive number of hashes per second, or null for no cap; stop or cancel to idle.',
   });
 }

@@ -133,8 +133,7 @@ function failed(cause: string, reason: unknown): WattmeshError {
   return new WattmeshError({
     code: 'MINER_WORKER_FAILED',
     message: `the mining worker did not start: ${cause}`,
-    remedy:
-      'Check that the worker file of the build exists and that the hasher setting names one that loads.',
+    remedy: 'Check that the worker bundle exists and that the configured hasher loads.',
     cause: reason,
   });
 }
@@ -142,8 +141,8 @@ function failed(cause: string, reason: unknown): WattmeshError {
 function crashed(cause: string, reason: unknown, details: Record<string, unknown>): WattmeshError {
   return new WattmeshError({
     code: 'MINER_WORKER_CRASHED',
-    message: `the mining worker ended unexpectedly (${cause}); it is started again in ${details.restartInMs} ms`,
-    remedy: 'Nothing to do if it happens once; if it repeats, try another hasher and report the cause.',
+    message: `the mining worker exited unexpectedly (${cause}); restarting in ${details.restartInMs} ms`,
+    remedy: 'A single crash needs no action; if it repeats, try another hasher and report the cause.',
     details,
     cause: reason,
   });

@@ -105,6 +105,6 @@ describe('address book', () => {
     book.own(ids[1]!, [at(1)], false);
     book.flush();
     expect(due(book)).toEqual([at(1)]);
-    expect(logs).toEqual(['address book not loaded; the seeds remain', 'address book not saved']);
+    expect(logs).toEqual(['cannot load the address book; using the seeds', 'address book not saved']);
   });
 });

@@ -184,7 +184,7 @@ function loadSaved(port: AddressBookPort, log: Log, add: (address: DialAddress) 
   try {
     texts = port.load();
   } catch (error) {
-    log('error', 'address book not loaded; the seeds remain', { error });
+    log('error', 'cannot load the address book; using the seeds', { error });
     return;
   }
   for (const text of texts.slice(0, MAX_SAVED)) {

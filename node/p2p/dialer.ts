@@ -156,7 +156,7 @@ async function askOne(parts: DialerParts): Promise<void> {
   }
   const addresses = decodeAddresses(answer);
   if (addresses === null)
-    links.penalise(peerId, POINTS.malformedAnswer, `malformed answer (${PEERS_PROTOCOL.name})`);
+    links.penalise(peerId, POINTS.malformedAnswer, `malformed response (${PEERS_PROTOCOL.name})`);
   else if (book.learn(addresses, links.isLoopback(peerId)) > 0)
     settings.log('debug', 'addresses learnt', { peerId });
 }

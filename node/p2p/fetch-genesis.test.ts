@@ -52,7 +52,7 @@ describe('the genesis of a peer', () => {
     });
     await expect(fetchGenesis(peer.getMultiaddrs()[0]!.toString())).rejects.toMatchObject({
       code: 'JOIN_NO_ANSWER',
-      message: expect.stringContaining('more than the limit'),
+      message: expect.stringContaining('exceeded the response size limit'),
     });
   });
 
@@ -89,7 +89,7 @@ describe('the genesis of a peer', () => {
     });
     await expect(
       fetchGenesis(peer.getMultiaddrs()[0]!.toString(), { timeoutMs: 1000 }),
-    ).rejects.toMatchObject({ code: 'JOIN_NO_ANSWER', message: expect.stringContaining('in time') });
+    ).rejects.toMatchObject({ code: 'JOIN_NO_ANSWER', message: expect.stringContaining('timed out') });
     expect(asked).toBe(1);
     await until('the chain goes on', () => node.upPeers().length === 1);
   });

@@ -17,7 +17,7 @@ import { PEERS_PROTOCOL } from './settings.ts';
 import { ask } from './streams.ts';
 
 const DEFAULT_TIMEOUT_MS = 30_000;
-const ASK_ADDRESS = 'ask at a node of the community: there "wattmesh rpc node_info" shows it as "listen"';
+const ASK_ADDRESS = 'on a community node, "wattmesh rpc node_info" shows the address as "listen"';
 
 /** What a peer said of itself and of its chain. Nothing in it has been checked. */
 export interface FetchedGenesis {
@@ -42,8 +42,8 @@ export async function fetchGenesis(
   const timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
   const place = parseAddress(address);
   if (place === null) {
-    throw joinError('JOIN_ADDRESS', `"${address}" is not the address of a peer`, {
-      remedy: `give it as /ip4/HOST/tcp/PORT/p2p/ID; ${ASK_ADDRESS}`,
+    throw joinError('JOIN_ADDRESS', `invalid peer address "${address}"`, {
+      remedy: `use /ip4/HOST/tcp/PORT/p2p/ID; ${ASK_ADDRESS}`,
     });
   }
   const guest = await createGuest();
@@ -78,7 +78,7 @@ async function createGuest(): Promise<Guest> {
     services: { identify: identify() },
   })) as Guest;
   // Before the first connection: the peer sees at once why this one speaks no chain.
-  await guest.handle(GUEST_PROTOCOL_ID, (stream) => stream.abort(new Error('a guest answers nothing')));
+  await guest.handle(GUEST_PROTOCOL_ID, (stream) => stream.abort(new Error('a guest serves no requests')));
   await guest.start();
   return guest;
 }
@@ -105,15 +105,19 @@ async function dial(guest: Guest, address: string, timeoutMs: number): Promise<C
     return await guest.dial(multiaddr(address), { signal: AbortSignal.timeout(timeoutMs) });
   } catch (cause) {
     const error = cause instanceof Error ? cause : new Error(String(cause));
-    if (/Timeout|Abort/.test(error.name)) throw unreachable(address, 'no answer in time', cause);
+    if (/Timeout|Abort/.test(error.name)) throw unreachable(address, 'timed out', cause);
     // Errors of the operating system have codes; all others come after something has answered.
     if ((error as NodeJS.ErrnoException).code !== undefined) {
       throw unreachable(address, firstLine(error), cause);
     }
-    throw joinError('JOIN_NOT_WATTMESH', `no node of this id answers at ${address}: ${firstLine(error)}`, {
-      remedy: ASK_ADDRESS,
-      cause,
-    });
+    throw joinError(
+      'JOIN_NOT_WATTMESH',
+      `no node with this peer id responds at ${address}: ${firstLine(error)}`,
+      {
+        remedy: ASK_ADDRESS,
+        cause,
+      },
+    );
   }
 }
 
@@ -122,9 +126,9 @@ function firstLine({ message }: Error): string {
 }
 
 function unreachable(address: string, why: string, cause: unknown): WattmeshError {
-  return joinError('JOIN_UNREACHABLE', `nobody can be reached at ${address}: ${why}`, {
+  return joinError('JOIN_UNREACHABLE', `cannot connect to ${address}: ${why}`, {
     remedy:
-      'check address, port and firewall, and that the node there runs and listens beyond its own machine ("p2p.host" in its node.json)',
+      'check the address, port and firewall, and that the node is running and listens on a non-loopback address ("p2p.host" in its node.json)',
     cause,
   });
 }
@@ -150,20 +154,20 @@ async function refusal(
 ): Promise<WattmeshError> {
   const isWattmesh = identity?.protocols.some((id) => id.startsWith('/wattmesh/')) === true;
   if (!isWattmesh) {
-    return joinError('JOIN_NOT_WATTMESH', `what answers at ${address} is no wattmesh node`, {
+    return joinError('JOIN_NOT_WATTMESH', `the service at ${address} is not a wattmesh node`, {
       remedy: ASK_ADDRESS,
       cause,
     });
   }
   if (!identity.protocols.includes(GENESIS_PROTOCOL_ID)) {
-    return joinError('JOIN_VERSION', `the node at ${address} gives no genesis: it is of another version`, {
-      remedy: 'install the version of that node, or ask a node of yours',
+    return joinError('JOIN_VERSION', `cannot fetch the genesis from ${address}: incompatible version`, {
+      remedy: "install that node's version, or use a node that runs yours",
       cause,
     });
   }
   const { message } = cause instanceof Error ? cause : new Error(String(cause));
-  return joinError('JOIN_NO_ANSWER', `the node at ${address} did not give its genesis: ${message}`, {
-    remedy: 'try again, or ask another node of the community',
+  return joinError('JOIN_NO_ANSWER', `the node at ${address} did not send its genesis: ${message}`, {
+    remedy: 'retry, or try another node of the community',
     cause,
   });
 }

@@ -88,7 +88,7 @@ async function publish(
     throw new WattmeshError({
       code: 'P2P_UNKNOWN_TOPIC',
       message: `The topic ${topic} is not configured.`,
-      remedy: 'Name it in the options of the network.',
+      remedy: 'Add it to the network options.',
       details: { topic },
     });
   }

@@ -15,7 +15,7 @@ export function createNames(chain: string): Names {
   if (!/^[A-Za-z0-9._-]{1,63}$/.test(chain)) {
     throw new WattmeshError({
       code: 'P2P_BAD_OPTIONS',
-      message: `"${chain}" cannot be the name of a chain on the network.`,
+      message: `Invalid chain name "${chain}".`,
       remedy: 'Use 1 to 63 letters, digits, dots, underscores and hyphens.',
       details: { chain },
     });

@@ -234,7 +234,7 @@ async function request(
     throw new WattmeshError({
       code: 'P2P_NOT_CONNECTED',
       message: `Peer ${peerId} is not connected.`,
-      remedy: 'Ask a connected peer.',
+      remedy: 'Use a connected peer.',
       details: { peerId },
     });
   }
@@ -257,7 +257,7 @@ function limitsOf({ protocols, askedProtocols }: Settings, protocol: string): Pr
   throw new WattmeshError({
     code: 'P2P_UNKNOWN_PROTOCOL',
     message: `The protocol ${protocol} is not configured.`,
-    remedy: 'Name it in the options of the network.',
+    remedy: 'Add it to the network options.',
     details: { protocol },
   });
 }

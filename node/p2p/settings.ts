@@ -34,7 +34,7 @@ export function settingsOf(options: NetworkOptions): Settings {
   if (settings.genesis !== null && settings.genesis.length > MAX_GENESIS_BYTES) {
     throw badOptions(
       `the genesis has ${settings.genesis.length} bytes, more than ${MAX_GENESIS_BYTES}`,
-      'Give none: who wants to join gets it by another way.',
+      'Omit the genesis and distribute it to new members separately.',
     );
   }
   if (settings.targetPeers < 1 || settings.targetPeers > settings.maxConnections) {

@@ -39,7 +39,7 @@ export function createAnswerer(
       const reply = await withDeadline(handlerTimeoutMs, stopping, () => options.answer(from, request));
       if (reply === null) return stream.abort(new Error('request refused'));
       if (reply.length > limits.maxResponseBytes)
-        throw new Error(`answer of ${reply.length} bytes is over the limit`);
+        throw new Error(`response of ${reply.length} bytes exceeds the limit`);
       await withDeadline(WRITE_TIMEOUT_MS, stopping, async (signal) => {
         await frames.write(reply, { signal });
         await stream.close({ signal });
@@ -92,19 +92,27 @@ export async function ask(
   } catch (error) {
     stream?.abort(asError(error));
     const fault = faultOf(error);
-    if (fault === 'oversized') parts.penalise(POINTS.oversizedFrame, 'oversized answer');
+    if (fault === 'oversized') parts.penalise(POINTS.oversizedFrame, 'oversized response');
     throw requestError(fault, connection, protocolId, error);
   }
 }
 
 const REQUEST_ERRORS: Readonly<Record<Fault, [code: ErrorCode, what: string, remedy: string]>> = {
-  timeout: ['P2P_REQUEST_TIMEOUT', 'did not answer in time', 'Ask another peer, or allow more time.'],
-  stopped: ['P2P_NOT_RUNNING', 'was not asked to the end: the network is stopping', 'Start the node again.'],
-  oversized: ['P2P_RESPONSE_TOO_LARGE', 'answered more than the limit', 'Ask for less, or ask another peer.'],
-  truncated: ['P2P_RESPONSE_TRUNCATED', 'ended its answer early', 'Ask another peer.'],
-  refused: ['P2P_REQUEST_REFUSED', 'refused the request', 'Ask another peer.'],
-  unsupported: ['P2P_PROTOCOL_UNSUPPORTED', 'does not speak the protocol', 'Ask a peer of the same version.'],
-  failed: ['P2P_STREAM_FAILED', 'could not be asked', 'Ask another peer.'],
+  timeout: ['P2P_REQUEST_TIMEOUT', 'timed out', 'Try another peer, or increase the timeout.'],
+  stopped: ['P2P_NOT_RUNNING', 'had its request aborted: the network is stopping', 'Start the node again.'],
+  oversized: [
+    'P2P_RESPONSE_TOO_LARGE',
+    'exceeded the response size limit',
+    'Request less data, or try another peer.',
+  ],
+  truncated: ['P2P_RESPONSE_TRUNCATED', 'sent a truncated response', 'Try another peer.'],
+  refused: ['P2P_REQUEST_REFUSED', 'refused the request', 'Try another peer.'],
+  unsupported: [
+    'P2P_PROTOCOL_UNSUPPORTED',
+    'does not support the protocol',
+    'Use a peer with the same version.',
+  ],
+  failed: ['P2P_STREAM_FAILED', 'could not be queried', 'Try another peer.'],
 };
 
 function requestError(

@@ -25,7 +25,7 @@ export function genesisFromJson(text: string): GenesisDocument {
   } catch (cause) {
     throw new WattmeshError({
       code: 'GENESIS_FILE',
-      message: `the genesis file is damaged: ${(cause as Error).message}`,
+      message: `the genesis file is corrupt: ${(cause as Error).message}`,
       remedy: 'copy genesis.json from another node of the same chain',
       cause,
     });

@@ -127,12 +127,12 @@ function checkMiners(file: ProofFile): Map<number, Uint8Array> | ProofFailure {
   for (const [i, { index, encoded, branch }] of file.miners.entries()) {
     const where = `miners[${i}]`;
     const miner: MinerValue | null = decode(Miner, encoded);
-    if (miner === null) return failure('key', `${where}.encoded`, 'is no miner of a genesis');
+    if (miner === null) return failure('key', `${where}.encoded`, 'is not a valid genesis miner');
     const gindex = minerGindex(index);
-    if (gindex === null) return failure('key', `${where}.index`, 'lies beyond the list of miners');
+    if (gindex === null) return failure('key', `${where}.index`, 'is outside the miner list');
     const leaf = Miner.hashTreeRoot(miner);
     if (!verifyBranch({ leaf, gindex, branch, root: file.genesisRoot })) {
-      return failure('genesis', where, 'the key does not lead to the genesis root');
+      return failure('genesis', where, 'the key proof does not match the genesis root');
     }
     if (keys.has(miner.member)) return failure('key', where, 'is given twice');
     keys.set(miner.member, miner.key);
@@ -150,10 +150,10 @@ function checkHeaders(
   for (const [i, bytes] of file.headers.entries()) {
     const where = `headers[${i}]`;
     const signed: SignedHeaderValue | null = decode(SignedHeader, bytes);
-    if (signed === null) return failure('header', where, 'is no signed header');
+    if (signed === null) return failure('header', where, 'is not a signed header');
     const { version, height, author, timestampMs, parent } = signed.header.body;
     if (version !== PROTOCOL_VERSION) return failure('header', `${where}.version`, `is ${version}`);
-    if (height === 0) return failure('header', `${where}.height`, 'is 0: nobody signs that block');
+    if (height === 0) return failure('header', `${where}.height`, 'is 0: the genesis block is unsigned');
     const last = headers.at(-1);
     if (last !== undefined && height <= last.height) {
       return failure('header', `${where}.height`, `is ${height} after ${last.height}`);
@@ -183,9 +183,9 @@ function checkLinks(file: ProofFile, headers: readonly CheckedHeader[]): ProofFa
     if (before === undefined) continue;
     if (header.height === before.height + 1) {
       if (equalBytes(header.parent, before.id)) continue;
-      return failure('chain', `headers[${i}].parent`, 'is not the header before it');
+      return failure('chain', `headers[${i}].parent`, 'does not match the previous header');
     }
-    if (file.tip !== null) return failure('chain', `headers[${i}].height`, 'does not follow the one before');
+    if (file.tip !== null) return failure('chain', `headers[${i}].height`, 'is out of order');
   }
   const last = headers.at(-1);
   if (file.tip === null || (last !== undefined && equalBytes(last.id, file.tip))) return null;
@@ -204,14 +204,14 @@ function checkProof(
   }
   const place = placeAt(gindex);
   if (place === null || place.subject !== subject) {
-    return failure('subject', `${where}.gindex`, `is not the place of a ${subject}`);
+    return failure('subject', `${where}.gindex`, `is not a valid index for a ${subject}`);
   }
   const type = TYPES[subject] as typeof Trade;
   const value = decode(type, encoded);
-  if (value === null) return failure('subject', `${where}.encoded`, `is no ${subject}`);
+  if (value === null) return failure('subject', `${where}.encoded`, `is not a valid ${subject}`);
   const root = type.hashTreeRoot(value);
   if (!verifyBranch({ leaf: root, gindex, branch, root: header.id })) {
-    return failure('branch', where, `does not lead to the hash of block ${height}`);
+    return failure('branch', where, `does not match the hash of block ${height}`);
   }
   const index = subject === 'system-balance' ? SYSTEM_ACCOUNT_BASE + place.index : place.index;
   return { subject, height, blockId: header.id, index, value, root } as unknown as ProvenFact;

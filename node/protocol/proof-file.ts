@@ -95,7 +95,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 function objectAt(value: unknown, where: string, keys: readonly string[]): Fields {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new Misread(where, 'is no object');
+    throw new Misread(where, 'is not an object');
   }
   for (const key of keys) if (!Object.hasOwn(value, key)) throw new Misread(`${where}.${key}`, 'is missing');
   for (const key of Object.keys(value)) {
@@ -105,7 +105,7 @@ function objectAt(value: unknown, where: string, keys: readonly string[]): Field
 }
 
 function listAt(value: unknown, where: string): readonly unknown[] {
-  if (!Array.isArray(value)) throw new Misread(where, 'is no list');
+  if (!Array.isArray(value)) throw new Misread(where, 'is not an array');
   return value;
 }
 
@@ -120,23 +120,23 @@ function bytesAt(value: unknown, where: string, length?: number): Uint8Array {
 
 function numberAt(value: unknown, where: string): number {
   if (Number.isSafeInteger(value) && (value as number) >= 0) return value as number;
-  throw new Misread(where, 'is no whole number');
+  throw new Misread(where, 'is not a whole number');
 }
 
 function branchAt(value: unknown, where: string): Uint8Array[] {
   const bytes = bytesAt(value, where);
-  if (bytes.length % 32 !== 0) throw new Misread(where, 'is not made of nodes of 32 bytes');
+  if (bytes.length % 32 !== 0) throw new Misread(where, 'is not a sequence of 32-byte nodes');
   return Array.from({ length: bytes.length / 32 }, (_, i) => bytes.slice(32 * i, 32 * (i + 1)));
 }
 
 function gindexAt(value: unknown, where: string): bigint {
   if (typeof value === 'string' && /^[1-9][0-9]{0,39}$/.test(value)) return BigInt(value);
-  throw new Misread(where, 'is no generalised index');
+  throw new Misread(where, 'is not a generalised index');
 }
 
 function subjectAtField(value: unknown, where: string): ProofSubject {
   const subject = PROOF_SUBJECTS.find((known) => known === value);
-  if (subject === undefined) throw new Misread(where, 'is nothing that a proof speaks of');
+  if (subject === undefined) throw new Misread(where, 'is not a known proof subject');
   return subject;
 }
 

@@ -43,7 +43,7 @@ export function parseBody(text: string, limits: RpcLimits): ParsedBody {
     );
   }
   if (flaw === 'proto') {
-    return refusal('RPC_INVALID_REQUEST', 'the key "__proto__" is not allowed', 'leave that key out');
+    return refusal('RPC_INVALID_REQUEST', 'the key "__proto__" is not allowed', 'remove that key');
   }
   if (!Array.isArray(value)) return { batch: false, entries: withIdSources([envelope(value)], text) };
   if (value.length === 0) {
@@ -109,7 +109,8 @@ function envelope(value: unknown): ParsedEntry {
 }
 
 function envelopeFault(value: unknown, given: Record<string, unknown>): string | null {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return 'a request is an object';
+  if (typeof value !== 'object' || value === null || Array.isArray(value))
+    return 'a request must be an object';
   if (given.jsonrpc !== '2.0') return 'jsonrpc must be "2.0"';
   if (typeof given.method !== 'string') return 'method must be a string';
   if (given.id !== undefined && !isId(given.id)) return 'id must be a string, a number or null';

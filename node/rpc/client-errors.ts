@@ -27,7 +27,7 @@ function serverError(error: Record<string, unknown>): WattmeshError {
   return new WattmeshError({
     code: typeof reason === 'string' ? (reason as ErrorCode) : 'RPC_ERROR',
     message: String(error.message),
-    remedy: typeof hint === 'string' ? hint : 'look into the log of the node',
+    remedy: typeof hint === 'string' ? hint : "check the node's log",
     details: { ...details, rpcCode: error.code },
   });
 }
@@ -38,23 +38,23 @@ export function connectionError(code: string, url: string, cause?: unknown): Wat
   if (code === 'RPC_BAD_RESPONSE') {
     return new WattmeshError({
       code,
-      message: `the answer from ${url} is not JSON-RPC`,
-      remedy: 'check that this address is the RPC of a node',
+      message: `the response from ${url} is not JSON-RPC`,
+      remedy: "check that this address is a node's RPC endpoint",
       ...common,
     });
   }
   if (code === 'ETIMEDOUT') {
     return new WattmeshError({
       code: 'RPC_TIMEOUT',
-      message: `${url} did not answer in time`,
-      remedy: 'try again; if it stays so, look into the log of the node',
+      message: `request to ${url} timed out`,
+      remedy: "retry; if this persists, check the node's log",
       ...common,
     });
   }
   return new WattmeshError({
     code: 'NODE_UNREACHABLE',
-    message: `no node answers at ${url} (${code})`,
-    remedy: 'start the node, or name the address of a running one',
+    message: `cannot reach a node at ${url} (${code})`,
+    remedy: 'start the node, or specify the address of a running one',
     ...common,
   });
 }

@@ -38,5 +38,5 @@ export function jsonOf(value: unknown): JsonValue {
         .map(([key, entry]) => [key, jsonOf(entry)]),
     );
   }
-  throw new TypeError(`${typeof value} has no form in JSON`);
+  throw new TypeError(`cannot serialise ${typeof value} as JSON`);
 }

@@ -62,7 +62,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
         response.error ? { error: response.error } : { result: response.result ?? null },
       );
     } catch (error) {
-      log('error', 'an RPC result has no form in JSON', {
+      log('error', 'cannot serialise RPC result as JSON', {
         method: entry.request.method,
         error: String(error),
       });
@@ -105,8 +105,8 @@ function tooLarge(entry: ParsedEntry, limits: RpcLimits): string | null {
     id,
     limitExceeded(
       'RPC_RESPONSE_TOO_LARGE',
-      `the answer passes ${limits.maxResponseBytes} bytes`,
-      'ask for less with limit and cursor, or in smaller batches',
+      `the response exceeds ${limits.maxResponseBytes} bytes`,
+      'paginate with limit and cursor, or send smaller batches',
     ),
   );
 }
@@ -160,8 +160,8 @@ function methodOf(name: string, options: DispatcherOptions): Method {
 function methodNotFound(name: string): WattmeshError {
   return new WattmeshError({
     code: 'RPC_METHOD_NOT_FOUND',
-    message: `there is no method ${JSON.stringify(name.slice(0, 60))}`,
-    remedy: 'rpc_methods lists them all',
+    message: `unknown method ${JSON.stringify(name.slice(0, 60))}`,
+    remedy: 'list the methods with rpc_methods',
   });
 }
 
@@ -169,8 +169,8 @@ function checkAccess(name: string, definition: AnyMethod, context: CallContext):
   if (ACCESS_LEVELS.indexOf(context.access) < ACCESS_LEVELS.indexOf(definition.access)) {
     throw new WattmeshError({
       code: 'RPC_UNAUTHORISED',
-      message: `${name} needs the token of this node`,
-      remedy: 'send "Authorization: Bearer TOKEN"; TOKEN stands in the file "token" of the data folder',
+      message: `${name} requires the node's token`,
+      remedy: 'send "Authorization: Bearer TOKEN"; TOKEN is in the file "token" in the data folder',
       details: { access: definition.access },
     });
   }
@@ -215,5 +215,5 @@ function named(
 
 function checkResult(name: string, definition: AnyMethod, result: unknown): void {
   const parsed = definition.result().safeParse(result);
-  if (!parsed.success) throw new Error(`the result of ${name} breaks its schema: ${parsed.error.message}`);
+  if (!parsed.success) throw new Error(`the result of ${name} violates its schema: ${parsed.error.message}`);
 }

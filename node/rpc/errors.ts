@@ -39,7 +39,7 @@ function internalError(): WattmeshError {
   return new WattmeshError({
     code: 'RPC_INTERNAL',
     message: 'internal error',
-    remedy: 'look into the log of the node',
+    remedy: "check the node's log",
   });
 }
 

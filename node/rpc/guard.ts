@@ -25,7 +25,7 @@ export function checkHeaders(method: string, headers: IncomingHttpHeaders, optio
   if (host === undefined || !isAllowedHost(hostName(host), options)) {
     return refuse(403, {
       code: 'RPC_FORBIDDEN_HOST',
-      message: 'the Host header does not name this node',
+      message: 'the Host header is not allowed',
       remedy: 'use localhost, 127.0.0.1, [::1] or the bound address, or add the name to rpc.allowedHosts',
     });
   }
@@ -33,7 +33,7 @@ export function checkHeaders(method: string, headers: IncomingHttpHeaders, optio
   if (origin !== undefined && !isOwnOrigin(origin, host)) {
     return refuse(403, {
       code: 'RPC_FORBIDDEN_ORIGIN',
-      message: 'pages of other origins may not use this node',
+      message: 'cross-origin requests are not allowed',
       remedy:
         'open the page from the node itself; a reverse proxy must forward the Host header with its port',
     });
@@ -74,7 +74,7 @@ function checkToken(headers: IncomingHttpHeaders, token: Token): Verdict {
   if (typeof given === 'string' && token.matches(given)) return { access: 'admin' };
   return refuse(401, {
     code: 'RPC_UNAUTHORISED',
-    message: 'this is not the token of the running node',
+    message: 'invalid token',
     remedy: 'read the token file again: every start writes a new token',
   });
 }

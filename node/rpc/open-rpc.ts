@@ -54,7 +54,7 @@ function build(): OpenRpcDocument {
       title: 'Wattmesh node',
       version: RPC_VERSION,
       description:
-        'Units stand in the names of fields. Ids are lower-case hex; money in nanoEUR is a decimal string.',
+        'Field names include their units. Ids are lower-case hex; money in nanoEUR is a decimal string.',
     },
     methods,
     components: { schemas },

@@ -30,8 +30,8 @@ export function createRateLimits(given: Readonly<Record<string, number>>, nowMs:
       if (calls >= 1) return;
       throw limitExceeded(
         'RPC_RATE_LIMIT',
-        `${method} may be called ${limit} times a minute without the token`,
-        'wait a moment, or send the token of this node; the owner sets rpc.callsPerMinute',
+        `${method} is limited to ${limit} calls per minute without the token`,
+        "retry later, or send the node's token; rpc.callsPerMinute sets the limit",
       );
     },
   };

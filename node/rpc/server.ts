@@ -250,7 +250,7 @@ function refuseFastify({ limits, options }: Parts, reply: FastifyReply, error: u
       413,
       limitExceeded(
         'RPC_BODY_TOO_LARGE',
-        `the body passes ${limits.maxBodyBytes} bytes`,
+        `the request body exceeds ${limits.maxBodyBytes} bytes`,
         'send smaller batches',
       ),
     );
@@ -261,7 +261,7 @@ function refuseFastify({ limits, options }: Parts, reply: FastifyReply, error: u
       statusCode,
       new WattmeshError({
         code: 'RPC_INVALID_REQUEST',
-        message: 'the HTTP request cannot be read',
+        message: 'malformed HTTP request',
         remedy: 'POST one JSON-RPC 2.0 request, or an array of them',
       }),
     );
@@ -275,7 +275,7 @@ function refuseFastify({ limits, options }: Parts, reply: FastifyReply, error: u
 function noSuchPath(): WattmeshError {
   return new WattmeshError({
     code: 'RPC_PATH_NOT_FOUND',
-    message: 'there is nothing at this path',
+    message: 'path not found',
     remedy: 'POST JSON-RPC to /, or GET /healthz, /readyz or /metrics',
   });
 }
@@ -293,7 +293,7 @@ async function start({ app, options }: Parts, token: Token): Promise<{ url: stri
   if (!isLoopback(host) && options.insecureNonLoopback !== true) {
     throw new WattmeshError({
       code: 'RPC_NOT_LOOPBACK',
-      message: `the RPC server will not listen on ${host}: everybody there could use it without encryption`,
+      message: `refusing to listen on ${host}: RPC would be exposed to the network without encryption`,
       remedy: 'listen on 127.0.0.1, or allow it explicitly behind a proxy or in a closed network',
       details: { host },
     });
@@ -322,7 +322,7 @@ function listenError(cause: NodeJS.ErrnoException, { host, port }: RpcServerOpti
       ? `port ${port} on ${host} is in use by another program`
       : `the RPC server cannot listen on ${hostAndPort(host, port)}: ${cause.message}`,
     remedy: busy
-      ? 'stop that program, or choose another port (0 takes a free one)'
+      ? 'stop that program, or choose another port (0 selects a free one)'
       : 'choose an address of this machine and a port that this user may open',
     details: { host, port },
     cause,

@@ -154,7 +154,7 @@ export function createSessions(options: SessionsOptions): Sessions {
     stop() {
       clearInterval(heartbeat);
       const leaving = [...sessions];
-      for (const session of leaving) session.socket.close(CLOSE_GOING_AWAY, 'the node stops');
+      for (const session of leaving) session.socket.close(CLOSE_GOING_AWAY, 'node shutting down');
       const timer = setTimeout(() => {
         for (const session of leaving) session.socket.terminate();
       }, CLOSE_GRACE_MS);
@@ -181,7 +181,7 @@ async function work(session: Session, options: SessionsOptions, drop: Drop): Pro
       if (answer !== null) await send(socket, answer);
       for (const subscription of started) {
         void goLive(session, subscription, options, drop).catch((error: unknown) => {
-          options.log('warn', 'a subscription could not be sent its past', { error: String(error) });
+          options.log('warn', 'subscription replay failed', { error: String(error) });
           socket.terminate();
         });
       }
@@ -198,8 +198,8 @@ function portOf(session: Session, limits: RpcLimits, started: Subscription[]): S
       if (session.subscriptions.size >= limits.maxSubscriptionsPerClient) {
         throw limitExceeded(
           'RPC_SUBSCRIPTION_LIMIT',
-          `a client may have ${limits.maxSubscriptionsPerClient} subscriptions`,
-          'end one with sub_unsubscribe',
+          `limit of ${limits.maxSubscriptionsPerClient} subscriptions per client reached`,
+          'cancel one with sub_unsubscribe',
         );
       }
       const subscription: Subscription = {
@@ -282,7 +282,7 @@ function send(socket: Socket, text: string): Promise<void> {
 export function tooManyClients(limits: RpcLimits) {
   return limitExceeded(
     'RPC_CLIENT_LIMIT',
-    `${limits.maxWebSocketClients} WebSocket clients are connected already`,
+    `limit of ${limits.maxWebSocketClients} WebSocket clients reached`,
     'close another client first',
   );
 }

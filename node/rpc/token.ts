@@ -25,7 +25,7 @@ export function createToken(path: string): Token {
         throw new WattmeshError({
           code: 'RPC_TOKEN_FILE',
           message: `the token file ${path} cannot be written: ${(cause as Error).message}`,
-          remedy: 'make the data folder writable for the user of the node',
+          remedy: "make the data folder writable by the node's user",
           cause,
         });
       }

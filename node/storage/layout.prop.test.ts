@@ -106,7 +106,8 @@ describe('layout', () => {
       expect(() => blockKey(1, new Uint8Array(size))).toThrow('32 bytes');
       expect(() => receiptsKey(new Uint8Array(size))).toThrow('32 bytes');
     }
-    for (const name of ['', 'Upper', 'x'.repeat(65)]) expect(() => metaKey(name)).toThrow('no name');
+    for (const name of ['', 'Upper', 'x'.repeat(65)])
+      expect(() => metaKey(name)).toThrow('invalid meta record name');
   });
 
   it('describes keys in words', () => {

@@ -111,7 +111,7 @@ export function addressesKey(): Uint8Array {
 
 /** Key of a named fact; the name has 1 to 64 characters of a-z, 0-9 and hyphen. */
 export function metaKey(name: string): Uint8Array {
-  assert(NAME.test(name), `'${name}' is no name of a meta record`);
+  assert(NAME.test(name), `invalid meta record name '${name}'`);
   const key = new Uint8Array(1 + name.length);
   key[0] = FAMILIES.meta.prefix;
   for (let i = 0; i < name.length; i++) key[1 + i] = name.charCodeAt(i);

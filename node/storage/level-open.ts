@@ -69,7 +69,7 @@ async function warnOfDroppedWrites(data: string, log: StoreLog): Promise<void> {
   let bytes = 0;
   for (const [, count] of text.matchAll(/\.log: dropping (\d+) bytes/g)) bytes += Number(count);
   if (bytes > 0)
-    log.warn({ dir: data, bytes }, 'the write-ahead log is damaged: some recent records are lost');
+    log.warn({ dir: data, bytes }, 'the write-ahead log is corrupt: some recent records are lost');
 }
 
 async function prepareFolder(dir: string, foldersOf: (root: string) => StoreFolders): Promise<string> {
@@ -91,7 +91,10 @@ async function openRecovered(folders: StoreFolders, log: StoreLog): Promise<Guar
   } catch (error) {
     const named = storeError(error, folders.data);
     if (named.code !== 'STORE_DAMAGED') throw error;
-    log.warn({ dir: folders.data, err: named }, 'the store does not open: it is made anew of what is left');
+    log.warn(
+      { dir: folders.data, err: named },
+      'cannot open the store: rebuilding it from the remaining data',
+    );
     const losses = await salvage(folders);
     return { db: await openDb(folders.data), losses };
   }

@@ -84,7 +84,7 @@ describe('a folder and its processes', () => {
         await expect(openForTest(data)).rejects.toMatchObject({
           code: 'STORE_LOCKED',
           message: expect.stringContaining(data),
-          remedy: expect.stringContaining('data folder of its own'),
+          remedy: expect.stringContaining('separate data folder'),
         });
       } finally {
         await child.kill();

@@ -226,7 +226,7 @@ describe('bytes changed through LevelDB itself', () => {
       expect(report).toEqual({
         checked: BLOCKS - 1,
         damaged: [
-          { key: key(3), reason: 'its checksum does not match' },
+          { key: key(3), reason: 'checksum mismatch' },
           { key: key(5), reason: 'it is a five' },
         ],
       });

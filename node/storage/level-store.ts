@@ -65,7 +65,7 @@ function createStore(db: Db, dir: string, log: StoreLog): Store {
     } catch (error) {
       // LevelDB would append behind a half-written record, and lose it all at the next start.
       failure = storeError(error, dir);
-      log.warn({ dir, code: failure.code }, 'a write failed; the store takes no more');
+      log.warn({ dir, code: failure.code }, 'write failed; the store rejects further writes');
       throw failure;
     }
   }
@@ -73,7 +73,7 @@ function createStore(db: Db, dir: string, log: StoreLog): Store {
   function open(key: Uint8Array, stored: Uint8Array): Uint8Array | null {
     const payload = decodeRecord(key, stored);
     if (payload === null)
-      log.warn({ dir, key: toHex(key) }, `the stored record ${describeKey(key)} is damaged`);
+      log.warn({ dir, key: toHex(key) }, `the stored record ${describeKey(key)} is corrupt`);
     return payload;
   }
 

@@ -6,18 +6,18 @@ type Kind = { code: ErrorCode; words: string; remedy: string };
 
 const DAMAGED: Kind = {
   code: 'STORE_DAMAGED',
-  words: 'is damaged',
+  words: 'is corrupt',
   remedy: 'Move this folder away and start again: the chain is fetched from peers.',
 };
 const NO_SPACE: Kind = {
   code: 'STORE_NO_SPACE',
   words: 'has no space left',
   remedy:
-    'Free disk space or raise the quota: a running node then goes on by itself, one that could not start must be started again. Nothing that was confirmed is lost.',
+    'Free disk space or raise the quota. A running node resumes automatically; restart one that failed to start. No confirmed data is lost.',
 };
 const NO_PERMISSION: Kind = {
   code: 'STORE_NO_PERMISSION',
-  words: 'may not be read and written by this user',
+  words: 'is not readable and writable by this user',
   remedy: 'Give the user of the node read and write permission, or choose another data folder.',
 };
 const NOT_A_FOLDER: Kind = {
@@ -83,8 +83,7 @@ export function lockedError(dir: string, cause?: unknown): WattmeshError {
   return new WattmeshError({
     code: 'STORE_LOCKED',
     message: `the data folder ${dir} is in use by another process`,
-    remedy:
-      'Stop the node that uses it, or give this one a data folder of its own. A killed process holds no lock.',
+    remedy: 'Stop the node that uses it, or choose a separate data folder. A killed process holds no lock.',
     details: { dir },
     cause,
   });
@@ -104,8 +103,8 @@ export function closedError(cause?: unknown): WattmeshError {
 export function recordDamagedError(key: Uint8Array, cause?: unknown): WattmeshError {
   return new WattmeshError({
     code: 'STORE_RECORD_DAMAGED',
-    message: `the stored record ${describeKey(key)} is damaged`,
-    remedy: 'Fetch it again from peers and write it anew.',
+    message: `the stored record ${describeKey(key)} is corrupt`,
+    remedy: 'Fetch it from peers and rewrite it.',
     details: { key: Uint8Array.from(key) },
     cause,
   });
@@ -115,7 +114,7 @@ export function recordDamagedError(key: Uint8Array, cause?: unknown): WattmeshEr
 export function writesStoppedError(dir: string, cause: WattmeshError): WattmeshError {
   return new WattmeshError({
     code: 'STORE_WRITES_STOPPED',
-    message: `the store ${dir} takes no writes since one failed: ${cause.message}`,
+    message: `the store ${dir} rejects writes after a failure: ${cause.message}`,
     remedy: `${cause.remedy} The store must be closed and opened again first.`,
     details: { dir, failure: cause.code },
     cause,

@@ -23,13 +23,13 @@ export async function verifyRecords(
   const report: VerifyReport = { checked: 0, damaged: [] };
   try {
     for await (const entry of store.range(from, to)) {
-      const reason = 'damaged' in entry ? 'its checksum does not match' : check(entry.key, entry.value);
+      const reason = 'damaged' in entry ? 'checksum mismatch' : check(entry.key, entry.value);
       if (!('damaged' in entry)) report.checked += 1;
       if (reason !== null) report.damaged.push({ key: entry.key, reason });
     }
   } catch (error) {
     if (!(error instanceof WattmeshError) || error.code !== 'STORE_DAMAGED') throw error;
-    report.damaged.push({ key: Uint8Array.from(from), reason: `a part cannot be read: ${error.message}` });
+    report.damaged.push({ key: Uint8Array.from(from), reason: `unreadable key range: ${error.message}` });
   }
   return report;
 }

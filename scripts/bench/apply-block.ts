@@ -100,7 +100,7 @@ export function benchApplyBlock(): Benchmark[] {
     {
       name: 'apply-block-unknown',
       value: round(median(extra)),
-      unit: 'CPU ms more with signatures to verify',
+      unit: 'additional CPU ms for signature verification',
       yardstick: {
         name: `${TRANSACTIONS} verifications by ${prepared.verifierName}`,
         value: round(median(verifications)),

@@ -125,13 +125,13 @@ async function measure(
     prepare(short, { genesis, seeds, start: 'snapshot' });
     const spent = await runTo(node, short, height);
     benchmarks.push(
-      timed('snapshot-sync', spent, `to height ${height} by a state`, { name: 'cold-sync', spent: cold }),
+      timed('snapshot-sync', spent, `snapshot sync to height ${height}`, { name: 'cold-sync', spent: cold }),
     );
   }
   if (wanted('restart')) {
     const spent = await runTo(node, whole, height);
     benchmarks.push(
-      timed('restart', spent, `until it answers at height ${height}`, { name: 'cold-sync', spent: cold }),
+      timed('restart', spent, `until it responds at height ${height}`, { name: 'cold-sync', spent: cold }),
     );
   }
   if (wanted('disk-bytes')) {

@@ -79,7 +79,7 @@ async function measureTravel(nodes: readonly BenchNode[]): Promise<Benchmark[]> 
     {
       name: `propagation-${nodes.length}`,
       value: round(p99),
-      unit: `ms until a node stands on a block, p99 of ${delays.length}; p50 ${round(p50)}`,
+      unit: `ms block propagation, p99 of ${delays.length}; p50 ${round(p50)}`,
       yardstick: spacing,
       ratio: round(p99 / spacing.value),
     },
@@ -118,8 +118,8 @@ async function measureRequests(nodes: readonly BenchNode[]): Promise<Benchmark> 
   return {
     name: 'rpc-requests',
     value: round(perSecond),
-    unit: `chain_getInfo a second over ${CONNECTIONS} connections while it mines; p99 ${round(p99Ms)} ms`,
-    yardstick: { name: 'an empty HTTP server of Node', value: round(empty), unit: 'answers a second' },
+    unit: `chain_getInfo calls per second over ${CONNECTIONS} connections while mining; p99 ${round(p99Ms)} ms`,
+    yardstick: { name: 'an empty Node.js HTTP server', value: round(empty), unit: 'responses per second' },
     ratio: round(perSecond / empty),
   };
 }

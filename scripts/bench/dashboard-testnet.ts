@@ -43,7 +43,7 @@ async function benchFirstPicture(browser: Browser, url: string): Promise<Benchma
   return {
     name: 'dashboard-first',
     value: round(shownMs),
-    unit: `ms from the first block to the first picture (to the first energy that is traded ${round(flowsMs)})`,
+    unit: `ms from the first block to the first render (to the first traded energy ${round(flowsMs)})`,
     yardstick: { name: 'an empty page in the same browser', value: round(empty), unit: 'ms' },
     ratio: round(shownMs / empty),
   };
@@ -83,7 +83,7 @@ async function benchKill(browser: Browser, url: string, dir: string): Promise<Be
     name: 'dashboard-kill',
     value: round(longest),
     unit: `ms from SIGKILL to the Lab page, the longest of ${VICTIMS.length}`,
-    yardstick: { name: 'until the process is gone, the longest', value: round(gone), unit: 'ms' },
+    yardstick: { name: 'maximum time to process exit', value: round(gone), unit: 'ms' },
     ratio: round(longest / gone),
   };
 }

@@ -122,7 +122,7 @@ export async function measureFlood(nodes: readonly BenchNode[]): Promise<Benchma
     value: round(flooded.usefulPerSecond),
     unit: `H/s of all miners on the newest block, under ${round(asked.perSecond)} requests a second and ${FLOOD.slow} slow connections on one; ${course(flooded)}`,
     yardstick: {
-      name: `the same without; ${course(quiet)}`,
+      name: `without the flood; ${course(quiet)}`,
       value: round(quiet.usefulPerSecond),
       unit: 'H/s',
     },

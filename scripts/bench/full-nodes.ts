@@ -72,7 +72,7 @@ async function benchSize(size: number): Promise<Benchmark> {
   return {
     name: `full-nodes-${size}`,
     value: round(value),
-    unit: `ms until 95 % of the nodes stand on a block (${load})`,
+    unit: `ms for a block to reach 95 % of the nodes (${load})`,
     yardstick: { name: 'mean delay of a link', value: linkMs, unit: 'ms' },
     ratio: round(value / linkMs),
   };

@@ -89,7 +89,7 @@ async function copyStore(from: Store, dir: string): Promise<void> {
   let batch: StoreOp[] = [];
   let bytes = 0;
   for await (const entry of from.range(Uint8Array.of(0), Uint8Array.of(255))) {
-    if ('damaged' in entry) throw new Error('a record of the simulated disk is damaged');
+    if ('damaged' in entry) throw new Error('corrupt record on the simulated disk');
     batch.push({ type: 'put', ...entry });
     bytes += entry.value.length;
     if (bytes < BATCH_BYTES) continue;

@@ -31,8 +31,7 @@ async function cpuToListening(root: string, args: readonly string[], isUp: () =>
   try {
     const limit = performance.now() + START_LIMIT_MS;
     while (!isUp()) {
-      if (performance.now() > limit || child.exitCode !== null)
-        throw new Error('the process did not come up');
+      if (performance.now() > limit || child.exitCode !== null) throw new Error('the process did not start');
       await delay(2);
     }
     return cpuMsOf(child.pid!);

@@ -102,7 +102,7 @@ async function startMiner(
       return { root, client, address: running.p2p[0]!, cpuMs: () => cpuMsOf(child.pid!), stop };
     }
     if (child.exitCode !== null || performance.now() > endMs)
-      throw new Error(`miner ${member} did not come up`);
+      throw new Error(`miner ${member} did not start`);
     await delay(50);
   }
 }
@@ -188,8 +188,8 @@ export async function benchThroughput(script: string, minutes: number): Promise<
     return {
       name: 'transactions',
       value: round(value),
-      unit: `a second in blocks of ${PROCESSES} miner processes, ${round(taken / seconds)} were taken, ${round(seconds)} s; ${round(cpuOfEach)} ms of CPU time for each on each node`,
-      yardstick: { name: 'full blocks', value: most, unit: 'transactions a second' },
+      unit: `included per second by ${PROCESSES} miner processes, ${round(taken / seconds)} accepted, ${round(seconds)} s; ${round(cpuOfEach)} CPU ms per transaction per node`,
+      yardstick: { name: 'full blocks', value: most, unit: 'transactions per second' },
       ratio: round(value / most),
     };
   } finally {

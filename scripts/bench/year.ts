@@ -35,7 +35,7 @@ export function benchYear(wattmesh: string): Benchmark {
     return {
       name: 'market-year',
       value: round(value),
-      unit: `s for ${STEPS} steps of 100 members, without network and work`,
+      unit: `s for ${STEPS} steps of 100 members, without networking or proof of work`,
       yardstick: { name: 'a million signatures checked on one core', value: round(yardstick), unit: 's' },
       ratio: round(value / yardstick),
     };

@@ -10,12 +10,12 @@ const DATA_HOME = '/XDG_DATA_HOME';
 export const EXIT_MEANING: Record<keyof typeof EXIT, string> = {
   ok: 'done',
   failure: 'any other error',
-  usage: 'the command line or a parameter is wrong',
-  unreachable: 'no node answers',
-  notFound: 'what was asked for does not exist',
-  refused: 'the node, or the state of things, refuses',
-  timeout: 'it did not happen in time',
-  checkFailed: 'a check failed: a damaged block, a wrong proof, a testnet that does not agree',
+  usage: 'invalid command line or parameter',
+  unreachable: 'node unreachable',
+  notFound: 'not found',
+  refused: 'refused by the node, or not allowed in the current state',
+  timeout: 'timed out',
+  checkFailed: 'check failed: corrupt block, invalid proof or inconsistent testnet',
   interrupted: 'interrupted by a signal',
 };
 
@@ -60,8 +60,8 @@ export function cliPage(): Promise<string> {
       EXIT_MEANING[name as keyof typeof EXIT],
     ]);
     return page('Command line', [
-      'In a checkout: `npx wattmesh COMMAND`, or `node scripts/wattmesh.mjs COMMAND`. Answers go to stdout, everything else to stderr. `--json` prints the answer as JSON.',
-      'A command finds its node by `--rpc` (or `WATTMESH_RPC`), `--data-dir`, `--node`, else it takes the first node that answers of the testnet started last, else the node of the default data folder. `$XDG_DATA_HOME` is `~/.local/share` where it is not set. `WATTMESH_DEBUG=1` prints the stack of an error; `NO_COLOR` and `FORCE_COLOR` are obeyed.',
+      'In a checkout: `npx wattmesh COMMAND`, or `node scripts/wattmesh.mjs COMMAND`. Results go to stdout, diagnostics to stderr. `--json` prints the result as JSON.',
+      'Select a node with `--rpc` (or `WATTMESH_RPC`), `--data-dir` or `--node`. The default is the first responding node of the most recent testnet, then the node in the default data folder. `$XDG_DATA_HOME` defaults to `~/.local/share`. `WATTMESH_DEBUG=1` prints stack traces; `NO_COLOR` and `FORCE_COLOR` are supported.',
       `## Exit codes\n\n${table(['Code', 'Meaning'], exits)}\n\nAn error prints \`error: MESSAGE (${code('CODE').replaceAll('`', '')})\` and, on the next line, what to do. All codes: [errors.md](errors.md).`,
       `## Commands`,
       ...(await sectionsOf([])),

@@ -30,8 +30,8 @@ export function configPage(): string {
   const schema = z.toJSONSchema(NodeConfig, { io: 'input' }) as Schema;
   return page('Configuration', [
     'Each node reads `node.json` in its data folder once, at the start. `wattmesh init` and `wattmesh testnet` write it. An unknown setting or a value out of range stops the node with `CONFIG_INVALID`. It is [JSON5](https://json5.org).',
-    'Defaults < `node.json` < environment < command line. The variable of a setting is its name in capitals behind `WATTMESH_`, with `_` for dots and before inner capitals: `p2p.targetPeers` is `WATTMESH_P2P_TARGET_PEERS`; lists are JSON or have commas between their words. On the command line: `wattmesh start --set p2p.targetPeers=5`. `wattmesh config show --origin` says where each value comes from, `wattmesh config check` whether the node would start.',
+    'Precedence: defaults < `node.json` < environment < command line. Environment variables use the prefix `WATTMESH_` and the setting name in upper snake case: `p2p.targetPeers` is `WATTMESH_P2P_TARGET_PEERS`; lists are JSON or comma-separated. On the command line: `wattmesh start --set p2p.targetPeers=5`. `wattmesh config show --origin` shows the source of each value, and `wattmesh config check` validates the configuration.',
     table(['Setting', 'Type', 'Range', 'Default', 'Meaning'], rowsOf(schema, '')),
-    'Secrets stand apart in `keys.json` (mode 0600). What follows from the genesis (spacing, windows, market rule, tariffs) is not a setting: all nodes of a chain share it ([protocol](../protocol.md), section 6).',
+    'Secrets are stored separately in `keys.json` (mode 0600). Genesis parameters (spacing, windows, market rule, tariffs) are not settings: all nodes of a chain share them ([protocol](../protocol.md), section 6).',
   ]);
 }

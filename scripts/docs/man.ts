@@ -59,9 +59,9 @@ export function manPage(): Promise<string> {
     const page = [
       '.\\" Made by node scripts/generate-docs.mjs from the code. Do not edit.',
       `.TH WATTMESH 1 "" "wattmesh ${packageJson.version}" "User Commands"`,
-      `.SH NAME\nwattmesh \\- ${roff('a node of an energy community: a local market settled over proof of work')}`,
+      `.SH NAME\nwattmesh \\- ${roff('energy community node: a local market settled on a proof-of-work chain')}`,
       '.SH SYNOPSIS\n.B wattmesh\n.I COMMAND\n[\\fIOPTIONS\\fR]',
-      `.SH DESCRIPTION\n${roff('Answers go to stdout, everything else to stderr. --json prints the answer as JSON. A command finds its node by --rpc, --data-dir or --node, else it takes the first node that answers of the testnet started last, else the node of the default data folder.')}`,
+      `.SH DESCRIPTION\n${roff('Results go to stdout, diagnostics to stderr. --json prints the result as JSON. Select a node with --rpc, --data-dir or --node. The default is the first responding node of the most recent testnet, then the node in the default data folder.')}`,
       `.SH COMMANDS\n${(await sectionsOf([])).join('\n')}`,
       `.SH EXIT STATUS\n${exits.join('\n')}`,
       `.SH ENVIRONMENT\n${[

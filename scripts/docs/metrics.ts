@@ -5,8 +5,8 @@ import { cell, code, page, table } from './markdown.ts';
 export function metricsPage(): string {
   const rows = Object.entries(METRICS).map(([name, { kind, help }]) => [code(name), kind, cell(help)]);
   return page('Metrics', [
-    'Prometheus text at `GET /metrics` on the port of JSON-RPC. Values are read from the node at every scrape; counters count from the start of the process.',
+    'Prometheus metrics are served at `GET /metrics` on the JSON-RPC port. Values are read at every scrape; counters reset when the process restarts.',
     table(['Name', 'Kind', 'Meaning'], rows),
-    'The process metrics of `prom-client` (CPU, memory, event loop, garbage collection) come along with the prefix `wattmesh_`.',
+    'The `prom-client` process metrics (CPU, memory, event loop, garbage collection) are also exported, with the prefix `wattmesh_`.',
   ]);
 }

@@ -48,7 +48,7 @@ function methodSection(method: OpenRpcMethod): string {
 
 const NOTATION = [
   '`Hash`: 64 lower-case hex digits (parameters also take upper case and a leading `0x`). `Hex`: bytes as lower-case hex. `HexNumber`: an unsigned number in hex without leading zeros. `NanoEur`: an integer amount as a decimal string. `Account`: `p-0003`, `aggregator`, `network-operator`, `fund`, `treasury`, `oracle-0`; parameters also take the bare number of a member.',
-  'Units stand in the names: Wh, W, MicroEurPerKwh, NanoEur, Bps (10 000 = 1.00), CentiC, Ms. `asOf {height, hash}` names the tip that an answer was read at.',
+  'Field names include their units: Wh, W, MicroEurPerKwh, NanoEur, Bps (10 000 = 1.00), CentiC, Ms. `asOf {height, hash}` identifies the tip at which the result was read.',
 ];
 
 export function rpcPage(): string {
@@ -56,9 +56,9 @@ export function rpcPage(): string {
   const limits = Object.entries(DEFAULT_LIMITS).map(([name, value]) => [code(name), String(value)]);
   const namespaces = [...new Set(methods.map((method) => method.tags[0]!.name))];
   return page('JSON-RPC', [
-    `Interface version ${info.version}. JSON-RPC 2.0 by \`POST /\` and over a WebSocket on the same port; batches are allowed, parameters are named or positional. \`rpc.discover\` answers [openrpc.json](openrpc.json), the machine-readable form of this page.`,
-    'Access `read` needs nothing. Every other level needs the header `Authorization: Bearer TOKEN`; the token stands in the file `token` of the data folder (mode 0600) and is new at every start. The server listens on the loopback address by default and refuses foreign `Host` and `Origin` headers.',
-    'On the same port: `GET /healthz` (200 while the node lives), `GET /readyz` (200 with mesh peers and nothing known to catch up with, else 503 with the reasons), `GET /metrics` ([metrics](metrics.md)).',
+    `Interface version ${info.version}. JSON-RPC 2.0 over \`POST /\` or a WebSocket on the same port, with batches and named or positional parameters. \`rpc.discover\` returns [openrpc.json](openrpc.json), the machine-readable form of this page.`,
+    'Access level `read` needs no authentication. Every other level needs the header `Authorization: Bearer TOKEN`; the token is in the file `token` in the data folder (mode 0600) and is regenerated at startup. The server listens on loopback by default and rejects foreign `Host` and `Origin` headers.',
+    'On the same port: `GET /healthz` (liveness: 200), `GET /readyz` (200 when synced and connected to mesh peers, otherwise 503 with the reasons), `GET /metrics` ([metrics](metrics.md)).',
     ...NOTATION,
     `## Methods\n\n${table(
       ['Method', 'Access', 'Summary'],

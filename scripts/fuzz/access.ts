@@ -85,7 +85,8 @@ export async function createAccess(world: World): Promise<NodeAccess> {
       bytes: encode(BlockAnnouncement, announce(block)),
     });
   }
-  if (core.chain.tip().idHex !== world.trunk.at(-1)!.node.idHex) throw new Error('the trunk was not taken');
+  if (core.chain.tip().idHex !== world.trunk.at(-1)!.node.idHex)
+    throw new Error('the main chain was rejected');
   return {
     ...adapters(),
     config: CONFIG,

@@ -49,7 +49,7 @@ export function propertyOf<T>(arbitrary: fc.Arbitrary<T>, check: (value: T) => v
     check(seed, numRuns) {
       const result = fc.check(property, { seed, numRuns });
       if (!result.failed) return null;
-      const why = result.errorInstance instanceof Error ? result.errorInstance.message : 'it does not hold';
+      const why = result.errorInstance instanceof Error ? result.errorInstance.message : 'property failed';
       return `${why}\ncounterexample ${fc.stringify(result.counterexample).slice(0, MAX_WORDS)}`;
     },
   };

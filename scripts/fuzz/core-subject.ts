@@ -80,7 +80,7 @@ export function step(subject: Subject, event: CoreEvent): Effect[] {
   );
   promise(
     answers.length === (event.type === 'request' ? 1 : 0),
-    `${answers.length} answers to ${event.type}`,
+    `${answers.length} responses to ${event.type}`,
   );
   for (const answer of answers) checkAnswer(subject, answer);
   for (const effect of effects) note(subject, effect);
@@ -100,32 +100,32 @@ function isMeaningful({ topic, bytes }: Extract<CoreEvent, { type: 'gossip' }>):
 
 function checkAnswer(subject: Subject, answer: Answering): void {
   if (answer.type === 'respondBlocks') {
-    promise(answer.blocks.length <= 64, 'more blocks than one may ask for');
+    promise(answer.blocks.length <= 64, 'block request limit exceeded');
     subject.outcomes.add(answer.blocks.length > 0 ? 'blocks' : 'no-blocks');
   } else if (answer.type === 'respondSnapshot') {
     subject.outcomes.add('snapshot-part');
   } else {
     const bytes = answer.bytes?.length ?? 0;
-    promise(bytes <= MAX_RESPONSE_BYTES, `an answer of ${bytes} bytes`);
+    promise(bytes <= MAX_RESPONSE_BYTES, `a response of ${bytes} bytes`);
     subject.outcomes.add(answer.bytes === null ? 'request-refused' : 'request-answered');
   }
 }
 
 function checkSizes({ core, connected }: Subject): void {
   const sizes = core.sizes();
-  promise(sizes.mempool! <= LIMITS.mempoolCount, `${sizes.mempool} transactions wait`);
-  promise(sizes.later! <= LIMITS.laterBlocks, `${sizes.later} blocks wait for their time`);
+  promise(sizes.mempool! <= LIMITS.mempoolCount, `${sizes.mempool} pending transactions`);
+  promise(sizes.later! <= LIMITS.laterBlocks, `${sizes.later} future blocks queued`);
   promise(sizes.incompletes! <= LIMITS.incompleteBlocks, `${sizes.incompletes} blocks wait for transactions`);
   promise(sizes.pendingRequests! <= PROTOCOLS.length * connected.size, `${sizes.pendingRequests} requests`);
   // An answer is taken whole; what is too much goes with the next change of the chain.
-  promise(sizes.sideHeaders! <= LIMITS.sideHeaders + MAX_HEADERS, `${sizes.sideHeaders} headers aside`);
+  promise(sizes.sideHeaders! <= LIMITS.sideHeaders + MAX_HEADERS, `${sizes.sideHeaders} side-branch headers`);
 }
 
 function note(subject: Subject, effect: Effect): void {
   const { outcomes } = subject;
   switch (effect.type) {
     case 'request':
-      promise(subject.connected.has(effect.peer), 'somebody is asked who is not connected');
+      promise(subject.connected.has(effect.peer), 'request to a disconnected peer');
       subject.requests.push(effect);
       return;
     case 'persist':
@@ -149,7 +149,7 @@ function note(subject: Subject, effect: Effect): void {
       if (effect.topic === 'tx')
         return void promise(decode(TransactionBatch, effect.bytes) !== null, 'no batch');
       const block = decode(BlockAnnouncement, effect.bytes);
-      promise(block !== null, 'what is published does not decode');
+      promise(block !== null, 'malformed published message');
       const parent = toHex(block.signedHeader.header.body.parent);
       promise(!subject.signedOn.has(parent), 'two own blocks on one parent');
       subject.signedOn.add(parent);

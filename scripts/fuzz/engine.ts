@@ -43,7 +43,7 @@ function likeness(failure: Failure): string {
 }
 
 function wordsOf(error: unknown): string {
-  if (!(error instanceof Error)) return `not an Error was thrown: ${String(error)}`;
+  if (!(error instanceof Error)) return `non-Error value thrown: ${String(error)}`;
   const [, ...frames] = (error.stack ?? '').split('\n    at ');
   return `${error.name}: ${error.message}\n${frames.slice(0, 6).join('\n')}`;
 }
@@ -55,7 +55,7 @@ async function attempt(open: OpenTarget, input: Uint8Array): Promise<string | Fa
     const result = open.run(given);
     const outcome = typeof result === 'string' ? result : await result;
     if (equalBytes(given, input)) return outcome;
-    return { kind: 'broken', message: 'the given bytes were changed' };
+    return { kind: 'broken', message: 'the input was mutated' };
   } catch (error) {
     return { kind: 'broken', message: wordsOf(error) };
   }

@@ -73,7 +73,7 @@ function runThread(job: Job, { result, say, hangMs, heapMb }: Watching): Promise
     const timer = setInterval(() => {
       const count = board.count();
       if (count !== lastCount) [lastCount, sinceMs] = [count, Date.now()];
-      else if (Date.now() - sinceMs > hangMs) end('hang', `no end within ${hangMs / 1000} s`);
+      else if (Date.now() - sinceMs > hangMs) end('hang', `timed out after ${hangMs / 1000} s`);
     }, WATCH_MS);
     worker.on('message', (message: Message) => {
       if (message.type === 'begin') current = message.target;
@@ -128,7 +128,7 @@ export async function main(options: FuzzOptions): Promise<number> {
   const targets = findTargets(options.target);
   const minutes = Number(options.minutes);
   if (targets.length === 0 || !(minutes > 0) || !/^\d*$/.test(options.seed)) {
-    process.stderr.write('error: no such target, or a number that is none; see --list\n');
+    process.stderr.write('error: unknown target or invalid number; see --list\n');
     return 2;
   }
   if (options.list) {

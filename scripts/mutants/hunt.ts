@@ -50,7 +50,7 @@ export function hunt(options: HuntOptions): Promise<SeedResult[]> {
     child.once('error', reject);
     child.once('close', (code) => {
       clearTimeout(timer);
-      if (hangs) results.push(finding('hangs', `no end within ${limitMs / 1000} s`));
+      if (hangs) results.push(finding('hangs', `timed out after ${limitMs / 1000} s`));
       else if (code !== 0) results.push(finding('exit', errors));
       resolve(results);
     });

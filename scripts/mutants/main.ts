@@ -31,7 +31,7 @@ export async function main(options: MutantsOptions): Promise<number> {
   const chosen = MUTANTS.filter(({ name }) => options.only.length === 0 || options.only.includes(name));
   const unknown = options.only.find((name) => MUTANTS.every((mutant) => mutant.name !== name));
   if (unknown !== undefined) {
-    options.write(`error: no mutant is called ${unknown}; their names: scripts/mutants/*.ts\n`);
+    options.write(`error: unknown mutant ${unknown}; see scripts/mutants/*.ts\n`);
     return 2;
   }
   mkdirSync(options.outdir, { recursive: true });

@@ -42,5 +42,5 @@ export async function bundleRunner(
     outfile,
     plugins: [plugin],
   });
-  if (mutant !== null && planted !== 1) throw new Error(`${mutant.file} is no part of the simulation`);
+  if (mutant !== null && planted !== 1) throw new Error(`${mutant.file} is not part of the simulation`);
 }

@@ -74,7 +74,7 @@ describe.skipIf(!INSTALLED)('clients of others (skipped: install them with npm r
         version: expect.stringMatching(/^wattmesh\/\d/),
         genesis: settled,
         positional: settled,
-        refusal: { code: -32601, message: expect.stringContaining('there is no method') },
+        refusal: { code: -32601, message: expect.stringContaining('unknown method') },
       });
     },
     LIMIT_MS,

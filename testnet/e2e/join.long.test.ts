@@ -74,7 +74,7 @@ describe('init --join', () => {
     const cases: [string[], number, string][] = [
       [['nowhere'], 2, 'JOIN_ADDRESS'],
       [['/ip4/127.0.0.1/tcp/9'], 3, 'JOIN_UNREACHABLE'],
-      [[address], 5, 'join it with --dev'],
+      [[address], 5, 'join with --dev'],
       [[address, '--dev', '--residents', '0'], 2, 'residents'],
       [[address, '--dev', '--heating', 'candles'], 2, 'Choices'],
       [[address, '--preset', 'demo'], 2, 'mutually exclusive'],

@@ -56,7 +56,7 @@ function run(
 
 /** Mistake, command, cause, what to do next. */
 const MISTAKES: readonly (readonly [string, (url: string) => readonly string[], string, string])[] = [
-  ['wrong port', () => ['status', '--rpc', 'http://127.0.0.1:9'], 'no node answers at', 'wattmesh start'],
+  ['wrong port', () => ['status', '--rpc', 'http://127.0.0.1:9'], 'cannot reach a node at', 'wattmesh start'],
   [
     'node not running',
     () => ['status', '--data-dir', at('idle')],
@@ -82,13 +82,13 @@ const MISTAKES: readonly (readonly [string, (url: string) => readonly string[], 
   [
     'unknown member',
     (url) => ['prosumer', 'statement', '--rpc', url, '--member', 'p-0999'],
-    'no account p-0999',
+    'unknown account p-0999',
     'wattmesh rpc prosumer_list',
   ],
   [
     'block of the future',
     (url) => ['chain', 'block', '9999999', '--rpc', url],
-    'no height 9999999 yet',
+    'no block at height 9999999 yet',
     'wattmesh chain info',
   ],
   [
@@ -97,7 +97,12 @@ const MISTAKES: readonly (readonly [string, (url: string) => readonly string[], 
     'expected 64 hex digits',
     'wattmesh chain block --help',
   ],
-  ['write without the token', (url) => ['mine', 'stop', '--rpc', url], 'needs the token', '--data-dir DIR'],
+  [
+    'write without the token',
+    (url) => ['mine', 'stop', '--rpc', url],
+    "requires the node's token",
+    '--data-dir DIR',
+  ],
   ['missing file', () => ['proof', 'verify', 'none.json'], 'file not found: none.json', 'check the path'],
   [
     'missing prices',
@@ -126,7 +131,7 @@ const MISTAKES: readonly (readonly [string, (url: string) => readonly string[], 
   [
     'misspelt setting',
     () => ['start', '--data-dir', at('idle'), '--set', 'rpc.prot=1'],
-    '"rpc.prot" is not a setting',
+    'unknown setting "rpc.prot"',
     'wattmesh config show',
   ],
   [
@@ -135,10 +140,10 @@ const MISTAKES: readonly (readonly [string, (url: string) => readonly string[], 
     'without encryption',
     'listen on 127.0.0.1',
   ],
-  ['damaged settings', () => ['start', '--data-dir', at('broken')], 'line 4: not JSON', 'mend the file'],
-  ['no folder yet', () => ['start', '--data-dir', at('none')], 'there is no', 'wattmesh init'],
+  ['damaged settings', () => ['start', '--data-dir', at('broken')], 'line 4: not JSON', 'fix the file'],
+  ['no folder yet', () => ['start', '--data-dir', at('none')], 'file not found', 'wattmesh init'],
   ['started twice', () => ['start', '--data-dir', at('node')], 'in use by another process', 'Stop the node'],
-  ['folder taken', () => ['init', '--data-dir', at('node')], 'already holds a node', 'wattmesh start'],
+  ['folder taken', () => ['init', '--data-dir', at('node')], 'already contains a node', 'wattmesh start'],
   [
     'folder below a file',
     () => ['init', '--data-dir', join(at('password'), 'node')],
@@ -151,11 +156,11 @@ const MISTAKES: readonly (readonly [string, (url: string) => readonly string[], 
     'node.log cannot be opened',
     'name a place',
   ],
-  ['no password', () => ['start', '--data-dir', at('locked')], 'a password is needed', '--password-file'],
+  ['no password', () => ['start', '--data-dir', at('locked')], 'a password is required', '--password-file'],
   [
     'wrong password',
     () => ['start', '--data-dir', at('locked'), '--password-file', at('wrong')],
-    'does not open',
+    'wrong password for',
     'try again',
   ],
 ];

@@ -182,7 +182,7 @@ describe('negotiation between processes', () => {
         if (reason === null) daemons[SILENT]!.child.kill('SIGCONT');
         return reason !== null;
       });
-      expect(reason).toMatch(/^(?:no answer within \d+ ms|the connection failed)$/);
+      expect(reason).toMatch(/^(?:no response within \d+ ms|the connection failed)$/);
       await until('others trade', async () => {
         const trades = await contractsFrom(silentFrom);
         return trades.some(({ seller }) => seller === nameOf(0));
@@ -200,7 +200,7 @@ describe('negotiation between processes', () => {
     const faults = negotiations.filter(({ kind }) => kind === 'fault');
     expect(faults.filter(({ reason }) => !reason.includes('STRATEGY_TIMEOUT'))).toEqual([]);
     expect(negotiations.map(({ reason }) => reason).join('\n')).toMatch(
-      /is wanted now|within reach|as good as|no partner is worth/,
+      /is wanted now|within reach|as good as|no suitable partner/,
     );
     const { code, out } = await wattmesh('prosumer', 'decisions', '--data-dir', folderOf(PATIENT));
     expect(code).toBe(0);

@@ -36,7 +36,7 @@ it(
     const change = ['regulator', 'set-policy', '--data-dir', COMMUNITY, '--objective', 'none'];
     expect(await wattmesh(...change, '--from-step', '0')).toMatchObject({
       code: 5,
-      err: expect.stringContaining('leave out --from-step'),
+      err: expect.stringContaining('omit --from-step'),
     });
     const { fromStep } = await ask<Result<'regulator_propose'>>(...change);
     const seen: { objective: string; nextStep: number }[] = [];

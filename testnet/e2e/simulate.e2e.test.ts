@@ -94,11 +94,7 @@ describe('wattmesh simulate run', () => {
     ['no step', ['--out', 'x', '--steps', '0'], '--steps 0'],
     ['half a step', ['--out', 'x', '--steps', '1.5'], '--steps 1.5'],
     ['an unknown preset', ['--out', 'x', '--preset', 'nowhere'], 'PRESET_UNKNOWN'],
-    [
-      'an unknown key',
-      ['--out', 'x', '--config', 'wrong.json'],
-      'line 2: "community.prosumers" is not a key',
-    ],
+    ['an unknown key', ['--out', 'x', '--config', 'wrong.json'], 'line 2: unknown key "community.prosumers"'],
     ['a file that is not there', ['--out', 'x', '--config', 'none.json'], 'CONFIG_INVALID'],
   ])('exits with 2 for %s', async (_, argv, message) => {
     const out = join(home, 'never');

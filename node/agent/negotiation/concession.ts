@@ -68,7 +68,7 @@ export function rankByGain(
   ranked.sort((a, b) => b.score - a.score || a.partner.account - b.partner.account);
   return ranked.map(({ partner, energyWh }) => ({
     account: partner.account,
-    reason: `${energyWh} Wh in reach, fee ${partner.feeMicroEurPerKwh}, about ${Math.round(gain(partner))} microEUR/kWh to gain`,
+    reason: `${energyWh} Wh available, fee ${partner.feeMicroEurPerKwh}, expected gain ${Math.round(gain(partner))} microEUR/kWh`,
   }));
 }
 
@@ -91,7 +91,7 @@ export const concession: NegotiationStrategy = {
     return {
       energyWh: Math.min(view.freeWh, partner.maxWh),
       priceMicroEurPerKwh: price,
-      reason: `asks for ${price}, would settle for ${settleFor}, expects ${partner.expectedMicroEurPerKwh}`,
+      reason: `proposes ${price}, would settle for ${settleFor}, expects ${partner.expectedMicroEurPerKwh}`,
     };
   },
   respond(offer, view) {
@@ -100,7 +100,7 @@ export const concession: NegotiationStrategy = {
     const hurried = { ...view, elapsedBps: inRound(view.elapsedBps, offer.round) };
     const settleFor = aspiration(hurried, partner);
     if (sign * (offer.priceMicroEurPerKwh - settleFor) >= 0)
-      return { action: 'accept', reason: `${offer.priceMicroEurPerKwh} is as good as ${settleFor}` };
+      return { action: 'accept', reason: `${offer.priceMicroEurPerKwh} meets the target ${settleFor}` };
     if (offer.round < MAX_ROUNDS && sign * (partnerWouldTake(hurried, partner) - settleFor) >= 0) {
       return {
         action: 'counter',
@@ -109,6 +109,6 @@ export const concession: NegotiationStrategy = {
         reason: `would settle for ${settleFor} now`,
       };
     }
-    return { action: 'reject', reason: `${offer.priceMicroEurPerKwh} is short of ${settleFor}` };
+    return { action: 'reject', reason: `${offer.priceMicroEurPerKwh} misses the target ${settleFor}` };
   },
 };

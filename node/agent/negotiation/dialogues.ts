@@ -136,10 +136,10 @@ export function propose(
 export function contextFault(session: Session, from: number, message: NegotiationMessage): string | null {
   const { account, step, side } = session.options;
   if (message.step !== step) return `step ${message.step} is not ${step}`;
-  if (from === account) return 'from oneself';
+  if (from === account) return 'sent by this account';
   const dialogue = session.dialogues.get(keyOf(message));
   if (message.type === 'propose') {
-    if (message.opener !== from) return 'proposed in another name';
+    if (message.opener !== from) return 'proposer is not the sender';
     if (dialogue !== undefined) return 'replayed proposal';
   } else {
     if (dialogue === undefined) return 'unknown dialogue';
@@ -147,7 +147,7 @@ export function contextFault(session: Session, from: number, message: Negotiatio
   }
   if (message.type === 'propose' || message.type === 'counter') {
     const [seller, buyer] = side === ASK ? [account, from] : [from, account];
-    if (message.seller !== seller || message.buyer !== buyer) return 'parties or sides do not fit';
+    if (message.seller !== seller || message.buyer !== buyer) return 'parties or sides do not match';
     if (speakerOf(message.round, message.opener, from === message.opener ? account : from) !== from)
       return 'out of turn';
   }
@@ -226,7 +226,7 @@ function answer(session: Session, dialogue: Dialogue, offer: OfferMessage): void
   const blocked = obstacle(session, offer);
   if (blocked !== null) return refuse(blocked, `no contract is possible: ${blocked}`);
   const partner = session.intents.partner(from, offer.energyWh);
-  if (partner === null) return refuse('no-agreement', `account ${from} is no active member`);
+  if (partner === null) return refuse('no-agreement', `account ${from} is not an active member`);
   const view = viewOf(session);
   const received: ReceivedOffer = { partner, round: offer.round, ...offerFacts(offer) };
   const response = session.strategy.respond(received, view);
@@ -261,12 +261,12 @@ function respond(
           priceMicroEurPerKwh: offer.priceMicroEurPerKwh,
           reason: `${response.reason}, but only ${freeWh} Wh are left`,
         };
-  if (offer.round >= MAX_ROUNDS) return refuse('rounds', `no round is left; ${counter.reason}`);
+  if (offer.round >= MAX_ROUNDS) return refuse('rounds', `round limit reached; ${counter.reason}`);
   if (!session.budget.hasRoom(1 + placesOf(offer.round + 1)))
-    return refuse('no-agreement', 'the messages left do not carry a counter-offer');
+    return refuse('no-agreement', 'message budget too low for a counter-offer');
   const { energyWh, priceMicroEurPerKwh } = counter;
   if (!makeOffer(session, dialogue, { round: offer.round + 1, energyWh, priceMicroEurPerKwh }))
-    return refuse('no-agreement', 'every sequence for contracts is in use');
+    return refuse('no-agreement', 'contract quota exhausted');
   decide(session, {
     kind: 'counter',
     account: dialogue.partner,
@@ -281,7 +281,7 @@ function accept(session: Session, dialogue: Dialogue, offer: OfferMessage, reaso
   dialogue.sequence ??= commitments.takeSequence();
   if (dialogue.sequence === null) {
     end(session, dialogue);
-    decide(session, { kind: 'fault', account: dialogue.partner, reason: 'every sequence is in use' });
+    decide(session, { kind: 'fault', account: dialogue.partner, reason: 'contract quota exhausted' });
     reject(session, dialogue.partner, offer, 'no-agreement');
     return;
   }
@@ -309,11 +309,11 @@ export function handleAccept(session: Session, from: number, message: AcceptMess
   const isOwnOffer = speakerOf(offer.round, offer.opener, responder) === options.account;
   const ignore = (reason: string) => decide(session, { kind: 'ignore', account: from, reason });
   if (!isOwnOffer || message.round !== offer.round)
-    return ignore(`accepts round ${message.round}, which is no offer of this member`);
+    return ignore(`accepts round ${message.round}, which this member did not offer`);
   if (dialogue.phase !== 'open' && dialogue.phase !== 'lapsed')
-    return ignore('accepts a dialogue that is over, or once more');
+    return ignore('duplicate acceptance, or the dialogue is closed');
   const terms = contractTerms(offer, options.account, message.sequence);
-  if (!options.signer.verify(terms, from, message.signature)) return ignore('the signature does not fit');
+  if (!options.signer.verify(terms, from, message.signature)) return ignore('invalid signature');
   const wasOpen = dialogue.phase === 'open';
   release(session, dialogue);
   const decline = (reason: RejectReason, why: string) => {
@@ -321,8 +321,8 @@ export function handleAccept(session: Session, from: number, message: AcceptMess
     decide(session, { kind: 'reject', account: from, ...offerFacts(offer), reason: why });
     if (session.budget.hasRoom(1)) reject(session, from, message, reason);
   };
-  if (session.height >= offer.expiryHeight) return decline('late', 'no block is left before the expiry');
-  if (offer.energyWh > commitments.freeWh()) return decline('filled', 'the energy went elsewhere meanwhile');
+  if (session.height >= offer.expiryHeight) return decline('late', 'expires before the next block');
+  if (offer.energyWh > commitments.freeWh()) return decline('filled', 'the energy is already committed');
   commitments.sign(terms);
   dialogue.phase = 'signed';
   const own = options.signer.sign(terms);
@@ -344,7 +344,7 @@ export function handleAccept(session: Session, from: number, message: AcceptMess
 /** When a partner that said no may be asked again. */
 function retryLater(session: Session, account: number, reason: RejectReason): void {
   const after = reason === 'price' ? RETRY_PRICE_BPS : reason === 'busy' ? RETRY_BUSY_BPS : NEVER;
-  session.intents.leaveOut(account, elapsedBps(session) + after, `said no: ${reason}`);
+  session.intents.leaveOut(account, elapsedBps(session) + after, `rejected: ${reason}`);
 }
 
 export function handleReject(session: Session, from: number, message: RejectMessage): void {
@@ -354,13 +354,13 @@ export function handleReject(session: Session, from: number, message: RejectMess
     return decide(session, { kind: 'answer', account: from, reason });
   }
   if ((dialogue.phase !== 'open' && dialogue.phase !== 'lapsed') || message.round !== dialogue.offer.round)
-    return decide(session, { kind: 'ignore', account: from, reason: 'rejects what is not on the table' });
+    return decide(session, { kind: 'ignore', account: from, reason: 'rejection matches no open offer' });
   end(session, dialogue);
   retryLater(session, from, message.reason);
   decide(session, {
     kind: 'answer',
     account: from,
     ...offerFacts(dialogue.offer),
-    reason: `said no: ${message.reason}`,
+    reason: `rejected: ${message.reason}`,
   });
 }

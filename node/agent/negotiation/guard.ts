@@ -35,10 +35,10 @@ function offerFault(
   offer: { energyWh: unknown; priceMicroEurPerKwh: unknown },
 ): string | null {
   const { energyWh, priceMicroEurPerKwh: price } = offer;
-  if (!Number.isSafeInteger(energyWh)) return `energy ${String(energyWh)} is no integer`;
+  if (!Number.isSafeInteger(energyWh)) return `energy ${String(energyWh)} is not an integer`;
   if ((energyWh as number) < 1 || (energyWh as number) > view.freeWh)
     return `energy ${String(energyWh)} is not in 1..${view.freeWh} Wh`;
-  if (!Number.isSafeInteger(price)) return `price ${String(price)} is no integer`;
+  if (!Number.isSafeInteger(price)) return `price ${String(price)} is not an integer`;
   if (!keepsLimit(view, partner, price as number))
     return `price ${String(price)} is beyond the limit ${partner.limitMicroEurPerKwh}`;
   return null;
@@ -65,12 +65,12 @@ export function guardStrategy(strategy: NegotiationStrategy, rng: Rng): GuardedS
     choosePartners: (view, partners) =>
       guarded(() => {
         const ranked: unknown = strategy.choosePartners(view, partners, rng);
-        if (!Array.isArray(ranked)) return fault('partners are no list');
+        if (!Array.isArray(ranked)) return fault('partners must be an array');
         const known = new Set(partners.map(({ account }) => account));
         const value: RankedPartner[] = [];
         for (const entry of ranked.slice(0, partners.length) as Partial<RankedPartner>[]) {
           if (!known.delete(entry.account as number))
-            return fault(`${String(entry.account)} is no partner, or twice`);
+            return fault(`unknown or duplicate partner ${String(entry.account)}`);
           value.push({ account: entry.account as number, reason: textOf(entry.reason) });
         }
         return { ok: true, value };

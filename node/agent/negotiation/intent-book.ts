@@ -92,7 +92,7 @@ function refusal(options: NegotiatorOptions, intent: Intent, nowMs: number): str
   if (wrong !== null) return `malformed: ${wrong}`;
   if (intent.step !== options.step) return `step ${intent.step} is not ${options.step}`;
   if (intent.account === options.account) return 'own account';
-  if (options.member(intent.account) === null) return `account ${intent.account} is no active member`;
+  if (options.member(intent.account) === null) return `account ${intent.account} is not an active member`;
   return intent.expiryMs <= nowMs ? 'expired' : null;
 }
 
@@ -111,7 +111,7 @@ export function createIntentBook(options: NegotiatorOptions): IntentBook {
     return createPartner(options, account, { shift, margin, minWh, maxWh });
   };
   const absence = (intent: Intent, at: { nowMs: number; elapsedBps: number }): string | null => {
-    if (intent.maxWh < Math.max(intent.minWh, options.minWh)) return 'the chain shows that it has traded';
+    if (intent.maxWh < Math.max(intent.minWh, options.minWh)) return 'already traded on the chain';
     if (intent.expiryMs <= at.nowMs) return 'its intent has expired';
     const reason = left.get(intent.account);
     return reason !== undefined && at.elapsedBps < reason.untilBps ? reason.reason : null;
@@ -121,8 +121,8 @@ export function createIntentBook(options: NegotiatorOptions): IntentBook {
     add(intent, nowMs) {
       const refused = refusal(options, intent, nowMs);
       if (refused !== null) return refused;
-      if (intents.has(intent.account)) return 'this account has spoken';
-      if (intents.size >= MAX_INTENTS) return `${MAX_INTENTS} intents are kept already`;
+      if (intents.has(intent.account)) return 'duplicate intent from this account';
+      if (intents.size >= MAX_INTENTS) return `limit of ${MAX_INTENTS} intents reached`;
       intents.set(intent.account, { ...intent });
       if (!settled) shift = scarcityShift(options, intents, slack);
       return null;
@@ -142,7 +142,7 @@ export function createIntentBook(options: NegotiatorOptions): IntentBook {
         const reason = absence(intent, at);
         const known = reason === null ? partner(intent.account, intent.maxWh) : null;
         if (known !== null) partners.push(known);
-        else leftOut.push({ account: intent.account, reason: reason ?? 'no active member' });
+        else leftOut.push({ account: intent.account, reason: reason ?? 'not an active member' });
       }
       return { partners, leftOut };
     },

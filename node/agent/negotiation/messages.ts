@@ -109,7 +109,7 @@ export function intentFault(intent: Intent): string | null {
 function offerFault(offer: OfferMessage): string | null {
   if (!isInteger(offer.seller, 0, MAX_UINT32) || !isInteger(offer.buyer, 0, MAX_UINT32))
     return 'party out of range';
-  if (offer.seller === offer.buyer) return 'seller and buyer are one account';
+  if (offer.seller === offer.buyer) return 'seller and buyer are the same account';
   if (!isInteger(offer.energyWh, 1, MAX_ENERGY_WH)) return 'energy out of range';
   if (!isInteger(offer.priceMicroEurPerKwh, -MAX_PRICE, MAX_PRICE)) return 'price out of range';
   if (!isInteger(offer.expiryHeight, 0, MAX_UINT32)) return 'expiry height out of range';

@@ -63,7 +63,7 @@ describe('intents', () => {
   it.each([
     ['another step', intentOf(BUYER, { step: STEP + 1 }), 'step 8 is not 7'],
     ['its own account', intentOf(SELLER), 'own account'],
-    ['an unknown account', intentOf(10), 'account 10 is no active member'],
+    ['an unknown account', intentOf(10), 'account 10 is not an active member'],
     ['expired', intentOf(BUYER, { expiryMs: 0 }), 'expired'],
     ['no side', intentOf(BUYER, { side: 2 }), 'malformed: side is neither bid nor ask'],
     ['no energy', intentOf(BUYER, { minWh: 0 }), 'malformed: smallest energy out of range'],
@@ -78,7 +78,7 @@ describe('intents', () => {
     const driver = seller();
     expect(reasonsOf(driver.hear(intentOf(BUYER)))).toEqual([]);
     expect(reasonsOf(driver.hear(intentOf(BUYER, { maxWh: 900 })))).toEqual([
-      'ignore: intent: this account has spoken',
+      'ignore: intent: duplicate intent from this account',
     ]);
   });
 });
@@ -170,7 +170,7 @@ describe('a dialogue that goes wrong', () => {
   it('lapses without an answer, and never asks that partner again', () => {
     const { driver } = proposing();
     expect(reasonsOf(driver.tick(999))).toEqual([]);
-    expect(reasonsOf(driver.tick(1))[0]).toBe('lapsed: no answer within 1000 ms');
+    expect(reasonsOf(driver.tick(1))[0]).toBe('lapsed: no response within 1000 ms');
     expect(driver.negotiator.freeWh()).toBe(1_000);
     const later = Array.from({ length: 80 }, () => sentOf(driver.tick())).flat();
     expect(later).toEqual([]);
@@ -237,7 +237,7 @@ describe('a dialogue that goes wrong', () => {
     const { terms } = driver.negotiator.contracts()[0]!;
     driver.event({ type: 'included', nowMs: driver.nowMs, terms });
     const effects = driver.event({ type: 'excluded', nowMs: driver.nowMs, terms });
-    expect(reasonsOf(effects)).toEqual(['excluded: a reorganisation took the contract out']);
+    expect(reasonsOf(effects)).toEqual(['excluded: a reorganisation removed the contract']);
     expect(driver.negotiator.freeWh()).toBe(600);
     driver.height = 14;
     driver.tick();
@@ -262,10 +262,10 @@ describe('a dialogue that goes wrong', () => {
 describe('messages that do not fit', () => {
   const cases: [string, NegotiationMessage, number, RegExp][] = [
     ['another step', proposalOf({ step: 8 }), BUYER, /step 8 is not 7/],
-    ['in another name', proposalOf({ opener: 3 }), BUYER, /in another name/],
+    ['in another name', proposalOf({ opener: 3 }), BUYER, /proposer is not the sender/],
     ['sides swapped', proposalOf({ seller: BUYER, buyer: SELLER }), BUYER, /parties or sides/],
     ['a third party', proposalOf({ buyer: 3 }), BUYER, /parties or sides/],
-    ['from oneself', proposalOf({ opener: SELLER }), SELLER, /from oneself/],
+    ['from oneself', proposalOf({ opener: SELLER }), SELLER, /sent by this account/],
     [
       'unknown dialogue',
       proposalOf({ type: 'counter', round: 2, opener: SELLER }),
@@ -300,7 +300,7 @@ describe('messages that do not fit', () => {
     const accept = acceptOf(own.proposal);
     own.driver.receive(accept);
     expect(reasonsOf(own.driver.receive(accept))).toEqual([
-      'ignore: accepts a dialogue that is over, or once more',
+      'ignore: duplicate acceptance, or the dialogue is closed',
     ]);
     expect(own.driver.negotiator.remainingWh()).toBe(400);
   });
@@ -310,8 +310,8 @@ describe('messages that do not fit', () => {
     const accept = acceptOf(proposal);
     const forged = { ...accept, signature: accept.signature.map((byte) => byte ^ 1) };
     expect(reasonsOf(driver.receive(forged))).toEqual([
-      'ignore: the signature does not fit',
-      'lapsed: its answer does not fit the dialogue',
+      'ignore: invalid signature',
+      'lapsed: the response does not match the dialogue',
     ]);
     expect(driver.negotiator.freeWh()).toBe(1_000);
     const wrongRound = proposing();
@@ -416,7 +416,7 @@ describe('bounds', () => {
     const forgotten = contractTerms(proposalOf({ energyWh: 700, buyer: 5 }), 5, 6);
     const effects = driver.event({ type: 'included', nowMs: driver.nowMs, terms: forgotten });
     expect(reasonsOf(effects)).toEqual([
-      'lapsed: withdrawn: a forgotten contract came to light',
+      'lapsed: withdrawn: an earlier contract was discovered',
       'included: on the chain, signed before a restart',
     ]);
     expect(driver.negotiator.freeWh()).toBe(300);

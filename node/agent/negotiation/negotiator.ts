@@ -134,7 +134,7 @@ function handle(session: Session, pace: Pace, event: NegotiationEvent): void {
         decide(session, {
           kind: 'excluded',
           account: otherParty(session, event.terms),
-          reason: 'a reorganisation took the contract out',
+          reason: 'a reorganisation removed the contract',
         });
       return;
   }
@@ -178,7 +178,7 @@ function handleMessage(session: Session, from: number, message: NegotiationMessa
   dispatch(session, from, message);
   // Every offer holds places for one answer: a partner that sends another kind of thing has had its turn.
   if (awaited?.phase === 'open' && awaited.offer === offer)
-    lapse(session, awaited, 'its answer does not fit the dialogue');
+    lapse(session, awaited, 'the response does not match the dialogue');
 }
 
 function dispatch(session: Session, from: number, message: NegotiationMessage): void {
@@ -209,7 +209,7 @@ function handleIncluded(session: Session, terms: ContractTerms): void {
     // Signed before a restart: what is offered now might be promised twice.
     for (const dialogue of session.dialogues.values())
       if (dialogue.phase === 'open')
-        lapse(session, dialogue, 'withdrawn: a forgotten contract came to light');
+        lapse(session, dialogue, 'withdrawn: an earlier contract was discovered');
   }
   decide(session, {
     kind: 'included',
@@ -233,7 +233,7 @@ function handleTick(session: Session, pace: Pace): void {
   }
   for (const dialogue of session.dialogues.values()) {
     if (dialogue.phase === 'open' && session.nowMs >= dialogue.deadlineMs)
-      lapse(session, dialogue, `no answer within ${options.answerMs} ms`);
+      lapse(session, dialogue, `no response within ${options.answerMs} ms`);
   }
   if (session.nowMs >= options.endMs && !pace.ended) {
     pace.ended = true;
@@ -291,7 +291,10 @@ function attempt(session: Session, pace: Pace): void {
   pace.nextAttemptMs = nowMs + unit + options.rng.below(2 * unit + 1);
   // The proposal, its answer, and the answer to that.
   if (!budget.hasRoom(3)) {
-    return wait(session, pace, { kind: 'wait', reason: `no message left of ${options.messageBudget}` });
+    return wait(session, pace, {
+      kind: 'wait',
+      reason: `message budget of ${options.messageBudget} exhausted`,
+    });
   }
   const view = viewOf(session);
   const { partners, leftOut } = session.intents.candidates({ nowMs, elapsedBps: view.elapsedBps });
@@ -301,7 +304,7 @@ function attempt(session: Session, pace: Pace): void {
   }
   const [best, ...others] = ranked.value;
   if (best === undefined) {
-    const reason = `no partner is worth a proposal now; ${partners.length} in sight, ${leftOut.length} left out`;
+    const reason = `no suitable partner; ${partners.length} considered, ${leftOut.length} excluded`;
     return wait(session, pace, { kind: 'wait', reason });
   }
   const partner = partners.find(({ account }) => account === best.account)!;
@@ -327,7 +330,7 @@ function approach(
   const { energyWh, priceMicroEurPerKwh, reason } = offer.value;
   if (energyWh === 0) return wait(session, pace, { kind: 'wait', reason });
   if (!propose(session, partner, { energyWh, priceMicroEurPerKwh })) {
-    return wait(session, pace, { kind: 'wait', reason: 'every sequence for contracts is in use' });
+    return wait(session, pace, { kind: 'wait', reason: 'contract quota exhausted' });
   }
   decide(session, {
     kind: 'propose',

@@ -19,7 +19,7 @@ export const zeroIntelligence: NegotiationStrategy = {
     const ranked: { account: number; reason: string }[] = [];
     while (rest.length > 0) {
       const [partner] = rest.splice(rng.below(rest.length), 1);
-      ranked.push({ account: partner!.account, reason: 'by chance' });
+      ranked.push({ account: partner!.account, reason: 'chosen at random' });
     }
     return ranked;
   },
@@ -29,7 +29,7 @@ export const zeroIntelligence: NegotiationStrategy = {
     return {
       energyWh: Math.min(view.freeWh, partner.maxWh),
       priceMicroEurPerKwh: price,
-      reason: 'a price by chance on the right side of the limit',
+      reason: 'random price within the limit',
     };
   },
   respond(offer, view) {

@@ -69,7 +69,7 @@ async function askNode(folder: string, name: string): Promise<LabNode> {
       { method: 'net_peers' },
       { method: 'mining_getInfo' },
     ]);
-    if (!node.ok || !chain.ok || !peers.ok || !mining.ok) throw new Error('a part of the answer is missing');
+    if (!node.ok || !chain.ok || !peers.ok || !mining.ok) throw new Error('incomplete response');
     const { height, hash, finalHeight, reorgs } = chain.result;
     const { member, roles, peerId } = node.result;
     const linked = peers.result.map((peer) => ({

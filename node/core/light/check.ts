@@ -19,10 +19,9 @@ export function checkOwn(
   for (const { index, transaction, branch } of own) {
     const proof = { leaf: transactionId(transaction), gindex: transactionGindex(index), branch };
     const isProven = verifyBranch({ ...proof, root: transactionsRoot });
-    if (!isProven)
-      return violation('PEER_PROOF', 'a transaction is not in the block that it is said to be in');
+    if (!isProven) return violation('PEER_PROOF', 'invalid transaction inclusion proof');
     if (!concerns(transaction.body, account))
-      return violation('PEER_PROOF', 'it proves transactions of others');
+      return violation('PEER_PROOF', 'the proof covers transactions of other accounts');
   }
   return null;
 }
@@ -31,7 +30,7 @@ export function checkOwn(
 export function checkFacts({ header }: SignedHeader, facts: BlockFacts, account: number): Violation | null {
   // The container has the fields of the receipts, with the root where a list is left out: so it has their root.
   if (!equalBytes(ReceiptFacts.hashTreeRoot(facts.receipts), header.body.receiptsRoot)) {
-    return violation('PEER_PROOF', 'the receipts are not those of the header');
+    return violation('PEER_PROOF', 'the receipts do not match the header');
   }
   return checkOwn(header.body, facts.own, account);
 }

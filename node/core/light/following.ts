@@ -81,12 +81,7 @@ export function onFollowAnswer(machine: LightMachine, asked: Following, bytes: U
   const answer = decode(FollowAnswer, bytes);
   if (answer === null || answer.facts.length !== answer.headers.length) {
     if (peer !== undefined) peer.restUntilMs = monoMs + REST_AFTER_FAILURE_MS;
-    return penalise(
-      machine,
-      asked.peer,
-      50,
-      violation('PEER_MALFORMED', 'its follow answer does not decode'),
-    );
+    return penalise(machine, asked.peer, 50, violation('PEER_MALFORMED', 'malformed follow response'));
   }
   const before = machine.blocks.size;
   // Until the answer has been read to its end: what cannot be learnt now is not asked for at once again.
@@ -153,7 +148,7 @@ function learnState(machine: LightMachine, { peer, account }: Following, facts: 
   const scope = scopeAfter(genesis, known.node, account);
   const parts = readState(facts, scope, { stateRoot, members: machine.members });
   if (parts === null) {
-    penalise(machine, peer, 100, violation('PEER_PROOF', 'the state is not that of the header'));
+    penalise(machine, peer, 100, violation('PEER_PROOF', 'the state does not match the header'));
     return false;
   }
   const state = provenState(parts, { genesis, genesisRoot, ownOrders: (step) => ownOrders(machine, step) });
@@ -186,7 +181,7 @@ function compare(
   const { transactions } = known.block;
   const held = new Set(transactions.map(transactionIdHex));
   const missed = own.filter(({ transaction }) => !held.has(transactionIdHex(transaction)));
-  const withheld = violation('PEER_WITHHELD', `it left out a transaction of block ${node.height}`);
+  const withheld = violation('PEER_WITHHELD', `peer omitted a transaction of block ${node.height}`);
   if (transactions.length + missed.length > own.length) {
     penalise(machine, peer, 100, withheld);
     return false;

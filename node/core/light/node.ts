@@ -46,7 +46,7 @@ export interface LightCore extends Core {
 const RECENT_BLOCKS = 128;
 
 const never = (): never => {
-  throw notHeld('the bodies of blocks');
+  throw notHeld('block bodies');
 };
 
 export function createLightCore(options: LightCoreOptions): LightCore {

@@ -13,8 +13,8 @@ import { WattmeshError } from '../../util/errors.ts';
 export function notHeld(what: string): WattmeshError {
   return new WattmeshError({
     code: 'LIGHT_DISABLED',
-    message: `a light node does not hold ${what}`,
-    remedy: 'ask a full node: in a testnet those with the role miner; node_info names the roles',
+    message: `a light node does not store ${what}`,
+    remedy: 'query a full node, such as a testnet miner; node_info lists the roles',
   });
 }
 
@@ -37,7 +37,7 @@ export function memberState({ members }: KnownMembers, genesisRoot: Uint8Array):
       memberCount: () => members.length,
       member: (index) => members[index]!,
     },
-    ' before a full node has told it',
+    ' until a full node provides it',
   );
 }
 
@@ -56,7 +56,7 @@ export function provenState(
   const { genesis, genesisRoot } = given;
   const ofAccount = (index: number) => {
     const found = accountParts(parts, index);
-    if (found === null) throw notHeld('the accounts of others');
+    if (found === null) throw notHeld('other accounts');
     return found;
   };
   return partial({

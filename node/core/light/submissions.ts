@@ -65,7 +65,7 @@ export function onSubmitAnswer(
 ): void {
   const answer = bytes === null ? null : decode(SubmitAnswer, bytes);
   if (bytes !== null && answer?.length !== ids.length) {
-    penalise(machine, peer, 50, violation('PEER_MALFORMED', 'its submit answer does not decode'));
+    penalise(machine, peer, 50, violation('PEER_MALFORMED', 'malformed submit response'));
   }
   const text = new TextDecoder();
   for (const [i, idHex] of ids.entries()) {

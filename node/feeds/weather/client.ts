@@ -79,8 +79,8 @@ function usualHours(fromMs: number, hours: number): WeatherHour[] {
 function periodError(from: string, to: string): WattmeshError {
   return new WattmeshError({
     code: 'WEATHER_PERIOD',
-    message: `${from} to ${to} is not a period of one to ${MOST_ARCHIVE_DAYS} days`,
-    remedy: 'ask for the first and the last day in this order, a year at a time',
+    message: `invalid period ${from} to ${to}: expected 1 to ${MOST_ARCHIVE_DAYS} days`,
+    remedy: 'specify the first day, then the last, at most a year apart',
     details: { from, to },
   });
 }

@@ -61,8 +61,8 @@ const CurrentAnswer = z.object({
 function answerError(problem: string, cause?: unknown): WattmeshError {
   return new WattmeshError({
     code: 'WEATHER_ANSWER',
-    message: `the weather service's answer cannot be used: ${problem}`,
-    remedy: 'nothing to do: the built-in climatology steps in; if it lasts, check the service address',
+    message: `invalid response from the weather service: ${problem}`,
+    remedy: 'the built-in climatology is used instead; if this persists, check the service address',
     cause,
   });
 }
@@ -105,9 +105,9 @@ export function parseHourly(text: string): WeatherHour[] {
     }
   }
   stamps.forEach((stampMs, i) => {
-    if (Number.isNaN(stampMs)) throw answerError(`"${hourly.time[i]}" is no time`);
+    if (Number.isNaN(stampMs)) throw answerError(`invalid time "${hourly.time[i]}"`);
     if (i > 0 && stampMs - stamps[i - 1]! !== HOUR_MS)
-      throw answerError(`hours do not follow at ${hourly.time[i]}`);
+      throw answerError(`hours are not consecutive at ${hourly.time[i]}`);
   });
   return stamps.map(
     (startMs, i): WeatherHour => ({
@@ -126,7 +126,7 @@ export function parseHourly(text: string): WeatherHour[] {
 export function parseCurrent(text: string): CurrentWeather {
   const { utc_offset_seconds: offsetSeconds, current } = parse(text, CurrentAnswer);
   const atMs = Date.parse(`${current.time}Z`) - offsetSeconds * 1000;
-  if (Number.isNaN(atMs)) throw answerError(`"${current.time}" is no time`);
+  if (Number.isNaN(atMs)) throw answerError(`invalid time "${current.time}"`);
   return { atMs, temperatureCentiC: centiC(current.temperature_2m), cloudCoverBps: bps(current.cloud_cover) };
 }
 

@@ -63,8 +63,8 @@ function unreachable(url: string, cause: unknown): WattmeshError {
   const reason = cause instanceof Error ? cause.message : String(cause);
   return new WattmeshError({
     code: 'WEATHER_UNREACHABLE',
-    message: `no answer from ${new URL(url).host}: ${reason}`,
-    remedy: 'check the connection; until then the cached weather or the built-in climatology serves',
+    message: `no response from ${new URL(url).host}: ${reason}`,
+    remedy: 'check the connection; cached weather or the built-in climatology is used meanwhile',
     cause,
   });
 }
@@ -73,9 +73,8 @@ function refused(url: string, status: number, text: string): WattmeshError {
   const reason = /"reason"\s*:\s*"([^"]{1,200})/.exec(text)?.[1];
   return new WattmeshError({
     code: 'WEATHER_REFUSED',
-    message: `${new URL(url).host} answered ${status}${reason === undefined ? '' : `: ${reason}`}`,
-    remedy:
-      'check place, dates and address of the weather service; 429 means that its request limit is reached',
+    message: `${new URL(url).host} returned ${status}${reason === undefined ? '' : `: ${reason}`}`,
+    remedy: 'check the location, dates and weather service address; 429 means its rate limit was reached',
     details: { status },
   });
 }
@@ -83,7 +82,7 @@ function refused(url: string, status: number, text: string): WattmeshError {
 async function textOf(response: Response, maxBytes: number): Promise<string> {
   if (Number(response.headers.get('content-length') ?? 0) > maxBytes) {
     await response.body?.cancel();
-    throw new Error(`the answer is longer than ${maxBytes} bytes`);
+    throw new Error(`the response exceeds ${maxBytes} bytes`);
   }
   if (response.body === null) return '';
   const chunks: Uint8Array[] = [];
@@ -91,7 +90,7 @@ async function textOf(response: Response, maxBytes: number): Promise<string> {
   // Leaving the loop by an error cancels the stream.
   for await (const chunk of response.body as AsyncIterable<Uint8Array>) {
     bytes += chunk.byteLength;
-    if (bytes > maxBytes) throw new Error(`the answer is longer than ${maxBytes} bytes`);
+    if (bytes > maxBytes) throw new Error(`the response exceeds ${maxBytes} bytes`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString('utf8');

@@ -72,7 +72,7 @@ function checkMeterSnapshot(snapshot: HomeMeterSnapshot, seed: bigint, capacity:
 function refuseTime(utcMs: number, untilMs: number): never {
   throw new WattmeshError({
     code: 'HOUSEHOLD_TIME_PASSED',
-    message: 'the meter has gone on: it cannot be read at an instant that lies behind it',
+    message: 'the meter cannot be read at a time before its last reading',
     remedy: 'read the meter at whole milliseconds, in order',
     details: { utcMs, untilMs },
   });

@@ -74,12 +74,12 @@ function readBundle(text: string): { genesis: GenesisValue; proofText: string } 
   } catch (error) {
     return wrong('file', `is not JSON: ${(error as Error).message}`);
   }
-  if (typeof value !== 'object' || value === null) return wrong('file', 'is no object');
+  if (typeof value !== 'object' || value === null) return wrong('file', 'is not an object');
   const { format, genesis: hex, proofs } = value as Record<string, unknown>;
   if (format !== BUNDLE_FORMAT) return wrong('format', `is not "${BUNDLE_FORMAT}"`);
   const bytes = typeof hex === 'string' ? fromHex(hex) : null;
   const genesis = bytes === null ? null : decode(Genesis, bytes);
-  if (genesis === null) return wrong('genesis', 'is no genesis');
+  if (genesis === null) return wrong('genesis', 'is not a valid genesis');
   return { genesis, proofText: `${JSON.stringify(proofs, null, 2)}\n` };
 }
 
@@ -126,7 +126,7 @@ function differences(genesis: GenesisValue, claims: Claims): BundleFailure[] {
     );
     const receipt = `predictions[${index}]`;
     if (inputs === undefined) {
-      const message = `has no inputs of step ${value.issuedStep} beside it`;
+      const message = `lacks the inputs of step ${value.issuedStep}`;
       return [{ check: 'recomputed', where, message, ...nothing, receipt, member: value.member }];
     }
     const importWh = new Map<number, number>();
@@ -146,7 +146,7 @@ function differenceOf(
   return {
     check: 'recomputed',
     where: of.where,
-    message: `${field} is ${found}, the inputs make it ${expected}`,
+    message: `${field} is ${found}, expected ${expected} from the inputs`,
     receipt: of.receipt,
     member,
     field,
@@ -209,7 +209,7 @@ export function checkBundle(text: string, rules: ProofRules): CheckedBundle {
   }
   if (!equalBytes(genesisRoot, proven.genesisRoot)) {
     return failed([
-      { check: 'genesis', where: 'genesis', message: 'is not that of the genesis root', ...nothing },
+      { check: 'genesis', where: 'genesis', message: 'does not match the genesis root', ...nothing },
     ]);
   }
   const canonical = bundleText(genesis, proofText);

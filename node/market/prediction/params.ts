@@ -26,7 +26,7 @@ export function checkPredictionParams(
     prediction.errorBps,
     prediction.startErrorBps,
   ];
-  if (referencePrice > 1) return `there is no reference price ${referencePrice}`;
+  if (referencePrice > 1) return `unknown reference price ${referencePrice}`;
   if (windowDays < 1 || windowDays > MAX_WINDOW_DAYS || ringLength(params, windowDays) > MAX_PRICE_ROWS) {
     return `a window of ${windowDays} days and one before it must fit ${MAX_PRICE_ROWS} steps, at most ${MAX_WINDOW_DAYS} days`;
   }

@@ -12,13 +12,13 @@ function checkAdmin(context: BlockContext, body: TransactionBody): Violation | n
   const { step, account, sequence } = body;
   const refused = checkWindow(context, step, orderWindow(context.genesis, step));
   if (refused) return refused;
-  if (account !== 0) return violation('TX_UNKNOWN_ACCOUNT', 'the regulator writes as account 0');
+  if (account !== 0) return violation('TX_UNKNOWN_ACCOUNT', 'regulator transactions must use account 0');
   const { adminSequence } = context.state.market();
   if (sequence === adminSequence) return null;
   const ahead = (sequence - adminSequence + SEQUENCES) % SEQUENCES < SEQUENCES / 2;
   return violation(
     ahead ? 'ADMIN_SEQUENCE_AHEAD' : 'ADMIN_SEQUENCE',
-    `its sequence is ${sequence}, the next is ${adminSequence}`,
+    `invalid sequence ${sequence}: expected ${adminSequence}`,
   );
 }
 

@@ -45,9 +45,12 @@ function checkContract(context: BlockContext, body: TransactionBody): Violation 
     checkTrader(context, seller, step) ??
     checkTrader(context, buyer, step);
   if (refused) return refused;
-  if (seller === buyer) return violation('CONTRACT_ONESELF', `member ${seller} on both sides`);
+  if (seller === buyer) return violation('CONTRACT_ONESELF', `member ${seller} is both buyer and seller`);
   if (context.height > expiryHeight) {
-    return violation('CONTRACT_EXPIRED', `valid up to block ${expiryHeight}, this is ${context.height}`);
+    return violation(
+      'CONTRACT_EXPIRED',
+      `expired after block ${expiryHeight}; the height is ${context.height}`,
+    );
   }
   if (Math.max(sequence, buyerSequence) >= contractQuota) {
     return violation(

@@ -52,7 +52,7 @@ function waiting(context: BlockContext): Registration[] {
 /** What every household of the community must be, at genesis as later. */
 export function checkHousehold(context: BlockContext, member: Member): Violation | null {
   if (member.status !== 0 || member.suspendedUntilStep !== 0) {
-    return violation('REGISTER_MEMBER', 'a household registers as active');
+    return violation('REGISTER_MEMBER', 'a household must register as active');
   }
   if (!isAcceptableKey(member.key) || !isAcceptableKey(member.meterKey)) {
     return violation('REGISTER_KEY', 'a key is not an acceptable ed25519 key');
@@ -61,7 +61,7 @@ export function checkHousehold(context: BlockContext, member: Member): Violation
     return violation('REGISTER_MEMBER', `neighbourhoods are numbered 0 to ${MAX_ZONES - 1}`);
   }
   if (member.creditLimitNanoEur > MAX_GENESIS_NANO_EUR) {
-    return violation('REGISTER_MEMBER', `a credit limit above ${MAX_GENESIS_NANO_EUR} nanoEUR`);
+    return violation('REGISTER_MEMBER', `the credit limit exceeds ${MAX_GENESIS_NANO_EUR} nanoEUR`);
   }
   const count = context.state.memberCount() + 1;
   const limitWh = meterLimitWh(count);
@@ -72,7 +72,7 @@ export function checkHousehold(context: BlockContext, member: Member): Violation
     }
   }
   return connectionLimitWh(context.genesis, member.connectionW) > limitWh
-    ? violation('REGISTER_MEMBER', `its connection carries more than ${limitWh} Wh per step`)
+    ? violation('REGISTER_MEMBER', `the connection capacity exceeds ${limitWh} Wh per step`)
     : null;
 }
 
@@ -96,14 +96,14 @@ function checkRegister(context: BlockContext, body: TransactionBody): Violation 
   const refused = checkWindow(context, step, orderWindow(context.genesis, step));
   if (refused) return refused;
   if (account !== registrantOf(member.key) || sequence !== 0) {
-    return violation('REGISTER_ACCOUNT', `its account is ${registrantOf(member.key)}, its sequence 0`);
+    return violation('REGISTER_ACCOUNT', `expected account ${registrantOf(member.key)} and sequence 0`);
   }
   const held = waiting(context);
   if (isKeyTaken(context, member.key) || isKeyWaiting(context, member.key)) {
-    return violation('TX_DUPLICATE', 'this key is registered already');
+    return violation('TX_DUPLICATE', 'this key is already registered');
   }
   if (held.length >= MAX_REGISTRATIONS) {
-    return violation('REGISTER_FULL', `${held.length} registrations wait for the regulator`);
+    return violation('REGISTER_FULL', `${held.length} registrations are already pending`);
   }
   return checkHousehold(context, member);
 }
@@ -121,12 +121,13 @@ function checkAdmit(context: BlockContext, body: TransactionBody): Violation | n
   const { registration, miner } = payloadOf(body, 'admit');
   if (miner) return violation('ADMIT_MINER', 'the set of miners is fixed at genesis in this version');
   const found = waiting(context).find(({ id }) => equalBytes(id, registration));
-  if (found === undefined) return violation('ADMIT_UNKNOWN', 'no such registration waits');
-  if (isKeyTaken(context, found.member.key)) return violation('TX_DUPLICATE', 'a member has this key by now');
+  if (found === undefined) return violation('ADMIT_UNKNOWN', 'no such registration is pending');
+  if (isKeyTaken(context, found.member.key))
+    return violation('TX_DUPLICATE', 'a member already uses this key');
   const { params } = context.genesis;
   const members = context.state.memberCount() + 1;
   if (!fitsStep(params, members) || params.stepMs < leastStepMs(params, members)) {
-    return violation('REGISTER_FULL', `${members} members could write more than blocks keep up with`);
+    return violation('REGISTER_FULL', `${members} members could exceed block capacity`);
   }
   return checkHousehold(context, found.member);
 }

@@ -12,7 +12,7 @@ function checkObservation(context: BlockContext, body: TransactionBody): Violati
   const refused = checkWindow(context, step, orderWindow(context.genesis, step));
   if (refused) return refused;
   if (account >= context.genesis.oracles.length)
-    return violation('TX_UNKNOWN_ACCOUNT', `no oracle ${account}`);
+    return violation('TX_UNKNOWN_ACCOUNT', `unknown oracle ${account}`);
   if (sequence !== 0)
     return violation('TX_OVER_QUOTA', 'one observation per oracle and step, with sequence 0');
   const { wholesaleMicroEurPerKwh, temperatureCentiC } = payloadOf(body, 'observation');
@@ -22,11 +22,11 @@ function checkObservation(context: BlockContext, body: TransactionBody): Violati
   ) {
     return violation(
       'OBSERVATION_RANGE',
-      `${wholesaleMicroEurPerKwh} microEUR/kWh, ${temperatureCentiC} centiC`,
+      `out of range: ${wholesaleMicroEurPerKwh} microEUR/kWh, ${temperatureCentiC} centiC`,
     );
   }
   if (context.state.observations(step).some((entry) => entry.oracle === account)) {
-    return violation('TX_DUPLICATE', `oracle ${account} has observed step ${step}`);
+    return violation('TX_DUPLICATE', `oracle ${account} already reported step ${step}`);
   }
   return null;
 }

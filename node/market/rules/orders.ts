@@ -50,7 +50,7 @@ export function enterOrder(context: BlockContext, body: TransactionBody, order: 
 function checkOrder(context: BlockContext, body: TransactionBody): Violation | null {
   const { step, account } = body;
   if (context.genesis.params.sealedOrders) {
-    return violation('ORDER_NOT_SEALED', 'this community takes sealed orders only');
+    return violation('ORDER_NOT_SEALED', 'this community accepts only sealed orders');
   }
   return (
     checkWindow(context, step, orderWindow(context.genesis, step)) ??
@@ -65,7 +65,7 @@ function checkCancel(context: BlockContext, body: TransactionBody): Violation | 
     checkWindow(context, step, orderWindow(context.genesis, step)) ?? checkMember(context, account);
   if (refused) return refused;
   if (payloadOf(body, 'cancel').orderSequence !== sequence) {
-    return violation('CANCEL_SEQUENCE', 'a cancellation carries the sequence of its order');
+    return violation('CANCEL_SEQUENCE', 'a cancellation must carry the sequence of its order');
   }
   const position = context.bookUse(step, account).orders.get(sequence);
   if (position === undefined || context.state.orders(step)[position]!.energyWh === 0) {

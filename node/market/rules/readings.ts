@@ -19,12 +19,12 @@ function checkRegisters(last: Registers, reading: Registers, limitWh: number): V
   const importWh = reading.importRegisterWh - last.importRegisterWh;
   const exportWh = reading.exportRegisterWh - last.exportRegisterWh;
   if (importWh < 0 || exportWh < 0) {
-    return violation('READING_BACKWARDS', 'a register is below the one that was settled last');
+    return violation('READING_BACKWARDS', 'a register is below its last settled value');
   }
   if (importWh > limitWh || exportWh > limitWh) {
     return violation(
       'READING_IMPLAUSIBLE',
-      `more than the ${limitWh} Wh that the connection carries in these steps, or that one reading may hold`,
+      `exceeds the limit of ${limitWh} Wh (connection capacity over these steps, or maximum per reading)`,
     );
   }
   return null;
@@ -57,7 +57,8 @@ function checkReading(context: BlockContext, body: TransactionBody): Violation |
     (isFeeder ? null : checkMember(context, account));
   if (refused) return refused;
   if (sequence !== 0) return violation('TX_OVER_QUOTA', 'one reading per meter and step, with sequence 0');
-  if (context.hasReading(step, account)) return violation('TX_DUPLICATE', `account ${account} has a reading`);
+  if (context.hasReading(step, account))
+    return violation('TX_DUPLICATE', `account ${account} already has a reading`);
   if (isFeeder) return checkFeeder(context, body);
   return checkMemberRegisters(context, body, context.ledger.account(account), payloadOf(body, 'reading'));
 }

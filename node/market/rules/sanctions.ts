@@ -30,7 +30,7 @@ function isZero(bytes: Uint8Array): boolean {
 
 function checkRoom(context: BlockContext): Violation | null {
   const waiting = Math.max(context.state.pendingChanges().length, context.state.pendingPolicies().length);
-  return waiting < MAX_PENDING ? null : violation('ADMIN_FULL', `${waiting} changes wait for their step`);
+  return waiting < MAX_PENDING ? null : violation('ADMIN_FULL', `${waiting} changes are already pending`);
 }
 
 /** The step until which a member is suspended when a suspension is lifted. */
@@ -47,13 +47,19 @@ export const suspendRule: Rule = adminRule({
     const refused = checkMember(context, member);
     if (refused) return refused;
     if (untilStep > nextToClear + MAX_SUSPENSION_STEPS) {
-      return violation('SUSPEND_LONG', `until step ${untilStep}, more than ${MAX_SUSPENSION_STEPS} from now`);
+      return violation(
+        'SUSPEND_LONG',
+        `the suspension ends at step ${untilStep}, more than ${MAX_SUSPENSION_STEPS} steps from now`,
+      );
     }
     if (untilStep !== LIFTED && untilStep <= nextToClear) {
-      return violation('SUSPEND_OVER', `until step ${untilStep}, step ${nextToClear} is the next`);
+      return violation(
+        'SUSPEND_OVER',
+        `the suspension ends at step ${untilStep}, but the next step is ${nextToClear}`,
+      );
     }
     return untilStep !== LIFTED && isZero(evidence)
-      ? violation('SANCTION_EVIDENCE', 'a sanction cites the transaction or block that it rests on')
+      ? violation('SANCTION_EVIDENCE', 'a sanction must cite a transaction or block as evidence')
       : null;
   },
   apply(context, body) {
@@ -82,7 +88,7 @@ export const expelRule: Rule = adminRule({
     const refused = checkMember(context, member) ?? checkRoom(context);
     if (refused) return refused;
     if (isZero(evidence)) {
-      return violation('SANCTION_EVIDENCE', 'a sanction cites the transaction or block that it rests on');
+      return violation('SANCTION_EVIDENCE', 'a sanction must cite a transaction or block as evidence');
     }
     return context.state.pendingChanges().some((held) => held.kind !== KEY && held.member === member)
       ? violation('TX_DUPLICATE', `member ${member} is about to be expelled`)
@@ -107,7 +113,7 @@ export const rotateKeyRule: Rule = adminRule({
       return violation('ROTATE_MINER', 'the keys of miners are fixed at genesis in this version');
     }
     return isKeyTaken(context, key) || isKeyWaiting(context, key)
-      ? violation('TX_DUPLICATE', 'another member has this key, or asks for it')
+      ? violation('TX_DUPLICATE', 'another member uses or has requested this key')
       : null;
   },
   apply(context, body) {
@@ -124,7 +130,7 @@ export const policyRule: Rule = adminRule({
     const { policy, fromStep } = payloadOf(body, 'policy');
     const earliest = lockedUntilStep(context);
     if (fromStep < earliest) {
-      return violation('POLICY_TIME_LOCK', `from step ${fromStep}, step ${earliest} is the earliest`);
+      return violation('POLICY_TIME_LOCK', `step ${fromStep} is too early: the earliest is ${earliest}`);
     }
     return checkRoom(context) ?? checkPolicy(policy);
   },

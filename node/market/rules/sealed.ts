@@ -51,7 +51,7 @@ function hiddenAt(context: BlockContext, body: TransactionBody): number {
 function checkSealed(context: BlockContext, body: TransactionBody): Violation | null {
   const { step, account, sequence } = body;
   const { sealedOrders, orderQuota, depositNanoEur } = context.genesis.params;
-  if (!sealedOrders) return violation('ORDER_NOT_OPEN_RULE', 'this community takes open orders only');
+  if (!sealedOrders) return violation('ORDER_NOT_OPEN_RULE', 'this community accepts only open orders');
   const refused =
     checkWindow(context, step, commitWindow(context.genesis, step)) ?? checkTrader(context, account, step);
   if (refused) return refused;
@@ -59,7 +59,7 @@ function checkSealed(context: BlockContext, body: TransactionBody): Violation | 
     return violation('TX_OVER_QUOTA', `sequence ${sequence}, the quota is ${orderQuota} orders per step`);
   }
   if (equalBytes(payloadOf(body, 'sealedOrder').commitment, OPENED)) {
-    return violation('SEALED_COMMITMENT', 'a commitment is not zero');
+    return violation('SEALED_COMMITMENT', 'the commitment must not be zero');
   }
   if (context.state.sealed(step).some((held) => held.account === account && held.sequence === sequence)) {
     return violation('TX_DUPLICATE', `order ${sequence} of member ${account} exists`);
@@ -83,7 +83,7 @@ function checkReveal(context: BlockContext, body: TransactionBody): Violation | 
   const { genesisRoot } = context;
   const commitment = commitmentOf({ genesisRoot, step, account, sequence, order, salt });
   if (!equalBytes(commitment, context.state.sealed(step)[position]!.commitment)) {
-    return violation('REVEAL_MISMATCH', 'order and salt are not those of the commitment');
+    return violation('REVEAL_MISMATCH', 'order and salt do not match the commitment');
   }
   return checkOrderTerms(context, body, order);
 }

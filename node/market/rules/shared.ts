@@ -33,12 +33,12 @@ export function checkWindow(
   if (clockMs < window.fromMs || clockMs >= window.untilMs) {
     return violation(
       'TX_WINDOW_CLOSED',
-      `step ${step} takes this from ${window.fromMs} until ${window.untilMs}, the market clock is ${clockMs}`,
+      `the window of step ${step} is ${window.fromMs} to ${window.untilMs}; the market clock is ${clockMs}`,
     );
   }
   const { nextToSettle } = context.state.market();
   if (step >= nextToSettle + STEP_RING) {
-    return violation('TX_STEP_TOO_FAR', `step ${step} waits until step ${step - STEP_RING} is settled`);
+    return violation('TX_STEP_TOO_FAR', `step ${step} cannot open until step ${step - STEP_RING} is settled`);
   }
   return null;
 }
@@ -77,7 +77,7 @@ export function checkHeadroom(
   if (energyWh === 0 || usedWh + energyWh > limitWh) {
     return violation(
       'ORDER_ENERGY',
-      `${energyWh} Wh on top of ${usedWh} Wh, the connection carries ${limitWh} Wh`,
+      `${energyWh} Wh requested with ${usedWh} Wh committed; the connection capacity is ${limitWh} Wh`,
     );
   }
   return null;
@@ -89,7 +89,10 @@ export function checkCredit(context: BlockContext, account: number, costNanoEur:
   const reservedNanoEur = context.state.reservedNanoEur(account);
   const freeNanoEur = context.ledger.balanceNanoEur(account) + creditLimitNanoEur - reservedNanoEur;
   if (costNanoEur > freeNanoEur) {
-    return violation('ORDER_CREDIT', `may cost ${costNanoEur} nanoEUR, ${freeNanoEur} nanoEUR are free`);
+    return violation(
+      'ORDER_CREDIT',
+      `may cost ${costNanoEur} nanoEUR; available credit is ${freeNanoEur} nanoEUR`,
+    );
   }
   return null;
 }

@@ -85,7 +85,7 @@ function listen(server: Server, { host, port }: BrokerOptions): Promise<number> 
         new WattmeshError({
           code: 'METER_BROKER_PORT',
           message: `the broker cannot listen on ${hostAndPort(host, port)}: ${cause.message}`,
-          remedy: 'choose another metering.port, 0 for any free one, or name an external broker by its URL',
+          remedy: 'choose another metering.port (0 selects a free one), or use an external broker URL',
           cause,
         }),
       );
@@ -110,7 +110,7 @@ function createUsers(options: BrokerOptions, stats: BrokerStats): Users {
       const isKnown = username !== undefined && (names.has(username) || isAlias(username));
       if (!isKnown || !isPassword(password ?? new Uint8Array(0), brokerPassword(options.secret, username))) {
         stats.refusedLogins += 1;
-        options.log.warn({ client: client.id, username }, 'a client of the broker was refused');
+        options.log.warn({ client: client.id, username }, 'MQTT client refused');
         return done(refusal('bad user name or password', BAD_PASSWORD), false);
       }
       users.set(client, username);
@@ -171,8 +171,8 @@ function createAedes(options: BrokerOptions, stats: BrokerStats): Aedes {
       }
       if (user === null || owner !== user) {
         stats.forbidden += 1;
-        log.warn({ client: client.id, topic: packet.topic.slice(0, 100) }, 'a topic that belongs to another');
-        return done(refusal('this topic is not yours', NOT_AUTHORISED));
+        log.warn({ client: client.id, topic: packet.topic.slice(0, 100) }, 'topic belongs to another client');
+        return done(refusal('not authorised for this topic', NOT_AUTHORISED));
       }
       packet.retain = false;
       const payload = typeof packet.payload === 'string' ? Buffer.from(packet.payload) : packet.payload;
@@ -190,7 +190,7 @@ export async function startBroker(options: BrokerOptions): Promise<Broker> {
   const aedes = createAedes(options, stats);
   await aedes.listen();
   const onClientError = (client: Client, error: Error) =>
-    options.log.info({ client: client.id, err: error.message }, 'a client of the broker has gone');
+    options.log.info({ client: client.id, err: error.message }, 'MQTT client disconnected');
   aedes.on('clientError', onClientError).on('connectionError', onClientError);
   const sockets = new Set<Socket>();
   const server = createServer({ noDelay: true }, (socket) => {

@@ -71,7 +71,7 @@ describe('the readings folder', () => {
       await flipMiddleBit(await newestFile(folder, LOG));
       const { readings, warnings } = await recover(folder);
       expect(readings).toBeGreaterThanOrEqual(HALF);
-      expect(warnings).toContain('write-ahead log is damaged');
+      expect(warnings).toContain('write-ahead log is corrupt');
     }));
 
   it('recovers after a kill in the middle of its replacement', () =>

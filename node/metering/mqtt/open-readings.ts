@@ -25,7 +25,7 @@ export function readingsError(error: unknown, dir: string): WattmeshError {
     return new WattmeshError({
       code: 'METER_STORE_LOCKED',
       message: `the readings in ${dir} are in use by another process`,
-      remedy: 'stop the node that uses them, or give this one a data folder of its own',
+      remedy: 'stop the node that uses them, or choose a separate data folder',
       details: { dir },
       cause: error,
     });
@@ -35,8 +35,8 @@ export function readingsError(error: unknown, dir: string): WattmeshError {
     code: isDamaged ? 'METER_STORE_DAMAGED' : 'METER_STORE_FAILED',
     message: `the readings in ${dir} cannot be ${isDamaged ? 'read' : 'written'} (${text})`,
     remedy: isDamaged
-      ? 'move the folder away: meters count on, so no energy is lost'
-      : 'check the space and the permissions of the disk; meters keep what is not stored and send it again',
+      ? 'move the folder away; meter registers are cumulative, so no energy is lost'
+      : 'check disk space and permissions; meters resend readings that were not stored',
     details: { dir },
     cause: error,
   });
@@ -82,7 +82,7 @@ export async function openReadings(
   try {
     const { db, losses } = await openGuardedDb(dir, foldersOf, log);
     if (losses.length > 0) {
-      log.warn({ dir, aside }, 'the readings were recovered from a damaged folder: some may be missing');
+      log.warn({ dir, aside }, 'the readings were recovered from a corrupt folder: some may be missing');
     }
     return db;
   } catch (error) {

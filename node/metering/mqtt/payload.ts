@@ -35,20 +35,20 @@ const register = z.number().min(0).max(Number.MAX_SAFE_INTEGER);
 const power = z.number().min(-MAX_POWER_W).max(MAX_POWER_W);
 
 export const ReadingPayload = z.strictObject({
-  meterId: z.string().max(64).describe('The meter, as in the topic.'),
-  timestamp: z.iso.datetime({ offset: true }).optional().describe('Instant of the measurement, RFC 3339.'),
-  sequence: z.int().min(0).optional().describe('Grows with every reading; absent: the time in ms.'),
+  meterId: z.string().max(64).describe('Meter id, as in the topic.'),
+  timestamp: z.iso.datetime({ offset: true }).optional().describe('Measurement time, RFC 3339.'),
+  sequence: z.int().min(0).optional().describe('Increases with every reading; absent: the timestamp in ms.'),
   importWh: register.describe('Cumulative energy from the grid, Wh.'),
-  exportWh: register.optional().describe('Cumulative energy into the grid, Wh; absent: as before.'),
-  powerW: power.optional().describe('Above 0: from the grid, W.'),
-  pvW: power.optional().describe('Production of the roof, W.'),
-  temperature: z.number().optional().describe('Outdoor, degrees Celsius; not stored.'),
-  consumptionKwh: z.number().optional().describe('Consumption at this rate in an hour, kWh; not stored.'),
+  exportWh: register.optional().describe('Cumulative energy into the grid, Wh; absent: unchanged.'),
+  powerW: power.optional().describe('Grid power, W; positive: import.'),
+  pvW: power.optional().describe('PV generation, W.'),
+  temperature: z.number().optional().describe('Outdoor temperature, degrees Celsius; not stored.'),
+  consumptionKwh: z.number().optional().describe('Hourly consumption at the current rate, kWh; not stored.'),
   signature: z
     .string()
     .regex(/^[0-9a-f]{128}$/)
     .optional()
-    .describe("ed25519 of the reading by the meter's key."),
+    .describe("Ed25519 signature of the reading by the meter's key."),
 });
 
 /** JSON of a message of at most `MAX_PAYLOAD_BYTES`; a bare number or string is JSON too. */

@@ -153,7 +153,7 @@ function onStored(courier: Courier, options: PublisherOptions, payload: Buffer):
     const { sequences } = JSON.parse(payload.toString('utf8')) as { sequences: unknown };
     if (Array.isArray(sequences)) for (const sequence of sequences) confirm(courier, sequence);
   } catch (error) {
-    options.log.warn({ err: (error as Error).message }, 'a confirmation of the gateway is malformed');
+    options.log.warn({ err: (error as Error).message }, 'malformed gateway acknowledgement');
   }
   pump(courier, options);
 }

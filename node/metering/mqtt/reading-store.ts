@@ -120,7 +120,7 @@ export async function openReadingStore(options: ReadingStoreOptions): Promise<Re
     if (isStopped) return;
     timer = setTimeout(() => {
       reopen().catch((error: unknown) => {
-        log.warn({ dir: options.dir, err: error }, 'the readings do not open yet');
+        log.warn({ dir: options.dir, err: error }, 'cannot reopen the readings store yet');
         retry();
       });
     }, reopenMs);
@@ -131,7 +131,7 @@ export async function openReadingStore(options: ReadingStoreOptions): Promise<Re
     await holder.parts.db.close();
     if (isStopped) return;
     holder.parts = await load();
-    log.info({ dir: options.dir }, 'readings are stored again');
+    log.info({ dir: options.dir }, 'readings store recovered');
   }
 
   const holder: Holder = {

@@ -76,7 +76,7 @@ export async function findReading(
       : { ...from, gte: readingKey(meterId, 0), reverse: true };
   for await (const [key, bytes] of db.iterator(bounds)) {
     const reading = decodeReading(meterId, key, bytes);
-    if (reading === null) log.warn({ meterId, key: toHex(key) }, 'a stored reading is damaged');
+    if (reading === null) log.warn({ meterId, key: toHex(key) }, 'a stored reading is corrupt');
     else if (fits(reading)) return reading;
   }
   return null;
@@ -122,7 +122,7 @@ function createGroup(db: ReadingsDb, given: PartsOptions, tally: Tally): GroupCo
         const failure = readingsError(error, given.dir);
         given.log.warn(
           { dir: given.dir, err: failure },
-          'a write failed: nothing is acknowledged until the next opening',
+          'write failed: no readings are acknowledged until the store is reopened',
         );
         given.onFailure();
         throw failure;
@@ -157,7 +157,7 @@ export async function loadParts(db: ReadingsDb, given: PartsOptions): Promise<St
     listeners: given.listeners,
     stateOf(meterId) {
       const state = meters.get(meterId);
-      if (state === undefined) throw new Error(`the meter ${meterId} is not one of this store`);
+      if (state === undefined) throw new Error(`unknown meter ${meterId} in this store`);
       return state;
     },
   };

@@ -164,7 +164,7 @@ export const PRESETS: readonly Preset[] = [
   {
     name: 'pilot-15min',
     description:
-      'template of a real community: 15-minute steps in real time, sealed orders, a posted rate while fewer than three members stand on a side',
+      'template for a real community: 15-minute steps in real time, sealed orders, a posted rate when a side has fewer than three members',
     params: {
       ...BASE,
       stepMs: HOUR_MS / 4,

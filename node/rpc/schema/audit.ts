@@ -9,7 +9,7 @@ const VERIFY_STEPS = 168;
 
 export const auditMethods = {
   audit_list: method({
-    summary: 'Predictions of the chain with the block and the inputs that they stand on, newest first',
+    summary: 'List on-chain predictions with their blocks and inputs, newest first',
     access: 'read',
     params: () => z.strictObject({ toStep: uint32().optional(), limit: limitParam() }),
     result: () =>
@@ -19,9 +19,9 @@ export const auditMethods = {
             issuedStep: uint32(),
             calendarMs: ms(),
             firstTargetStep: uint32(),
-            priceMicroEurPerKwh: int32().describe("the community's, of the first target"),
-            settledMicroEurPerKwh: int32().describe('what the settled step cost'),
-            predictions: uint32().describe("the community's and one per active member"),
+            priceMicroEurPerKwh: int32().describe('community prediction for the first target step'),
+            settledMicroEurPerKwh: int32().describe('actual price of the settled step'),
+            predictions: uint32().describe('one for the community and one per active member'),
             inputsRoot: hash(),
             blockHeight: uint32(),
             blockHash: hash(),
@@ -54,14 +54,18 @@ export const auditMethods = {
     }),
   }),
   audit_verify: method({
-    summary:
-      'Reads stored predictions back, makes them again from their inputs, and checks them up to the headers',
+    summary: 'Recompute stored predictions from their inputs and verify them against the headers',
     access: 'read',
     params: () =>
       z.strictObject({
         fromStep: uint32().optional(),
         toStep: uint32().optional(),
-        steps: z.int().min(1).max(MAX_VERIFY_STEPS).default(VERIFY_STEPS).describe('at most, newest first'),
+        steps: z
+          .int()
+          .min(1)
+          .max(MAX_VERIFY_STEPS)
+          .default(VERIFY_STEPS)
+          .describe('maximum count, newest first'),
       }),
     result: () =>
       z.strictObject({
@@ -69,7 +73,7 @@ export const auditMethods = {
         fromStep: uint32().nullable(),
         toStep: uint32().nullable(),
         steps: uint32().describe('checked'),
-        predictions: uint32().describe('made again'),
+        predictions: uint32().describe('number recomputed'),
         failures: z
           .array(
             z.strictObject({
@@ -85,7 +89,7 @@ export const auditMethods = {
               message: text(),
             }),
           )
-          .describe('the first places that differ; at most 20'),
+          .describe('first mismatches; at most 20'),
         durationMs: ms(),
         asOf: asOf(),
       }),
@@ -104,8 +108,7 @@ export const auditMethods = {
     }),
   }),
   audit_export: method({
-    summary:
-      'Predictions of a step with inputs, lines, proofs and genesis: a file that anybody can verify with no node',
+    summary: "Export a step's predictions, inputs, lines, proofs and genesis for offline verification",
     access: 'read',
     params: () =>
       z.strictObject({
@@ -116,7 +119,7 @@ export const auditMethods = {
       z.strictObject({
         issuedStep: uint32(),
         predictions: uint32(),
-        bundle: z.string().describe('the text of the file'),
+        bundle: z.string().describe('file contents'),
         asOf: asOf(),
       }),
     example: () => ({

@@ -13,7 +13,7 @@ function order() {
     side: z.enum(['buy', 'sell']),
     energyWh: uint32(),
     limitMicroEurPerKwh: int32(),
-    filledWh: uint32().nullable().describe('null: the step was not cleared yet'),
+    filledWh: uint32().nullable().describe('null: not cleared yet'),
     transaction: z
       .string()
       .regex(/^[0-9a-f]{64}$/)
@@ -37,13 +37,13 @@ function comparison() {
     inForce: z.boolean(),
     tradedWh: uint(),
     trades: uint32(),
-    meanPriceMicroEurPerKwh: int32().nullable().describe('of the sellers, weighted by Wh; null: no trade'),
+    meanPriceMicroEurPerKwh: int32().nullable().describe('seller price, weighted by Wh; null: no trade'),
     zonePrices: zonePrices(),
-    surplusNanoEur: nanoEur().describe('limits of the buyers less those of the sellers and network fees'),
-    buyersGainNanoEur: nanoEur().describe('what buyers pay less than their limits'),
-    sellersGainNanoEur: nanoEur().describe('what sellers get above their limits'),
+    surplusNanoEur: nanoEur().describe('buyer limits minus seller limits and network fees'),
+    buyersGainNanoEur: nanoEur().describe('buyer limits minus payments'),
+    sellersGainNanoEur: nanoEur().describe('seller revenue minus limits'),
     networkFeesNanoEur: nanoEur(),
-    fundNanoEur: nanoEur().describe('what remains between buyers, sellers and fees'),
+    fundNanoEur: nanoEur().describe('buyer payments minus seller revenue and fees'),
   });
 }
 
@@ -52,7 +52,7 @@ const stepParams = () =>
 
 export const bookMethods = {
   market_getOrders: method({
-    summary: 'Contracts and orders of a step, with what the auction filled of them',
+    summary: "Get a step's contracts, orders and auction fills",
     access: 'read',
     params: stepParams,
     result: () =>
@@ -61,10 +61,10 @@ export const bookMethods = {
         cleared: z.boolean(),
         rule: z.enum(CLEARING_RULES).nullable(),
         orders: z.array(order()).describe('by account and sequence'),
-        contracts: z.array(contract()).describe('agreed off the chain, in the order of their blocks'),
+        contracts: z.array(contract()).describe('negotiated off-chain, in block order'),
         exact: z
           .boolean()
-          .describe('the rule run again on these orders trades what the receipts say; true before the gate'),
+          .describe('clearing these orders again matches the receipts; true before gate closure'),
         asOf: asOf(),
       }),
     example: () => ({
@@ -100,7 +100,7 @@ export const bookMethods = {
     }),
   }),
   market_compareRules: method({
-    summary: 'What each clearing rule makes of the same book of a step',
+    summary: "Compare all clearing rules on a step's order book",
     access: 'read',
     params: stepParams,
     result: () => z.strictObject({ step: uint32(), rules: z.array(comparison()), asOf: asOf() }),

@@ -50,24 +50,24 @@ function info() {
     finalHeight: uint32(),
     finalHash: hash(),
     finality: z.strictObject({
-      depth: uint32().describe('blocks above a block before it can be final'),
-      quorum: uint32().describe('distinct authors needed above it'),
+      depth: uint32().describe('confirmations required for finality'),
+      quorum: uint32().describe('distinct confirming authors required'),
       authors: uint32().describe('distinct authors above the final block'),
-      reached: z.boolean().describe('whether blocks become final at present'),
+      reached: z.boolean().describe('whether finality is advancing'),
     }),
     work: work(),
     targetHex: hash(),
     leadingZeros: uint(64),
-    step: z.int().min(-1).max(0xffff_ffff).describe('the step that delivers now; -1 before the first'),
+    step: z.int().min(-1).max(0xffff_ffff).describe('current delivery step; -1 before the first'),
     phase: stepPhase(),
     marketClockMs: ms(),
     meanBlockMs: ms().nullable(),
     reorgs: uint32().describe('since this node started'),
     maxReorgDepth: uint32(),
-    staleBlocks: uint32().describe('blocks that left the main chain in them, whoever mined them'),
-    safeMode: text().nullable().describe('why this node waits for its operator; null: it does not'),
-    bestHeaderHeight: uint32().describe('above height while the node catches up'),
-    firstHeight: uint32().describe('lowest height whose block this node has; 0: it has every block'),
+    staleBlocks: uint32().describe('blocks of any author disconnected by reorganisations'),
+    safeMode: text().nullable().describe('reason for safe mode; null: not in safe mode'),
+    bestHeaderHeight: uint32().describe('exceeds height while syncing'),
+    firstHeight: uint32().describe('lowest stored block height; 0: full history'),
     asOf: asOf(),
   });
 }
@@ -93,7 +93,7 @@ function verification() {
     to: uint32(),
     checked: uint32(),
     durationMs: ms(),
-    hash: hash().nullable().describe('block and state that the check ended with'),
+    hash: hash().nullable().describe('last verified block and state'),
     stateRoot: hash().nullable(),
     firstFailure: z
       .strictObject({
@@ -113,7 +113,7 @@ function verification() {
           repaired: z.boolean(),
         }),
       )
-      .describe('records that this node found damaged since its start, mended ones included'),
+      .describe('corrupt records found since startup, including repaired ones'),
     asOf: asOf(),
   });
 }
@@ -131,7 +131,7 @@ const emptyReceipts = {
 
 export const chainMethods = {
   chain_getInfo: method({
-    summary: 'Tip, finality, work and market clock of this node',
+    summary: 'Get the tip, finality, work and market clock',
     access: 'read',
     params: () => z.strictObject({}),
     result: info,
@@ -166,7 +166,7 @@ export const chainMethods = {
     }),
   }),
   chain_getBlock: method({
-    summary: 'One block with its receipts, by height or by hash',
+    summary: 'Get a block and its receipts by height or hash',
     access: 'read',
     params: () =>
       z
@@ -176,7 +176,7 @@ export const chainMethods = {
           transactions: z.enum(['ids', 'full']).default('ids'),
         })
         .refine((given) => (given.height === undefined) !== (given.hash === undefined), {
-          message: 'give either height or hash',
+          message: 'specify either height or hash',
         }),
     alignPositional: hashFirst,
     result: block,
@@ -197,13 +197,13 @@ export const chainMethods = {
     }),
   }),
   chain_getBlocks: method({
-    summary: 'Blocks of the main chain, newest first unless told otherwise',
+    summary: 'List main-chain blocks, newest first by default',
     access: 'read',
     params: pageParams,
     result: () =>
       z.strictObject({
         items: z.array(blockSummary()),
-        nextFrom: uint32().nullable().describe('`from` of the next page; null: there is none'),
+        nextFrom: uint32().nullable().describe('`from` of the next page; null: last page'),
         asOf: asOf(),
       }),
     example: () => ({
@@ -212,7 +212,7 @@ export const chainMethods = {
     }),
   }),
   chain_getHeaders: method({
-    summary: 'Headers of the main chain with everything their hashes and signatures cover',
+    summary: 'List main-chain headers with all hashed and signed fields',
     access: 'read',
     params: pageParams,
     result: () => z.strictObject({ items: z.array(header()), nextFrom: uint32().nullable(), asOf: asOf() }),
@@ -222,20 +222,20 @@ export const chainMethods = {
     }),
   }),
   chain_getReorgs: method({
-    summary: 'Reorganisations since this node started, newest first',
+    summary: 'List reorganisations since startup, newest first',
     access: 'read',
     params: () => z.strictObject({ limit: limitParam() }),
     result: () => z.array(reorganisation()),
     example: () => ({ params: { limit: 10 }, result: [SAMPLE_REORGANISATION] }),
   }),
   chain_verify: method({
-    summary: 'Reads stored blocks back and executes them again',
+    summary: 'Verify stored blocks by re-executing them',
     access: 'read',
     params: () =>
       z
         .strictObject({ from: uint32().optional(), to: uint32().optional() })
         .refine((given) => given.from === undefined || given.to === undefined || given.from <= given.to, {
-          message: 'from is above to',
+          message: 'from must not exceed to',
         }),
     result: verification,
     example: () => ({
@@ -254,7 +254,7 @@ export const chainMethods = {
             what: 'block' as const,
             height: 17,
             hash: SAMPLE_PARENT,
-            reason: 'its checksum does not match',
+            reason: 'checksum mismatch',
             repaired: true,
           },
         ],
@@ -264,7 +264,7 @@ export const chainMethods = {
   }),
   chain_getProof: method({
     summary:
-      'SSZ proof of a trade, transaction, settlement line, regulator action, balance or policy, up to the block hash',
+      'Get an SSZ proof of a trade, transaction, settlement line, regulator action, balance or policy against the block hash',
     access: 'read',
     params: proofParams,
     result: proof,

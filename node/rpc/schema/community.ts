@@ -13,12 +13,12 @@ function kpis() {
     energy: tiersWh(),
     importWh: uint().describe("sum of the members' settled imports"),
     exportWh: uint(),
-    residualWh: z.int().describe('energy without a trade: 0 in a sound ledger'),
-    localShareBps: bps().nullable().describe('(P2P + auction) / all bought; null: nothing was bought'),
+    residualWh: z.int().describe('energy not covered by a trade; 0 in a consistent ledger'),
+    localShareBps: bps().nullable().describe('(P2P + auction) / total purchases; null: no purchases'),
     communityPriceMicroEurPerKwh: z
       .int()
       .nullable()
-      .describe('Wh-weighted mean that buying members paid over all tiers; null: nobody bought'),
+      .describe('Wh-weighted mean purchase price over all tiers; null: no purchases'),
     feesNanoEur: nanoEur(),
     bonusesNanoEur: nanoEur(),
     penaltiesNanoEur: nanoEur(),
@@ -28,7 +28,7 @@ function kpis() {
       networkOperatorNanoEur: nanoEur(),
       fundNanoEur: nanoEur(),
       treasuryNanoEur: nanoEur(),
-      residualNanoEur: nanoEur().describe('the sum of all balances: 0 in a sound ledger'),
+      residualNanoEur: nanoEur().describe('sum of all balances; 0 in a consistent ledger'),
     }),
     blocksPerMiner: z.array(z.strictObject({ member: accountName(), blocks: uint32() })),
     asOf: asOf(),
@@ -37,14 +37,14 @@ function kpis() {
 
 export const communityMethods = {
   community_getKpis: method({
-    summary: 'Energy, money and blocks of the community over a range of steps; all of them by default',
+    summary: 'Get community energy, money and block KPIs for a range of steps (default: all)',
     access: 'read',
     params: () =>
       z
         .strictObject({ fromStep: uint32().optional(), toStep: uint32().optional() })
         .refine(
           ({ fromStep, toStep }) => fromStep === undefined || toStep === undefined || fromStep <= toStep,
-          { message: 'fromStep is above toStep' },
+          { message: 'fromStep must not exceed toStep' },
         ),
     result: kpis,
     example: () => ({

@@ -10,11 +10,14 @@ const MAX_DELAY_MS = 60_000;
 function linkRule() {
   return z.strictObject({
     name: z.string().regex(/^[a-z][a-z0-9-]{0,31}$/),
-    peers: z.array(text(100)).max(MAX_PEERS).describe('peer ids; * stands for every peer'),
+    peers: z.array(text(100)).max(MAX_PEERS).describe('peer ids; * matches every peer'),
     drop: z.boolean().default(false).describe('the link is closed and refused in both directions'),
-    swallow: z.boolean().default(false).describe('our bytes vanish while the connection stays'),
-    delayMs: uint(MAX_DELAY_MS).default(0).describe('later than they would leave'),
-    jitterMs: uint(MAX_DELAY_MS).default(0).describe('a random part on top, 0 to this'),
+    swallow: z
+      .boolean()
+      .default(false)
+      .describe('outgoing bytes are dropped while the connection stays open'),
+    delayMs: uint(MAX_DELAY_MS).default(0).describe('added outgoing latency'),
+    jitterMs: uint(MAX_DELAY_MS).default(0).describe('maximum additional random latency'),
     kbitPerSecond: z.int().min(1).max(10_000_000).nullable().default(null).describe('null: unlimited'),
   });
 }
@@ -43,21 +46,21 @@ const SAMPLE = {
 
 export const devMethods = {
   dev_getLinks: method({
-    summary: 'Development only: the faults that this node imposes on its links',
+    summary: 'Development only: list injected link faults',
     access: 'admin',
     params: () => z.strictObject({}),
     result: rules,
     example: () => ({ params: {}, result: SAMPLE }),
   }),
   dev_setLinks: method({
-    summary: 'Development only: replaces the faults that this node imposes on its links',
+    summary: 'Development only: replace the injected link faults',
     access: 'admin',
     params: rules,
     result: rules,
     example: () => ({ params: SAMPLE, result: SAMPLE }),
   }),
   dev_setClockSkew: method({
-    summary: 'Development only: sets how far this node believes to be ahead of the clock of its machine',
+    summary: "Development only: set the node's offset from the system clock",
     access: 'admin',
     params: skew,
     result: skew,

@@ -43,7 +43,7 @@ function labNode() {
 
 export const labMethods = {
   lab_getNodes: method({
-    summary: 'Development only: every node of the testnet by its own answers, asked at this moment',
+    summary: 'Development only: query the current status of every testnet node',
     access: 'read',
     params: () => z.strictObject({}),
     result: () => z.strictObject({ self: nodeName(), atMs: ms(), nodes: z.array(labNode()) }),
@@ -73,33 +73,33 @@ export const labMethods = {
     }),
   }),
   lab_act: method({
-    summary: 'Development only: imposes a fault on the testnet, as the command line does, and waits for it',
+    summary: 'Development only: inject a testnet fault and wait for completion',
     access: 'admin',
     params: () =>
       z
         .strictObject({
           verb: z.enum(LAB_VERBS),
-          node: nodeName().optional().describe('of all verbs but partition and heal'),
+          node: nodeName().optional().describe('required except for partition and heal'),
           sets: z
             .array(z.array(nodeName()).min(1).max(200))
             .max(8)
             .optional()
-            .describe('partition: sides besides the rest; absent: two halves'),
+            .describe('partition: groups to split from the rest; default: two halves'),
           oneWay: z.boolean().default(false),
           delayMs: uint(60_000).optional().describe('slow'),
           jitterMs: uint(60_000).optional().describe('slow'),
           offsetMs: z.int().min(-86_400_000).max(86_400_000).optional().describe('skew'),
-          seed: uint32().optional().describe('corrupt: which bits follows from it'),
+          seed: uint32().optional().describe('corrupt: random seed selecting the bits to flip'),
         })
         .refine(({ verb, node }) => verb === 'partition' || verb === 'heal' || node !== undefined, {
-          message: 'name a node',
+          message: 'a node is required',
           path: ['node'],
         }),
     result: () =>
       z.strictObject({
         ok: z.boolean(),
         exitCode: uint(255),
-        command: text().describe('the same on the command line'),
+        command: text().describe('equivalent CLI command'),
         output: text(8000),
         durationMs: ms(),
       }),

@@ -23,7 +23,7 @@ export function stepState() {
   return z.strictObject({
     step: uint32(),
     phase: stepPhase(),
-    calendarMs: ms().describe('instant of the calendar that loads, weather and prices follow'),
+    calendarMs: ms().describe('calendar time used for loads, weather and prices'),
     ordersFromMs: ms().describe('market clock: the order window, up to deliveryFromMs'),
     deliveryFromMs: ms(),
     deliveryUntilMs: ms(),
@@ -38,11 +38,9 @@ export function stepState() {
     isObserved: z
       .boolean()
       .nullable()
-      .describe('false: too few oracles reported, and older values stand in; null: not cleared yet'),
+      .describe('false: too few oracles reported, so earlier values apply; null: not cleared yet'),
     zonePrices: zonePrices(),
-    feederCheck: feederCheck()
-      .nullable()
-      .describe('null: not settled yet, or without a reading of the feeder'),
+    feederCheck: feederCheck().nullable().describe('null: not settled yet, or no feeder reading'),
   });
 }
 
@@ -74,14 +72,14 @@ const ENERGY_LIMIT = 0xffff_ffff;
 
 export const marketMethods = {
   market_getStep: method({
-    summary: 'Windows, phase, prices and energy of one step; the delivering one by default',
+    summary: "Get a step's windows, phase, prices and energy (default: the current delivery step)",
     access: 'read',
     params: () => z.strictObject({ step: uint32().optional() }),
     result: () => stepState().extend({ asOf: asOf() }),
     example: () => ({ params: { step: 3 }, result: { ...SAMPLE_STEP, asOf: SAMPLE_AS_OF } }),
   }),
   market_getOrderBook: method({
-    summary: 'Open orders of a step by price; the next step to clear by default',
+    summary: "Get a step's open orders by price (default: the next step to clear)",
     access: 'read',
     params: () =>
       z.strictObject({
@@ -100,7 +98,7 @@ export const marketMethods = {
     }),
   }),
   market_submitOrder: method({
-    summary: "Signs an order with this node's member key and publishes it",
+    summary: "Sign an order with the node's member key and broadcast it",
     access: 'member',
     params: () =>
       z.strictObject({
@@ -125,7 +123,7 @@ export const marketMethods = {
     }),
   }),
   market_listTrades: method({
-    summary: 'Trades of the main chain, newest first unless told otherwise',
+    summary: 'List main-chain trades, newest first by default',
     access: 'read',
     params: () =>
       z.strictObject({
@@ -144,32 +142,33 @@ export const marketMethods = {
     }),
   }),
   market_getCertificate: method({
-    summary:
-      'Why the auction of a step by the rule kda came out as it did, with proofs of all that it follows from',
+    summary: "Get the certificate of a step's kda auction result, with proofs of its inputs",
     access: 'read',
     params: () =>
       z.strictObject({
-        step: uint32().optional().describe('default: the newest cleared one; kept until the next is cleared'),
+        step: uint32()
+          .optional()
+          .describe('default: the latest cleared step; available until the next one clears'),
       }),
     result: () =>
       z.strictObject({
         step: uint32(),
         orders: z
           .array(z.strictObject({ member: accountName(), sequence: uint32(), filledWh: uint() }))
-          .describe('every order that took part'),
+          .describe('all participating orders'),
         tradedWh: uint(),
         hubPriceMicroEurPerKwh: z.int().nullable().describe('null: a side of the book was empty'),
         zones: z.array(
           z.strictObject({
             priceMicroEurPerKwh: z.int().nullable(),
-            netImportWh: z.int().describe('bought less sold'),
+            netImportWh: z.int().describe('bought minus sold'),
             lowMicroEurPerKwh: z.int().nullable().describe('highest accepted ask or rejected bid'),
             highMicroEurPerKwh: z.int().nullable().describe('lowest accepted bid or rejected ask'),
           }),
         ),
         proofs: z
           .array(proof())
-          .describe('receipt of the clearing, trades of its block; book, members and policy after it'),
+          .describe('clearing receipt, trades in its block, and the resulting book, members and policy'),
         asOf: asOf(),
       }),
     example: () => ({

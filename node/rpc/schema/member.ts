@@ -11,12 +11,12 @@ import { SAMPLE_AS_OF, SAMPLE_ID } from './samples.ts';
 const JOIN_STATUSES = ['unknown', 'submitted', 'registered', 'admitted'] as const;
 
 function sent() {
-  return { id: hash().describe('of the transaction'), step: uint32(), asOf: asOf() };
+  return { id: hash().describe('transaction id'), step: uint32(), asOf: asOf() };
 }
 
 export const memberMethods = {
   member_status: method({
-    summary: 'Whether this node is a member of the community, or on its way to be one',
+    summary: "Get the node's membership or registration status",
     access: 'read',
     params: () => z.strictObject({}),
     result: () =>
@@ -26,8 +26,8 @@ export const memberMethods = {
         member: accountName().nullable(),
         memberStatus: z.enum(MEMBER_STATUSES).nullable(),
         suspendedUntilStep: uint32().nullable(),
-        registration: hash().nullable().describe('what the regulator admits'),
-        registrationUntilStep: uint32().nullable().describe('from this step on it must be made again'),
+        registration: hash().nullable().describe('identifier the regulator uses for admission'),
+        registrationUntilStep: uint32().nullable().describe('step at which the registration expires'),
         nextStep: uint32().describe('the next step to clear'),
         asOf: asOf(),
       }),
@@ -47,22 +47,26 @@ export const memberMethods = {
     }),
   }),
   member_register: method({
-    summary: "Asks the community to take in the node's household, signed with its account key",
+    summary: "Submit a registration for the node's household, signed with its account key",
     access: 'member',
     params: () => z.strictObject({}),
-    result: () => z.strictObject({ ...sent(), registration: hash().describe('what the regulator admits') }),
+    result: () =>
+      z.strictObject({
+        ...sent(),
+        registration: hash().describe('identifier the regulator uses for admission'),
+      }),
     example: () => ({
       params: {},
       result: { id: SAMPLE_ID, step: 3, registration: SAMPLE_ID, asOf: SAMPLE_AS_OF },
     }),
   }),
   member_appeal: method({
-    summary: 'Says on the chain that the member objects to an act; puts off an expulsion that still waits',
+    summary: 'Appeal a regulator action on-chain; postpones a pending expulsion',
     access: 'member',
     params: () =>
       z.strictObject({
-        action: hashParam().describe('as regulator_listActions names it'),
-        evidence: hashParam().describe('transaction or block that speaks for the member'),
+        action: hashParam().describe('as returned by regulator_listActions'),
+        evidence: hashParam().describe('transaction or block supporting the appeal'),
       }),
     result: () => z.strictObject({ ...sent(), member: accountName() }),
     example: () => ({

@@ -16,11 +16,11 @@ export function meterReading() {
   return z.strictObject({
     meterId: meterId(),
     sequence: uint(),
-    atMs: ms().describe('when it was measured, in the calendar of the community'),
-    receivedMs: ms().describe('when it reached the node, in the same calendar'),
-    importWh: uint().describe('cumulative, from the grid'),
-    exportWh: uint().describe('cumulative, into the grid'),
-    powerW: signedW().describe('above 0: from the grid'),
+    atMs: ms().describe('measurement time, in the community calendar'),
+    receivedMs: ms().describe('arrival time, in the community calendar'),
+    importWh: uint().describe('cumulative grid import'),
+    exportWh: uint().describe('cumulative grid export'),
+    powerW: signedW().describe('positive: import'),
     pvW: signedW().nullable().describe('null: the meter does not measure it'),
     attested: z.boolean().describe("signed by the meter's own key"),
   });
@@ -29,20 +29,20 @@ export function meterReading() {
 function meter() {
   return z.strictObject({
     meterId: meterId(),
-    payload: text(40).describe('form of its messages'),
-    filters: z.array(text(300)).describe('topics that its readings come from'),
+    payload: text(40).describe('payload format'),
+    filters: z.array(text(300)).describe('subscribed topics'),
     latest: meterReading().nullable().describe('null: none yet'),
     lastStep: z
       .strictObject({
         step: uint(0xffff_ffff),
         importWh: uint(),
         exportWh: uint(),
-        readings: uint().describe('under the root'),
+        readings: uint().describe('readings covered by the root'),
         telemetryRoot: hash(),
         attested: z.boolean(),
       })
       .nullable()
-      .describe('what was reported to the chain last; null: nothing yet'),
+      .describe('latest report to the chain; null: none yet'),
   });
 }
 
@@ -60,23 +60,16 @@ export const SAMPLE_READING = {
 
 export const meterMethods = {
   meters_list: method({
-    summary:
-      'The meters that this node reads by MQTT, their newest readings, and what became of all messages',
+    summary: 'List MQTT meters with their latest readings and message outcomes',
     access: 'read',
     params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
-        broker: text(300)
-          .nullable()
-          .describe('address that meters or this node connect to; null: no metering'),
-        isConnected: z.boolean().describe('an embedded broker always is'),
+        broker: text(300).nullable().describe('broker address; null: no metering'),
+        isConnected: z.boolean().describe('always true for the embedded broker'),
         meters: z.array(meter()),
-        outcomes: z
-          .record(text(20), uint())
-          .describe('messages by what became of them, since the first start'),
-        syncP99Ms: uint()
-          .nullable()
-          .describe('99 of 100 of the latest writes took no longer; null: none yet'),
+        outcomes: z.record(text(20), uint()).describe('message counts by outcome, since the first start'),
+        syncP99Ms: uint().nullable().describe('99th percentile latency of recent writes; null: none yet'),
         ...warningFields(),
       }),
     example: () => ({
@@ -106,20 +99,22 @@ export const meterMethods = {
     }),
   }),
   meters_latest: method({
-    summary: 'The newest reading of a meter; the topic `meter` sends each as it reaches the disk',
+    summary: "Get a meter's latest reading; the `meter` topic streams readings as they are stored",
     access: 'read',
     params: () =>
-      z.strictObject({ meterId: meterId().optional().describe("without: the first, which is the member's") }),
+      z.strictObject({
+        meterId: meterId().optional().describe("default: the first meter, which is the member's"),
+      }),
     result: () => z.strictObject({ reading: meterReading().nullable().describe('null: none yet') }),
     example: () => ({ params: { meterId: 'p-0003' }, result: { reading: SAMPLE_READING } }),
   }),
   meters_readings: method({
-    summary: 'Stored readings of a meter in the hour up to its newest one, oldest first',
+    summary: "List a meter's readings for the hour up to its latest one, oldest first",
     access: 'read',
     params: () =>
       z.strictObject({
-        meterId: meterId().optional().describe("without: the first, which is the member's"),
-        limit: limitParam().describe('of the newest'),
+        meterId: meterId().optional().describe("default: the first meter, which is the member's"),
+        limit: limitParam().describe('maximum number of recent readings'),
       }),
     result: () => z.strictObject({ readings: z.array(meterReading()) }),
     example: () => ({ params: { limit: 1 }, result: { readings: [SAMPLE_READING] } }),

@@ -9,7 +9,7 @@ function switched() {
 
 export const miningMethods = {
   mining_getInfo: method({
-    summary: 'What this node mines: declared and performed hashes, blocks won and lost',
+    summary: 'Get mining status: declared and computed hashes, mined and orphaned blocks',
     access: 'read',
     params: () => z.strictObject({}),
     result: () =>
@@ -17,12 +17,12 @@ export const miningMethods = {
         enabled: z.boolean(),
         member: accountName().nullable().describe('null: this node may not author blocks'),
         hashesPerSecond: uint().describe('measured over the last seconds'),
-        declaredHashesPerSecond: uint().nullable().describe('the cap; null: none'),
+        declaredHashesPerSecond: uint().nullable().describe('hash rate cap; null: none'),
         hashesTotal: uint(),
         hasher: text(40).nullable(),
         blocksMined: uint32(),
         blocksStale: uint32(),
-        currentHeight: uint32().describe('height of the block being searched'),
+        currentHeight: uint32().describe('height of the block being mined'),
         asOf: asOf(),
       }),
     example: () => ({
@@ -42,22 +42,24 @@ export const miningMethods = {
     }),
   }),
   mining_getOmissions: method({
-    summary: 'What the authors of blocks left out although it was known, valid and would have fitted',
+    summary: 'Count known, valid transactions omitted from blocks with room for them',
     access: 'read',
     params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
-        toleranceMs: ms().describe("a transaction counts that was here this long before the block's time"),
+        toleranceMs: ms().describe(
+          'minimum time in the mempool before the block timestamp to count as omitted',
+        ),
         authors: z
           .array(
             z.strictObject({
               author: accountName(),
               blocks: uint32().describe('on the main chain, since this node started'),
               blocksWithOmissions: uint32(),
-              omittedTransactions: uint().describe('once for every block that left it out'),
+              omittedTransactions: uint().describe('counted once per omitting block'),
             }),
           )
-          .describe('authors of a block, by number'),
+          .describe('block authors, by member number'),
         asOf: asOf(),
       }),
     example: () => ({
@@ -73,14 +75,14 @@ export const miningMethods = {
     }),
   }),
   mining_start: method({
-    summary: 'Starts mining',
+    summary: 'Start mining',
     access: 'admin',
     params: () => z.strictObject({}),
     result: switched,
     example: () => ({ params: {}, result: { enabled: true } }),
   }),
   mining_stop: method({
-    summary: 'Stops mining; the node still follows the chain',
+    summary: 'Stop mining; the node keeps syncing',
     access: 'admin',
     params: () => z.strictObject({}),
     result: switched,

@@ -5,7 +5,7 @@ import { SAMPLE_HASH } from './samples.ts';
 
 export const netMethods = {
   net_bans: method({
-    summary: 'Peers that are kept out for a while, and why',
+    summary: 'List temporarily banned peers, with reasons',
     access: 'read',
     params: () => z.strictObject({}),
     result: () => z.array(z.strictObject({ peerId: text(100), reason: text(200), untilMs: ms() })),
@@ -15,17 +15,17 @@ export const netMethods = {
     }),
   }),
   net_propagation: method({
-    summary: 'How long the newest blocks of other authors took to this node',
+    summary: 'Get propagation delays of recent blocks from other miners',
     access: 'read',
     params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
-        medianMs: ms().nullable().describe('null: none arrived since the start'),
+        medianMs: ms().nullable().describe('null: none received since startup'),
         slowestMs: ms().nullable(),
         blocks: z
           .array(z.strictObject({ height: uint32(), hash: hash(), author: accountName(), delayMs: ms() }))
           .describe(
-            "newest first; from the header's time, which miners renew every 250 ms, to this node's tip",
+            'newest first; from the header timestamp (refreshed every 250 ms) to becoming the local tip',
           ),
       }),
     example: () => ({
@@ -38,14 +38,14 @@ export const netMethods = {
     }),
   }),
   net_traffic: method({
-    summary: 'Bytes over the connections to peers since the start, encryption included',
+    summary: 'Get peer traffic in bytes since startup, including encryption overhead',
     access: 'read',
     params: () => z.strictObject({}),
     result: () => z.strictObject({ receivedBytes: uint(), sentBytes: uint() }),
     example: () => ({ params: {}, result: { receivedBytes: 1_250_000, sentBytes: 980_000 } }),
   }),
   net_peers: method({
-    summary: 'Connected peers of this chain',
+    summary: 'List connected peers',
     access: 'read',
     params: () => z.strictObject({}),
     result: () =>

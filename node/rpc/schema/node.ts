@@ -17,7 +17,7 @@ export function health() {
 
 export const nodeMethods = {
   node_info: method({
-    summary: 'Who this node is and where it keeps its data',
+    summary: "Get the node's identity and data folder",
     access: 'read',
     params: () => z.strictObject({}),
     result: () =>
@@ -54,7 +54,7 @@ export const nodeMethods = {
     }),
   }),
   node_health: method({
-    summary: 'Whether each part of the node works',
+    summary: 'Get the health of each component',
     access: 'read',
     params: () => z.strictObject({}),
     result: health,
@@ -64,22 +64,21 @@ export const nodeMethods = {
     }),
   }),
   node_shutdown: method({
-    summary: 'Ends the node in order; the answer comes before the end',
+    summary: 'Shut down gracefully; responds before exiting',
     access: 'admin',
     params: () => z.strictObject({}),
     result: () => z.strictObject({ accepted: z.boolean() }),
     example: () => ({ params: {}, result: { accepted: true } }),
   }),
   web3_clientVersion: method({
-    summary: 'Name and version of the program, as general Ethereum clients ask for it',
+    summary: 'Get the client name and version, for generic Ethereum clients',
     access: 'read',
     params: () => z.strictObject({}),
     result: () => text(80),
     example: () => ({ params: {}, result: 'wattmesh/0.1.0' }),
   }),
   eth_chainId: method({
-    summary:
-      'A number for this chain, the last 48 bits of its genesis hash: general Ethereum clients ask for one before anything else',
+    summary: 'Get the chain id (last 48 bits of the genesis hash), for generic Ethereum clients',
     access: 'read',
     params: () => z.strictObject({}),
     result: () => z.string().regex(/^0x(?:0|[1-9a-f][0-9a-f]{0,11})$/),

@@ -30,7 +30,7 @@ function point() {
     step: uint32(),
     calendarMs: ms(),
     priceMicroEurPerKwh: int32(),
-    confidenceBps: bps().describe('10 000 less the measured error of this horizon'),
+    confidenceBps: bps().describe('10 000 minus the measured error at this horizon'),
   });
 }
 
@@ -52,7 +52,7 @@ const SAMPLE_ERROR = { maeMicroEurPerKwh: 2510, errorBps: 221 };
 
 export const priceMethods = {
   price_getCurrent: method({
-    summary: 'What electricity costs now, as predicted, and what the last settled step cost',
+    summary: 'Get the predicted current price and the actual price of the last settled step',
     access: 'read',
     params: () => z.strictObject({ member: whose() }),
     result: () =>
@@ -78,12 +78,17 @@ export const priceMethods = {
     }),
   }),
   price_getForecast: method({
-    summary: 'Predicted prices of the next steps, and the cheapest of them',
+    summary: 'Get predicted prices for upcoming steps, and the cheapest steps',
     access: 'read',
     params: () =>
       z.strictObject({
         member: whose(),
-        cheapest: z.int().min(1).max(PREDICTION_STEPS).default(3).describe('so many cheapest steps'),
+        cheapest: z
+          .int()
+          .min(1)
+          .max(PREDICTION_STEPS)
+          .default(3)
+          .describe('number of cheapest steps to return'),
       }),
     result: () =>
       z.strictObject({
@@ -105,7 +110,7 @@ export const priceMethods = {
     }),
   }),
   price_getHistory: method({
-    summary: 'What settled steps cost beside what was predicted for them, newest first',
+    summary: 'List actual and predicted prices of settled steps, newest first',
     access: 'read',
     params: () => z.strictObject({ member: whose(), toStep: uint32().optional(), limit: limitParam() }),
     result: () =>
@@ -116,7 +121,7 @@ export const priceMethods = {
             step: uint32(),
             calendarMs: ms(),
             priceMicroEurPerKwh: int32().nullable(),
-            predictedMicroEurPerKwh: int32().nullable().describe('one step ahead; null: by nobody'),
+            predictedMicroEurPerKwh: int32().nullable().describe('one step ahead; null: no prediction'),
             wholesaleMicroEurPerKwh: int32().describe('as observed'),
             temperatureCentiC: int32(),
             demandWh: uint(),
@@ -146,7 +151,7 @@ export const priceMethods = {
     }),
   }),
   price_getAccuracy: method({
-    summary: 'How far predictions were from what was then paid, by horizon, beside naive ones',
+    summary: 'Get prediction errors by horizon, compared with naive baselines',
     access: 'read',
     params: () =>
       z.strictObject({
@@ -156,7 +161,7 @@ export const priceMethods = {
           .min(1)
           .max(MAX_ACCURACY_STEPS)
           .default(ACCURACY_STEPS)
-          .describe('so many of the newest settled steps'),
+          .describe('number of recent settled steps'),
       }),
     result: () =>
       z.strictObject({
@@ -166,12 +171,12 @@ export const priceMethods = {
         horizons: z.array(
           z.strictObject({
             horizon: z.int().min(1).max(PREDICTION_STEPS),
-            predictions: uint32().describe('with a price to compare with'),
+            predictions: uint32().describe('predictions with an actual price'),
             model: error(),
-            last: error().describe('naive: as in the newest settled step; on the same predictions'),
-            sameTimePredictions: uint32().describe('of these, with a price of a day before'),
-            sameTime: error().describe('naive: as at the same time of the newest settled day; on those'),
-            modelSameTime: error().describe('the model on those'),
+            last: error().describe('baseline: price of the latest settled step, on the same predictions'),
+            sameTimePredictions: uint32().describe('subset with a previous-day price'),
+            sameTime: error().describe('baseline: same time on the latest settled day, on that subset'),
+            modelSameTime: error().describe('model error on that subset'),
           }),
         ),
         asOf: asOf(),
@@ -198,7 +203,7 @@ export const priceMethods = {
     }),
   }),
   price_explain: method({
-    summary: 'One predicted price, factor by factor, from the newest reference price',
+    summary: 'Break a predicted price down into factors applied to the latest reference price',
     access: 'read',
     params: () =>
       z.strictObject({

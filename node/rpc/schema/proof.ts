@@ -29,7 +29,9 @@ const PROOF_OF = ['tradeId', 'transactionId', 'settlement', 'balance', 'action',
 
 export function proofParams() {
   const height = () =>
-    uint32().optional().describe('block after which it stands: from the final one to the tip; the final one');
+    uint32()
+      .optional()
+      .describe('state height, between the final block and the tip; default: the final block');
   return z
     .strictObject({
       tradeId: hashParam().optional(),
@@ -43,15 +45,15 @@ export function proofParams() {
           member: accountParam().optional(),
         })
         .refine((given) => given.id !== undefined || given.kind !== undefined, {
-          message: 'give id or kind',
+          message: 'specify id or kind',
         })
         .optional()
-        .describe('the newest action that fits'),
+        .describe('selects the latest matching action'),
       policy: z.strictObject({ height: height() }).optional(),
-      headers: uint(MAX_PROOF_HEADERS).default(0).describe('further headers above the block'),
+      headers: uint(MAX_PROOF_HEADERS).default(0).describe('number of confirming headers'),
     })
     .refine((given) => PROOF_OF.filter((subject) => given[subject] !== undefined).length === 1, {
-      message: `give exactly one of ${PROOF_OF.join(', ')}`,
+      message: `specify exactly one of ${PROOF_OF.join(', ')}`,
     });
 }
 
@@ -73,7 +75,7 @@ export function proof() {
     miners: z
       .array(
         z.strictObject({
-          index: uint32().describe('place in the miners of the genesis'),
+          index: uint32().describe('index in the genesis miner list'),
           encoded: hexBytes().describe('SSZ bytes of the miner: member and key'),
           branch: z.array(hash()).describe('siblings up to the genesis root'),
         }),

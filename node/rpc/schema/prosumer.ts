@@ -30,13 +30,13 @@ function prosumer() {
     status: z.enum(MEMBER_STATUSES),
     suspendedUntilStep: uint32(),
     balanceNanoEur: nanoEur(),
-    reservedNanoEur: nanoEur().describe('worst case of open orders and contracts'),
+    reservedNanoEur: nanoEur().describe('worst-case cost of open orders and contracts'),
     creditLimitNanoEur: nanoEur(),
     p2pSteps: uint32(),
     gridSteps: uint32(),
     bonusBps: bps(),
     penaltyBps: bps(),
-    importWh: uint().describe('register up to which energy is settled'),
+    importWh: uint().describe('last settled register value'),
     exportWh: uint(),
   });
 }
@@ -65,7 +65,7 @@ const SAMPLE_PROSUMER = {
 
 export const prosumerMethods = {
   prosumer_list: method({
-    summary: 'Members with their equipment, balances and counters, by number',
+    summary: 'List members by number, with equipment, balances and counters',
     access: 'read',
     params: () =>
       z.strictObject({
@@ -81,7 +81,7 @@ export const prosumerMethods = {
     }),
   }),
   prosumer_get: method({
-    summary: 'One member in full',
+    summary: "Get a member's details",
     access: 'read',
     params: () => z.strictObject({ id: accountParam() }),
     result: () =>

@@ -32,14 +32,14 @@ function subscriptionId() {
 
 export const rpcMethods = {
   'rpc.discover': method({
-    summary: 'This document (OpenRPC 1.2.6)',
+    summary: 'Get the API description (OpenRPC 1.2.6)',
     access: 'read',
     params: () => z.strictObject({}),
     result: () => z.looseObject({ openrpc: z.literal('1.2.6') }),
     example: () => ({ params: {}, result: { openrpc: '1.2.6' as const } }),
   }),
   rpc_methods: method({
-    summary: 'Names of all methods',
+    summary: 'List method names',
     access: 'read',
     params: () => z.strictObject({}),
     result: () => z.strictObject({ version: text(40), methods: z.array(text(60)) }),
@@ -47,14 +47,14 @@ export const rpcMethods = {
   }),
   sub_subscribe: method({
     summary:
-      'Subscribes to a topic; events come as notifications `sub_event {subscription, seq, dropped, data}`',
+      'Subscribe to a topic; events arrive as notifications `sub_event {subscription, seq, dropped, data}`',
     access: 'read',
     webSocketOnly: true,
     params: () =>
       z
         .strictObject({
           topic: z.enum(TOPICS),
-          fromHeight: uint32().optional().describe('newBlock only: sends the blocks from this height first'),
+          fromHeight: uint32().optional().describe('newBlock only: first replay blocks from this height'),
         })
         .refine((given) => given.fromHeight === undefined || given.topic === 'newBlock', {
           message: 'fromHeight applies to newBlock',
@@ -64,7 +64,7 @@ export const rpcMethods = {
     example: () => ({ params: { topic: 'newBlock' as const, fromHeight: 40 }, result: '9f3c2a7be4d01865' }),
   }),
   sub_unsubscribe: method({
-    summary: 'Ends a subscription; false when there was none',
+    summary: 'Cancel a subscription; false if it does not exist',
     access: 'read',
     webSocketOnly: true,
     params: () => z.strictObject({ subscription: subscriptionId() }),

@@ -80,7 +80,7 @@ export function transaction() {
     sequence: uint(0xffff),
     payload: z
       .record(z.string(), json())
-      .describe('fields of the kind; bytes as hex, 64-bit sums as decimal strings'),
+      .describe('kind-specific fields; bytes as hex, 64-bit amounts as decimal strings'),
     signatures: z.array(hexBytes()),
     sizeBytes: uint32(),
   });
@@ -95,7 +95,7 @@ export function tradeReceipt() {
     seller: accountName(),
     buyer: accountName(),
     energyWh: uint32(),
-    priceMicroEurPerKwh: int32().describe('what the seller gets per kWh before its bonus'),
+    priceMicroEurPerKwh: int32().describe('seller price per kWh, before bonus'),
     feeNanoEur: nanoEur().describe('paid by the buyer on top of the price'),
     sellerBonusNanoEur: nanoEur(),
     buyerBonusNanoEur: nanoEur(),
@@ -121,8 +121,8 @@ export function feederCheck() {
     feederExportWh: uint(),
     membersImportWh: uint(),
     membersExportWh: uint(),
-    substituted: uint32().describe('members whose meters were not heard'),
-    outside: z.boolean().describe('further apart than the tolerance'),
+    substituted: uint32().describe('members with missing readings'),
+    outside: z.boolean().describe('the difference exceeds the tolerance'),
   });
 }
 
@@ -143,7 +143,7 @@ export function receipts() {
       z.strictObject({
         step: uint32(),
         wholesaleMicroEurPerKwh: int32().describe('the reference price'),
-        observedMicroEurPerKwh: int32().describe('what the oracles said'),
+        observedMicroEurPerKwh: int32().describe('as reported by the oracles'),
         temperatureCentiC: int32(),
         wholesaleStale: z.boolean(),
         temperatureStale: z.boolean(),
@@ -169,13 +169,13 @@ export function receipts() {
         gridSteps: uint32(),
         bonusBps: bps(),
         penaltyBps: bps(),
-        reasons: z.array(text(40)).describe('why the regulator counted'),
+        reasons: z.array(text(40)).describe('reason for the counter update'),
       }),
     ),
     predictions: z.array(
       z.strictObject({
         issuedStep: uint32().describe('the step that was settled'),
-        member: accountName().describe('nobody: the community'),
+        member: accountName().describe('no account: the community'),
         firstTargetStep: uint32(),
         pricesMicroEurPerKwh: z.array(int32()).describe('by target step'),
         confidencesBps: z.array(bps()),
@@ -183,9 +183,7 @@ export function receipts() {
         inputsRoot: hash(),
       }),
     ),
-    predictionInputs: uint(8).describe(
-      'settled steps whose predictions have inputs here: audit_list shows them',
-    ),
+    predictionInputs: uint(8).describe('settled steps with prediction inputs in this block; see audit_list'),
     feederChecks: z.array(feederCheck()),
     actions: z.array(
       z.strictObject({
@@ -193,7 +191,7 @@ export function receipts() {
         member: accountName(),
         fromStep: uint32(),
         untilStep: uint32(),
-        bodyRoot: hash().describe('of the transaction that ordered it; zero: the policy did'),
+        bodyRoot: hash().describe('originating transaction; zero: automatic policy action'),
       }),
     ),
     emptyRanges: z.array(z.strictObject({ firstStep: uint32(), endStep: uint32() })),
@@ -204,7 +202,7 @@ export function receipts() {
 export function reorganisation() {
   return z.strictObject({
     atMs: ms(),
-    depth: uint32().describe('blocks that left the main chain'),
+    depth: uint32().describe('disconnected blocks'),
     forkHeight: uint32(),
     forkHash: hash(),
     oldHeight: uint32(),

@@ -19,7 +19,7 @@ function kpiValue() {
 function memberSide() {
   return z.strictObject({
     billNanoEur: nanoEur().describe(
-      'paid over all tiers, fees and penalties in, bonuses off; negative: earned',
+      'net cost over all tiers, including fees, penalties and bonuses; negative: income',
     ),
     bonusNanoEur: nanoEur(),
     penaltyNanoEur: nanoEur(),
@@ -31,7 +31,7 @@ function memberSide() {
     penaltyCount: uint32(),
     bonusBps: bps(),
     penaltyBps: bps(),
-    suspensions: uint32().describe('how often the policy suspended it'),
+    suspensions: uint32().describe('number of automatic suspensions'),
   });
 }
 
@@ -39,7 +39,7 @@ function suspension() {
   return z.strictObject({
     member: accountName(),
     fromStep: uint32(),
-    untilStep: uint32().describe('the first step that it may trade in again'),
+    untilStep: uint32().describe('first step in which the member may trade again'),
   });
 }
 
@@ -49,7 +49,7 @@ function result() {
     toStep: uint32().nullable().describe('last step counted; null: none is settled yet'),
     settledSteps: uint32(),
     blocks: uint32().describe('replayed, from the first block on'),
-    exact: z.boolean().describe('the replay under the policy of the chain itself gave its state root'),
+    exact: z.boolean().describe('replaying under the actual policy reproduced the state root'),
     policy: both(() => z.strictObject(policyFields())).describe('in force at the end of each replay'),
     fundNanoEur: both(nanoEur).describe('balance at the end of each replay'),
     bonusesNanoEur: both(nanoEur),
@@ -62,7 +62,7 @@ function result() {
     members: z.array(
       z.strictObject({
         member: accountName(),
-        changeNanoEur: nanoEur().describe('bill simulated less bill: above 0 it would have paid more'),
+        changeNanoEur: nanoEur().describe('simulated minus actual bill; positive: would have paid more'),
         actual: memberSide(),
         simulated: memberSide(),
       }),
@@ -71,7 +71,7 @@ function result() {
     refused: z
       .array(z.strictObject({ code: text(60), count: int32() }))
       .describe(
-        'transactions of the chain that break a rule under the other policy, such as orders of the suspended',
+        'transactions that are invalid under the alternative policy, such as orders of suspended members',
       ),
     asOf: asOf(),
   });
@@ -94,19 +94,19 @@ const SAMPLE_SIDE = {
 
 export const simulatePolicyMethods = {
   regulator_simulatePolicy: method({
-    summary: "Replays the chain's own inputs under another policy and compares: nobody answers to it",
+    summary: 'Replay the chain under an alternative policy and compare; member behaviour is held fixed',
     access: 'read',
     params: () =>
       z
         .strictObject({
-          change: policyChange().describe('what differs from the policy in force; what is not named, stays'),
+          change: policyChange().describe('changes to the current policy; omitted fields keep their values'),
           fromStep: uint32()
             .default(0)
-            .describe('the other policy is in force, and counted, from this step on'),
+            .describe('first step to which the alternative policy and the comparison apply'),
           toStep: uint32().optional().describe('last step counted (default: the last settled)'),
         })
         .refine(({ fromStep, toStep }) => toStep === undefined || fromStep <= toStep, {
-          message: 'fromStep is above toStep',
+          message: 'fromStep must not exceed toStep',
         }),
     result,
     example: () => ({

@@ -49,31 +49,33 @@ function tariffParts() {
       networkNanoEur: nanoEur(),
       leviesNanoEur: nanoEur(),
       vatNanoEur: nanoEur(),
-      roundingNanoEur: nanoEur().describe('of the price per kWh with VAT, up to a whole microEUR'),
-      surchargeNanoEur: nanoEur().describe("what the member's penalty factor adds; it goes to the fund"),
+      roundingNanoEur: nanoEur().describe('rounding of the price per kWh with VAT up to a whole microEUR'),
+      surchargeNanoEur: nanoEur().describe('penalty surcharge, paid to the fund'),
     })
-    .describe('parts of the amount under a tariff with bands; they sum to it exactly');
+    .describe('exact breakdown of the amount under a banded tariff');
 }
 
 function line() {
   return z.strictObject({
     step: uint32(),
-    calendarMs: ms().describe('begin of the step in the calendar'),
+    calendarMs: ms().describe('calendar start of the step'),
     kind: z.enum(LINE_KINDS),
     counterparty: accountName(),
     energyWh: uint32().describe('0 where no energy was traded'),
     priceMicroEurPerKwh: int32().nullable(),
     valueNanoEur: nanoEur().describe(
-      'energy times price; received is positive, paid is negative, as everywhere here',
+      'energy times price; for all amounts, credits are positive and debits negative',
     ),
     feeNanoEur: nanoEur(),
     bonusNanoEur: nanoEur(),
-    penaltyNanoEur: nanoEur().describe('what else goes to the fund'),
-    amountNanoEur: nanoEur().describe('sum of value, fee, bonus and penalty: what moved the balance'),
-    tariff: tariffParts().nullable().describe('null: no tariff with bands, or no energy of the aggregator'),
+    penaltyNanoEur: nanoEur().describe('other payments to the fund'),
+    amountNanoEur: nanoEur().describe('balance change: sum of value, fee, bonus and penalty'),
+    tariff: tariffParts()
+      .nullable()
+      .describe('null: no banded tariff, or no energy traded with the aggregator'),
     substituted: z.boolean().describe('settled without a reading'),
-    corrected: z.boolean().describe('the reading took back what a substitution had settled'),
-    receiptId: hash().describe('id of the trade; of a deposit the transaction of the sealed order'),
+    corrected: z.boolean().describe('the reading reversed an earlier substitution'),
+    receiptId: hash().describe('trade id; for a deposit, the transaction id of the sealed order'),
     blockHeight: uint32(),
     blockHash: hash(),
     final: z.boolean(),
@@ -89,10 +91,10 @@ function reading() {
     soldWh: uint().describe('to members'),
     correctedWh: uint(),
     substituted: z.boolean(),
-    simulated: z.boolean().optional().describe('the answering node knows that the home was simulated'),
+    simulated: z.boolean().optional().describe('the queried node recorded the home as simulated'),
     bonusBps: bps(),
     penaltyBps: bps(),
-    reasons: z.array(text(40)).describe('why the regulator counted'),
+    reasons: z.array(text(40)).describe('reason for the counter update'),
     blockHeight: uint32(),
     blockHash: hash(),
     final: z.boolean(),
@@ -117,13 +119,13 @@ function statement() {
     fromStep: uint32(),
     toStep: uint32(),
     openingNanoEur: nanoEur().describe('sum of all lines of earlier steps'),
-    closingNanoEur: nanoEur().describe('balance of the ledger less all lines of later steps'),
+    closingNanoEur: nanoEur().describe('ledger balance minus all lines of later steps'),
     residualNanoEur: nanoEur().describe(
-      'closing less opening less the sum of the lines: 0 in a sound ledger',
+      'closing minus opening minus the sum of the lines; 0 in a consistent ledger',
     ),
-    laterNanoEur: nanoEur().describe('sum of the lines of later steps, posted already'),
-    balanceNanoEur: nanoEur().describe('on the account at asOf: closing and later together'),
-    simulated: z.boolean().optional().describe('some or all of the energy is that of a simulated home'),
+    laterNanoEur: nanoEur().describe('sum of lines already posted for later steps'),
+    balanceNanoEur: nanoEur().describe('balance at asOf: closing plus later'),
+    simulated: z.boolean().optional().describe('some or all of the energy is simulated'),
     lines: z.array(line()),
     readings: z.array(reading()).describe('settlement line of each settled step'),
     totals: z.strictObject({
@@ -165,7 +167,7 @@ const SAMPLE_LINE = {
 
 export const statementMethods = {
   prosumer_getStatement: method({
-    summary: 'What moved the balance of a member, line by line, and whether it adds up',
+    summary: "Get a member's itemised statement and its reconciliation",
     access: 'read',
     params: () =>
       z
@@ -175,7 +177,7 @@ export const statementMethods = {
           toStep: uint32().optional().describe('the last step that has cleared'),
         })
         .refine(({ fromStep, toStep }) => toStep === undefined || fromStep <= toStep, {
-          message: 'fromStep is above toStep',
+          message: 'fromStep must not exceed toStep',
         }),
     result: statement,
     example: () => ({

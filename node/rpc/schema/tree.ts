@@ -6,7 +6,7 @@ import { SAMPLE_AS_OF, SAMPLE_HASH, SAMPLE_PARENT } from './samples.ts';
 
 export const treeMethods = {
   chain_getTree: method({
-    summary: 'The newest blocks with those beside the main chain that this node still knows',
+    summary: 'List recent blocks, including known side branches',
     access: 'read',
     params: () => z.strictObject({ depth: limitParam().describe('heights below the tip') }),
     result: () =>
@@ -20,10 +20,10 @@ export const treeMethods = {
               author: accountName(),
               timestampMs: ms(),
               mainChain: z.boolean(),
-              invalid: z.boolean().describe('its body broke a rule'),
+              invalid: z.boolean().describe('the block body is invalid'),
             }),
           )
-          .describe('by height; at a height the main chain first'),
+          .describe('by height, main chain first'),
         finalHeight: uint32(),
         asOf: asOf(),
       }),

@@ -20,16 +20,16 @@ export const TRANSACTION_STATUSES = ['pending', 'included', 'confirmed', 'final'
 
 export const txMethods = {
   tx_submit: method({
-    summary: 'Takes a signed transaction, checks it and publishes it',
+    summary: 'Validate and broadcast a signed transaction',
     access: 'member',
     params: () =>
       z.strictObject({
         transaction: z
           .string()
           .max(2 * MAX_TRANSACTION_BYTES + 2)
-          .regex(/^(?:0[xX])?(?:[0-9a-fA-F]{2})+$/, 'expected the hex of SSZ bytes')
+          .regex(/^(?:0[xX])?(?:[0-9a-fA-F]{2})+$/, 'expected hex-encoded SSZ bytes')
           .overwrite(bareHex)
-          .describe('hex of the SSZ bytes of the signed transaction'),
+          .describe('signed transaction as hex-encoded SSZ'),
       }),
     result: () => z.strictObject({ id: hash(), status: z.enum(TRANSACTION_STATUSES) }),
     example: () => ({
@@ -38,7 +38,7 @@ export const txMethods = {
     }),
   }),
   tx_get: method({
-    summary: 'A transaction and where it stands',
+    summary: 'Get a transaction and its status',
     access: 'read',
     params: () => z.strictObject({ id: hashParam() }),
     result: () =>
@@ -62,13 +62,13 @@ export const txMethods = {
     }),
   }),
   tx_getPending: method({
-    summary: 'Transactions that wait for a block, in block order',
+    summary: 'List pending transactions in block order',
     access: 'read',
     params: () => z.strictObject({ limit: limitParam(), account: accountParam().optional() }),
     result: () =>
       z.strictObject({
         items: z.array(transaction()),
-        count: uint32().describe('all that wait, beyond the limit too'),
+        count: uint32().describe('total pending, regardless of the limit'),
         bytes: uint(),
         oldestMs: ms().nullable(),
         asOf: asOf(),

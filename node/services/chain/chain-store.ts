@@ -95,7 +95,7 @@ export function createChainStore(store: Store & Partial<Patience>, sequence: big
       if (block !== null && equalBytes(blockId(block.signedHeader.header), id)) return block;
       throw new WattmeshError({
         code: 'BLOCK_RECORD_WRONG',
-        message: `the record of block ${height} holds something else`,
+        message: `the record of block ${height} has unexpected content`,
         remedy: 'restart the node: it fetches the block again from its peers',
       });
     },

@@ -36,7 +36,7 @@ export function openDroppedFile(path: string, log: Pick<Logger, 'warn'>): Droppe
     try {
       act();
     } catch (error) {
-      log.warn({ err: error }, 'why transactions were dropped will be forgotten at the next start');
+      log.warn({ err: error }, 'cannot persist dropped transactions: their reasons will be lost on restart');
     }
   };
   const lineOf = (dropped: Dropped): string => `${JSON.stringify(dropped)}\n`;

@@ -55,7 +55,7 @@ describe('a genesis that is offered', () => {
     const old = { ...JSON.parse(textOf(document)), protocolVersion: PROTOCOL_VERSION - 1 };
     expect(failure(JSON.stringify(old))).toMatchObject({
       code: 'JOIN_VERSION',
-      message: expect.stringContaining(`speaks version ${PROTOCOL_VERSION - 1}`),
+      message: expect.stringContaining(`uses protocol version ${PROTOCOL_VERSION - 1}`),
     });
   });
 

@@ -34,7 +34,7 @@ export function readOffer(bytes: Uint8Array, options: { development: boolean }):
   if (version !== PROTOCOL_VERSION) {
     throw new WattmeshError({
       code: 'JOIN_VERSION',
-      message: `that community speaks version ${version} of the protocol, this program version ${PROTOCOL_VERSION}`,
+      message: `the community uses protocol version ${version}; this release uses version ${PROTOCOL_VERSION}`,
       remedy: 'install the release of wattmesh that the community runs',
       details: { version },
     });
@@ -52,16 +52,16 @@ export function readOffer(bytes: Uint8Array, options: { development: boolean }):
     throw noGenesis(why);
   throw new WattmeshError({
     code: 'JOIN_GENESIS',
-    message: `that community is one for development: ${why}`,
-    remedy: 'join it with --dev if it is for play; few miners can rewrite its chain',
+    message: `this is a development community: ${why}`,
+    remedy: 'join with --dev for testing only; a few miners can rewrite its chain',
   });
 }
 
 function noGenesis(why: string, cause?: unknown): WattmeshError {
   return new WattmeshError({
     code: 'JOIN_GENESIS',
-    message: `what the peer gave cannot start a chain: ${why}`,
-    remedy: 'ask another node of the community',
+    message: `the peer sent an invalid genesis: ${why}`,
+    remedy: 'try another node of the community',
     cause,
   });
 }

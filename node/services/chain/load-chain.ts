@@ -158,7 +158,7 @@ async function readCommit(store: Store, damage: Damage[]): Promise<CommitRecord 
     const bytes = await store.get(tipKey());
     const commit = bytes === null ? null : decodeCommit(bytes);
     if (bytes !== null && commit === null) {
-      damage.push({ what: 'tip', height: null, hash: null, reason: 'the commit record does not decode' });
+      damage.push({ what: 'tip', height: null, hash: null, reason: 'cannot decode the commit record' });
     }
     return commit;
   } catch (error) {
@@ -303,7 +303,7 @@ function startHeight(
   for (const height of new Set(wanted)) {
     if (states.has(height)) continue;
     const hash = path[height - 1]!.idHex;
-    damage.push({ what: 'snapshot', height, hash, reason: 'it is missing or damaged' });
+    damage.push({ what: 'snapshot', height, hash, reason: 'it is missing or corrupt' });
   }
   return wanted.find((height) => states.has(height)) ?? 0;
 }
@@ -344,6 +344,6 @@ function noteLostTip(records: Records, commit: CommitRecord | null, reached: Hea
     what: 'tip',
     height: commit.tipHeight,
     hash: toHex(commit.tipId),
-    reason: `blocks above ${reached.height} must come again from peers`,
+    reason: `blocks above ${reached.height} must be refetched from peers`,
   });
 }

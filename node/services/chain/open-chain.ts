@@ -43,8 +43,8 @@ export function readGenesis(path: string, options: { development: boolean }): Ge
     rethrowTooLarge(cause, 'GENESIS_FILE');
     throw new WattmeshError({
       code: 'GENESIS_MISSING',
-      message: `there is no genesis at ${path}`,
-      remedy: 'make a data folder with `wattmesh init`, or copy genesis.json from a node of the chain',
+      message: `genesis not found: ${path}`,
+      remedy: 'create a data folder with `wattmesh init`, or copy genesis.json from a node of the chain',
       cause,
     });
   }
@@ -105,7 +105,7 @@ async function openStore(dir: string, log: StoreLog): Promise<RetryingStore & Pi
       if (store.losses.length === 0) return store;
       await store.close();
       // The core has seen the records that are gone: only a start looks for what is missing.
-      throw folderDamagedError(dir, 'records were lost while it ran');
+      throw folderDamagedError(dir, 'records were lost at runtime');
     },
   });
   return { ...store, losses: first.losses };
@@ -136,7 +136,7 @@ export async function openChain(given: {
       keepBlocks: config.chain.keepBlocks,
       fromSnapshot: config.chain.start === 'snapshot',
     });
-    for (const damage of chain.damage) log.warn({ damage }, 'damaged record');
+    for (const damage of chain.damage) log.warn({ damage }, 'corrupt record');
     return { document, ...chain };
   } catch (error) {
     await raw.close();

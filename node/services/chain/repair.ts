@@ -67,7 +67,7 @@ export function createRepair(
       for (const record of repair.records) {
         if (record.height === height && record.what === 'block') record.repaired = true;
       }
-      repair.log.info({ height }, 'damaged block came again from a peer');
+      repair.log.info({ height }, 'corrupt block refetched from a peer');
     },
     async verify({ to }) {
       const result = await verifyChain(repair.core.chain, repair.store, { to, mend: false });
@@ -101,7 +101,7 @@ async function readRest(repair: RepairState): Promise<void> {
     // A verification met it first, or it was let go of meanwhile.
     if (known.has(`${damage.what} ${damage.hash}`) || (damage.height ?? baseHeight + 1) <= baseHeight)
       continue;
-    log.warn({ damage }, 'damaged record');
+    log.warn({ damage }, 'corrupt record');
     repair.records.push({ ...damage, repaired: false });
     if (damage.what === 'block' && damage.height !== null)
       dispatch({ type: 'damaged', height: damage.height });
@@ -137,7 +137,7 @@ function scheduleRepair(repair: RepairState, delayMs: number): void {
     if (!isDone) scheduleRepair(repair, RETRY_MS);
   };
   repair.timer = setTimeout(() => {
-    run().catch((error: unknown) => repair.log.error({ err: error }, 'records cannot be mended'));
+    run().catch((error: unknown) => repair.log.error({ err: error }, 'cannot repair records'));
   }, delayMs);
   repair.timer.unref();
 }
@@ -152,14 +152,14 @@ async function mend(repair: RepairState): Promise<boolean> {
   const result = await verifyChain(core.chain, store, { to: core.chain.tip().height, mend: true });
   if (!result.ok) {
     if (note(repair, result)) return false;
-    log.error({ failure: result.firstFailure }, 'the stored chain breaks a rule: records cannot be mended');
+    log.error({ failure: result.firstFailure }, 'cannot repair records: the stored chain is invalid');
     return true;
   }
   for (const record of open) {
     await settle(repair, record);
     record.repaired = true;
   }
-  log.info({ checked: result.checked }, 'all records are whole again');
+  log.info({ checked: result.checked }, 'all records repaired');
   return true;
 }
 

@@ -55,7 +55,7 @@ export function restoreChain(begin: Beginning, stored: StoredChain | null): Rest
   const at = stored.headers.at(-1)!;
   const restored = deserializeState(stored.snapshot);
   if (restored === null || !equalBytes(restored.root(), at.header.body.stateRoot)) {
-    throw new Error(`the snapshot at height ${at.header.body.height} is not the state of its block`);
+    throw new Error(`the snapshot at height ${at.header.body.height} does not match its block`);
   }
   return {
     start: {

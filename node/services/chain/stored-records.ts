@@ -34,7 +34,7 @@ export async function readHeaders(store: Store): Promise<Records> {
   const records: Records = { headers: new Map(), headersAlone: new Set(), bodies: new Map(), damage: [] };
   await readAll(store, { what: 'header', range: familyRange('header') }, records.damage, (id, value) => {
     const header = decodeStoredHeader(value, id);
-    if (header === null) return 'it does not decode';
+    if (header === null) return 'decoding failed';
     const idHex = toHex(id);
     records.headers.set(idHex, header);
     records.headersAlone.add(idHex);
@@ -126,7 +126,7 @@ function damageOf(
   const parsed = parseKey(entry.key);
   // Of no block: nothing that could be missed.
   if (parsed === null || !('id' in parsed)) return null;
-  const reason = 'damaged' in entry ? 'its checksum does not match' : take(parsed.id, entry.value);
+  const reason = 'damaged' in entry ? 'checksum mismatch' : take(parsed.id, entry.value);
   if (reason === null) return null;
   return { what, height: 'height' in parsed ? parsed.height : null, hash: toHex(parsed.id), reason };
 }

@@ -37,7 +37,7 @@ async function beginningOf(chain: Chain, store: ChainStore): Promise<Beginning |
     const bytes = await store.snapshot(node.height, node.id);
     const state = bytes === null ? null : deserializeState(bytes);
     const isRight = state !== null && equalBytes(state.root(), node.signed.header.body.stateRoot);
-    return isRight ? { state, node } : 'the state after it is not on disk';
+    return isRight ? { state, node } : 'its post-state is not on disk';
   } catch (error) {
     if (!(error instanceof WattmeshError)) throw error;
     return error.message;
@@ -122,7 +122,7 @@ async function checkReceipts(
     const stored = await store.receipts(node.id);
     if (stored === null) problem = 'the receipts are not on disk';
     else if (!equalBytes(encode(Receipts, stored), encode(Receipts, made)))
-      problem = 'the receipts are others';
+      problem = 'the receipts do not match';
   } catch (error) {
     if (!(error instanceof WattmeshError)) throw error;
     problem = error.message;

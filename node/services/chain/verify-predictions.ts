@@ -90,14 +90,14 @@ export function checkBlock(
         byte: byteOf(prediction, first),
         expected: String(expected),
         found: String(found),
-        message: `${field} is ${found}, the inputs and the genesis make it ${expected}`,
+        message: `${field} is ${found}, expected ${expected} from the inputs and genesis`,
       });
     }
   }
   const { receiptsRoot } = node.signed.header.body;
   const root = Receipts.hashTreeRoot(receipts);
   if (!equalBytes(root, receiptsRoot)) {
-    const message = 'the stored receipts do not lead to the receiptsRoot that the author signed';
+    const message = 'the stored receipts do not match the signed receiptsRoot';
     const roots = { expected: toHex(receiptsRoot), found: toHex(root) };
     failures.push({ ...at, check: 'receiptsRoot', ...NOWHERE, ...roots, message });
   }

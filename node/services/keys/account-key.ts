@@ -77,8 +77,7 @@ export async function holdKey(
     throw new WattmeshError({
       code: 'KEYS_IN_USE',
       message: 'another process on this computer signs with the same key',
-      remedy:
-        'end the other node; if it is a copy, give one of them its own keys: wattmesh init --join ADDRESS',
+      remedy: 'stop the other node; if it is a copy, create separate keys: wattmesh init --join ADDRESS',
     });
   }
   server.unref();

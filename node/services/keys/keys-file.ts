@@ -32,7 +32,7 @@ function requireClosed(path: string): void {
   throw new WattmeshError({
     code: 'KEYS_OPEN',
     message: `other users may read the keys in ${path} (mode ${(mode & 0o777).toString(8)})`,
-    remedy: `close it: chmod 600 ${path}; if others use this computer, take new keys`,
+    remedy: `run chmod 600 ${path}; on a shared computer, also replace the keys`,
     details: { path },
   });
 }
@@ -49,8 +49,8 @@ function openKeystore(
   }
   throw new WattmeshError({
     code: 'KEYS_PASSWORD',
-    message: `this password does not open ${path}`,
-    remedy: 'try again; if it is certainly right, the file is damaged: restore it from a backup',
+    message: `wrong password for ${path}`,
+    remedy: 'try again; if the password is correct, the file is corrupt: restore it from a backup',
     details: { path },
   });
 }
@@ -83,7 +83,7 @@ export async function readKeysFile(path: string, password: PasswordSource): Prom
 /** The keys a node starts with. Throws as `readKeysFile` and `findPassword`. */
 export async function readNodeKeys(folder: DataFolder, config: NodeConfig): Promise<NodeKeys> {
   const file = config.keysPasswordFile === undefined ? null : resolve(folder.root, config.keysPasswordFile);
-  const { keys } = await readKeysFile(folder.keys, () => findPassword(file, `Password of ${folder.keys}: `));
+  const { keys } = await readKeysFile(folder.keys, () => findPassword(file, `Password for ${folder.keys}: `));
   return keys;
 }
 
@@ -124,8 +124,8 @@ export async function readKeystoreOfKey(path: string, password: PasswordSource):
   if (isKey && (keystore.pubkey === undefined || keystore.pubkey === publicKeyHex(seed))) return seed;
   throw new WattmeshError({
     code: 'CONFIG_INVALID',
-    message: `${path} holds no ed25519 key`,
-    remedy: 'give a file that "wattmesh key export" or "wattmesh key new" wrote',
+    message: `${path} contains no ed25519 key`,
+    remedy: 'use a file written by "wattmesh key export" or "wattmesh key new"',
     details: { path },
   });
 }

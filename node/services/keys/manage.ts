@@ -19,8 +19,8 @@ export function writeNewKeyFile(path: string, text: string): void {
     const { code } = cause as NodeJS.ErrnoException;
     throw new WattmeshError({
       code: 'KEYS_FILE',
-      message: code === 'EEXIST' ? `${path} is there already` : `${path} cannot be written (${code})`,
-      remedy: 'name a new file in a folder that this user may write',
+      message: code === 'EEXIST' ? `${path} already exists` : `${path} cannot be written (${code})`,
+      remedy: 'specify a new file in a writable folder',
       details: { path },
       cause,
     });
@@ -49,8 +49,8 @@ export function storeKey(
   if ((keys[name] ?? seed) !== seed && !replace) {
     throw new WattmeshError({
       code: 'KEYS_FILE',
-      message: `${folder.keys} has another ${name} key`,
-      remedy: `save it first: wattmesh key export ${name} --out FILE; then give --replace`,
+      message: `${folder.keys} already has a different ${name} key`,
+      remedy: `back it up first: wattmesh key export ${name} --out FILE; then use --replace`,
     });
   }
   writeKeysFile(folder.keys, { ...file, keys: { ...keys, [name]: seed } });

@@ -50,7 +50,7 @@ function readPassword(file: string): Password {
     throw new WattmeshError({
       code: 'KEYS_PASSWORD_MISSING',
       message: `the password file ${file} cannot be read (${(cause as NodeJS.ErrnoException).code})`,
-      remedy: 'name a file that this user may read with --password-file, or none to be asked',
+      remedy: 'pass a readable file to --password-file, or omit it to be prompted',
       cause,
     });
   }
@@ -64,8 +64,8 @@ export async function findPassword(file: string | null, question: string): Promi
   if (file === null && !process.stdin.isTTY) {
     throw new WattmeshError({
       code: 'KEYS_PASSWORD_MISSING',
-      message: 'a password is needed, and nobody is here to type it',
-      remedy: 'give --password-file FILE, or set keysPasswordFile',
+      message: 'a password is required, but there is no terminal to prompt on',
+      remedy: 'use --password-file FILE, or set keysPasswordFile',
     });
   }
   const password = file === null ? { text: await ask(question, process.stdin) } : readPassword(file);
@@ -73,6 +73,6 @@ export async function findPassword(file: string | null, question: string): Promi
   throw new WattmeshError({
     code: 'KEYS_PASSWORD_MISSING',
     message: file === null ? 'the password is empty' : `the password file ${file} is empty`,
-    remedy: 'give a password of some length; one line of any characters',
+    remedy: 'use a non-empty, single-line password',
   });
 }

@@ -133,7 +133,7 @@ async function answerFollow(
     ),
   );
   if (blocks.some((block) => block === null)) {
-    log.warn({ height: tip.height }, 'a light node is not answered: receipts are missing');
+    log.warn({ height: tip.height }, 'cannot serve a light node: receipts are missing');
     return null;
   }
   return encode(FollowAnswer, {

@@ -51,7 +51,7 @@ export async function verifyHeaders(
   const finality = createFinality({ depth: params.finalityDepth, minerCount: miners.length });
   const tip = chain.tip();
   if (finality.finalHeight(tip) < chain.final().height) {
-    return result(violation('LIGHT_FINALITY', 'the headers do not make final what was held for final'), tip);
+    return result(violation('LIGHT_FINALITY', 'the headers do not prove the recorded final block'), tip);
   }
   return result(null);
 }

@@ -30,14 +30,13 @@ export function createHouseholdFile(path: string): HouseholdFile {
       try {
         const saved = JSON.parse(readFileSync(path, 'utf8')) as SavedHousehold | null;
         const isWhole = Number.isSafeInteger(saved?.step) && saved!.step >= 0 && isObject(saved!.snapshot);
-        if (!isWhole) throw new TypeError('it holds no step and no state of a meter');
+        if (!isWhole) throw new TypeError('missing step or meter state');
         return saved;
       } catch (cause) {
         throw new WattmeshError({
           code: 'HOUSEHOLD_FILE',
-          message: `${path} is damaged: ${(cause as Error).message}`,
-          remedy:
-            'move the file away: the meter starts anew and the community settles it as a replaced meter',
+          message: `${path} is corrupt: ${(cause as Error).message}`,
+          remedy: 'move the file away: the meter resets and is settled as a replaced meter',
           cause,
         });
       }

@@ -104,7 +104,7 @@ function createSubmitter(options: LiveMemberOptions) {
 function openThreads({ config, core, log }: LiveMemberOptions) {
   const strategy = configuredStrategy(config, {
     onSwitchedOff: (reason) =>
-      log.error({ file: config.household?.strategyFile, reason }, 'the own strategy is switched off'),
+      log.error({ file: config.household?.strategyFile, reason }, 'custom strategy disabled'),
   });
   const prices = configuredPrices(config, {
     genesis: core.chain.rules.genesis,
@@ -126,7 +126,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
   let timer: NodeJS.Timeout | undefined;
   let isStopped = false;
   const { close: closeThreads, ...threads } = openThreads(options);
-  const unheard = (error: unknown) => log.debug({ err: error }, 'a word to another member was not heard');
+  const unheard = (error: unknown) => log.debug({ err: error }, 'negotiation message not delivered');
 
   const { genesis } = core.chain.rules;
   const { submit, lastReading } = createSubmitter(options);
@@ -198,7 +198,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
     },
     onFrame(peerId, bytes) {
       const outcome = services.onFrame(peerId, bytes);
-      if (outcome === 'dishonest') network().penalise(peerId, 20, 'a frame that no member signed');
+      if (outcome === 'dishonest') network().penalise(peerId, 20, 'frame without a valid member signature');
       schedule();
       return outcome === 'taken' ? new Uint8Array() : null;
     },

@@ -130,7 +130,7 @@ function passwordFrom(path: string): string {
   } catch (cause) {
     throw new WattmeshError({
       code: 'METER_PASSWORD_FILE',
-      message: `the password of the broker cannot be read from ${path}: ${(cause as Error).message}`,
+      message: `cannot read the broker password from ${path}: ${(cause as Error).message}`,
       remedy: 'write the password into this file, or set metering.passwordFile to null',
       cause,
     });
@@ -264,11 +264,11 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
     for (const id of ids) await store.prune(id, nowMs() - metering.keepDays * DAY_MS);
   };
   const timer = setInterval(() => {
-    prune().catch((error: unknown) => log.warn({ err: error }, 'old readings cannot be forgotten'));
+    prune().catch((error: unknown) => log.warn({ err: error }, 'cannot prune old readings'));
   }, PRUNE_EVERY_MS);
   timer.unref();
   const secret = meteringSecret(options.keys);
-  log.info({ url: transport.url, meters: ids }, 'meters are read');
+  log.info({ url: transport.url, meters: ids }, 'metering started');
   return {
     store,
     gateway,

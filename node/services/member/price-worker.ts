@@ -15,8 +15,8 @@ function endsTooSoon(endMs: number, neededMs: number): WattmeshError {
   const [end, needed] = [endMs, neededMs].map((ms) => new Date(ms).toISOString());
   return new WattmeshError({
     code: 'PRICE_FILE_ENDS',
-    message: `the price file ${path} has nothing between ${end} and ${needed}, where the chain's prices begin`,
-    remedy: 'continue the file, or set household.priceWeights to shipped',
+    message: `the price file ${path} has no prices between ${end} and ${needed}, where the chain's prices begin`,
+    remedy: 'extend the file, or set household.priceWeights to shipped',
     details: { path, end, needed },
   });
 }

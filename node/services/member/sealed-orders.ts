@@ -78,8 +78,8 @@ export function createSealedFile(path: string): SealedFile {
       } catch (cause) {
         throw new WattmeshError({
           code: 'SEALED_FILE',
-          message: `${path}, which holds this member's sealed orders, is damaged`,
-          remedy: 'move it away: each order in it that was not revealed yet costs its deposit',
+          message: `the sealed orders file ${path} is corrupt`,
+          remedy: 'move it away; each unrevealed order in it forfeits its deposit',
           cause,
         });
       }
@@ -129,7 +129,7 @@ export function createSealedOrders(given: {
         throw new WattmeshError({
           code: 'SEALED_NOT_KEPT',
           message: `a sealed order could not be written to disk: ${(cause as Error).message}`,
-          remedy: 'make room on the disk, or mend its permissions; nothing was ordered',
+          remedy: 'free disk space or fix the permissions; no order was placed',
           cause,
         });
       }

@@ -127,7 +127,9 @@ describe('a strategy from a file', () => {
 
   it('works on copies', () => {
     const { strategy } = load(pluginOf({ choose: 'partners[0].account = 9; return partners;' }));
-    expect(faultsOf(negotiate(strategy))).toEqual([expect.stringContaining('9 is no partner')]);
+    expect(faultsOf(negotiate(strategy))).toEqual([
+      expect.stringContaining('unknown or duplicate partner 9'),
+    ]);
     const partners = [{ account: 2 }] as unknown as Parameters<FileStrategy['choosePartners']>[1];
     const view = {} as Parameters<FileStrategy['choosePartners']>[0];
     strategy.choosePartners(view, partners, createRng(1n));
@@ -139,8 +141,12 @@ describe('what a strategy from a file does wrong', () => {
   it.each([
     ['throws', { choose: "throw new Error('out of ideas');" }, 'threw out of ideas'],
     ['throws what is no error', { offer: "throw 'no';" }, 'threw no'],
-    ['gives no list', { choose: 'return 7;' }, 'partners are no list'],
-    ['names a stranger', { choose: "return [{ account: 77, reason: '' }];" }, '77 is no partner, or twice'],
+    ['gives no list', { choose: 'return 7;' }, 'partners must be an array'],
+    [
+      'names a stranger',
+      { choose: "return [{ account: 77, reason: '' }];" },
+      'unknown or duplicate partner 77',
+    ],
     ['gives nothing', { offer: '' }, 'threw Cannot '],
     [
       'offers NaN',
@@ -157,8 +163,8 @@ describe('what a strategy from a file does wrong', () => {
       { offer: 'return { energyWh: 9, priceMicroEurPerKwh: 99_999 };' },
       'price 99999 is beyond the limit 100000',
     ],
-    ['gives a promise', { choose: 'return Promise.resolve([]);' }, 'the answer is no plain data'],
-    ['gives a function', { choose: 'return () => 1;' }, 'the answer is no plain data'],
+    ['gives a promise', { choose: 'return Promise.resolve([]);' }, 'the result is not plain data'],
+    ['gives a function', { choose: 'return () => 1;' }, 'the result is not plain data'],
     ['breaks when it is read', { choose: "return { get length() { throw new Error('trap'); } };" }, 'trap'],
   ])('%s: no offer, and the fault in the decisions', (_what, parts, fault) => {
     const { strategy, switchedOff } = load(pluginOf(parts));
@@ -199,7 +205,7 @@ describe('a strategy that does not answer', () => {
     const effects = driver.receive(proposalOf());
     expect(sentOf(effects)).toMatchObject([{ message: { type: 'reject', reason: 'no-agreement' } }]);
     expect(faultsOf(effects)).toEqual([
-      `fault: ${strategy.name}: threw STRATEGY_TIMEOUT: no answer within 200 ms`,
+      `fault: ${strategy.name}: threw STRATEGY_TIMEOUT: no response within 200 ms`,
     ]);
     expect(switchedOff).toEqual([]);
   });
@@ -223,7 +229,7 @@ describe('a strategy that does not answer', () => {
     expect(faultsOf(first)).toHaveLength(2);
     expect(switchedOff).toEqual([]);
     expect(faultsOf(driver.receive(proposalOf({ number: 2 })))).toHaveLength(1);
-    expect(switchedOff).toEqual(['3 answers in a row took longer than 100 ms']);
+    expect(switchedOff).toEqual(['3 consecutive calls took longer than 100 ms']);
     const after = driver.receive(proposalOf({ number: 3 }));
     expect(reasonsOf(after)).toEqual(['reject: the fallback rejects']);
     driver.hear(intentOf(BUYER));
@@ -243,8 +249,8 @@ describe('a strategy that does not answer', () => {
 describe('a file that is no strategy', () => {
   it.each([
     ['export const patient = {};', 'it has no default export'],
-    ['export default 7;', 'its default export is no object'],
-    ['export default null;', 'its default export is no object'],
+    ['export default 7;', 'its default export is not an object'],
+    ['export default null;', 'its default export is not an object'],
     ['export default { choosePartners() {}, respond: 1 };', 'lacks the function firstOffer, respond'],
     ["throw new Error('no licence');", 'it cannot be loaded: no licence'],
     ['export default {', 'it cannot be loaded: '],
@@ -261,7 +267,7 @@ describe('a file that is no strategy', () => {
       expect(() => load(path)).toThrow(
         expect.objectContaining({
           code: 'STRATEGY_FILE',
-          message: `${path} is no negotiation strategy: there is no such file`,
+          message: `${path} is not a negotiation strategy: file not found`,
           remedy: expect.stringContaining('docs/guides/strategies.md'),
         }),
       );

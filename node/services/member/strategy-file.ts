@@ -48,8 +48,8 @@ export interface StrategyFileOptions {
 function fileError(path: string, why: string): WattmeshError {
   return new WattmeshError({
     code: 'STRATEGY_FILE',
-    message: `${path} is no negotiation strategy: ${why}`,
-    remedy: 'export an object with the functions of docs/guides/strategies.md as the default',
+    message: `${path} is not a negotiation strategy: ${why}`,
+    remedy: 'default-export an object with the functions described in docs/guides/strategies.md',
     details: { path },
   });
 }
@@ -57,8 +57,8 @@ function fileError(path: string, why: string): WattmeshError {
 function missed(answerMs: number): WattmeshError {
   return new WattmeshError({
     code: 'STRATEGY_TIMEOUT',
-    message: `STRATEGY_TIMEOUT: no answer within ${answerMs} ms`,
-    remedy: 'make the strategy answer at once; it is called again and again during a negotiation',
+    message: `STRATEGY_TIMEOUT: no response within ${answerMs} ms`,
+    remedy: 'make the strategy return quickly; it is called repeatedly during a negotiation',
   });
 }
 
@@ -118,8 +118,7 @@ function load(thread: Thread, path: string, timeoutMs: number): { name: string |
 export function loadStrategyFile(options: StrategyFileOptions): FileStrategy {
   const { path, fallback, answerMs, reloadMs = RELOAD_MS } = options;
   const workerUrl = options.workerUrl ?? new URL('./strategy-worker.mjs', import.meta.url);
-  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
-    throw fileError(path, 'there is no such file');
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) throw fileError(path, 'file not found');
   const url = pathToFileURL(path).href;
   const start = () => startThread(url, workerUrl);
   let thread: Thread | null = start();
@@ -131,7 +130,7 @@ export function loadStrategyFile(options: StrategyFileOptions): FileStrategy {
   let loaded: ReturnType<typeof load>;
   try {
     loaded = load(thread, path, LOAD_MS);
-    if (loaded === null) throw fileError(path, `it is not loaded after ${LOAD_MS / 1000} s`);
+    if (loaded === null) throw fileError(path, `loading timed out after ${LOAD_MS / 1000} s`);
   } catch (error) {
     stop();
     throw error;
@@ -141,7 +140,7 @@ export function loadStrategyFile(options: StrategyFileOptions): FileStrategy {
   const miss = (): never => {
     stop();
     if (++inRow < MAX_MISSED) thread = start();
-    else options.onSwitchedOff(`${MAX_MISSED} answers in a row took longer than ${answerMs} ms`);
+    else options.onSwitchedOff(`${MAX_MISSED} consecutive calls took longer than ${answerMs} ms`);
     throw missed(answerMs);
   };
   const ask = (method: StrategyMethod, args: readonly unknown[], rng: Rng): unknown => {
@@ -211,11 +210,11 @@ export function withStrategyFile(
     code: 'STRATEGY_UNUSED',
     message:
       household === null
-        ? `node ${config.name} has no household that could negotiate`
-        : `the household of node ${config.name} negotiates nothing`,
+        ? `node ${config.name} has no household`
+        : `negotiation is disabled on node ${config.name}`,
     remedy:
       household === null
-        ? 'leave out --strategy, or start a node with a household'
-        : 'set "household.negotiation" in node.json to the strategy that steps in when this one fails',
+        ? 'omit --strategy, or start a node with a household'
+        : 'set "household.negotiation" in node.json to a fallback strategy',
   });
 }

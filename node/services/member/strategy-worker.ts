@@ -18,7 +18,7 @@ function give(answer: StrategyAnswer): void {
   try {
     port.postMessage(answer);
   } catch (error) {
-    port.postMessage({ type: 'threw', message: `the answer is no plain data: ${textOf(error)}` });
+    port.postMessage({ type: 'threw', message: `the result is not plain data: ${textOf(error)}` });
   }
   Atomics.add(count, 0, 1);
   Atomics.notify(count, 0);
@@ -37,7 +37,7 @@ function perform(plugin: Plugin, { method, args, seed }: StrategyCall): Strategy
 /** Why a module is no strategy; null: it is one. */
 function unusable(plugin: unknown): string | null {
   if (plugin === undefined) return 'it has no default export';
-  if (typeof plugin !== 'object' || plugin === null) return 'its default export is no object';
+  if (typeof plugin !== 'object' || plugin === null) return 'its default export is not an object';
   const missing = STRATEGY_METHODS.filter((method) => typeof (plugin as Plugin)[method] !== 'function');
   return missing.length === 0 ? null : `its default export lacks the function ${missing.join(', ')}`;
 }

@@ -12,8 +12,8 @@ const UNFINISHED_MS = 2000;
 /** So long before its last price ends a file should have been continued; the auction publishes a day half a day ahead. */
 const SOON_MS = 6 * 3_600_000;
 
-const ENDS_SOON = 'the price file ends soon: continue it, or this oracle falls silent';
-const NO_PRICE = 'the price file has no price for this time: this oracle is silent until it has one';
+const ENDS_SOON = 'the price file ends soon: extend it, or this oracle will stop reporting';
+const NO_PRICE = 'the price file has no price for this time: oracle reports are paused';
 
 export interface PriceFileOptions extends PriceReadOptions {
   readonly path: string;
@@ -101,7 +101,7 @@ export async function openPriceFile({ path, nowMs, log, ...options }: PriceFileO
       readProblems = [];
     } catch (err) {
       readProblems = [unreadable(err as Error)];
-      log.warn({ err, path }, 'the price file has changed and cannot be read: its last prices stay');
+      log.warn({ err, path }, 'the price file has changed and cannot be read: keeping the previous prices');
     }
   };
   const warn = (text: string, utcMs: number): void => {

@@ -78,8 +78,7 @@ export async function openObservations(options: ObservationsOptions): Promise<Ob
     client,
     usual,
     nowMs,
-    onProblem: ({ source, problem }) =>
-      log.warn({ err: problem, source }, 'the weather service gives no answer'),
+    onProblem: ({ source, problem }) => log.warn({ err: problem, source }, 'weather request failed'),
   });
   return { ...usual, ...withWeather };
 }

@@ -24,13 +24,13 @@ import { isKeystoreFile } from '../keys/keys-file.ts';
 import { meterSources } from '../member/metering.ts';
 
 const CONTENT = [
-  ['readings', 'each reading of the meters', 'metering.keepDays days'],
+  ['readings', 'all meter readings', 'metering.keepDays days'],
   ['household', 'state of the simulated household', 'until deleted'],
-  ['sealed', 'sealed orders until they are shown', 'until the first order after their step'],
-  ['config', 'settings, among them what the household says of itself', 'until deleted'],
+  ['sealed', 'sealed orders awaiting reveal', 'until the first order after their step'],
+  ['config', 'settings, including household attributes', 'until deleted'],
   ['keys', 'secrets', 'until deleted'],
-  ['dropped', 'ids of transactions that no block took, with the reason', 'the newest 4096 at least'],
-  ['log', 'what the node did, with ids and addresses of peers', 'until rotated'],
+  ['dropped', 'ids of dropped transactions, with reasons', 'at least the latest 4096'],
+  ['log', 'node log, including peer ids and addresses', 'until rotated'],
   ['chain', 'the chain, the same on every node', 'until deleted'],
 ] as const satisfies readonly (readonly [keyof DataFolder, string, string])[];
 
@@ -84,8 +84,8 @@ function writeNew(path: string, value: unknown): void {
     if ((cause as NodeJS.ErrnoException).code !== 'EEXIST') throw cause;
     throw new WattmeshError({
       code: 'DATA_FILE',
-      message: `${path} is there already`,
-      remedy: 'name a new file with --out',
+      message: `${path} already exists`,
+      remedy: 'specify a new file with --out',
       cause,
     });
   }
@@ -136,7 +136,7 @@ export function restoreBackup(folder: DataFolder, path: string): { isMiner: bool
   if (existsSync(folder.genesis) || existsSync(folder.keys)) {
     throw new WattmeshError({
       code: 'DATA_FOLDER_IN_USE',
-      message: `${folder.root} already holds a node`,
+      message: `${folder.root} already contains a node`,
       remedy: 'choose an empty folder with --data-dir',
     });
   }

@@ -99,8 +99,8 @@ function homeOf({ members }: Genesis, given: HomeOptions): HomeConfig {
 function refuse(fetched: FetchedGenesis, why: string): never {
   throw new WattmeshError({
     code: 'JOIN_CHAIN',
-    message: `the node at ${fetched.address} does not speak the chain of the genesis that it gave: ${why}`,
-    remedy: 'ask another node of the community, and check that both run the same version of wattmesh',
+    message: `the node at ${fetched.address} sent a genesis that does not match its chain: ${why}`,
+    remedy: 'try another node of the community, and check that both run the same version of wattmesh',
     details: { agent: fetched.agent },
   });
 }
@@ -110,10 +110,10 @@ function check(fetched: FetchedGenesis, development: boolean) {
   const offered = readOffer(fetched.bytes, { development });
   const text = genesisFileText(offered.genesis, { development });
   const { genesis, nonce } = genesisFromJson(text);
-  if (!equalBytes(nonce, offered.nonce)) refuse(fetched, 'its nonce is not that of the first block');
+  if (!equalBytes(nonce, offered.nonce)) refuse(fetched, 'the nonce does not match the first block');
   const { signedHeader } = createGenesisBlock(genesis, createGenesisState(genesis), nonce);
   const genesisHash = toHex(blockId(signedHeader.header));
-  if (!fetched.speaks(genesisHash.slice(0, 16))) refuse(fetched, 'it speaks another one');
+  if (!fetched.speaks(genesisHash.slice(0, 16))) refuse(fetched, 'it runs a different chain');
   return { text, genesis, genesisHash };
 }
 
@@ -127,8 +127,8 @@ export async function joinCommunity(options: JoinOptions): Promise<Joined> {
   if (existsSync(dataFolder(dataDir).genesis)) {
     throw new WattmeshError({
       code: 'DATA_FOLDER_IN_USE',
-      message: `${dataDir} already holds a node`,
-      remedy: 'choose an empty folder with --data-dir, or start the node that is there',
+      message: `${dataDir} already contains a node`,
+      remedy: 'choose an empty folder with --data-dir, or start the existing node',
       details: { path: dataDir },
     });
   }
@@ -177,6 +177,6 @@ function configOf(
   throw new WattmeshError({
     code: 'USAGE',
     message: `${issue!.path.at(-1)?.toString() ?? 'household'}: ${issue!.message}`,
-    remedy: 'correct what you say of the household; see: wattmesh init --help',
+    remedy: 'correct the household options; see: wattmesh init --help',
   });
 }

@@ -39,8 +39,8 @@ export function writeNodeFolder(root: string, files: NodeFiles): void {
     if ((cause as NodeJS.ErrnoException).code !== 'EEXIST') throw cause;
     throw new WattmeshError({
       code: 'DATA_FOLDER_IN_USE',
-      message: `${root} already holds a node`,
-      remedy: 'choose an empty folder, or start the node that is there',
+      message: `${root} already contains a node`,
+      remedy: 'choose an empty folder, or start the existing node',
       details: { path: root },
       cause,
     });

@@ -20,7 +20,7 @@ const AGENT = 'simulation';
 function refuse(): never {
   throw new WattmeshError({
     code: 'SIMULATED_NODE',
-    message: 'a simulated node only answers what its chain, its miner and its peers are',
+    message: 'a simulated node supports only chain, mining and peer queries',
     remedy: 'start real nodes for everything else: wattmesh testnet up',
   });
 }

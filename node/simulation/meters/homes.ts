@@ -42,13 +42,10 @@ function usage(message: string, remedy: string): WattmeshError {
 
 function checkChoice({ meters, cars }: HomesChoice): void {
   if (meters !== undefined && !(Number.isInteger(meters) && meters >= 1 && meters <= MOST_METERS)) {
-    throw usage(
-      `--meters ${meters} is not a number of meters`,
-      `give a whole number from 1 to ${MOST_METERS}`,
-    );
+    throw usage(`invalid --meters ${meters}`, `use a whole number from 1 to ${MOST_METERS}`);
   }
   if (!(cars >= 0 && cars <= 100))
-    throw usage(`--cars ${cars} is no percentage`, 'give a number from 0 to 100');
+    throw usage(`invalid --cars ${cars}: expected a percentage`, 'use a number from 0 to 100');
 }
 
 /** Registers count from `startMs`. Throws USAGE, PRESET_UNKNOWN, CONFIG_KEY_UNKNOWN, CONFIG_INVALID. */

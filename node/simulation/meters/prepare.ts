@@ -14,14 +14,20 @@ export function durationMs(option: string, text: string): number {
   const match = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)?$/.exec(text);
   const ms = match === null ? Number.NaN : Number(match[1]) * UNITS_MS[match[2] ?? 's']!;
   if (Number.isSafeInteger(ms) && ms >= 1) return ms;
-  throw usageError(`--${option} ${text} is no duration`, `give for example --${option} 2s, 15m or 24h`);
+  throw usageError(
+    `invalid --${option} ${text}: expected a duration`,
+    `use, for example, --${option} 2s, 15m or 24h`,
+  );
 }
 
 /** Throws USAGE. */
 function instantMs(text: string): number {
   const ms = Date.parse(text);
   if (ms >= 0) return ms;
-  throw usageError(`--from ${text} is no instant`, 'give for example --from 2025-08-15T07:00Z');
+  throw usageError(
+    `invalid --from ${text}: expected a timestamp`,
+    'use, for example, --from 2025-08-15T07:00Z',
+  );
 }
 
 /** Simulated time of the computer's; with speed 0 it stands still. */
@@ -101,7 +107,7 @@ export function prepare(args: SimulateMetersArguments, ports: SimulateMetersPort
   const { speed, preset, config, meters: count, seed, cars, state: folder } = args;
   const intervalMs = durationMs('interval', args.interval);
   if (!(speed >= 0 && Number.isFinite(speed)))
-    throw usageError(`--speed ${speed} is no speed`, 'give 1, 120, or 0');
+    throw usageError(`invalid --speed ${speed}`, 'give 1, 120, or 0');
   const homes = homesKey([preset, config ?? null, seed, cars]);
   const saved = folder === undefined ? null : loadMetersState(folder, homes);
   const wallMs = ports.nowMs();

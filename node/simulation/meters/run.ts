@@ -161,14 +161,14 @@ export async function runMeters(
   const { intervalMs, firstMs, clock } = fleet;
   ports.note(
     `${meters.length} ${meters.length === 1 ? 'meter' : 'meters'} from ${timeText(firstMs)}, every ${intervalMs / 1000} s, ` +
-      (clock.speed === 0 ? 'as fast as possible' : `${clock.speed} times as fast as the clock`),
+      (clock.speed === 0 ? 'as fast as possible' : `${clock.speed} times real time`),
   );
   try {
     const progress = await supervise((signal) => readMeters(fleet, ports, signal));
     const settled = await Promise.all(all.map((port) => port.settled(SETTLE_MS)));
     const summary = summaryOf(fleet, progress, settled.every(Boolean));
     ports.note(
-      `${summary.readings} readings, ${summary.skipped} left out${summary.settled ? '' : ', not all of them delivered'}; ` +
+      `${summary.readings} readings, ${summary.skipped} skipped${summary.settled ? '' : ', not all of them delivered'}; ` +
         `registers: ${summary.importWh} Wh from the grid, ${summary.exportWh} Wh into it`,
     );
     return summary;

@@ -30,7 +30,7 @@ function refuse(path: string, problem: string, cause?: unknown): never {
   throw new WattmeshError({
     code: 'METERS_STATE',
     message: `${path} cannot be used: ${problem}`,
-    remedy: 'name another folder with --state, or remove this one: the meters then start at 0 as new ones',
+    remedy: 'choose another folder with --state, or remove this one to restart the meters at 0',
     details: { path, problem },
     cause,
   });
@@ -46,14 +46,14 @@ export function loadMetersState(folder: string, homes: string): MetersState | nu
   try {
     state = JSON.parse(readFileSync(path, 'utf8')) as MetersState | null;
   } catch (cause) {
-    refuse(path, `it is no JSON: ${(cause as Error).message}`, cause);
+    refuse(path, `invalid JSON: ${(cause as Error).message}`, cause);
   }
   const isWhole =
     state?.version === 1 &&
     [state.originMs, state.wallMs, state.simulatedMs].every(isTime) &&
     typeof state.snapshots === 'object' &&
     state.snapshots !== null;
-  if (!isWhole) refuse(path, 'it holds no state of meters');
+  if (!isWhole) refuse(path, 'it contains no meter state');
   if (state!.homes !== homes) refuse(path, 'it belongs to other homes');
   return state;
 }

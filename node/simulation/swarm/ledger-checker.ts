@@ -105,10 +105,10 @@ function judge(
       transactions: block.transactions,
     });
     if (!equalBytes(result.stateRoot, stateRoot)) {
-      report('state-root', machine, `block ${node.height}: the reference model comes to another state`);
+      report('state-root', machine, `block ${node.height}: the state differs from the reference model`);
     }
     if (!equalBytes(result.receiptsRoot, receiptsRoot)) {
-      report('receipts-root', machine, `block ${node.height}: the reference model gives other receipts`);
+      report('receipts-root', machine, `block ${node.height}: the receipts differ from the reference model`);
     }
     for (const broken of referenceInvariants(genesis, result)) {
       report('conservation', machine, `block ${node.height}: ${broken}`);
@@ -135,7 +135,7 @@ function checkHeaderRules(
   const broken = (what: string) => report('header', machine, `block ${node.height}: ${what}`);
   if (body.height !== before.height + 1) broken('its height does not follow');
   if (body.timestampMs < parentMs + Math.ceil(spacing / 10)) broken('it comes too soon after its parent');
-  if (!miners.some(({ member }) => member === body.author)) broken('its author is no miner');
+  if (!miners.some(({ member }) => member === body.author)) broken('its author is not a miner');
   let target = before.target;
   if (grandparentMs !== undefined && before.height > 0) {
     const n = BigInt(Math.min(30, Math.max(4, Math.floor(before.height / 2))));
@@ -147,5 +147,5 @@ function checkHeaderRules(
   if (body.target !== target) broken(`its target is ${body.target}, not ${target}`);
   // The clock of the node that took it may itself be ahead; clocks and steps of a plan stay within this.
   const latest = machine.clock.wallMs(world.scheduler.nowMs()) + Math.max(2 * spacing, 10_000);
-  if (body.timestampMs > latest) broken('it was taken before its time');
+  if (body.timestampMs > latest) broken('it was accepted before its timestamp');
 }

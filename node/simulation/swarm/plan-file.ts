@@ -21,7 +21,7 @@ export async function keepPlan(
   const path = join(folder, `${checker}-${plan.seed}.json`);
   writeFileAtomic(path, `${JSON.stringify(smallest.plan)}\n`);
   const { nodes, faults } = smallest.plan;
-  onProgress(`${nodes} nodes and ${faults.length} faults are enough: wattmesh simulate replay ${path}`);
+  onProgress(`reduced to ${nodes} nodes and ${faults.length} faults: wattmesh simulate replay ${path}`);
   return path;
 }
 
@@ -32,8 +32,8 @@ export function readPlan(path: string): Plan {
     rethrowTooLarge(cause, 'PLAN_NOT_FOUND');
     throw new WattmeshError({
       code: 'PLAN_NOT_FOUND',
-      message: `${path} holds no plan of a simulation`,
-      remedy: 'give a file that `wattmesh simulate swarm` kept, or a seed',
+      message: `${path} contains no simulation plan`,
+      remedy: 'specify a file saved by `wattmesh simulate swarm`, or a seed',
       cause,
     });
   }

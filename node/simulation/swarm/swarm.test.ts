@@ -121,7 +121,7 @@ describe('a community that was in two parts', () => {
       faults: [{ ...cut, forMs }],
     });
     const details = violations.map(({ detail }) => detail).join('\n');
-    expect(details).toMatch(/safe mode: a branch with more work leaves the chain \d+ blocks below the tip/);
+    expect(details).toMatch(/safe mode: a branch with more work forks \d+ blocks below the tip/);
     expect(new Set(violations.map(({ checker }) => checker))).toEqual(new Set(['liveness']));
   });
 });

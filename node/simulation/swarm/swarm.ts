@@ -103,6 +103,6 @@ export function overdueClasses(planned: Readonly<FaultCounts>, faults: Readonly<
 async function compareTwice(plan: Plan, traceHash: string): Promise<Violation[]> {
   const again = await runPlan(plan);
   if (again.traceHash === traceHash) return [];
-  const detail = `the second run left the trace ${again.traceHash}, the first ${traceHash}`;
+  const detail = `trace hashes differ: ${traceHash} in the first run, ${again.traceHash} in the second`;
   return [{ checker: 'determinism', atMs: 0, node: null, detail }];
 }

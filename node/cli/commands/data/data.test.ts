@@ -102,7 +102,7 @@ it('exports from a damaged readings folder, and deletes the copy that its recove
   rmSync(at('node/readings/CURRENT'));
   expect(await data('node', 'export', '--out', at('mine.json'))).toMatchObject({
     out: expect.stringContaining('1 readings'),
-    err: expect.stringContaining('damaged folder'),
+    err: expect.stringContaining('corrupt folder'),
   });
   await (await openStore(at('node'), ['m1'])).close();
   await data('node', 'delete', 'readings', '--yes');

@@ -78,7 +78,7 @@ it('gives a key to another folder, and takes none away unasked', async () => {
   expect(await key('export', 'account', ...out, ...fast)).toMatchObject({ code: 0 });
   expect(await key('export', 'account', ...out, ...fast)).toMatchObject({
     code: 5,
-    err: expect.stringContaining('is there already'),
+    err: expect.stringContaining('already exists'),
   });
   expect(await key('export', 'oracle', '--out', at('none'))).toMatchObject({ code: 4 });
   expect(existsSync(at('none'))).toBe(false);

@@ -82,7 +82,7 @@ describe('meters', () => {
     expect(await meterPassword('p-0003', place)).not.toBe(password);
     await expect(meterPassword('a b', place)).rejects.toThrow(/invalid meter ID/);
     await expect(meterPassword('p-0003', { ...place, dataDir: join(home, 'none') })).rejects.toThrow(
-      /there is no/,
+      /file not found/,
     );
   });
 });

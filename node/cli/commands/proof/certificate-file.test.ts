@@ -95,7 +95,7 @@ describe("a step's certificate", () => {
     expect(holds({ market: { nextToClear: market.nextToClear + 1 } })?.where).toBe('step');
     expect(holds({ book: { ...book, step: book.step + 1 } })?.where).toBe('step');
     const expelled = members.with(trade.seller, { ...members[trade.seller]!, status: 1 });
-    expect(holds({ members: expelled })?.message).toMatch(/no order .* that may trade/);
+    expect(holds({ members: expelled })?.message).toMatch(/not an eligible order/);
   });
 
   it('is there for the newest cleared step, and refused for one that was cleared long ago', async () => {

@@ -106,7 +106,7 @@ describe('wattmesh proof', () => {
     const other = text[digit] === '0' ? '1' : '0';
     writeFileSync(changed, `${text.slice(0, digit)}${other}${text.slice(digit + 1)}`);
     const { code, err } = await run('proof', 'verify', changed);
-    expect([code, err.includes('proofs[0] does not lead to the hash of block')]).toEqual([7, true]);
+    expect([code, err.includes('proofs[0] does not match the hash of block')]).toEqual([7, true]);
     expect(err).toContain('(PROOF_INVALID)');
     expect((await run('proof', 'verify', sound, '--genesis', root)).code).toBe(0);
     expect((await run('proof', 'verify', sound, '--genesis', 'f'.repeat(64))).code).toBe(7);
@@ -132,7 +132,7 @@ describe('wattmesh proof', () => {
     expect((await run('proof', 'action')).err).toContain('specify an action ID or --kind');
     expect((await run('proof')).err).toContain('expected a subcommand: trade, transaction');
     const gone = await ask('proof', 'balance', '--member', '1', '--height', '0');
-    expect([gone.code, gone.err.includes('states are kept of the blocks')]).toEqual([2, true]);
+    expect([gone.code, gone.err.includes('state is available for blocks')]).toEqual([2, true]);
   });
 });
 

@@ -97,5 +97,5 @@ it('replays a data folder whose node is down, and leaves it as it is', async () 
   expect(replayed.settledSteps).toBeGreaterThan(0);
   expect(files()).toEqual(before);
   const wrong = await run('--policy', 'none', '--data-dir', home, '--from', '3', '--to', '2');
-  expect(wrong).toMatchObject({ code: 2, err: expect.stringContaining('fromStep is above toStep') });
+  expect(wrong).toMatchObject({ code: 2, err: expect.stringContaining('fromStep must not exceed toStep') });
 });

@@ -40,7 +40,7 @@ describe('a simulated community with an own strategy', () => {
     expect(steps.length).toBeGreaterThan(1);
     expect(negotiations.filter(({ kind }) => kind === 'fault')).toEqual([]);
     expect(negotiations.map(({ reason }) => reason).join('\n')).toMatch(
-      /is wanted now|within reach|as good as|no partner is worth/,
+      /is wanted now|within reach|as good as|no suitable partner/,
     );
     expect((await simulate(MEMBER)).files).toEqual(files);
   });

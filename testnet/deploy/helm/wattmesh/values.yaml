@@ -8,12 +8,12 @@ image:
 
 community:
   preset: demo
-  # Keys, homes and weather follow from it.
+  # Random seed for keys, homes and weather.
   seed: "42"
   # Start of the chain, ISO 8601 in UTC. Required: helm install --set community.genesisTime=$(date -u +%FT%TZ)
   genesisTime: ""
 
-# Nodes that mine: as many as the preset has.
+# Mining nodes; the count must match the preset.
 miners:
   count: 10
   resources:
@@ -21,7 +21,7 @@ miners:
     limits: { memory: 512Mi }
   storage: 2Gi
 
-# Nodes that only trade: the others of the preset (demo 2, turin-100 and polito-2025 100 light nodes, pilot-15min 10).
+# Non-mining nodes of the preset (demo 2, turin-100 and polito-2025 100 light nodes, pilot-15min 10).
 prosumers:
   count: 2
   resources:
@@ -44,7 +44,7 @@ ports:
 metrics:
   # Annotations that many Prometheus installations look for.
   annotations: true
-  # For the Prometheus operator; needs its resource definitions.
+  # For the Prometheus operator; requires its CRDs.
   serviceMonitor: false
   interval: 5s
 
