@@ -1,11 +1,11 @@
 /** Attacks on gossip itself: its control messages, its limits, and transactions that nobody may send. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { signerFromSeed } from '../../node/crypto/ed25519.ts';
 import { encode, transactionId } from '../../node/protocol/codec.ts';
 import type { Transaction } from '../../node/protocol/types.ts';
 import { TransactionBatch } from '../../node/protocol/wire.ts';
 import { toHex } from '../../node/util/bytes.ts';
 import type { Arena, Attack, Deed } from './attack.ts';
-import { signerOf } from './forge.ts';
 import { gossipFrame, type RawRpc } from './frames.ts';
 import { gossipUntilOut, randomBytes, sendUntilOut } from './tools.ts';
 import { waitFor } from './view.ts';
@@ -28,14 +28,14 @@ function transactions(arena: Arena, make: (i: number) => Transaction): Promise<D
 function forged(arena: Arena, i: number): Transaction {
   const { forge } = arena;
   const account = i % forge.rules.genesis.members.length;
-  return forge.signed(forge.order(account), signerOf(randomBytes(arena.rng, 32)));
+  return forge.signed(forge.order(account), signerFromSeed(randomBytes(arena.rng, 32)));
 }
 
 /** A thousand forged orders a second, whatever comes of it. */
 async function flood(arena: Arena): Promise<Deed> {
   await arena.refresh();
   const most = FLOOD_PER_SECOND * FLOOD_SECONDS;
-  const signer = signerOf(randomBytes(arena.rng, 32));
+  const signer = signerFromSeed(randomBytes(arena.rng, 32));
   const members = arena.forge.rules.genesis.members.length;
   const frames = Array.from({ length: most }, (_, i) => {
     const { forge } = arena;
@@ -86,20 +86,20 @@ async function spoofed(arena: Arena): Promise<Deed> {
   );
   const idHex = toHex(transactionId(order));
   const taken = await arena.view.knowsTransaction(idHex);
-  if (taken) return { ...deed, fault: 'the target took a message with a forged source' };
+  if (taken) return { ...deed, fault: 'the target accepted a message with a forged source' };
   // The same order without the forgery: else the attack would have failed for another reason.
   const { topic, data } = message;
   const honest = await arena.meet();
   await honest.send(gossipFrame({ messages: [{ topic, data }] }));
   const welcome = await waitFor(5000, () => arena.view.knowsTransaction(idHex), arena.signal);
-  return { ...deed, fault: welcome ? null : 'the order is not taken without the forgery either' };
+  return { ...deed, fault: welcome ? null : 'the order is also rejected without the forgery' };
 }
 
 export const GOSSIP_ATTACKS: readonly Attack[] = [
   {
     name: 'tx-undecodable',
     row: 29,
-    describe: 'bytes on the topic of transactions that are none',
+    describe: 'undecodable bytes on the transaction topic',
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
     run: (arena) => gossipUntilOut(arena, 'tx', { most: 50 }, () => randomBytes(arena.rng, 200)),
@@ -107,7 +107,7 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
   {
     name: 'tx-bad-signature',
     row: 38,
-    describe: 'orders of members, signed by others',
+    describe: 'member orders signed with the wrong keys',
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
     async run(arena) {
@@ -124,14 +124,14 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
     async run(arena) {
       await arena.refresh();
       const { forge } = arena;
-      const signer = signerOf(randomBytes(arena.rng, 32));
+      const signer = signerFromSeed(randomBytes(arena.rng, 32));
       return transactions(arena, (i) => forge.signed(forge.order(60_000 + i), signer));
     },
   },
   {
     name: 'tx-over-quota',
     row: 29,
-    describe: 'well signed orders beyond the quota of a step',
+    describe: 'validly signed orders exceeding the per-step quota',
     needsMiner: true,
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
@@ -178,7 +178,7 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
   {
     name: 'gossip-spoofed-source',
     row: 38,
-    describe: 'a right order in a message that names a source and a signature',
+    describe: 'a valid order in a message with source and signature fields',
     needsMiner: true,
     allows: ['ignored', 'penalised', 'banned'],
     run: spoofed,
@@ -202,7 +202,7 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
   {
     name: 'ihave-flood',
     row: 30,
-    describe: 'two hundred frames of two thousand message ids each that nobody can deliver',
+    describe: '200 frames of 2000 undeliverable message IDs each',
     allows: ['ignored', 'penalised', 'banned', 'disconnected'],
     run: (arena) =>
       control(arena, { most: 200 }, () => {
@@ -214,7 +214,7 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
   {
     name: 'iwant-flood',
     row: 30,
-    describe: 'two hundred frames of two thousand wishes and don’t-wants each',
+    describe: '200 frames of 2000 IWANT and IDONTWANT entries each',
     allows: ['ignored', 'penalised', 'banned', 'disconnected'],
     run: (arena) =>
       control(arena, { most: 200 }, () => {

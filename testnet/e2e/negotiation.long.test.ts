@@ -182,7 +182,7 @@ describe('negotiation between processes', () => {
         if (reason === null) daemons[SILENT]!.child.kill('SIGCONT');
         return reason !== null;
       });
-      expect(reason).toMatch(/^(?:no answer within \d+ ms|the connection failed)$/);
+      expect(reason).toMatch(/^(?:no response within \d+ ms|the connection failed)$/);
       await until('others trade', async () => {
         const trades = await contractsFrom(silentFrom);
         return trades.some(({ seller }) => seller === nameOf(0));
@@ -200,13 +200,13 @@ describe('negotiation between processes', () => {
     const faults = negotiations.filter(({ kind }) => kind === 'fault');
     expect(faults.filter(({ reason }) => !reason.includes('STRATEGY_TIMEOUT'))).toEqual([]);
     expect(negotiations.map(({ reason }) => reason).join('\n')).toMatch(
-      /is wanted now|within reach|as good as|no partner is worth/,
+      /is wanted now|within reach|as good as|no suitable partner/,
     );
     const { code, out } = await wattmesh('prosumer', 'decisions', '--data-dir', folderOf(PATIENT));
     expect(code).toBe(0);
     for (const words of ['Steps', 'Negotiations', 'a deficit to trade']) expect(out).toContain(words);
     const none = await wattmesh('prosumer', 'decisions', '--data-dir', folderOf(PATIENT), '--step', '9999');
-    expect(none.out).toContain('Nothing was decided');
+    expect(none.out).toContain('No decisions yet');
   });
 
   it('leave no miner under suspicion', async () => {

@@ -63,7 +63,9 @@ export function hasState({ blocks }: LightMachine, node: HeaderNode): boolean {
 /** Blocks of which only another peer has told so far. */
 function unconfirmed({ blocks }: LightMachine, peer: string, account: number): HeaderNode[] {
   return [...blocks.values()]
-    .filter(({ toldBy }) => toldBy !== null && toldBy.peer !== peer && toldBy.account === account)
+    .filter(
+      ({ reportedBy }) => reportedBy !== null && reportedBy.peer !== peer && reportedBy.account === account,
+    )
     .slice(0, MAX_RECHECKED)
     .map(({ node }) => node);
 }
@@ -79,12 +81,7 @@ export function onFollowAnswer(machine: LightMachine, asked: Following, bytes: U
   const answer = decode(FollowAnswer, bytes);
   if (answer === null || answer.facts.length !== answer.headers.length) {
     if (peer !== undefined) peer.restUntilMs = monoMs + REST_AFTER_FAILURE_MS;
-    return penalise(
-      machine,
-      asked.peer,
-      50,
-      violation('PEER_MALFORMED', 'its follow answer does not decode'),
-    );
+    return penalise(machine, asked.peer, 50, violation('PEER_MALFORMED', 'malformed follow response'));
   }
   const before = machine.blocks.size;
   // Until the answer has been read to its end: what cannot be learnt now is not asked for at once again.
@@ -136,7 +133,7 @@ function learn(
   const block = { signedHeader: signed, transactions: facts.own.map(({ transaction }) => transaction) };
   machine.blocks.set(node.idHex, {
     ...{ node, facts, block, execution, hasState: false },
-    toldBy: { peer, account },
+    reportedBy: { peer, account },
   });
   return true;
 }
@@ -151,7 +148,7 @@ function learnState(machine: LightMachine, { peer, account }: Following, facts: 
   const scope = scopeAfter(genesis, known.node, account);
   const parts = readState(facts, scope, { version, stateRoot, members: machine.members });
   if (parts === null) {
-    penalise(machine, peer, 100, violation('PEER_PROOF', 'the state is not that of the header'));
+    penalise(machine, peer, 100, violation('PEER_PROOF', 'the state does not match the header'));
     return false;
   }
   const state = provenState(parts, { genesis, genesisRoot, ownOrders: (step) => ownOrders(machine, step) });
@@ -179,17 +176,17 @@ function compare(
     return false;
   }
   const known = machine.blocks.get(node.idHex);
-  if (known === undefined || known.toldBy === null) return true;
-  const first = known.toldBy.peer;
+  if (known === undefined || known.reportedBy === null) return true;
+  const first = known.reportedBy.peer;
   const { transactions } = known.block;
   const held = new Set(transactions.map(transactionIdHex));
   const missed = own.filter(({ transaction }) => !held.has(transactionIdHex(transaction)));
-  const withheld = violation('PEER_WITHHELD', `it left out a transaction of block ${node.height}`);
+  const withheld = violation('PEER_WITHHELD', `peer omitted a transaction of block ${node.height}`);
   if (transactions.length + missed.length > own.length) {
     penalise(machine, peer, 100, withheld);
     return false;
   }
-  known.toldBy = null;
+  known.reportedBy = null;
   if (missed.length === 0) return true;
   penalise(machine, first, 100, withheld);
   known.facts?.own.push(...missed);

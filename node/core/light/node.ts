@@ -46,7 +46,7 @@ export interface LightCore extends Core {
 const RECENT_BLOCKS = 128;
 
 const never = (): never => {
-  throw notHeld('the bodies of blocks');
+  throw notHeld('block bodies');
 };
 
 export function createLightCore(options: LightCoreOptions): LightCore {
@@ -105,7 +105,7 @@ function createMachine(options: LightCoreOptions): LightMachine {
     stats: noStats(),
     accountKey,
     peers: new Map(),
-    blocks: new Map([[begin.idHex, { ...first, hasState: headers.length === 0, toldBy: null }]]),
+    blocks: new Map([[begin.idHex, { ...first, hasState: headers.length === 0, reportedBy: null }]]),
     sending: new Map(),
     asked: new Map(),
     corrected: [],

@@ -1,9 +1,9 @@
 /** Weather for one place: from the service, else from what it said before, else what is usual. */
 
+import { localDayStartUtcMs } from '../../time/local-time.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import { usualTemperatureAt } from '../climate.ts';
-import { localDayStartUtcMs } from '../local-time.ts';
 import type { CachedAnswer, WeatherCache } from './cache.ts';
 import {
   type CurrentWeather,
@@ -79,8 +79,8 @@ function usualHours(fromMs: number, hours: number): WeatherHour[] {
 function periodError(from: string, to: string): WattmeshError {
   return new WattmeshError({
     code: 'WEATHER_PERIOD',
-    message: `${from} to ${to} is not a period of one to ${MOST_ARCHIVE_DAYS} days`,
-    remedy: 'ask for the first and the last day in this order, a year at a time',
+    message: `invalid period ${from} to ${to}: expected 1 to ${MOST_ARCHIVE_DAYS} days`,
+    remedy: 'specify the first day, then the last, at most a year apart',
     details: { from, to },
   });
 }

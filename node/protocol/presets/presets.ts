@@ -168,7 +168,7 @@ const VERSION_5_PRESETS: readonly Preset[] = [
   {
     name: 'pilot-15min',
     description:
-      'template of a real community: 15-minute steps in real time, sealed orders, a posted rate while fewer than three members stand on a side',
+      'template for a real community: 15-minute steps in real time, sealed orders, a posted rate when a side has fewer than three members',
     protocol: 5,
     params: {
       ...BASE,

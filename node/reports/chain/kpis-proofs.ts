@@ -10,6 +10,7 @@ import type { RpcCall } from '../../rpc/client-pool.ts';
 import { proofTextOf } from '../../rpc/proof-text.ts';
 import type { ParamsInput } from '../../rpc/schema/methods.ts';
 import { assert } from '../../util/errors.ts';
+import { nearestRankQuantile } from '../../util/statistics.ts';
 import type { ChainData } from './collect.ts';
 import type { Check } from './verdict.ts';
 
@@ -42,7 +43,7 @@ function checkMsOf(text: string, rules: ProofRules, nowMs: () => number): number
     checkProofText(text, rules);
     return nowMs() - startedMs;
   });
-  return times.sort((a, b) => a - b)[(TIMED - 1) / 2]!;
+  return nearestRankQuantile(times, 0.5);
 }
 
 /** `nowMs` null: time is not real there, and the check is not timed. */
@@ -94,11 +95,11 @@ export async function auditProofs(
 
 export function proofCheck(audit: ProofAudit | null): Check {
   const name = 'proofs hold without a node, changed ones do not';
-  if (audit === null) return { name, ok: false, detail: 'the chain shows nothing to prove' };
+  if (audit === null) return { name, ok: false, detail: 'the chain has no records to prove' };
   const { proofs, sound, planted, detected } = audit;
   return {
     name,
     ok: sound === proofs && detected === planted,
-    detail: `${sound} of ${proofs} sound; ${detected} of ${planted} changes found`,
+    detail: `${sound} of ${proofs} valid; ${detected} of ${planted} modifications detected`,
   };
 }

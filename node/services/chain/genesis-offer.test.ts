@@ -55,7 +55,7 @@ describe('a genesis that is offered', () => {
     const old = { ...JSON.parse(textOf(document)), protocolVersion: 4 };
     expect(failure(JSON.stringify(old))).toMatchObject({
       code: 'JOIN_VERSION',
-      message: expect.stringContaining(`speaks version 4`),
+      message: expect.stringContaining('uses protocol version 4'),
     });
   });
 

@@ -12,10 +12,10 @@ import type { Store } from '../../storage/interface.ts';
 import type { StoreLog } from '../../storage/level-open.ts';
 import { type LevelStore, openLevelStore } from '../../storage/level-store.ts';
 import {
-  createPatientStore,
+  createRetryingStore,
   folderHasSpace,
   type Patience,
-  type PatientStore,
+  type RetryingStore,
 } from '../../storage/retrying-store.ts';
 import { folderDamagedError } from '../../storage/store-errors.ts';
 import { WattmeshError } from '../../util/errors.ts';
@@ -43,8 +43,8 @@ export function readGenesis(path: string, options: { development: boolean }): Ge
     rethrowTooLarge(cause, 'GENESIS_FILE');
     throw new WattmeshError({
       code: 'GENESIS_MISSING',
-      message: `there is no genesis at ${path}`,
-      remedy: 'make a data folder with `wattmesh init`, or copy genesis.json from a node of the chain',
+      message: `genesis not found: ${path}`,
+      remedy: 'create a data folder with `wattmesh init`, or copy genesis.json from a node of the chain',
       cause,
     });
   }
@@ -96,16 +96,16 @@ export async function readChain(
 }
 
 /** The store of a folder, patient where the disk is full. */
-async function openStore(dir: string, log: StoreLog): Promise<PatientStore & Pick<LevelStore, 'losses'>> {
+async function openStore(dir: string, log: StoreLog): Promise<RetryingStore & Pick<LevelStore, 'losses'>> {
   const first = await openLevelStore(dir, { log });
-  const store = createPatientStore(first, {
+  const store = createRetryingStore(first, {
     hasSpace: (bytes) => folderHasSpace(dir, bytes),
     async reopen() {
       const store = await openLevelStore(dir, { log });
       if (store.losses.length === 0) return store;
       await store.close();
       // The core has seen the records that are gone: only a start looks for what is missing.
-      throw folderDamagedError(dir, 'records were lost while it ran');
+      throw folderDamagedError(dir, 'records were lost at runtime');
     },
   });
   return { ...store, losses: first.losses };
@@ -136,7 +136,7 @@ export async function openChain(given: {
       keepBlocks: config.chain.keepBlocks,
       fromSnapshot: config.chain.start === 'snapshot',
     });
-    for (const damage of chain.damage) log.warn({ damage }, 'damaged record');
+    for (const damage of chain.damage) log.warn({ damage }, 'corrupt record');
     return { document, ...chain };
   } catch (error) {
     await raw.close();

@@ -1,5 +1,5 @@
 /** `forecast evaluate --market pun|epf`: forecasts of past prices beside naive ones, each made from what was known. */
-import { localDayStartUtcMs } from '../../feeds/local-time.ts';
+
 import { loadEpfFile, loadWholesaleFile } from '../../feeds/wholesale/load.ts';
 import type { PriceReadOptions } from '../../feeds/wholesale/options.ts';
 import { type Evaluation, evaluate } from '../../forecast/prices/evaluate.ts';
@@ -18,6 +18,7 @@ import {
   FIRST_FORECAST_ROW,
   HOUR_AHEAD_OPTIONS,
 } from '../../forecast/prices/model.ts';
+import { localDayStartUtcMs } from '../../time/local-time.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 
@@ -72,8 +73,8 @@ function rowsOf(table: PriceTable, { from, to, prices }: EvaluatePricesOptions):
   if (fromRow < FIRST_FORECAST_ROW) {
     throw new WattmeshError({
       code: 'FORECAST_HISTORY_SHORT',
-      message: `${fromRow} days of history before ${from} are too few to learn from`,
-      remedy: `choose --from ${dateOf(table.firstDay + FIRST_FORECAST_ROW)} or later, or give a file that begins earlier`,
+      message: `insufficient training history: ${fromRow} days before ${from}`,
+      remedy: `choose --from ${dateOf(table.firstDay + FIRST_FORECAST_ROW)} or later, or use a file that begins earlier`,
       details: { from, days: fromRow, needed: FIRST_FORECAST_ROW },
     });
   }

@@ -14,7 +14,7 @@ import { assert, WattmeshError } from '../../util/errors.ts';
 import { deriveSeed } from '../../util/rng.ts';
 import { drawCommunity } from '../community/drawn-community.ts';
 import { NODE_BATTERY, type StudyBattery } from './battery-control.ts';
-import { drawNature, type Nature, type NatureOptions } from './exogenous-series.ts';
+import { drawExogenousSeries, type ExogenousOptions, type ExogenousSeries } from './exogenous-series.ts';
 
 /** 10 000 EUR: a year's bill; limits that bind are a question of credit, not of the market. */
 const CREDIT_LIMIT_NANO_EUR = 10_000n * 1_000_000_000n;
@@ -29,7 +29,7 @@ export interface StudiedCommunity {
   readonly preset: Preset;
   readonly seed: string;
   readonly genesis: Genesis;
-  readonly nature: Nature;
+  readonly exogenous: ExogenousSeries;
   readonly agentSeeds: readonly bigint[];
 }
 
@@ -60,13 +60,13 @@ export interface StudyChoice {
  */
 export function studyCommunity(
   { preset: name, config, seed, steps, priceAt, protocol }: StudyChoice,
-  draw: (options: NatureOptions) => Nature = drawNature,
+  draw: (options: ExogenousOptions) => ExogenousSeries = drawExogenousSeries,
 ): StudiedCommunity {
   const { preset, manifest, genesis: drawn } = drawCommunity(name, seed, config, protocol);
   const householdSeeds = manifest.nodes
     .filter(({ member }) => member !== null)
     .map(({ name }) => deriveSeed(BigInt(seed), `household ${name}`));
-  const nature = draw({
+  const exogenous = draw({
     genesis: drawn,
     steps: steps ?? preset.steps,
     pastSteps: pastStepsOf(drawn),
@@ -74,10 +74,10 @@ export function studyCommunity(
     householdSeeds,
   });
   if (priceAt !== undefined) {
-    for (let step = 0; step < nature.steps; step++) {
+    for (let step = 0; step < exogenous.steps; step++) {
       const price = priceAt(calendarMs(drawn, step));
       assert(price !== null, `no wholesale price for step ${step}`);
-      nature.wholesaleMicroEurPerKwh[step] = price;
+      exogenous.wholesaleMicroEurPerKwh[step] = price;
     }
   }
   const genesis: Genesis = {
@@ -91,7 +91,7 @@ export function studyCommunity(
     })),
   };
   const agentSeeds = householdSeeds.map((household) => deriveSeed(household, 'agent'));
-  return { preset, seed, genesis, nature, agentSeeds };
+  return { preset, seed, genesis, exogenous, agentSeeds };
 }
 
 /** The community's genesis under other terms. Throws USAGE where the policy is unknown. */
@@ -154,7 +154,7 @@ export function objectiveOf(name: string): number {
   if (objective >= 0) return objective;
   throw new WattmeshError({
     code: 'USAGE',
-    message: `there is no policy "${name}"`,
+    message: `unknown policy "${name}"`,
     remedy: `choose from: ${POLICY_NAMES.join(', ')}`,
     details: { policy: name },
   });
@@ -166,8 +166,8 @@ export function ruleOf(name: string): RuleName {
   if (rule !== undefined) return rule;
   throw new WattmeshError({
     code: 'USAGE',
-    message: `there is no clearing rule "${name}"`,
-    remedy: `choose from: ${RULE_NAMES.join(', ')}; a rule of your own: --rule ./file.js`,
+    message: `unknown clearing rule "${name}"`,
+    remedy: `choose from: ${RULE_NAMES.join(', ')}; for a custom rule: --rule ./file.js`,
     details: { rule: name },
   });
 }

@@ -81,7 +81,7 @@ it('exports every reading of the household, and deletes them when it is really m
 it('makes the same node from a backup, in an empty folder only', async () => {
   expect(await data('node', 'backup', '--out', at('saved'))).toMatchObject({
     code: 0,
-    out: expect.stringContaining('in the clear'),
+    out: expect.stringContaining('unencrypted'),
   });
   expect(await data('node', 'restore', at('saved'))).toMatchObject({ code: 5 });
   const restored = await data('again', 'restore', at('saved'));
@@ -102,7 +102,7 @@ it('exports from a damaged readings folder, and deletes the copy that its recove
   rmSync(at('node/readings/CURRENT'));
   expect(await data('node', 'export', '--out', at('mine.json'))).toMatchObject({
     out: expect.stringContaining('1 readings'),
-    err: expect.stringContaining('damaged folder'),
+    err: expect.stringContaining('corrupt folder'),
   });
   await (await openStore(at('node'), ['m1'])).close();
   await data('node', 'delete', 'readings', '--yes');

@@ -1,5 +1,6 @@
 /** What `simulate manipulation` does; loaded when it is called. */
 
+import { priceText } from '../../../reports/format.ts';
 import { tableLines } from '../../../reports/terminal/table.ts';
 import { type ManipulationRow, manipulationTable } from '../../../studies/manipulation/manipulation-table.ts';
 import { WattmeshError } from '../../../util/errors.ts';
@@ -30,13 +31,12 @@ function checkArguments({ markets, sizes }: ManipulationArguments): void {
   }
   throw new WattmeshError({
     code: 'USAGE',
-    message: `${markets} markets of ${sizes.join(', ')} orders cannot be studied`,
-    remedy: `give 1 to ${MOST_MARKETS} markets and sizes of ${LEAST_ORDERS} to ${MOST_ORDERS} orders, as --sizes 10,50`,
+    message: `invalid study size: ${markets} markets of ${sizes.join(', ')} orders`,
+    remedy: `use 1 to ${MOST_MARKETS} markets and sizes of ${LEAST_ORDERS} to ${MOST_ORDERS} orders, such as --sizes 10,50`,
   });
 }
 
 const percent = (share: number | null): string => (share === null ? '-' : `${(100 * share).toFixed(2)} %`);
-const perKwh = (microEur: number): string => (microEur / 1e6).toFixed(5);
 
 function cellsOf(row: ManipulationRow): string[] {
   return [
@@ -46,8 +46,8 @@ function cellsOf(row: ManipulationRow): string[] {
     percent(row.gainersShare),
     percent(row.meanGainShare),
     percent(row.maxGainShare),
-    perKwh(row.meanGainMicroEurPerKwh),
-    perKwh(row.maxGainMicroEurPerKwh),
+    priceText(row.meanGainMicroEurPerKwh, { decimals: 5 }),
+    priceText(row.maxGainMicroEurPerKwh, { decimals: 5 }),
   ];
 }
 
@@ -77,6 +77,6 @@ export function manipulation(args: ManipulationArguments): void {
   }
   for (const line of tableLines(TITLES, rows.map(cellsOf))) printLine(line);
   printLine(
-    'Gains are of one member while all others are truthful; mean: all gains over all honest surpluses.',
+    'Gains assume one member misreports and all others are truthful; mean: total gains / total truthful surplus.',
   );
 }

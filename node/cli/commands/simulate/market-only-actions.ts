@@ -1,10 +1,10 @@
 /** What `simulate run --market-only` does; loaded when it is called. */
 import type { KpiTable } from '../../../analytics/kpi/kpi-table.ts';
 import { installHasher } from '../../../crypto/hasher.ts';
-import { kwhText, moneyText, priceText } from '../../../reports/format.ts';
+import { priceText, withEur, withKwh } from '../../../reports/format.ts';
 import { fieldLines } from '../../../reports/terminal/table.ts';
 import { studyCommunity } from '../../../studies/market/community.ts';
-import { createNatureThread } from '../../../studies/market/exogenous-thread.ts';
+import { createExogenousThread } from '../../../studies/market/exogenous-thread.ts';
 import { jsonText, makeOutFolder, writeOutFiles } from '../../../studies/market/files.ts';
 import type { HorizonAccuracy } from '../../../studies/market/prediction-accuracy.ts';
 import {
@@ -25,14 +25,14 @@ function predictionFields(horizons: readonly HorizonAccuracy[]): [string, string
   const percent = (bps: number) => `${(bps / 100).toFixed(1)} %`;
   return shown.map(({ horizon, model, last, sameTime, confidenceBps }) => [
     `price, ${horizon} ahead`,
-    `off by ${priceText(model.maeMicroEurPerKwh)} EUR/kWh (${percent(model.errorBps)}; it said ${percent(10_000 - confidenceBps)}); as last ${priceText(last.maeMicroEurPerKwh)}, as a day before ${priceText(sameTime.maeMicroEurPerKwh)}`,
+    `MAE ${priceText(model.maeMicroEurPerKwh)} EUR/kWh (${percent(model.errorBps)}; expected ${percent(10_000 - confidenceBps)}); last-value baseline ${priceText(last.maeMicroEurPerKwh)}, previous-day baseline ${priceText(sameTime.maeMicroEurPerKwh)}`,
   ]);
 }
 
 function summaryLines(summary: MarketOnlySummary): string[] {
   const { kpis, trades } = summary;
-  const eur = (key: keyof KpiTable) => `${moneyText(String(kpis[key]))} EUR`;
-  const kwh = (key: keyof KpiTable) => `${kwhText(Number(kpis[key]))} kWh`;
+  const eur = (key: keyof KpiTable) => withEur(String(kpis[key]));
+  const kwh = (key: keyof KpiTable) => withKwh(Number(kpis[key]));
   return fieldLines([
     ['community', `${summary.preset}, seed ${summary.seed}, ${summary.members} members`],
     ['steps', `${summary.steps}, in ${summary.blocks} blocks with ${summary.transactions} transactions`],
@@ -43,13 +43,13 @@ function summaryLines(summary: MarketOnlySummary): string[] {
     ['traded between members', kwh('boughtAuctionWh')],
     ['bought from the grid', kwh('boughtGridWh')],
     ['sold to the grid', kwh('soldGridWh')],
-    ['community pays', `${eur('communityCostNanoEur')}, its fund included`],
-    ['with the grid alone', eur('gridOnlyCostNanoEur')],
+    ['community cost', `${eur('communityCostNanoEur')}, including the fund`],
+    ['grid-only cost', eur('gridOnlyCostNanoEur')],
     ['members not worse off', `${summary.membersNotWorse} of ${summary.members}`],
     ['trades as good as the tariff', `${trades.goodForBoth} of ${trades.trades}, for both sides`],
     ...predictionFields(summary.predictions),
     ['refused', JSON.stringify(summary.refused)],
-    ['executed again', `${summary.replayedBlocks} blocks`],
+    ['re-executed', `${summary.replayedBlocks} blocks`],
     ['state root', summary.stateRoot],
   ]);
 }
@@ -60,11 +60,11 @@ export async function runMarketOnly(args: MarketOnlyArguments): Promise<void> {
   const folder = makeOutFolder(args.out);
   const startedMs = performance.now();
   await installHasher();
-  const nature = createNatureThread();
-  const community = studyCommunity({ ...args, preset, config, priceAt: prices?.stepPriceAt }, nature.draw);
+  const exogenous = createExogenousThread();
+  const community = studyCommunity({ ...args, preset, config, priceAt: prices?.stepPriceAt }, exogenous.draw);
   const studied = await withInterrupt((signal) =>
-    summariseStudy(community, { ...args, reached: nature.reached }, signal),
-  ).finally(nature.close);
+    summariseStudy(community, { ...args, reached: exogenous.reached }, signal),
+  ).finally(exogenous.close);
   if (prices !== null) studied.summary.priceSource = prices.source;
   const print = args.json ? printNote : printLine;
   const paths = writeOutFiles(folder, resultFiles(studied));
