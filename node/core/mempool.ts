@@ -60,6 +60,7 @@ export function windowOf(rules: ChainRules, body: TransactionBody): { fromMs: nu
   }
 }
 
+const SLOT_PENDING = violation('TX_DUPLICATE', 'a pending transaction already occupies this slot');
 const SLOT_INCLUDED = violation('TX_DUPLICATE', 'a confirmed transaction already occupies this slot');
 
 export function createMempool(rules: ChainRules, limits: CoreLimits = DEFAULT_LIMITS): Mempool {
@@ -108,9 +109,7 @@ export function createMempool(rules: ChainRules, limits: CoreLimits = DEFAULT_LI
       const refused =
         outsideWindow(rules, transaction.body, clockMs) ??
         (included.has(slot) ? SLOT_INCLUDED : null) ??
-        (slots.has(slot)
-          ? violation('TX_DUPLICATE', 'a pending transaction already occupies this slot')
-          : null) ??
+        (slots.has(slot) ? SLOT_PENDING : null) ??
         (isFull ? violation('MEMPOOL_FULL', 'the mempool is full') : null);
       if (refused) return { outcome: 'refused', violation: refused };
       const entry = { transaction, idHex, bytes: size, receivedMs: nowMs };
