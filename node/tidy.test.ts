@@ -1,31 +1,72 @@
 /** The architecture as a test: who may import whom, what pure code may not touch, how long things may be. */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 
-/** Folder -> folders it may import besides itself. The same table stands in docs/architecture.md. */
-const MAY_IMPORT: Record<string, readonly string[]> = {
-  util: [],
-  protocol: ['util'],
-  market: ['protocol', 'util'],
-  consensus: ['market', 'protocol', 'util'],
-  core: ['consensus', 'market', 'protocol', 'util'],
-  forecast: ['protocol', 'util'],
-  agent: ['forecast', 'market', 'protocol', 'util'],
-  storage: ['protocol', 'util'],
-  p2p: ['protocol', 'util'],
-  miner: ['protocol', 'util'],
-  metering: ['protocol', 'util'],
-  feeds: ['protocol', 'util'],
-  rpc: ['protocol', 'util'],
-  metrics: ['protocol', 'util'],
-  log: ['protocol', 'util'],
-  config: ['protocol', 'util'],
+/**
+ * Folder -> folders it may import besides `util` and `protocol`; `*` is any. A folder imports only rows above its own,
+ * so the graph is acyclic. docs/architecture.md has the same table.
+ */
+const MAY_IMPORT: Record<string, string> = {
+  util: '',
+  protocol: '',
+  market: '',
+  consensus: 'market',
+  core: 'consensus market',
+  forecast: '',
+  household: '',
+  agent: 'forecast household market',
+  analytics: 'market',
+  time: '',
+  files: '',
+  tables: 'files time',
+  charts: '',
+  crypto: '',
+  storage: 'files',
+  p2p: 'crypto',
+  miner: '',
+  metering: 'files storage time',
+  feeds: 'files tables time',
+  rpc: 'files',
+  metrics: '',
+  log: '',
+  config: 'files time',
+  community: 'config crypto feeds files forecast household market time',
+  services:
+    'agent community config consensus core crypto feeds files forecast household log market metering miner p2p rpc storage',
+  api: 'agent analytics config consensus core market metering p2p rpc services',
+  host: 'api config core crypto files log market metrics miner p2p rpc services storage',
+  proofs: 'consensus crypto market rpc',
+  reports: 'analytics charts community consensus crypto files market proofs rpc time',
+  simulation:
+    'agent analytics api community config consensus core crypto feeds files forecast host household market metering miner p2p reports rpc services storage',
+  studies:
+    'agent analytics charts community config consensus crypto feeds files forecast household market p2p reports services simulation tables time',
+  library: 'agent consensus market proofs rpc',
+  dashboard: 'charts consensus market rpc',
+  'testnet/setup': 'community config feeds files p2p services',
+  'testnet/launcher': 'community config feeds files p2p reports rpc services testnet/setup',
+  'testnet/checks': 'community config market reports rpc testnet/launcher',
+  'testnet/run': 'community files market reports rpc testnet/checks testnet/launcher',
+  'testnet/byzantine': 'consensus crypto market p2p rpc',
+  'testnet/chaos':
+    'community config files p2p reports rpc testnet/byzantine testnet/checks testnet/launcher testnet/setup',
+  'testnet/deploy': 'community',
+  'testnet/compatibility': '',
+  'testnet/e2e': '',
+  cli: '*',
 };
-const PURE = ['util', 'protocol', 'market', 'consensus', 'core', 'agent', 'forecast'];
+const FOLDERS = Object.keys(MAY_IMPORT);
+const PURE = 'util protocol market consensus core forecast household agent analytics'.split(' ');
+const DAEMON_ENTRIES = [
+  'node/host/daemon.ts',
+  'node/miner/worker.ts',
+  'node/services/member/price-worker.ts',
+  'node/services/member/strategy-worker.ts',
+];
 /** Files outside a folder's rule, with the reason. */
 const EXEMPT_FROM_PURITY = new Set([
   // Replaces what an old runtime lacks; it is the first import of every entry point.
@@ -52,23 +93,63 @@ interface SourceFile {
   path: string;
   text: string;
   folder: string;
-  isTest: boolean;
+}
+
+const isTestCode = (path: string) => /\.test\.tsx?$|\/testing\//.test(path);
+
+function folderOf(path: string): string {
+  const [top, folder] = path.split('/');
+  return top === 'node' ? folder! : `${top}/${folder}`;
 }
 
 const files: SourceFile[] = ['node', 'testnet', 'scripts'].flatMap((top) =>
   [...walk(join(ROOT, top))].map((path) => {
     const name = relative(ROOT, path);
-    const [, folder = ''] = name.split('/');
-    const isTest =
-      /\.test\.tsx?$/.test(name) ||
-      /(^|[/-])(testing|test-[a-z-]+|[a-z-]+-contract|[a-z-]+-child)\.ts$/.test(name);
-    return { path: name, text: readFileSync(path, 'utf8'), folder: top === 'node' ? folder : top, isTest };
+    return { path: name, text: readFileSync(path, 'utf8'), folder: folderOf(name) };
   }),
 );
-const sources = files.filter((file) => !file.isTest && file.path.startsWith('node/'));
+const sources = files.filter(({ path }) => !isTestCode(path) && !path.startsWith('scripts/'));
 
-const importsOf = (file: SourceFile) =>
-  [...file.text.matchAll(/(?:from|import)\s*\(?\s*'([^']+)'/g)].map((match) => match[1]!);
+const ANY_IMPORT = /(?:from|import)\s*\(?\s*'([^'\s]+)'/g;
+/** Excludes `import type` and dynamic imports. */
+const EAGER_IMPORT = /^(?:import|export) (?!type )(?:[^;']*from )?'([^']+)'/gm;
+
+const importsOf = (file: SourceFile, pattern = ANY_IMPORT) =>
+  [...file.text.matchAll(pattern)].map((match) => match[1]!);
+
+/** File -> the project files it imports. */
+function importGraph(pattern: RegExp): Map<string, string[]> {
+  return new Map(
+    files.map((file) => [
+      file.path,
+      importsOf(file, pattern)
+        .filter((target) => target.startsWith('.'))
+        .map((target) => join(dirname(file.path), target)),
+    ]),
+  );
+}
+const graph = importGraph(ANY_IMPORT);
+
+/** Files imported directly or indirectly; includes `entry` only if it is part of a cycle. */
+function reachable(entry: string, edges = graph): string[] {
+  const found = new Set(edges.get(entry));
+  for (const path of found) for (const target of edges.get(path) ?? []) found.add(target);
+  return [...found];
+}
+
+function mayImport(folder: string, target: string): boolean {
+  if (!FOLDERS.slice(0, FOLDERS.indexOf(folder) + 1).includes(target)) return false;
+  const listed = MAY_IMPORT[folder]!;
+  return listed === '*' || [folder, 'util', 'protocol', ...listed.split(' ')].includes(target);
+}
+
+const importsWhere = (matches: (file: SourceFile, target: string) => boolean) =>
+  sources.flatMap((file) =>
+    graph
+      .get(file.path)!
+      .filter((target) => matches(file, target))
+      .map((target) => `${file.path} -> ${target}`),
+  );
 
 /** Source without comments and strings: words in them are not code. */
 const codeOf = (file: SourceFile) =>
@@ -79,36 +160,39 @@ const codeOf = (file: SourceFile) =>
     .replace(/`(?:[^`\\]|\\.)*`/g, '``');
 
 describe('tidy', () => {
-  it('visits the tree', () => {
+  it('has an import rule for every folder', () => {
     expect(sources.length).toBeGreaterThan(50);
-    for (const folder of Object.keys(MAY_IMPORT)) {
-      expect(
-        sources.some((file) => file.folder === folder),
-        `files in node/${folder}`,
-      ).toBe(true);
-    }
+    const nested = files.filter(({ path }) => /^(node|testnet)\/(?!testing\/).+\//.test(path));
+    expect(new Set([...sources, ...nested].map(({ folder }) => folder))).toEqual(new Set(FOLDERS));
   });
 
   it('imports downwards only', () => {
-    const wrong: string[] = [];
-    for (const file of sources) {
-      const allowed = MAY_IMPORT[file.folder];
-      for (const target of importsOf(file)) {
-        if (!target.startsWith('.')) continue;
-        const path = relative(ROOT, resolve(ROOT, dirname(file.path), target));
-        const [top, folder] = path.split('/');
-        if (allowed === undefined) {
-          // host, cli and the dashboard see everything below; nobody sees them, nor the tests.
-          if (file.folder !== 'host' && file.folder !== 'cli' && folder === 'host')
-            wrong.push(`${file.path} -> ${path}`);
-          if (file.folder === 'host' && folder === 'cli') wrong.push(`${file.path} -> ${path}`);
-          continue;
-        }
-        const ok = top === 'node' && (folder === file.folder || allowed.includes(folder!));
-        if (!ok) wrong.push(`${file.path} -> ${path}`);
-      }
-    }
-    expect(wrong).toEqual([]);
+    expect(importsWhere(({ folder }, target) => !mayImport(folder, folderOf(target)))).toEqual([
+      'node/cli/parser.ts -> package.json',
+    ]);
+  });
+
+  it('imports no test code from sources', () => {
+    expect(importsWhere((_, target) => isTestCode(target))).toEqual([]);
+  });
+
+  it('has no import cycles, type-only imports included', () => {
+    // Biome checks the .mjs scripts, whose generated code would be mistaken for imports here.
+    const typed = [...graph.keys()].filter((path) => !path.endsWith('.mjs'));
+    expect(typed.filter((path) => reachable(path).includes(path))).toEqual([]);
+  });
+
+  it.each(DAEMON_ENTRIES)('keeps simulation, study, testnet and test code out of %s', (entry) => {
+    const imported = reachable(entry);
+    expect(imported).not.toEqual([]);
+    const tooling = /^(node\/(simulation|studies|cli)|testnet|scripts)\//;
+    expect(imported.filter((path) => tooling.test(path) || isTestCode(path))).toEqual([]);
+  });
+
+  it('loads development code on demand only', () => {
+    const eager = reachable('node/host/daemon.ts', importGraph(EAGER_IMPORT));
+    expect(eager).toEqual(expect.arrayContaining(['node/api/dev-gate.ts', 'node/p2p/network.ts']));
+    expect(eager.filter((path) => /^node\/(api\/dev\/|p2p\/faulty-transport)/.test(path))).toEqual([]);
   });
 
   it('keeps pure folders pure', () => {

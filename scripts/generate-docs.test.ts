@@ -58,26 +58,17 @@ describe('the generated reference', () => {
 describe('the written documents', () => {
   it('have the import table of the tidy test', () => {
     const source = /const MAY_IMPORT[^=]*= \{\n([\s\S]*?)\n\};/.exec(read('node/tidy.test.ts'))![1]!;
-    const rule = [...source.matchAll(/^ {2}(\w+): \[([^\]]*)\],/gm)].map(([, folder, names]) => [
+    const rule = [...source.matchAll(/^ {2}'?([\w/]+)'?:\s+'(.*)',/gm)].map(([, folder, names]) => [
       folder,
-      [...names!.matchAll(/'(\w+)'/g)].map((match) => match[1]).sort(),
+      names,
     ]);
     expect(rule.length).toBeGreaterThan(10);
-    const rows = [...read('docs/architecture.md').matchAll(/^\| `node\/(\w+)` +\|(.*)\|$/gm)].map(
-      ([, folder, cells]) => [
-        folder,
-        [
-          ...cells!
-            .split('|')
-            .at(-1)!
-            .matchAll(/`(\w+)`/g),
-        ]
-          .map((match) => match[1])
-          .sort(),
-      ],
-    );
-    const table = Object.fromEntries(rows);
-    for (const [folder, names] of rule as [string, string[]][]) expect(table[folder], folder).toEqual(names);
+    const row = /^\| `(?:node\/|(?=testnet\/))([\w/]+)` \|.*\|(.*)\|$/gm;
+    const documented = [...read('docs/architecture.md').matchAll(row)].map(([, folder, cell]) => [
+      folder,
+      [...cell!.matchAll(/`(.+?)`/g)].map(([, name]) => name).join(' '),
+    ]);
+    expect(documented).toEqual(rule);
   });
 
   it('link to files that exist', () => {
