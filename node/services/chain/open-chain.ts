@@ -111,15 +111,17 @@ async function openStore(dir: string, log: StoreLog): Promise<RetryingStore & Pi
   return { ...store, losses: first.losses };
 }
 
-/** Opens the store of a data folder and the chain in it. */
-export async function openChain(given: {
+export interface OpenChainOptions {
   config: NodeConfig;
   folder: DataFolder;
   account: Signer | null;
   verifier: Verifier;
   randomSeed: bigint;
   log: Logger;
-}): Promise<OpenChain> {
+}
+
+/** Opens the store of a data folder and the chain in it. */
+export async function openChain(given: OpenChainOptions): Promise<OpenChain> {
   const { config, folder, account, log, verifier, randomSeed } = given;
   const document = readGenesis(folder.genesis, { development: config.dev });
   const { genesis } = document;

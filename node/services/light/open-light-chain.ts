@@ -1,13 +1,10 @@
 /** From a data folder to the core of a light node that stands on its stored headers. */
-import type { DataFolder } from '../../config/data-folder.ts';
-import type { NodeConfig } from '../../config/node-config.ts';
 import { genesisRoot } from '../../consensus/genesis.ts';
 import { createLightCore, type LightCore } from '../../core/light/node.ts';
-import type { Logger } from '../../log/logger.ts';
-import type { Signer, Verifier } from '../../protocol/signing.ts';
 import { State } from '../../protocol/state.ts';
 import { openLevelStore } from '../../storage/level-store.ts';
 import { createRng } from '../../util/rng.ts';
+import type { OpenChainOptions } from '../chain/open-chain.ts';
 import { type OpenChain, readGenesis } from '../chain/open-chain.ts';
 import { beginningOf } from '../chain/restore.ts';
 import { createLightStore, loadHeaders } from './store.ts';
@@ -17,14 +14,7 @@ export interface OpenLightChain extends OpenChain {
 }
 
 /** Throws as `openChain`. */
-export async function openLightChain(given: {
-  config: NodeConfig;
-  folder: DataFolder;
-  account: Signer | null;
-  verifier: Verifier;
-  randomSeed: bigint;
-  log: Logger;
-}): Promise<OpenLightChain> {
+export async function openLightChain(given: OpenChainOptions): Promise<OpenLightChain> {
   const { config, folder, account, verifier, randomSeed, log } = given;
   const document = readGenesis(folder.genesis, { development: config.dev });
   const { genesis } = document;

@@ -89,8 +89,9 @@ export async function startWarningMonitor(
   const { config, dataDir, metering } = access;
   const genesis = genesisOf(access);
   const nowMs = () => calendarNow(genesis, access.nowMs() + (access.dev?.clockSkewMs() ?? 0));
-  const refusals = metering && (await trackRefusals(metering.gateway, () => check()));
-  const tracker = metering && trackSimulatedPeriods({ config, dataDir, genesis, metering, nowMs, log });
+  const refusals = metering === undefined ? null : await trackRefusals(metering.gateway, () => check());
+  const tracker =
+    metering === undefined ? null : trackSimulatedPeriods({ config, dataDir, genesis, metering, nowMs, log });
   const logTransitions = createTransitionLog(log);
   // Every report passes through the log, so that the log has whatever a client was shown.
   const report = (): WarningReport => {

@@ -17,7 +17,7 @@ afterAll(() => {
   bundle?.remove();
 });
 
-describe('nature in a thread of its own', () => {
+describe('exogenous series in a worker thread', () => {
   it('is the same as in this one, to a step that was waited for and to the end', async () => {
     const whole = studyCommunity(CHOICE);
     const growing = studyCommunity(CHOICE, thread.draw);

@@ -2,7 +2,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { createHomes, type ExogenousOptions, type ExogenousSeries } from './exogenous-series.ts';
 
-/** `nature` lies in memory that both threads see. */
+/** `exogenous` lies in memory that both threads see. */
 export interface ExogenousThreadData {
   readonly options: ExogenousOptions;
   readonly exogenous: ExogenousSeries;
