@@ -1,11 +1,11 @@
 # syntax=docker/dockerfile:1
-# A node of Wattmesh. Build: docker build -t wattmesh .    Use: docs/guides/operations.md
-# Nothing but Node, the bundles and the compiled packages is in the image; it runs as a user without rights.
+# Wattmesh node image. Build: docker build -t wattmesh .    Use: docs/guides/operations.md
+# Contains only Node.js, the bundles and native packages; runs as an unprivileged user.
 
 FROM node:24-slim AS build
 WORKDIR /src
 COPY package.json package-lock.json .npmrc ./
-# Build scripts of packages stay off: the compiled ones bring their binaries along.
+# Install scripts are disabled: native packages ship prebuilt binaries.
 RUN --mount=type=cache,target=/root/.npm npm ci --ignore-scripts
 COPY . .
 RUN node scripts/image-files.mjs /image && chmod -R a+rX /image
@@ -15,7 +15,7 @@ LABEL org.opencontainers.image.title="wattmesh" \
       org.opencontainers.image.description="A peer-to-peer node for energy communities" \
       org.opencontainers.image.licenses="Apache-2.0"
 ENV NODE_ENV=production NO_COLOR=1 XDG_DATA_HOME=/data XDG_STATE_HOME=/tmp
-# The package managers of the base image serve nobody here.
+# Remove the unused package managers.
 RUN rm -rf /usr/local/lib/node_modules /usr/local/bin/npm /usr/local/bin/npx /opt/yarn* /usr/local/bin/yarn* \
  && ln -s /app/scripts/wattmesh.mjs /usr/local/bin/wattmesh \
  && install -d -o node -g node -m 0700 /data
