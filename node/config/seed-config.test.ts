@@ -214,7 +214,7 @@ describe('community', () => {
     const panels = (range: unknown) => withKey('community.pv_number_range', range).community.panels;
     expect(panels([3, 4])).toEqual({ min: 3, max: 3 });
     for (const range of [[4, 4], [5, 4], [-1, 4], [0, 1.5], [0], [0, 1, 2], 20, null]) {
-      expect(problemOf('community.pv_number_range', range)).toContain('0 <= least < end');
+      expect(problemOf('community.pv_number_range', range)).toContain('0 <= min < end');
     }
     expect(panels([0, 17_179_870]).max).toBe(17_179_869);
     expect(problemOf('community.pv_number_range', [0, 17_179_871])).toContain('W on a roof');

@@ -102,12 +102,8 @@ export function createMempool(rules: ChainRules, limits: CoreLimits = DEFAULT_LI
       const slot = slotKey(transaction.body);
       const refused =
         outsideWindow(rules, transaction.body, clockMs) ??
-        (included.has(slot)
-          ? violation('TX_DUPLICATE', 'a confirmed transaction already occupies this slot')
-          : null) ??
-        (slots.has(slot)
-          ? violation('TX_DUPLICATE', 'a pending transaction already occupies this slot')
-          : null) ??
+        (included.has(slot) ? violation('TX_DUPLICATE', 'this slot is already used on the chain') : null) ??
+        (slots.has(slot) ? violation('TX_DUPLICATE', 'a pending transaction uses this slot') : null) ??
         (isFull ? violation('MEMPOOL_FULL', 'the mempool is full') : null);
       if (refused) return { outcome: 'refused', violation: refused };
       const entry = { transaction, idHex, bytes: size, receivedMs: nowMs };

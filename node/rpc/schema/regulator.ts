@@ -63,13 +63,13 @@ function tariffFields() {
             .min(1)
             .max(WEEKDAYS)
             .describe('0 Monday .. 6 Sunday'),
-          fromMinute: uint(1440).describe('minute of the day, local time of central Europe'),
-          untilMinute: uint(1440).describe('not included'),
+          fromMinute: uint(1440).describe('minute of the day, Central European local time'),
+          untilMinute: uint(1440).describe('exclusive'),
           energyMicroEurPerKwh: uint32(),
         }),
       )
       .max(16)
-      .describe('the first that holds the begin of a step counts; none: the wholesale price and the margin'),
+      .describe("the first band containing the step's start applies; otherwise wholesale price and margin"),
     networkMicroEurPerKwh: uint32(),
     leviesMicroEurPerKwh: uint32(),
     vatBps: bps(),
@@ -101,7 +101,7 @@ function memberParam() {
 }
 
 function evidenceParam() {
-  return hashParam().describe('transaction or block that the sanction rests on');
+  return hashParam().describe('transaction or block cited as evidence');
 }
 
 function proposal() {
@@ -111,7 +111,7 @@ function proposal() {
     z.strictObject({
       kind: kind('suspend'),
       member: memberParam(),
-      untilStep: uint32().describe('the first step that the member may trade in again'),
+      untilStep: uint32().describe('first step in which the member may trade again'),
       evidence: evidenceParam(),
     }),
     z.strictObject({ kind: kind('lift'), member: memberParam() }),
@@ -133,11 +133,11 @@ function proposal() {
 function act() {
   return z.strictObject({
     status: z.enum(['pending', 'partly-signed']),
-    id: hash().nullable().describe('of the transaction; null while signatures are missing'),
+    id: hash().nullable().describe('transaction id; null while signatures are missing'),
     kind: text(40),
-    step: uint32().describe('it must be in a block before this step begins'),
+    step: uint32().describe('must be included before this step starts'),
     sequence: uint(0xffff),
-    fromStep: uint32().nullable().describe('step from which a policy counts; null for other acts'),
+    fromStep: uint32().nullable().describe('step at which a policy takes effect; null for other actions'),
     transaction: hexBytes().describe('SSZ bytes with the signatures so far, for regulator_cosign'),
     signedBy: z.array(hash()).describe('keys of the regulators who signed'),
     missing: uint(255),
@@ -162,7 +162,7 @@ function registration() {
   return z.strictObject({
     id: hash(),
     step: uint32(),
-    untilStep: uint32().describe('from this step on it gives way to others'),
+    untilStep: uint32().describe('step from which it can be evicted'),
     key: hash(),
     meterKey: hash(),
     neighbourhood: uint(255),
@@ -201,13 +201,11 @@ const SAMPLE_REGISTRATION = {
 function action() {
   return z.strictObject({
     kind: z.enum(ACTION_NAMES),
-    member: accountName().nullable().describe('null: it concerns all'),
+    member: accountName().nullable().describe('null: applies to all members'),
     fromStep: uint32(),
     untilStep: uint32().describe('for an equivocation the height of the two blocks'),
-    action: hash().nullable().describe('names the act in an appeal; null: the policy acted by itself'),
-    transaction: hash()
-      .nullable()
-      .describe('id of the transaction, where it lies in the same block; tx_get finds it'),
+    action: hash().nullable().describe('action id for appeals; null: automatic policy action'),
+    transaction: hash().nullable().describe('transaction id for tx_get, if in the same block'),
     blockHash: hash(),
     blockHeight: uint32(),
     final: z.boolean(),
@@ -219,14 +217,14 @@ function pendingAct() {
     kind: z.enum(PENDING_KINDS),
     member: accountName().nullable(),
     fromStep: uint32(),
-    action: hash().nullable().describe('the act that ordered it; null: a policy'),
+    action: hash().nullable().describe('originating action; null: a policy'),
     key: hash().nullable().describe('the new key of a member'),
   });
 }
 
 export const regulatorMethods = {
   regulator_getPolicy: method({
-    summary: 'The policy in force and those that wait, who may change it, and the fund it draws on',
+    summary: 'Get the current and pending policies, the regulators and the fund balance',
     access: 'read',
     params: () => z.strictObject({}),
     result: () =>
@@ -236,7 +234,7 @@ export const regulatorMethods = {
         regulatorThreshold: uint(255),
         regulators: z.array(hash()),
         timeLockSteps: uint(0xffff),
-        nextStep: uint32().describe('the next step to clear: what takes effect at once counts from it'),
+        nextStep: uint32().describe('next step to clear; immediate changes apply from this step'),
         pending: z.array(z.strictObject({ fromStep: uint32(), policy: z.strictObject(policyFields()) })),
         asOf: asOf(),
       }),
@@ -255,14 +253,14 @@ export const regulatorMethods = {
     }),
   }),
   regulator_listRegistrations: method({
-    summary: 'Households that wait to be admitted, oldest first',
+    summary: 'List pending registrations, oldest first',
     access: 'read',
     params: () => z.strictObject({}),
     result: () => z.strictObject({ items: z.array(registration()), asOf: asOf() }),
     example: () => ({ params: {}, result: { items: [SAMPLE_REGISTRATION], asOf: SAMPLE_AS_OF } }),
   }),
   regulator_listActions: method({
-    summary: 'What the regulator and its policy did, newest first, and what waits for its step',
+    summary: 'List regulator and policy actions, newest first, and scheduled changes',
     access: 'read',
     params: () =>
       z.strictObject({
@@ -274,11 +272,11 @@ export const regulatorMethods = {
     result: () =>
       z.strictObject({
         items: z.array(action()),
-        pending: z.array(pendingAct()).describe('all of them, on every page'),
+        pending: z.array(pendingAct()).describe('complete list, repeated on every page'),
         nextCursor: z
           .string()
           .nullable()
-          .describe('not null: older blocks were not looked at yet, however few items this page has'),
+          .describe('not null: older blocks remain to be scanned, even if this page is short'),
         asOf: asOf(),
       }),
     example: () => ({
@@ -306,7 +304,7 @@ export const regulatorMethods = {
     }),
   }),
   regulator_propose: method({
-    summary: "Signs an act with the node's regulator key; submits it if no other signature is needed",
+    summary: "Sign an action with the node's regulator key; submit it if no other signature is needed",
     access: 'regulator',
     params: () => z.strictObject({ action: proposal() }),
     result: act,
@@ -316,16 +314,16 @@ export const regulatorMethods = {
     }),
   }),
   regulator_cosign: method({
-    summary: "Adds this node's signature to an act of another regulator; submits it once it is complete",
+    summary: "Co-sign another regulator's action; submit it once fully signed",
     access: 'regulator',
     params: () =>
       z.strictObject({
         transaction: z
           .string()
           .max(2 * MAX_TRANSACTION_BYTES + 2)
-          .regex(/^(?:0[xX])?(?:[0-9a-fA-F]{2})+$/, 'expected the hex of SSZ bytes')
+          .regex(/^(?:0[xX])?(?:[0-9a-fA-F]{2})+$/, 'expected hex-encoded SSZ bytes')
           .overwrite(bareHex)
-          .describe('as regulator_propose or regulator_cosign of another node gave it'),
+          .describe('as returned by regulator_propose or regulator_cosign on another node'),
       }),
     result: act,
     example: () => ({ params: { transaction: '0800' }, result: SAMPLE_ACT }),

@@ -151,7 +151,7 @@ describe('what a strategy from a file does wrong', () => {
     [
       'offers NaN',
       { offer: 'return { energyWh: Number.NaN, priceMicroEurPerKwh: 190_000 };' },
-      'NaN is no integer',
+      'NaN is not an integer',
     ],
     [
       'offers too much',
