@@ -45,6 +45,13 @@ const demo = (dir: string, ...more: string[]): Promise<Outcome> =>
   wattmesh('simulate', 'run', '--preset', 'demo', '--steps', '1', '--seed', '7', '--out', dir, ...more);
 
 describe('wattmesh simulate run', () => {
+  it('accepts --strategy, except with --market-only', async () => {
+    const strategy = fileURLToPath(new URL('../../docs/examples/strategy-patient.mjs', import.meta.url));
+    const out = join(home, 'strategy');
+    expect(await demo(out, '--strategy', strategy)).toMatchObject({ code: 0 });
+    expect(await demo(out, '--strategy', strategy, '--market-only')).toMatchObject({ code: 2 });
+  });
+
   it(
     'writes the same books twice, and says as JSON what stands in them',
     async () => {

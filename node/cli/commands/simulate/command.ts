@@ -13,7 +13,6 @@ function withMarketOnly<T>(y: Argv<T>) {
   return y
     .option('market-only', {
       type: 'boolean',
-      default: false,
       conflicts: 'strategy',
       describe: 'Simulate only the market, without mining, networking or negotiation (much faster)',
     })
