@@ -120,6 +120,8 @@ describe('gossip', () => {
     const delayedRelay = { delayedRelayTopics: ['tx'], topics: ['tx'], exploreMs: 3_600_000 };
     const a = await cluster.node({ ...delayedRelay, targetPeers: 1 });
     const b = await cluster.node({ ...delayedRelay, targetPeers: 1, seeds: [a.address()] });
+    // If c connected first, b would have its one peer and never dial a.
+    await until('a and b meshed', inMesh(b, 'tx', 1));
     const c = await cluster.node({ ...delayedRelay, targetPeers: 2, seeds: [a.address(), b.address()] });
     // With d as its second peer, c would not look for b any more.
     await until('a triangle', () => [a, b, c].every((node) => inMesh(node, 'tx', 2)()));
