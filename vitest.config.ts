@@ -1,7 +1,7 @@
 import { configDefaults, defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** They replace modules or what all modules share, or look at ports that a test beside them might take. */
+/** Run in isolation: they replace modules or globals, or inspect ports that another test might take. */
 const APART = [
   'node/simulation/engine/foresight.test.ts',
   'node/protocol/hashers.test.ts',
@@ -10,15 +10,51 @@ const APART = [
   'testnet/launcher/process-lock.test.ts',
 ];
 
-/** They start nodes and other programs. */
+/** In-process suites that take several seconds each; part of `npm run test:long`. */
+const SLOW = [
+  'node/agent/dispatch.prop.test.ts',
+  'node/agent/negotiation/welfare.test.ts',
+  'node/cli/commands/key/keys.test.ts',
+  'node/cli/commands/simulate/*.test.ts',
+  'node/forecast/prices/{forecaster,model}.test.ts',
+  'node/forecast/pv/backtest.test.ts',
+  'node/host/{corruption,crash-boundaries,disk-full}.test.ts',
+  'node/household/statistics.test.ts',
+  'node/market/clearing/{auction.prop,mid-market-rate}.test.ts',
+  'node/metering/mqtt/{external,kills}.test.ts',
+  'node/p2p/{link-faults,network}.test.ts',
+  'node/protocol/state-store.prop.test.ts',
+  'node/simulation/reference/model.test.ts',
+  'node/simulation/swarm/swarm.test.ts',
+  'node/storage/level-{damage,process}.test.ts',
+  'node/studies/forecast/{prices,pv}.test.ts',
+  'node/studies/mining/cells.test.ts',
+  'node/studies/objectives/response.test.ts',
+  'scripts/fuzz/{fuzz,runner}.test.ts',
+  'scripts/mutants/mutants.test.ts',
+];
+
+/** Tests that start nodes and other programs; part of `npm run test:long`. */
 const PROCESSES = '**/*.e2e.test.ts';
-/** More of them, for `npm run test:long`: what a change must pass, but not each `npm test`. */
 const LONG = '**/*.long.test.ts';
-/** Half an hour of faults, for `npm run test:chaos`. */
+/** Opens released data folders with real processes; part of `npm test`. */
+const COMPATIBILITY = 'testnet/compatibility/*.e2e.test.ts';
+/** Half an hour of fault injection, for `npm run test:chaos`. */
 const CHAOS = '**/*.chaos.test.ts';
 
-/** The longest tests with processes begin first. */
-const FIRST = ['join', 'dashboard', 'demo', 'lessons', 'negotiation', 'chaos', 'repair', 'sealed', 'policy'];
+/** The longest process tests start first. */
+const FIRST = [
+  'real-input',
+  'join',
+  'dashboard',
+  'demo',
+  'lessons',
+  'negotiation',
+  'chaos',
+  'repair',
+  'sealed',
+  'policy',
+];
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -50,17 +86,28 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: ['node/**/*.test.ts', 'testnet/**/*.test.ts', 'scripts/**/*.test.ts'],
-          exclude: [...configDefaults.exclude, ...APART, PROCESSES, LONG, CHAOS],
+          exclude: [...configDefaults.exclude, ...APART, ...SLOW, PROCESSES, LONG, CHAOS],
           // Loading the modules anew for each file took a fifth of the time.
           isolate: false,
         },
       },
+      { extends: true, test: { name: 'slow', include: SLOW, isolate: false } },
+      { extends: true, test: { name: 'compatibility', include: [COMPATIBILITY] } },
       // After the others, which start testnets too.
       { extends: true, test: { name: 'unit-apart', include: APART, sequence: { groupOrder: 2 } } },
-      { extends: true, test: { name: 'processes', include: [PROCESSES], ...WITH_PROCESSES } },
+      {
+        extends: true,
+        test: {
+          name: 'processes',
+          include: [PROCESSES],
+          exclude: [...configDefaults.exclude, COMPATIBILITY],
+          ...WITH_PROCESSES,
+        },
+      },
       { extends: true, test: { name: 'long', include: [LONG], ...WITH_PROCESSES } },
       { extends: true, test: { name: 'chaos', include: [CHAOS] } },
     ],
+    coverage: { include: ['node/**/*.ts'], exclude: ['**/testing/**'], reporter: ['text-summary', 'html'] },
     setupFiles: ['scripts/testing/setup.ts'],
     testTimeout: 120_000,
     hookTimeout: 120_000,

@@ -49,7 +49,7 @@ describe('YAML', () => {
 describe('the Compose files', () => {
   it('are what the code gives: otherwise run node scripts/compose.mjs', () => {
     for (const [name, text] of FILES) expect(readFileSync(join(FOLDER, name), 'utf8'), name).toBe(text);
-    const written = readdirSync(FOLDER).filter((name) => !name.endsWith('.ts'));
+    const written = readdirSync(FOLDER).filter((name) => name !== 'testing' && !name.endsWith('.ts'));
     expect(written.sort()).toEqual([...FILES.keys()].sort());
   });
 
