@@ -43,6 +43,11 @@ describe('faults by RPC', () => {
     }
   });
 
+  it('refuse lab calls outside a testnet', async () => {
+    expect((await fixture.fail('lab_getNodes', {})).data.reason).toBe('LAB_DISABLED');
+    expect((await fixture.fail('lab_act', { verb: 'heal' })).data.reason).toBe('LAB_DISABLED');
+  });
+
   it('replace the rules that stand, with defaults filled in', async () => {
     control(fakeControls());
     const untouched = { drop: false, swallow: false, delayMs: 0, jitterMs: 0, kbitPerSecond: null };
