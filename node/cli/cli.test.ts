@@ -139,7 +139,7 @@ describe('the command line', () => {
     [['status', '--jsno'], 'unknown argument: jsno'],
     [['market', 'step', 'x'], 'step is not a number'],
     [['market', 'order', 'buy'], 'missing: kwh, price'],
-    [['market', 'order', 'buy', '--kwh', '0', '--max', '0.2'], 'is no energy'],
+    [['market', 'order', 'buy', '--kwh', '0', '--max', '0.2'], 'invalid energy'],
     [['market', 'order', 'take', '--kwh', '1', '--max', '0.2'], 'Choices: "buy", "sell"'],
     [['chain', 'proof'], 'specify a trade'],
     [['rpc', 'chain_getInfo', 'height'], '"height": expected key=value'],

@@ -88,7 +88,7 @@ describe('wattmesh proof', () => {
       expect([argv, code]).toEqual([argv, 0]);
       expect(err).toContain('proven: ');
       const verified = await run('proof', 'verify', out);
-      expect([verified.code, verified.out.includes(' valid')]).toEqual([0, true]);
+      expect([verified.code, verified.out.includes('\nvalid')]).toEqual([0, true]);
     }
     const { out } = await ask('proof', 'policy');
     expect(out).toBe(readFileSync(file('proof-5.json'), 'utf8'));
@@ -112,7 +112,7 @@ describe('wattmesh proof', () => {
     expect((await run('proof', 'verify', sound, '--genesis', 'f'.repeat(64))).code).toBe(7);
     writeFileSync(file('genesis.json'), genesisToJson(fixture.community.document));
     const trusted = await run('proof', 'verify', sound, '--genesis', file('genesis.json'));
-    expect([trusted.code, trusted.out.trimEnd().endsWith(' valid')]).toEqual([0, true]);
+    expect([trusted.code, trusted.out.trimEnd().endsWith('\nvalid')]).toEqual([0, true]);
     expect((await run('proof', 'verify', file('none.json'))).code).toBe(4);
     expect((await run('proof', 'verify', sound, '--genesis', 'x')).code).toBe(2);
     expect((await run('proof', 'verify', sound, '--genesis', './genesis.jsn')).code).toBe(4);
@@ -139,7 +139,7 @@ describe('wattmesh proof', () => {
 describe('wattmesh prosumer statement', () => {
   it("is the node's own member's by default, in every form", async () => {
     const { out: text, code } = await ask('prosumer', 'statement');
-    expect([code, text.split('\n')[0]!.startsWith('Statement of p-0000 in simulation')]).toEqual([0, true]);
+    expect([code, text.split('\n')[0]!.startsWith('Statement for p-0000 in simulation')]).toEqual([0, true]);
     expect(text).toMatch(/residual\s+0 nanoEUR/);
     const { out: json } = await ask('prosumer', 'statement', '--member', 'p-0001', '--format', 'json');
     const statement = await fixture.call('prosumer_getStatement', { id: '1' });
@@ -150,7 +150,7 @@ describe('wattmesh prosumer statement', () => {
     const page = file('statement.html');
     const written = await ask('prosumer', 'statement', '--format', 'html', '--out', page);
     expect([written.code, written.out]).toEqual([0, '']);
-    expect(readFileSync(page, 'utf8')).toContain('<h1>Statement of p-0000');
+    expect(readFileSync(page, 'utf8')).toContain('<h1>Statement for p-0000');
   });
 
   it('writes the proofs of its lines beside it', async () => {
