@@ -60,8 +60,8 @@ export function windowOf(rules: ChainRules, body: TransactionBody): { fromMs: nu
   }
 }
 
-const SLOT_PENDING = violation('TX_DUPLICATE', 'a pending transaction already occupies this slot');
-const SLOT_INCLUDED = violation('TX_DUPLICATE', 'a confirmed transaction already occupies this slot');
+const SLOT_PENDING = violation('TX_DUPLICATE', 'a pending transaction uses this slot');
+const SLOT_INCLUDED = violation('TX_DUPLICATE', 'this slot is already used on the chain');
 
 export function createMempool(rules: ChainRules, limits: CoreLimits = DEFAULT_LIMITS): Mempool {
   const entries = new Map<string, PendingTransaction>();

@@ -9,7 +9,7 @@ const CHOICE = { preset: 'demo', config: null, seed: '5', steps: 700 };
 let bundle: Awaited<ReturnType<typeof bundleWorker>>;
 let thread: ExogenousThread;
 beforeAll(async () => {
-  bundle = await bundleWorker('simulation/market-only/exogenous-worker.ts');
+  bundle = await bundleWorker('../../studies/market/exogenous-worker.ts');
   thread = createExogenousThread(bundle.workerUrl);
 });
 afterAll(() => {
@@ -17,7 +17,7 @@ afterAll(() => {
   bundle?.remove();
 });
 
-describe('nature in a thread of its own', () => {
+describe('exogenous series in a worker thread', () => {
   it('is the same as in this one, to a step that was waited for and to the end', async () => {
     const whole = studyCommunity(CHOICE);
     const growing = studyCommunity(CHOICE, thread.draw);
