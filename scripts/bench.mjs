@@ -1,9 +1,9 @@
 /**
  * Measures the node against its yardsticks.
  *
- * Usage: node scripts/bench.mjs [--json] [--only NAME] [--blocks N] [--minutes N]
+ * Usage: node scripts/bench.mjs [--json] [--only NAME] [--blocks N] [--minutes N] [--presets A,B] [--seeds 1,2]
  *
- * `--only difficulty` and `--only dashboard` (which needs a browser) take minutes and run only when they are named.
+ * `--only savings`, `--only difficulty` and `--only dashboard` (which needs a browser) take minutes and run only when they are named.
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,6 +17,8 @@ const { values } = readArguments(import.meta.url, {
     json: { type: 'boolean', default: false },
     only: { type: 'string', default: '' },
     blocks: { type: 'string', default: '10000' },
+    presets: { type: 'string', default: 'demo' },
+    seeds: { type: 'string', default: '42' },
     minutes: { type: 'string', default: '1' },
   },
 });
@@ -46,5 +48,6 @@ await main({
   gateway,
   dist: DIST,
   blocks: Number(values.blocks),
+  communities: { presets: values.presets.split(','), seeds: values.seeds.split(',') },
   minutes: Number(values.minutes),
 });

@@ -1,7 +1,6 @@
 /** The member's negotiations, one per open step: opens them, hands events to them, turns their results into effects. */
 import type { ASK, BID } from '../market/clearing/interface.ts';
 import { legFees } from '../market/fees.ts';
-import { penalisedPrice, stepPrices } from '../market/tariff.ts';
 import { createBody, payloadOf } from '../protocol/codec.ts';
 import { type Genesis, MAX_ZONES, type TransactionBody } from '../protocol/types.ts';
 import { getOrInsert } from '../util/maps.ts';
@@ -20,7 +19,7 @@ import type { ContractTerms, Intent } from './negotiation/messages.ts';
 import { createNegotiator } from './negotiation/negotiator.ts';
 import { reliabilityBps } from './negotiation/reliability.ts';
 import { expectedPrice } from './negotiation/reservation.ts';
-import { referenceOf } from './pricing.ts';
+import { outsidePrices, referenceOf } from './pricing.ts';
 
 /** Ticks while a negotiation runs. */
 const TICK_MS = 200;
@@ -178,13 +177,9 @@ function openNegotiator(
   view: MarketView,
 ): Negotiator {
   const { genesis, account, neighbourhood, strategy, signer, rng, quietUntilHeight } = options;
-  const { policy, penaltyBps } = view;
+  const { policy } = view;
   const wholesaleMicroEurPerKwh = referenceOf(view, mandate.step);
-  const prices = stepPrices(genesis, policy, { step: mandate.step, wholesaleMicroEurPerKwh });
-  const tariff = {
-    sellMicroEurPerKwh: prices.sellMicroEurPerKwh,
-    buyMicroEurPerKwh: penalisedPrice(prices.buyMicroEurPerKwh, penaltyBps),
-  };
+  const tariff = outsidePrices({ genesis, step: mandate.step, view });
   // Whoever joins later may live where nobody lived before.
   const expected = Array.from({ length: MAX_ZONES }, (_, zone) =>
     expectedPrice(table.past.get(zone) ?? [], tariff),

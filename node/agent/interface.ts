@@ -1,6 +1,6 @@
 /** The prosumer's agent: what it knows, what happens to it, what it does. Pure: `step(event) -> effects`. */
 import type { HomeAttributes } from '../forecast/load-profile.ts';
-import type { BatteryBounds } from '../household/battery.ts';
+import type { BatteryGuide } from '../household/battery.ts';
 import type { Policy, TransactionBody } from '../protocol/types.ts';
 import type { NegotiationDecision } from './negotiation/decisions.ts';
 import type { ContractTerms, Intent, NegotiationMessage } from './negotiation/messages.ts';
@@ -27,6 +27,8 @@ export interface MarketView {
   /** Reference prices of coming steps on which enough oracles have reported already. */
   references: ReadonlyMap<number, number>;
   policy: Policy;
+  /** Whether a step's deviations are netted between members. */
+  isNetted(step: number): boolean;
   /** The member's own factors. */
   bonusBps: number;
   penaltyBps: number;
@@ -39,6 +41,8 @@ export interface ChainNews {
   /** Zone prices of steps that cleared. */
   cleared: readonly {
     step: number;
+    /** This member's purchases less sales, by contract and auction. */
+    agreedWh: number;
     zonePrices: readonly { zone: number; priceMicroEurPerKwh: number }[];
   }[];
   /** What members had agreed among each other in settled steps, and what their meters said, Wh. */
@@ -81,8 +85,7 @@ export type AgentEvent =
   | { type: 'message'; nowMs: number; from: number; message: NegotiationMessage }
   | { type: 'failed'; nowMs: number; step: number; account: number };
 
-/** How the battery should behave in a step; null: as the seed's rule says. */
-export type BatteryGuide = BatteryBounds;
+export type { BatteryGuide };
 
 /** One decision with its reasons, for people to inspect. */
 export interface Decision {

@@ -60,7 +60,7 @@ describe('the size of orders', () => {
 
   it('grows with what trades at the price of the own zone have saved', () => {
     const at = (priceMicroEurPerKwh: number, where: number) => (step: number) => [
-      { step, zonePrices: [{ zone: where, priceMicroEurPerKwh }] },
+      { step, agreedWh: 0, zonePrices: [{ zone: where, priceMicroEurPerKwh }] },
     ];
     const bought = { boughtWh: 1000, importWh: 1000, flags: 1 };
     // Nothing is learnt of errors: only the gains differ.
@@ -80,19 +80,10 @@ describe('the size of orders', () => {
       }).limitMicroEurPerKwh;
     // The middle of the tariff, and the own leg of the network fee.
     expect([limitIn(0), limitIn(3)]).toEqual([101_000, 103_000]);
-    const price = (step: number) => [{ step, zonePrices: [{ zone: 3, priceMicroEurPerKwh: 95_000 }] }];
+    const price = (step: number) => [
+      { step, agreedWh: 0, zonePrices: [{ zone: 3, priceMicroEurPerKwh: 95_000 }] },
+    ];
     const bought = { boughtWh: 1000, importWh: 1000, flags: 1 };
     expect(afterAMonth(bought, price, 3)).toBeGreaterThan(afterAMonth(bought, price, 0));
-  });
-
-  it('learns of steps that nothing was ordered for', () => {
-    const sizing = sizingOf();
-    const almost = { ...PLAN, imbalanceWh: 1000 };
-    for (let day = 0; day < DAYS; day++) {
-      const step = day * STEPS_OF_A_DAY;
-      sizing.expect(step, almost);
-      sizing.news({ ...QUIET, settled: [settledOf(step, { importWh: 0 })] });
-    }
-    expect(order(sizing, DAYS * STEPS_OF_A_DAY).energyWh).toBe(0);
   });
 });

@@ -1,13 +1,13 @@
 /** Sizing beside the chain: remembers what an agent expected until blocks say what came of it. */
 import { legFeeMicroEurPerKwh } from '../market/fees.ts';
-import { type AggregatorPrices, penalisedPrice, stepPrices } from '../market/tariff.ts';
+import { type AggregatorPrices, stepPrices } from '../market/tariff.ts';
 import { calendarMs } from '../market/windows.ts';
 import type { Genesis } from '../protocol/types.ts';
 import { centralEuropeanTime } from '../util/calendar.ts';
 import type { ExpectedStep } from './forecast-errors.ts';
 import type { ChainNews, MarketView } from './interface.ts';
 import { createPriceMemory } from './price-memory.ts';
-import { referenceOf } from './pricing.ts';
+import { outsidePrices, referenceOf } from './pricing.ts';
 import { createSizing, type SizedOrder, type SizingName } from './sizing.ts';
 
 const SUBSTITUTED = 1;
@@ -21,8 +21,6 @@ export interface OrderSizing {
     plan: { imbalanceWh: number; loadWh: number; pvWh: number },
     given: { view: MarketView; limitMicroEurPerKwh: number },
   ): SizedOrder;
-  /** A step that nothing was ordered for teaches too. */
-  expect(step: number, plan: { imbalanceWh: number; loadWh: number; pvWh: number }): void;
   news(news: ChainNews): void;
   /** What came of a step that was expected before there were orders: import less export, Wh. */
   learn(expected: ExpectedStep, realisedWh: number): void;
@@ -56,22 +54,18 @@ export function createOrderSizing(given: {
 
   return {
     learn: sizing.learn,
-    expect: (step, plan) => {
-      expectedOf(step, plan);
-    },
     order(step, plan, { view, limitMicroEurPerKwh }) {
       const coming = expectedOf(step, plan);
       const wholesaleMicroEurPerKwh = referenceOf(view, step);
-      const tariff = stepPrices(genesis, view.policy, { step, wholesaleMicroEurPerKwh });
+      const isNetted = view.isNetted(step);
+      const own = outsidePrices({ genesis, step, view });
+      const tariff = isNetted ? own : stepPrices(genesis, view.policy, { step, wholesaleMicroEurPerKwh });
       keep(tariffs, step, tariff);
-      const own = {
-        ...tariff,
-        buyMicroEurPerKwh: penalisedPrice(tariff.buyMicroEurPerKwh, view.penaltyBps),
-      };
       const expectedMicroEurPerKwh = memory.expected({ step, hour: coming.hour }, tariff);
       return sizing.order(step, coming, {
         tariff,
         own,
+        isNetted,
         bonusBps: view.bonusBps,
         legMicroEurPerKwh: legFeeMicroEurPerKwh(view.policy, neighbourhood, wholesaleMicroEurPerKwh),
         expectedMicroEurPerKwh,

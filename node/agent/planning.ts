@@ -1,78 +1,169 @@
-/** Self-balancing: what the battery does in the steps to come, and what is left to trade. */
-
-import type { Battery } from '../household/battery.ts';
-import { stepAt } from '../market/windows.ts';
-import type { Genesis } from '../protocol/types.ts';
-import { DAY_MS } from '../util/time.ts';
-import type { Beliefs, StepForecast } from './beliefs.ts';
-import { FORECAST_CAUTION_MICRO_EUR_PER_KWH, greedyDispatch, planDispatch } from './dispatch.ts';
-import type { BatteryGuide, Decision, MarketView } from './interface.ts';
+/** What a battery should do in one step: bounds for self-consumption, and what it can sell to or buy from neighbours. */
+import { type Battery, type BatteryBounds, powerLimitWh } from '../household/battery.ts';
+import { BPS_ONE } from '../protocol/units.ts';
+import type { HomeEnergy } from './home-forecast.ts';
+import type { PriceBand } from './pricing.ts';
+import { levelWh, type Opportunities, storageValue, type ValueCurve } from './storage-value.ts';
 
 export const DISPATCHERS = ['look-ahead', 'greedy'] as const;
 export type Dispatcher = (typeof DISPATCHERS)[number];
 
-/** The plan of one step. */
-export interface StepPlan extends StepForecast {
-  readonly storedBeforeWh: number;
-  readonly storedAfterWh: number;
-  /** Load minus PV after the battery. */
-  readonly imbalanceWh: number;
-  readonly guide: BatteryGuide | null;
-  readonly battery: Decision['battery'];
+/** Expected gain per kWh below which the battery does not defer self-consumption: forecasts err. */
+const CAUTION_MICRO_EUR_PER_KWH = 15_000;
+/** A battery's limit prices within the band between members: 0 is the feed-in price, 1 the most a buyer would pay. */
+const ASK_POSITION = 0.5;
+const BID_POSITION = 0.33;
+/** A later trade counts as this much worse, as it may not happen. */
+const LATER_POSITION = 0.02;
+
+/** Factors on the forecasts, and how far a plan looks ahead; the forecast day repeats. */
+interface Scenario {
+  readonly load: number;
+  readonly pv: number;
+  readonly demand: number;
+  readonly surplus: number;
+  readonly days: number;
 }
 
-/**
- * Plans from the charge that was metered last, over the steps between and a day beyond, and gives the wanted step. The
- * battery never charges from the grid nor feeds into it: what it may do is leave its charge, or its room, for later. One
- * whose charge nobody tells is left to itself.
- */
-export function planStep(
-  given: { genesis: Genesis; battery: Battery; dispatcher: Dispatcher; beliefs: Beliefs },
-  step: number,
-  view: MarketView,
-): StepPlan {
-  const { genesis, dispatcher, beliefs } = given;
-  const toldWh = beliefs.storedWh();
-  const battery = toldWh === null ? { ...given.battery, capacityWh: 0 } : given.battery;
-  const { stepNominalMs } = genesis.params;
-  const from = Math.min(step, Math.max(beliefs.nextStep(), Math.max(0, stepAt(genesis, view.clockMs) - 1)));
-  const end = step + Math.ceil(DAY_MS / stepNominalMs);
-  const forecasts: StepForecast[] = [];
-  for (let at = from; at < end; at++) forecasts.push(beliefs.forecast(at, view));
-  const storedWh = Math.min(toldWh ?? 0, battery.capacityWh);
-  const options = { durationMs: stepNominalMs, mayChargeFromGrid: false, mayExportFromBattery: false };
-  const greedy = greedyDispatch(battery, storedWh, forecasts, options).intervals;
-  const chosen =
-    dispatcher === 'greedy'
-      ? greedy
-      : planDispatch(battery, storedWh, forecasts, {
-          ...options,
-          cautionMicroEurPerKwh: FORECAST_CAUTION_MICRO_EUR_PER_KWH,
-        }).intervals;
-  const at = step - from;
-  const flow = chosen[at]!;
-  const storedBeforeWh = at === 0 ? storedWh : chosen[at - 1]!.storedWh;
-  const forecast = forecasts[at]!;
+const OWN_HOME: Scenario = { load: 1, pv: 1, demand: 0, surplus: 0, days: 1 };
+/** A worse day than forecast and the night after it, so that the battery rarely sells what its home will need. */
+const SELLING: Scenario = { load: 1.1, pv: 0.8, demand: 1, surplus: 1, days: 1.5 };
+
+/** Without a record of sales, the battery buys only what its home will need within hours even on a good day. */
+function buying(confidence: number): Scenario {
+  const between = (none: number, full: number) => none + confidence * (full - none);
   return {
-    ...forecast,
-    storedBeforeWh,
-    storedAfterWh: flow.storedWh,
-    imbalanceWh: flow.gridImportWh - flow.gridExportWh,
-    ...guideOf({ battery, forecast, durationMs: stepNominalMs }, storedBeforeWh, flow.storedWh),
+    load: between(0.8, 1),
+    pv: between(1.2, 1),
+    demand: confidence,
+    surplus: 0.5,
+    days: between(0.35, 1),
   };
 }
 
-/** A bound where the plan does less than the seed's rule would, so that forecast errors go to the battery first. */
-function guideOf(
-  given: { battery: Battery; forecast: StepForecast; durationMs: number },
-  beforeWh: number,
-  afterWh: number,
-): { guide: BatteryGuide | null; battery: Decision['battery'] } {
-  const { battery, forecast, durationMs } = given;
-  const options = { durationMs, mayChargeFromGrid: false, mayExportFromBattery: false };
-  const [greedy] = greedyDispatch(battery, beforeWh, [forecast], options).intervals;
-  if (afterWh === greedy!.storedWh) return { guide: null, battery: 'greedy' };
-  return afterWh > greedy!.storedWh
-    ? { guide: { floorWh: afterWh, capWh: battery.capacityWh }, battery: 'keeps' }
-    : { guide: { floorWh: 0, capWh: afterWh }, battery: 'leaves-room' };
+export interface StepForecast extends HomeEnergy {
+  readonly prices: PriceBand;
+  /** This battery's share of the neighbours' demand; negative: of their surplus. */
+  readonly demandWh: number;
+}
+
+export interface PlanOptions {
+  readonly battery: Battery;
+  readonly durationMs: number;
+  readonly isTrading: boolean;
+  /** How reliably its offers have sold, 0..1. */
+  readonly confidence: number;
+  /** Never sold. */
+  readonly reserveWh: number;
+}
+
+export interface Quote {
+  /** At the meter, the home's own flow included; 0: nothing. */
+  readonly energyWh: number;
+  readonly limitMicroEurPerKwh: number;
+}
+
+export interface BatteryPlan {
+  readonly bounds: BatteryBounds;
+  /** For the charge at the start of the step. */
+  ask(storedWh: number): Quote;
+  bid(storedWh: number): Quote;
+}
+
+function priceAt(prices: PriceBand, position: number): number {
+  const { buyMicroEurPerKwh: buy, sellMicroEurPerKwh: sell, chargesMicroEurPerKwh: charges } = prices;
+  return sell + Math.round(position * (buy - charges - sell));
+}
+
+function opportunitiesOf(
+  { battery, durationMs }: PlanOptions,
+  step: StepForecast,
+  scenario: Scenario,
+): Opportunities {
+  const { loadWh, pvWh, prices } = step;
+  const netWh = Math.round(scenario.load * loadWh - scenario.pv * pvWh);
+  const demandWh = Math.round(step.demandWh * (step.demandWh > 0 ? scenario.demand : scenario.surplus));
+  const limitWh = powerLimitWh(battery.powerW, durationMs);
+  const within = (wh: number) => Math.max(0, Math.min(limitWh, wh));
+  const efficiency = battery.efficiencyBps / BPS_ONE;
+  const charge = (wh: number, price: number) => ({
+    wh: Math.floor(wh * efficiency),
+    price: price / efficiency,
+  });
+  const discharge = (wh: number, price: number) => ({ wh, price: price - battery.wearMicroEurPerKwh });
+  const local =
+    demandWh > 0
+      ? priceAt(prices, ASK_POSITION - LATER_POSITION)
+      : priceAt(prices, BID_POSITION + LATER_POSITION) + prices.chargesMicroEurPerKwh;
+  // Between the home's own flow and that flow with the neighbours', the local price applies; beyond, the aggregator's.
+  const lowWh = netWh + Math.min(0, demandWh);
+  const highWh = netWh + Math.max(0, demandWh);
+  return {
+    charges: [
+      charge(within(-highWh), prices.sellMicroEurPerKwh),
+      charge(within(-lowWh) - within(-highWh), local),
+    ],
+    discharges: [
+      discharge(within(lowWh), prices.buyMicroEurPerKwh),
+      discharge(within(highWh) - within(lowWh), local),
+    ],
+  };
+}
+
+/** The value of the charge after the first step of `day`. */
+function curveOf(options: PlanOptions, day: readonly StepForecast[], scenario: Scenario): ValueCurve {
+  const { battery, isTrading } = options;
+  const steps = day.map((step) => opportunitiesOf(options, step, scenario));
+  // Below every price at which the battery would buy, so that it never hoards.
+  const lowest = Math.min(
+    ...day.map(({ prices }) => (isTrading ? priceAt(prices, BID_POSITION) : prices.buyMicroEurPerKwh)),
+  );
+  const horizon = steps.concat(steps).slice(1, Math.round(scenario.days * steps.length));
+  return storageValue(battery.capacityWh, horizon, Math.max(0, lowest - battery.wearMicroEurPerKwh - 1));
+}
+
+/** Plans the first step of `day`. The battery neither charges from the aggregator nor sells to it. */
+export function planBattery(options: PlanOptions, day: readonly StepForecast[]): BatteryPlan {
+  const { battery, durationMs, reserveWh } = options;
+  const { loadWh, pvWh, prices } = day[0]!;
+  const curve = curveOf(options, day, options.isTrading ? SELLING : OWN_HOME);
+  const efficiency = battery.efficiencyBps / BPS_ONE;
+  const wear = battery.wearMicroEurPerKwh;
+  const limitWh = powerLimitWh(battery.powerW, durationMs);
+  /** The best import less export if energy at the meter has this price. */
+  const meterWh = (values: ValueCurve, storedWh: number, price: number, keptWh: number): number => {
+    const spareWh = storedWh - Math.max(keptWh, levelWh(values, price - wear));
+    const wantedWh = Math.floor(
+      (Math.max(keptWh, levelWh(values, price / efficiency)) - storedWh) / efficiency,
+    );
+    return (
+      loadWh - pvWh + (spareWh > 0 ? -Math.min(limitWh, spareWh) : Math.min(limitWh, Math.max(0, wantedWh)))
+    );
+  };
+  const [ask, bid] = [priceAt(prices, ASK_POSITION), priceAt(prices, BID_POSITION)];
+  return {
+    bounds: {
+      floorWh: levelWh(curve, prices.buyMicroEurPerKwh - wear + CAUTION_MICRO_EUR_PER_KWH),
+      capWh: Math.max(
+        reserveWh,
+        levelWh(curve, prices.sellMicroEurPerKwh / efficiency - CAUTION_MICRO_EUR_PER_KWH),
+      ),
+    },
+    ask: (storedWh) => ({
+      energyWh: Math.max(0, -meterWh(curve, storedWh, ask, reserveWh)),
+      limitMicroEurPerKwh: ask,
+    }),
+    bid: (storedWh) => ({
+      energyWh: Math.max(
+        0,
+        meterWh(
+          curveOf(options, day, buying(options.confidence)),
+          storedWh,
+          bid + prices.chargesMicroEurPerKwh,
+          0,
+        ),
+      ),
+      limitMicroEurPerKwh: bid,
+    }),
+  };
 }

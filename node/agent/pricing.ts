@@ -1,4 +1,6 @@
 /** At which price to trade: strategies as plug-ins. */
+
+import { poolPrices } from '../market/sharing/terms.ts';
 import { type AggregatorPrices, penalisedPrice, stepPrices } from '../market/tariff.ts';
 import type { Genesis } from '../protocol/types.ts';
 import { BPS_ONE } from '../protocol/units.ts';
@@ -40,11 +42,38 @@ export function rewardedLimit(
     : Math.min(limit, Math.max(own.sellMicroEurPerKwh, Math.ceil((limit * BPS_ONE) / bonusBps)));
 }
 
-/** What the aggregator asks of this member and pays it. */
-function outsidePrices({ genesis, step, view }: PricingSituation): AggregatorPrices {
-  const wholesaleMicroEurPerKwh = referenceOf(view, step);
+/** The aggregator's prices, and what a buyer pays on top of the price of energy from members. */
+export interface PriceBand extends AggregatorPrices {
+  readonly chargesMicroEurPerKwh: number;
+}
+
+export function priceBand(
+  { genesis, step, view }: PricingSituation,
+  wholesaleMicroEurPerKwh: number,
+): PriceBand {
   const prices = stepPrices(genesis, view.policy, { step, wholesaleMicroEurPerKwh });
-  return { ...prices, buyMicroEurPerKwh: penalisedPrice(prices.buyMicroEurPerKwh, view.penaltyBps) };
+  const { buyMicroEurPerKwh, sellMicroEurPerKwh } = prices;
+  const chargesMicroEurPerKwh = view.isNetted(step)
+    ? poolPrices(view.policy.tariff, prices).chargesMicroEurPerKwh
+    : 0;
+  return { buyMicroEurPerKwh, sellMicroEurPerKwh, chargesMicroEurPerKwh };
+}
+
+/**
+ * The prices between members at which this one does as well as with the aggregator. Under netting a penalty does not
+ * count: it applies to avoidable purchases only, and a bid above the tariff would lose against having no community.
+ */
+export function outsidePrices(situation: PricingSituation): AggregatorPrices {
+  const { step, view } = situation;
+  const {
+    buyMicroEurPerKwh: buy,
+    sellMicroEurPerKwh,
+    chargesMicroEurPerKwh,
+  } = priceBand(situation, referenceOf(view, step));
+  const buyMicroEurPerKwh = view.isNetted(step)
+    ? buy - chargesMicroEurPerKwh
+    : penalisedPrice(buy, view.penaltyBps);
+  return { buyMicroEurPerKwh, sellMicroEurPerKwh };
 }
 
 /**
@@ -57,9 +86,11 @@ const zeroIntelligence: PricingStrategy = {
     const own = outsidePrices(situation);
     const width = Math.max(0, own.buyMicroEurPerKwh - own.sellMicroEurPerKwh);
     // Sellers stay in the lower half, buyers in the upper: both gain against the tariff and mostly meet.
-    const share = rng.next() / 2;
+    // Under netting they keep to the outer thirds, so that sunshine sells before stored energy and homes buy before batteries.
+    const isNetted = situation.view.isNetted(situation.step);
+    const share = rng.next() / (isNetted ? 3 : 2);
     const offset = Math.round(width * (side === 'ask' ? share : 1 - share));
-    const { bonusBps } = situation.view;
+    const bonusBps = isNetted ? BPS_ONE : situation.view.bonusBps;
     return rewardedLimit(side, own.sellMicroEurPerKwh + offset, { bonusBps, own });
   },
 };

@@ -42,6 +42,7 @@ function tipAt(clockMs: number) {
   const view: MarketView = {
     clockMs,
     height: 7,
+    isNetted: () => false,
     wholesaleMicroEurPerKwh: 100_000,
     temperatureCentiC: 1000,
     // Agents wait for the oracles' word on a step.

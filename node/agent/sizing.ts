@@ -1,7 +1,7 @@
 /** How much of an expected imbalance to trade and at which limit, when what is agreed and not delivered costs money. */
 import type { AggregatorPrices } from '../market/tariff.ts';
 import { BPS_ONE } from '../protocol/units.ts';
-import { createForecastErrors, type ExpectedStep } from './forecast-errors.ts';
+import { createForecastErrors, type ExpectedStep, type ForecastErrors } from './forecast-errors.ts';
 import { rewardedLimit } from './pricing.ts';
 
 /** The first is the default of nodes and studies. */
@@ -20,6 +20,8 @@ export interface SizingMarket {
   readonly tariff: AggregatorPrices;
   /** The same for this member, penalties included: at these a deviation settles. */
   readonly own: AggregatorPrices;
+  /** Deviations are netted between members first; default false. */
+  readonly isNetted?: boolean;
   /** The member's bonus factor, 10 000 or more: what the fund adds to its trades with others. */
   readonly bonusBps: number;
   /** Network fee of the member's zone where a trade leaves it, >= 0. */
@@ -113,6 +115,7 @@ function createHedgedSizing(): Sizing {
       const width = own.buyMicroEurPerKwh - own.sellMicroEurPerKwh;
       // Deviations cost nothing.
       if (width <= 0) return { energyWh: Math.abs(expected.imbalanceWh), limitMicroEurPerKwh };
+      if (market.isNetted) return nettedOrder(errors, expected, market);
       const gain = gainMicroEurPerKwh(isDeficit, market);
       const shareBps = Math.floor((gain * BPS_ONE) / width);
       const bestWh = errors.quantileWh(
@@ -139,6 +142,26 @@ function createHedgedSizing(): Sizing {
       const tradedNanoEur = agreedWh * (priceMicroEurPerKwh ?? order.limitMicroEurPerKwh);
       savedNanoEur += grid(netWh) - tradedNanoEur - grid(netWh - agreedWh);
     },
+  };
+}
+
+/** Probability of falling short under netting. Sellers share one sky, so their errors do not cancel as buyers' do. */
+const NETTED_DEFICIT_BPS = 6000;
+const NETTED_SURPLUS_BPS = 4000;
+
+/**
+ * Under netting most of a deviation settles at the pool price, so an order near the median needs no cushion. Its limit
+ * still breaks even if the whole expected shortfall goes to the aggregator.
+ */
+function nettedOrder(errors: ForecastErrors, expected: ExpectedStep, market: SizingMarket): SizedOrder {
+  const { buyMicroEurPerKwh: buy, sellMicroEurPerKwh: sell } = market.own;
+  const isDeficit = expected.imbalanceWh > 0;
+  const energyWh = errors.quantileWh(expected, isDeficit ? NETTED_DEFICIT_BPS : NETTED_SURPLUS_BPS);
+  const margin = Math.ceil(((buy - sell) * errors.shortfallBps(expected, energyWh)) / BPS_ONE);
+  const limit = market.limitMicroEurPerKwh;
+  return {
+    energyWh,
+    limitMicroEurPerKwh: isDeficit ? Math.min(limit, buy - margin) : Math.max(limit, sell + margin),
   };
 }
 

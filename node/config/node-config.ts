@@ -170,6 +170,13 @@ export const NodeConfig = z.strictObject({
         .enum(['look-ahead', 'greedy'])
         .default('look-ahead')
         .meta({ description: 'How the battery is planned: a day ahead, or deficit and surplus first.' }),
+      batteryTrading: z.boolean().default(true).meta({
+        description:
+          'Whether a look-ahead battery sells to neighbours and charges from their surplus when that pays its owner.',
+      }),
+      batteryReserveWh: z.int().min(0).default(0).meta({
+        description: 'Stored energy that is never sold; the home itself may use it.',
+      }),
       priceWeights: z.enum(['shipped', 'daily']).default('shipped').meta({
         description:
           'How the agent forecasts wholesale prices: with the weights that come with the program, or with weights fitted anew every day to the past of `feeds.prices` and to what the chain has reported since.',

@@ -45,6 +45,21 @@ export interface BatteryBounds {
   readonly capWh: number;
 }
 
+/** The agent's instruction for one step. */
+export interface BatteryGuide extends BatteryBounds {
+  /** Import less export at which the battery holds the meter; default 0. */
+  readonly gridWh?: number;
+}
+
+/** The same for a battery that runs continuously. */
+export interface BatteryCommand extends BatteryBounds {
+  /** Power at which the battery holds the meter, positive for import; default 0. */
+  readonly gridW?: number | undefined;
+  /** `gridW` returns to 0 at this instant, UTC ms, so that a node failure cannot drain the battery. */
+  readonly untilMs?: number | undefined;
+}
+
+export const DEFAULT_WEAR_MICRO_EUR_PER_KWH = 5000;
 export const DEFAULT_EFFICIENCY_BPS = 9000;
 
 /** Greatest energy through the terminals in an interval, rounded down: below 1 Wh in very short intervals it is 0. */
@@ -92,12 +107,12 @@ export function batteryFlow(
 }
 
 /**
- * `batteryFlow` for one interval in whole Wh, within optional bounds.
+ * `batteryFlow` for one interval in whole Wh, under an optional guide.
  * Conserves exactly: load + export + (stored after - stored before) + loss = PV + import.
  * The charging loss is rounded down (less than 1 Wh per interval), so a battery can always be filled.
  * Asserts integer inputs in their ranges.
  */
-export function greedyBattery(interval: BatteryInterval, bounds: BatteryBounds | null = null): BatteryResult {
+export function greedyBattery(interval: BatteryInterval, guide: BatteryGuide | null = null): BatteryResult {
   const { netLoadWh, storedWh, capacityWh, efficiencyBps } = interval;
   assert(Number.isSafeInteger(netLoadWh), 'netLoadWh is an integer');
   assert(Number.isSafeInteger(capacityWh) && capacityWh >= 0, 'capacityWh is an integer >= 0');
@@ -110,12 +125,13 @@ export function greedyBattery(interval: BatteryInterval, bounds: BatteryBounds |
     Number.isInteger(efficiencyBps) && efficiencyBps >= 1 && efficiencyBps <= BPS_ONE,
     'efficiencyBps in 1..10000',
   );
-  const { taken, loss, grid } = batteryFlow(netLoadWh, storedWh, {
+  const { taken, loss } = batteryFlow(netLoadWh - (guide?.gridWh ?? 0), storedWh, {
     throughput: powerLimitWh(interval.powerW, interval.durationMs),
-    floor: Math.max(0, bounds?.floorWh ?? 0),
-    cap: Math.min(capacityWh, bounds?.capWh ?? capacityWh),
+    floor: Math.max(0, guide?.floorWh ?? 0),
+    cap: Math.min(capacityWh, guide?.capWh ?? capacityWh),
     efficiencyBps,
   });
+  const grid = netLoadWh + taken;
   return {
     storedWh: storedWh + taken - loss,
     gridImportWh: Math.max(0, grid),

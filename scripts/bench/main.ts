@@ -14,6 +14,7 @@ import { benchHashRate } from './hashing.ts';
 import { type Benchmark, cpuTimeMs, round } from './interface.ts';
 import { benchMetering } from './metering.ts';
 import { benchDemo, benchProcessStart } from './process.ts';
+import { benchSavings } from './savings.ts';
 import { benchSimulation } from './simulation.ts';
 import { benchThroughput } from './throughput.ts';
 import { benchYear } from './year.ts';
@@ -38,9 +39,12 @@ export async function main(options: {
   blocks: number;
   /** Time that transactions are sent for. */
   minutes: number;
+  /** Communities of the savings benchmark. */
+  communities: { presets: string[]; seeds: string[] };
 }): Promise<void> {
   // Minutes for each section: only when asked for.
   if (options.only.startsWith('difficulty')) return benchDifficulty(options);
+  if (options.only === 'savings') return benchSavings({ json: options.json, ...options.communities });
   const wanted = (...names: string[]) => names.some((name) => name.includes(options.only));
   const benchmarks: Benchmark[] = [];
   /** As they come: a whole run takes a quarter of an hour. */

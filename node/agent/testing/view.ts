@@ -12,6 +12,7 @@ export function viewAt(clockMs: number, change: Partial<MarketView> = {}): Marke
     temperatureCentiC: 2000,
     references: new Map(),
     policy: TEST_POLICY,
+    isNetted: () => false,
     bonusBps: 10_000,
     penaltyBps: 10_000,
     suspendedUntilStep: 0,

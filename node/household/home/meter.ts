@@ -1,6 +1,6 @@
 import { WattmeshError } from '../../util/errors.ts';
 import { HOUR_MS } from '../../util/time.ts';
-import { type BatteryBounds, type BatteryLimits, batteryFlow, DEFAULT_EFFICIENCY_BPS } from '../battery.ts';
+import { type BatteryCommand, type BatteryLimits, batteryFlow, DEFAULT_EFFICIENCY_BPS } from '../battery.ts';
 import type { HouseholdOptions, HouseholdWorld } from '../options.ts';
 import { createPower, integratePower, SLOT_MS } from '../power.ts';
 import { checkSnapshot, requireSnapshot } from '../snapshot.ts';
@@ -42,6 +42,38 @@ export interface HomeMeterSnapshot {
   readonly cap: number;
   readonly nextFloor: number;
   readonly nextCap: number;
+  /** Likewise; absent: none. */
+  readonly setPoint?: SetPoint | undefined;
+  readonly nextSetPoint?: SetPoint | undefined;
+}
+
+interface SetPoint {
+  readonly gridW: number;
+  readonly untilMs: number;
+}
+
+interface Limits extends BatteryLimits {
+  readonly setPoint?: SetPoint | undefined;
+}
+
+function limitsOf({ floorWh, capWh, gridW, untilMs }: BatteryCommand, unbounded: Limits): Limits {
+  const inside = (wh: number) => Math.max(0, Math.min(unbounded.cap, Math.floor(wh) * HOUR_MS));
+  const setPoint = gridW === undefined || untilMs === undefined ? undefined : { gridW, untilMs };
+  return { ...unbounded, floor: inside(floorWh), cap: inside(capWh), setPoint };
+}
+
+/** Energy flows of the slot that begins at `startMs`, W x ms. */
+function slotFlows(
+  { load, pv }: { load: number; pv: number },
+  stored: number,
+  limits: Limits,
+  startMs: number,
+) {
+  const { setPoint } = limits;
+  const target = setPoint !== undefined && startMs < setPoint.untilMs ? setPoint.gridW * SLOT_MS : 0;
+  const { taken, loss } = batteryFlow(load - pv - target, stored, limits, Math.ceil);
+  const grid = load - pv + taken;
+  return { load, pv, import: Math.max(0, grid), export: Math.max(0, -grid), taken, loss };
 }
 
 export interface HomeMeter {
@@ -51,7 +83,7 @@ export interface HomeMeter {
    */
   readAt(utcMs: number): HomeReading;
   /** Holds from the next slot on. */
-  bound(bounds: BatteryBounds | null): void;
+  bound(bounds: BatteryCommand | null): void;
   /** As of the start of the slot that was read last. */
   snapshot(): HomeMeterSnapshot;
   /** Takes up where a snapshot of the same home left off; throws HOUSEHOLD_SNAPSHOT_INVALID. */
@@ -62,7 +94,11 @@ export interface HomeMeter {
 export type HomeMeterWorld<Attributes> = Omit<HouseholdWorld<Attributes>, 'battery'>;
 
 function checkMeterSnapshot(snapshot: HomeMeterSnapshot, seed: bigint, capacity: number): void {
-  const { version: _version, seed: _seed, ...fields } = snapshot;
+  const { version: _version, seed: _seed, setPoint, nextSetPoint, ...fields } = snapshot;
+  for (const point of [setPoint, nextSetPoint]) {
+    const isValid = point === undefined || [point?.gridW, point?.untilMs].every(Number.isSafeInteger);
+    requireSnapshot(isValid, 'its set-point is not in whole W and ms');
+  }
   const counters = Object.values(fields);
   checkSnapshot({ ...snapshot, counters }, { version: 2, seed, capacity });
   requireSnapshot(counters.length === 11, `it has ${counters.length} counters, expected 11`);
@@ -93,7 +129,7 @@ export function createHomeMeter<Attributes extends HouseholdAttributes>(
   const capacity = options.batteryWh * HOUR_MS;
   const throughput = options.batteryPowerW * SLOT_MS;
   const efficiencyBps = options.batteryEfficiencyBps ?? DEFAULT_EFFICIENCY_BPS;
-  const unbounded: BatteryLimits = { throughput, floor: 0, cap: capacity, efficiencyBps };
+  const unbounded: Limits = { throughput, floor: 0, cap: capacity, efficiencyBps };
   let limits = unbounded;
   let next = unbounded;
   /** Energy flows of the current slot, W x ms. */
@@ -105,9 +141,7 @@ export function createHomeMeter<Attributes extends HouseholdAttributes>(
 
   const enter = (): void => {
     if (slotMs === untilMs) return;
-    const { load, pv } = integratePower(hourAt, untilMs, untilMs + SLOT_MS);
-    const { taken, loss, grid } = batteryFlow(load - pv, total.stored, limits, Math.ceil);
-    slot = { load, pv, import: Math.max(0, grid), export: Math.max(0, -grid), taken, loss };
+    slot = slotFlows(integratePower(hourAt, untilMs, untilMs + SLOT_MS), total.stored, limits, untilMs);
     slotMs = untilMs;
   };
   const leave = (): void => {
@@ -144,11 +178,7 @@ export function createHomeMeter<Attributes extends HouseholdAttributes>(
       };
     },
     bound(bounds) {
-      const inside = (wh: number) => Math.max(0, Math.min(options.batteryWh, Math.floor(wh))) * HOUR_MS;
-      next =
-        bounds === null
-          ? unbounded
-          : { ...unbounded, floor: inside(bounds.floorWh), cap: inside(bounds.capWh) };
+      next = bounds === null ? unbounded : limitsOf(bounds, unbounded);
     },
     snapshot: () => ({
       version: 2,
@@ -159,13 +189,20 @@ export function createHomeMeter<Attributes extends HouseholdAttributes>(
       cap: limits.cap,
       nextFloor: next.floor,
       nextCap: next.cap,
+      setPoint: limits.setPoint,
+      nextSetPoint: next.setPoint,
     }),
     restore(snapshot) {
       checkMeterSnapshot(snapshot, options.seed, capacity);
       const { load, pv, loss, stored } = snapshot;
       Object.assign(total, { load, pv, import: snapshot.import, export: snapshot.export, loss, stored });
-      limits = { ...unbounded, floor: snapshot.floor, cap: snapshot.cap };
-      next = { ...unbounded, floor: snapshot.nextFloor, cap: snapshot.nextCap };
+      limits = { ...unbounded, floor: snapshot.floor, cap: snapshot.cap, setPoint: snapshot.setPoint };
+      next = {
+        ...unbounded,
+        floor: snapshot.nextFloor,
+        cap: snapshot.nextCap,
+        setPoint: snapshot.nextSetPoint,
+      };
       untilMs = snapshot.untilMs;
       slotMs = Number.NaN;
     },

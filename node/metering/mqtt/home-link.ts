@@ -3,6 +3,7 @@
  * a message that is lost costs the agent a lesson, and no energy.
  */
 import * as z from 'zod';
+import type { BatteryCommand } from '../../household/battery.ts';
 import { readingTopic } from './reading.ts';
 
 /** Cumulative counters of a home since its meter was built. */
@@ -17,18 +18,16 @@ export interface HomeFigures {
   readonly simulated?: boolean | undefined;
 }
 
-/** Bounds of a battery; null: as the seed's rule says. */
-export interface BatteryBounds {
-  /** Not discharged below, Wh. */
-  readonly floorWh: number;
-  /** Not charged above, Wh. */
-  readonly capWh: number;
-}
+/** The message on the battery topic; null: plain self-consumption. */
+export type BatteryBounds = BatteryCommand;
 
 const MAX_BYTES = 512;
 const wh = z.int().min(0);
 const Figures = z.object({ atMs: wh, loadWh: wh, pvWh: wh, storedWh: wh, simulated: z.boolean().optional() });
-const Bounds = z.object({ floorWh: wh, capWh: wh }).nullable();
+const Bounds = z
+  .object({ floorWh: wh, capWh: wh, gridW: z.int32().optional(), untilMs: wh.optional() })
+  .refine(({ gridW, untilMs }) => (gridW === undefined) === (untilMs === undefined))
+  .nullable();
 
 /** Where a home publishes its figures. */
 export function homeTopic(meterId: string): string {

@@ -1,14 +1,18 @@
 /** What an agent is told of the chain: the market as it stands, and what blocks have said of it since. */
 import { contractTermsOf } from '../../agent/bargaining.ts';
-import type { ChainNews, MarketView } from '../../agent/interface.ts';
+import type { ChainNews, Home, MarketView } from '../../agent/interface.ts';
 import type { ContractTerms } from '../../agent/negotiation/messages.ts';
+import { isBetweenMembers } from '../../analytics/kpi/settled-step.ts';
 import type { Notice } from '../../core/events.ts';
 import type { Core } from '../../core/node.ts';
 import { forecastReference, lowerMedian, MIN_REPORTS } from '../../market/observations.ts';
 import { openSteps } from '../../market/windows.ts';
 import { kindOf } from '../../protocol/codec.ts';
-import type { StateStore } from '../../protocol/state-store.ts';
+import type { Receipts } from '../../protocol/receipts.ts';
+import type { StateStore } from '../../protocol/state-interface.ts';
 import type { Block } from '../../protocol/types.ts';
+import { rulesOfStep } from '../../protocol/versions.ts';
+import { homeOf } from './household-meter.ts';
 
 export type TipNotice = Extract<Notice, { type: 'tip' }>;
 
@@ -28,6 +32,7 @@ export function viewOf(core: Core, account: number): MarketView {
     temperatureCentiC,
     references: referencesOf(core, state),
     policy: state.policy(),
+    isNetted: (step) => rulesOfStep(state, step).settlesOnDelivery,
     bonusBps,
     penaltyBps,
     suspendedUntilStep: state.member(account).suspendedUntilStep,
@@ -57,14 +62,35 @@ function contractsOf(block: Block | undefined, account: number): ContractTerms[]
     .filter(({ seller, buyer }) => seller === account || buyer === account);
 }
 
+/** Registered homes by account; null: not active. */
+export function homesOf(state: StateStore): (Home | null)[] {
+  return Array.from({ length: state.memberCount() }, (_, account) => {
+    const member = state.member(account);
+    return member.status === 0 ? homeOf(member) : null;
+  });
+}
+
+/** The steps that a block cleared, by account. */
+export function clearedNews({ clearings, trades }: Receipts): (account: number) => ChainNews['cleared'] {
+  const steps = clearings.map(({ step, zonePrices }) => {
+    const agreed = new Map<number, number>();
+    for (const trade of trades) {
+      if (trade.step !== step || !isBetweenMembers(trade)) continue;
+      agreed.set(trade.buyer, (agreed.get(trade.buyer) ?? 0) + trade.energyWh);
+      agreed.set(trade.seller, (agreed.get(trade.seller) ?? 0) - trade.energyWh);
+    }
+    return { step, zonePrices, agreed };
+  });
+  return (account) =>
+    steps.map(({ step, zonePrices, agreed }) => ({ step, zonePrices, agreedWh: agreed.get(account) ?? 0 }));
+}
+
 /** What a move of the tip means for a member. It may be told late: the chain may have let go of those states since. */
 export function newsOf(core: Core, notice: TipNotice, account: number): ChainNews {
   const latest = notice.connected.slice(-MAX_BLOCKS);
   const receipts = latest.map(({ execution }) => execution.receipts);
   return {
-    cleared: receipts.flatMap(({ clearings }) =>
-      clearings.map(({ step, zonePrices }) => ({ step, zonePrices })),
-    ),
+    cleared: receipts.flatMap((each) => clearedNews(each)(account)),
     settled: receipts.flatMap(({ settlements }) => settlements),
     included: latest.flatMap(({ block }) => contractsOf(block, account)),
     excluded: notice.disconnected.flatMap(({ idHex }) => contractsOf(core.chain.block(idHex), account)),

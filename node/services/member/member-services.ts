@@ -20,7 +20,7 @@ import { guardAgent } from './agent-guard.ts';
 import { createFeederMeter } from './feeder-meter.ts';
 import { pastOf } from './household-history.ts';
 import { createMeter, homeOf, type Meter } from './household-meter.ts';
-import { newsOf, type TipNotice, viewOf } from './market-events.ts';
+import { homesOf, newsOf, type TipNotice, viewOf } from './market-events.ts';
 import { createMqttMeter } from './mqtt-meter.ts';
 import {
   createNegotiationTransport,
@@ -204,6 +204,9 @@ function openHousehold(options: MemberServicesOptions, opening: Opening): Househ
     home: homeOf(member),
     pricing: PRICING[household.pricing],
     dispatcher: household.battery,
+    trading: household.batteryTrading
+      ? { reserveWh: household.batteryReserveWh, homes: () => homesOf(state()) }
+      : undefined,
     sizing: household.sizing,
     usual: PRIORS,
     forecastPrices: options.forecastPrices,

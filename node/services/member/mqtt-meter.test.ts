@@ -151,7 +151,7 @@ describe('the meter of a member', () => {
       firstStep: 0,
       metering,
       home: { ...TURIN, pvWp: 0 } as Home,
-      agent: { step: (event: AgentEvent) => events.push(event) } as unknown as Agent,
+      agent: { step: (event: AgentEvent) => events.push(event), guide: () => null } as unknown as Agent,
       core: () => ({ clockMs: () => 0 }) as never,
       report: () => {},
       onError: () => {},

@@ -4,10 +4,11 @@ import type { Core } from '../../core/node.ts';
 import { USUAL_CLEARNESS } from '../../forecast/pv/clearness.ts';
 import { clearSkyPvW, type PvSystem } from '../../forecast/solar.ts';
 import { stepAt } from '../../market/windows.ts';
-import type { BatteryBounds, HomeFigures } from '../../metering/mqtt/home-link.ts';
+import type { HomeFigures } from '../../metering/mqtt/home-link.ts';
 import { eachRegister, type Reading } from '../../metering/mqtt/reading.ts';
 import type { Genesis, TransactionBody } from '../../protocol/types.ts';
 import { HOUR_MS } from '../../util/time.ts';
+import { createBatteryGuidance } from './battery-guidance.ts';
 import type { Meter } from './household-meter.ts';
 import { settledMeter } from './meter-anchor.ts';
 import type { Metering } from './metering.ts';
@@ -105,20 +106,6 @@ export function createMeterLessons(
   };
 }
 
-/** Asks the agent at every tip how the battery should behave in the step that is delivered. */
-function createGuidance(genesis: Genesis, agent: Agent, tell: (bounds: BatteryBounds | null) => void) {
-  let told = '';
-  return (core: Pick<Core, 'clockMs'>): void => {
-    const step = stepAt(genesis, core.clockMs());
-    const guide = step < 0 ? null : agent.guide(step);
-    const bounds = guide === null ? null : { floorWh: guide.floorWh, capWh: guide.capWh };
-    const text = JSON.stringify(bounds);
-    if (text === told) return;
-    told = text;
-    tell(bounds);
-  };
-}
-
 export function createMqttMeter(given: {
   genesis: Genesis;
   account: number;
@@ -159,14 +146,16 @@ export function createMqttMeter(given: {
   const meterLessons = createMeterLessons(genesis, given.home, (delivered) => {
     if (!isHomeHeard) learn(delivered);
   });
+  const guidance = createBatteryGuidance({ genesis, agent, connectionW, publish: metering.guideBattery });
   const endReadings = metering.onReading((reading) => {
-    if (reading.meterId === metering.meterId) meterLessons(reading);
+    if (reading.meterId !== metering.meterId) return;
+    meterLessons(reading);
+    guidance.onReading(reading);
   });
-  const guide = createGuidance(genesis, agent, metering.guideBattery);
   return {
     onTip(tip) {
       reader.onTip();
-      guide(tip);
+      guidance.onTip(stepAt(genesis, tip.clockMs()));
       return [];
     },
     stop() {

@@ -1,6 +1,7 @@
 /** Dependencies of a member's services. */
-import type { Surroundings } from '../../agent/beliefs.ts';
+
 import type { NegotiationStrategy } from '../../agent/negotiation/interface.ts';
+import type { OutlookOptions } from '../../agent/outlook.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { Core } from '../../core/node.ts';
 import type { Violation } from '../../market/violation.ts';
@@ -34,7 +35,7 @@ export interface MemberServicesOptions {
   /** Negotiates instead of the strategy that the configuration names; absent: none. */
   strategy?: NegotiationStrategy | undefined;
   /** How its agent forecasts wholesale prices; absent: with the shipped weights. */
-  forecastPrices?: Surroundings['forecastPrices'];
+  forecastPrices?: OutlookOptions['forecastPrices'];
   /** Of the tip when this node started: what it signed before, it has forgotten. Absent: it starts for the first time. */
   startHeight?: number;
   /** Takes what did not follow from a tip: answers to peers, readings that arrived. */

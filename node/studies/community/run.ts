@@ -84,7 +84,7 @@ async function decisionsOf(run: HouseholdRun, nodes: readonly HouseholdNode[], m
 }
 
 /** Hash rate of all miners at which the target stays close to the floor. */
-function floorHashesPerSecond({ params }: Preset): number {
+export function floorHashesPerSecond({ params }: Preset): number {
   const atFloor = Number(workOf(FLOOR_TARGET)) / ((SPACING_LEFT * params.spacingMs) / 1000);
   return Math.round(ABOVE_FLOOR * atFloor);
 }

@@ -13,8 +13,8 @@ import { homeOf } from '../../services/member/household-meter.ts';
 import { assert, WattmeshError } from '../../util/errors.ts';
 import { deriveSeed } from '../../util/rng.ts';
 import { drawCommunity } from '../community/drawn-community.ts';
-import { NODE_BATTERY, type StudyBattery } from './battery-control.ts';
 import { drawExogenousSeries, type ExogenousOptions, type ExogenousSeries } from './exogenous-series.ts';
+import { NODE_BATTERY, type StudyBattery } from './planner.ts';
 
 /** 10 000 EUR: a year's bill; limits that bind are a question of credit, not of the market. */
 const CREDIT_LIMIT_NANO_EUR = 10_000n * 1_000_000_000n;

@@ -6,9 +6,9 @@ import { communityStepOf } from '../../analytics/kpi/settled-step.ts';
 import { createGenesisState } from '../../consensus/genesis.ts';
 import { installHasher } from '../../crypto/hasher.ts';
 import { AUCTION_RULES } from '../../market/clearing/auction-rules.ts';
-import { NODE_BATTERY, type StudyBattery } from './battery-control.ts';
 import { createSavingsTracker } from './bill-breakdown.ts';
 import { genesisUnder, RULE_NAMES, type RuleName, studyCommunity } from './community.ts';
+import { NODE_BATTERY, type StudyBattery } from './planner.ts';
 import { clearAgain } from './replica.ts';
 import { replayBlock, runStudy, type SettledStep, type StudyOptions } from './run.ts';
 

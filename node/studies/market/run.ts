@@ -1,28 +1,37 @@
 /** A market study whose members forecast, plan and bid like the daemon's agents. Deterministic for given options. */
+
+import { type CommunityForecast, createCommunityForecast } from '../../agent/community-forecast.ts';
 import type { MarketView } from '../../agent/interface.ts';
 import { createOutlook, type Outlook } from '../../agent/outlook.ts';
-import { createPriceMemory, type PriceMemory } from '../../agent/price-memory.ts';
 import type { PricingStrategy } from '../../agent/pricing.ts';
-import { createSizing, type SizingName } from '../../agent/sizing.ts';
+import type { SizingName } from '../../agent/sizing.ts';
 import type { PastStep } from '../../agent/warm-up.ts';
 import type { SettledStep as MarketStep } from '../../analytics/kpi/settled-step.ts';
 import { executeBody, isViolation } from '../../consensus/apply-block.ts';
 import { createGenesisState } from '../../consensus/genesis.ts';
 import { forecastReference } from '../../market/observations.ts';
-import { type AggregatorPrices, stepPrices } from '../../market/tariff.ts';
+import { stepPrices } from '../../market/tariff.ts';
 import { openSteps, stepsPerDay } from '../../market/windows.ts';
 import type { ClearingReceipt, Receipts, SettlementLine, Trade } from '../../protocol/receipts.ts';
 import type { OrderEntry } from '../../protocol/state.ts';
-import type { StateStore } from '../../protocol/state-store.ts';
+import type { StateStore } from '../../protocol/state-interface.ts';
 import type { Genesis } from '../../protocol/types.ts';
+import { rulesOfStep } from '../../protocol/versions.ts';
+import { clearedNews, homesOf } from '../../services/member/market-events.ts';
 import { PRIORS } from '../../services/member/priors.ts';
 import { toHex } from '../../util/bytes.ts';
 import { assert } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/maps.ts';
-import { NODE_BATTERY, type StudyBattery } from './battery-control.ts';
+import { createRng } from '../../util/rng.ts';
 import type { ExogenousSeries } from './exogenous-series.ts';
 import { createOwnForecast, createPerfectForecast } from './forecast.ts';
-import { createStudyMember, type StudyMember } from './planner.ts';
+import {
+  createStudyMember,
+  NODE_BATTERY,
+  type StudyBattery,
+  type StudyMember,
+  studyBatteryOf,
+} from './planner.ts';
 import {
   BLOCKS_AFTER,
   BLOCKS_BEFORE,
@@ -35,7 +44,7 @@ import {
 export interface StudyOptions {
   readonly genesis: Genesis;
   readonly exogenous: ExogenousSeries;
-  /** Waits until the nature is drawn up to a step; absent: it is drawn to its end. */
+  /** Waits until the exogenous is drawn up to a step; absent: it is drawn to its end. */
   readonly reached?: (step: number) => Promise<void>;
   /** By member: draws of limit prices follow from it. */
   readonly agentSeeds: readonly bigint[];
@@ -86,8 +95,7 @@ interface Study {
   readonly members: readonly StudyMember[];
   /** One for all, for all see the same chain. */
   readonly outlook: Outlook;
-  /** By zone: what everybody can read of past prices. */
-  readonly memories: readonly PriceMemory[];
+  readonly community: CommunityForecast;
   readonly open: Map<number, OpenStep>;
 }
 
@@ -97,8 +105,14 @@ function createStudy(options: StudyOptions): Study {
   assert(params.stepMs === params.readingWindowMs, 'a study settles a step one step after its delivery');
   assert(params.orderWindowMs >= BLOCKS_BEFORE * params.stepMs, 'orders are open for two steps');
   const outlook = createOutlook({ genesis, usual: PRIORS });
-  const zones = genesis.members.reduce((most, { neighbourhood }) => Math.max(most, neighbourhood), 0) + 1;
-  const memories = Array.from({ length: zones }, createPriceMemory);
+  const state = createGenesisState(genesis);
+  const { battery = NODE_BATTERY } = options;
+  const realPrice = (step: number) => exogenous.wholesaleMicroEurPerKwh[Math.min(step, exogenous.steps - 1)]!;
+  const community = createCommunityForecast({
+    genesis,
+    outlook: forecast === 'perfect' ? { ...outlook, wholesaleMicroEurPerKwh: realPrice } : outlook,
+    homes: () => homesOf(state),
+  });
   const members = genesis.members.map((member, account) => {
     const own =
       forecast === 'perfect'
@@ -106,18 +120,21 @@ function createStudy(options: StudyOptions): Study {
         : createOwnForecast({ genesis, member, outlook });
     return createStudyMember({
       genesis,
-      member,
+      account,
+      neighbourhood: member.neighbourhood,
+      connectionW: member.connectionW,
       forecast: own,
       past: forecast === 'perfect' ? [] : pastOf(exogenous, account),
       pricing,
-      sizing: createSizing(options.sizing),
-      battery: options.battery ?? NODE_BATTERY,
-      memory: memories[member.neighbourhood]!,
-      outlook,
-      seed: agentSeeds[account]!,
+      sizing: options.sizing,
+      battery: studyBatteryOf(battery, member.batteryWh, params.stepNominalMs),
+      dispatcher: battery.dispatcher,
+      trading: { reserveWh: 0 },
+      community,
+      rng: createRng(agentSeeds[account]!),
     });
   });
-  return { options, state: createGenesisState(genesis), members, outlook, memories, open: new Map() };
+  return { options, state, members, outlook, community, open: new Map() };
 }
 
 /** What a member knows of its home from before the study. */
@@ -147,6 +164,7 @@ function viewOf({ options, state }: Study, clockMs: number, height: number): Mar
     temperatureCentiC,
     references,
     policy: state.policy(),
+    isNetted: (step) => rulesOfStep(state, step).settlesOnDelivery,
     bonusBps: 0,
     penaltyBps: 0,
     suspendedUntilStep: 0,
@@ -158,23 +176,9 @@ function memberView({ state }: Study, view: MarketView, account: number): Market
   return { ...view, bonusBps, penaltyBps, suspendedUntilStep: state.member(account).suspendedUntilStep };
 }
 
-/** The aggregator's prices of a day from `first`: as everybody can expect them, or as they will be. */
-function expectedPrices({ options, outlook }: Study, first: number, view: MarketView): AggregatorPrices[] {
-  const { genesis, exogenous, forecast } = options;
-  const steps = stepsPerDay(genesis);
-  return Array.from({ length: steps }, (_, i) => {
-    const step = first + i;
-    const wholesaleMicroEurPerKwh =
-      forecast === 'perfect'
-        ? exogenous.wholesaleMicroEurPerKwh[Math.min(step, exogenous.steps - 1)]!
-        : outlook.wholesaleMicroEurPerKwh(step);
-    return stepPrices(genesis, view.policy, { step, wholesaleMicroEurPerKwh });
-  });
-}
-
 function participantsOf(study: Study): Participants {
   const { members, outlook } = study;
-  const { genesis, exogenous } = study.options;
+  const { exogenous } = study.options;
   let view: MarketView;
   return {
     steps: exogenous.steps,
@@ -186,14 +190,7 @@ function participantsOf(study: Study): Participants {
       temperatureCentiC: exogenous.temperatureCentiC[step]!,
       wholesaleMicroEurPerKwh: exogenous.wholesaleMicroEurPerKwh[step]!,
     }),
-    orders(step) {
-      const prices = step % stepsPerDay(genesis) === 0 ? expectedPrices(study, step, view) : null;
-      return members.map((member, account) => {
-        const own = memberView(study, view, account);
-        if (prices !== null) member.plan(step, prices, own);
-        return member.order(step, own);
-      });
-    },
+    orders: (step) => members.map((member, account) => member.order(step, memberView(study, view, account))),
     deliver: (step) =>
       members.map((member, account) => {
         const at = account * exogenous.steps + step;
@@ -202,15 +199,14 @@ function participantsOf(study: Study): Participants {
   };
 }
 
-/** Members read the prices of what cleared. */
-function remember({ options, outlook, memories }: Study, clearing: ClearingReceipt): void {
-  const { step, wholesaleMicroEurPerKwh, zonePrices } = clearing;
-  const { genesis } = options;
-  if (zonePrices.length === 0) return;
-  const prices = stepPrices(genesis, genesis.policy, { step, wholesaleMicroEurPerKwh });
-  const { hour } = outlook.localTime(step);
-  for (const { zone, priceMicroEurPerKwh } of zonePrices) {
-    memories[zone]!.learn({ step, hour, priceMicroEurPerKwh }, prices);
+/** Members read a block's receipts. */
+function inform({ members, community }: Study, receipts: Receipts): void {
+  community.observe(receipts.settlements);
+  const clearedOf = clearedNews(receipts);
+  const lines = members.map((): SettlementLine[] => []);
+  for (const line of receipts.settlements) lines[line.member]!.push(line);
+  for (const [account, member] of members.entries()) {
+    member.news({ cleared: clearedOf(account), settled: lines[account]!, included: [], excluded: [] });
   }
 }
 
@@ -230,7 +226,6 @@ function record(study: Study, block: StudyBlock): void {
     });
   }
   for (const clearing of receipts.clearings) {
-    remember(study, clearing);
     // Steps after the study clear too, with empty books.
     const at = open.get(clearing.step);
     if (at !== undefined) Object.assign(at, { clearing, bonusesDueNanoEur });
@@ -241,7 +236,6 @@ function record(study: Study, block: StudyBlock): void {
   for (const [step, lines] of settled) {
     const { clearing, ...rest } = open.get(step)!;
     assert(clearing !== null, `step ${step} is settled before it is cleared`);
-    for (const line of lines) study.members[line.member]!.settle(line, clearing);
     const { policy } = options.genesis;
     const { wholesaleMicroEurPerKwh } = clearing;
     const prices = stepPrices(options.genesis, policy, { step, wholesaleMicroEurPerKwh });
@@ -266,7 +260,7 @@ export function replayBlock(
   return result.state;
 }
 
-/** Runs a study to the end of its nature; `signal` ends it between two days. Throws its reason, and broken invariants. */
+/** Runs a study to the end of its exogenous; `signal` ends it between two days. Throws its reason, and broken invariants. */
 export async function runStudy(options: StudyOptions, signal?: AbortSignal): Promise<StudyResult> {
   const { steps } = options.exogenous;
   const perDay = stepsPerDay(options.genesis);
@@ -280,6 +274,7 @@ export async function runStudy(options: StudyOptions, signal?: AbortSignal): Pro
   let transactions = 0;
   for (const block of runBlocks(options.genesis, study.state, participantsOf(study))) {
     const { step, height } = block;
+    inform(study, block.receipts);
     record(study, block);
     options.onReceipts?.(block.receipts);
     refusals.push(...block.refusals);

@@ -6,15 +6,14 @@
  * the observations for step s + 2, the orders for step s + 1 and the readings of step s - 1.
  */
 import type { HomeEnergy } from '../../agent/home-forecast.ts';
+import { MIN_ORDER_WH } from '../../agent/trader.ts';
 import { executeBlock } from '../../market/pipeline.ts';
 import { connectionLimitWh, deliveryStartMs } from '../../market/windows.ts';
 import { createBody } from '../../protocol/codec.ts';
 import type { Receipts } from '../../protocol/receipts.ts';
-import type { StateStore } from '../../protocol/state-store.ts';
+import type { StateStore } from '../../protocol/state-interface.ts';
 import type { Genesis, Payloads, TransactionBody } from '../../protocol/types.ts';
 
-/** Smaller orders are not placed, as in agent/prosumer.ts. */
-export const MIN_ORDER_WH = 10;
 /** Blocks before step 0 whose order windows are open, and after the last step until it is settled. */
 export const BLOCKS_BEFORE = 2;
 export const BLOCKS_AFTER = 2;

@@ -1,0 +1,105 @@
+import { describe, expect, it } from 'vitest';
+import { createTestGenesis } from '../market/testing/helpers.ts';
+import { deliveryStartMs } from '../market/windows.ts';
+import { type BatteryControlOptions, createBatteryControl } from './battery-control.ts';
+import type { ContractTerms } from './negotiation/messages.ts';
+import { QUIET, viewAt } from './testing/view.ts';
+
+const genesis = createTestGenesis();
+const IDLE = { loadWh: 0, pvWh: 0 };
+const prices = { buyMicroEurPerKwh: 300_000, sellMicroEurPerKwh: 80_000, chargesMicroEurPerKwh: 0 };
+
+/** An empty house among neighbours who always need energy. */
+function homeWith(storedWh: number | null, change: Partial<BatteryControlOptions> = {}) {
+  const control = createBatteryControl({
+    genesis,
+    account: 1,
+    battery: { capacityWh: 10_000, powerW: 2000, efficiencyBps: 9000, wearMicroEurPerKwh: 5000 },
+    dispatcher: 'look-ahead',
+    trading: { reserveWh: 0 },
+    forecast: { learn: () => {}, forecast: () => IDLE },
+    community: { observe: () => {}, storageWh: () => 10_000, at: () => ({ prices, demandWh: 2000 }) },
+    ...change,
+  });
+  control.learn({ step: 0, ...IDLE, storedWh });
+  return {
+    ...control,
+    plan: (step: number) => control.plan(step, viewAt(deliveryStartMs(genesis, step - 1))),
+    clear: (step: number, agreedWh: number) =>
+      control.news({ ...QUIET, cleared: [{ step, agreedWh, zonePrices: [] }] }),
+  };
+}
+
+describe('battery control', () => {
+  it('delivers what was sold, not what was offered, also across a reorganisation', () => {
+    const home = homeWith(5000, { trading: { reserveWh: 1000 } });
+    expect(home.plan(1).offer).toMatchObject({ side: 'ask', energyWh: 2000 });
+    expect(home.guide(1)).toBeNull();
+    const contract = { step: 1, seller: 1, buyer: 2, energyWh: 300 } as ContractTerms;
+    home.news({ ...QUIET, included: [contract] });
+    expect(home.guide(1)?.gridWh).toBe(-300);
+    home.news({ ...QUIET, excluded: [contract] });
+    expect(home.guide(1)).toBeNull();
+    home.clear(1, -700);
+    expect(home.guide(1)).toEqual({ floorWh: 1000, capWh: 10_000, gridWh: -700 });
+  });
+
+  it('offers the same energy again only after it went unsold', () => {
+    const home = homeWith(2500);
+    expect([1, 2, 3].map((step) => home.plan(step).offer?.energyWh)).toEqual([2000, 500, undefined]);
+    home.clear(1, 0);
+    expect(home.plan(4).offer).toMatchObject({ side: 'ask', energyWh: 2000 });
+  });
+
+  it.each([
+    ['trading is off', 5000, { trading: null }],
+    ['the rule is greedy', 5000, { dispatcher: 'greedy' }],
+    ['the charge is unknown', null, {}],
+  ] as const)('makes no offer and no set-point if %s', (_, storedWh, change) => {
+    const home = homeWith(storedWh, change);
+    expect(home.plan(1).offer).toBeNull();
+    home.clear(1, -700);
+    expect(home.guide(1)).toBeNull();
+  });
+
+  it('balances a surplus only with a battery whose charge is reported', () => {
+    const sunny = {
+      dispatcher: 'greedy',
+      forecast: { learn: () => {}, forecast: () => ({ loadWh: 300, pvWh: 1300 }) },
+    } as const;
+    expect(homeWith(0, sunny).plan(1)).toMatchObject({ storedAfterWh: 900, imbalanceWh: 0 });
+    expect(homeWith(null, sunny).plan(1)).toMatchObject({ storedAfterWh: 0, imbalanceWh: -1000 });
+  });
+
+  it('stops trading when the home falls silent', () => {
+    expect(homeWith(5000).plan(10)).toMatchObject({
+      offer: null,
+      obstacle: expect.stringContaining('not reported'),
+    });
+  });
+
+  /** Steps and energies sold in 100 steps by a battery that follows set-points from a step on. */
+  function sales(followsFrom: number): number[][] {
+    let storedWh = 10_000;
+    const home = homeWith(storedWh);
+    const sold: number[][] = [];
+    for (let step = 1; step <= 100; step++) {
+      const { offer } = home.plan(step);
+      const soldWh = offer?.side === 'ask' ? offer.energyWh : 0;
+      home.clear(step, -soldWh);
+      if (soldWh > 0) sold.push([step, soldWh]);
+      if (step >= followsFrom) storedWh -= soldWh;
+      home.learn({ step, ...IDLE, storedWh });
+    }
+    return sold;
+  }
+
+  it('pauses a battery that ignores set-points, and probes it ever more rarely', () => {
+    expect(sales(0).map(([step]) => step)).toEqual([1, 2, 3, 4, 5]);
+    expect(sales(Infinity).join(' ')).toBe('1,2000 2,2000 3,2000 28,500 77,500');
+  });
+
+  it('resumes once a probe is delivered', () => {
+    expect(sales(10).slice(3, 6).join(' ')).toBe('28,500 29,2000 30,2000');
+  });
+});

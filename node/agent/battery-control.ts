@@ -1,0 +1,270 @@
+/** A member's battery over time: its charge, its plans, its open offers, and the set-points that deliver its trades. */
+
+import { type Battery, type BatteryBounds, greedyBattery } from '../household/battery.ts';
+import { stepAt, stepsPerDay } from '../market/windows.ts';
+import type { Genesis } from '../protocol/types.ts';
+import { getOrInsert } from '../util/maps.ts';
+import { HOUR_MS } from '../util/time.ts';
+import type { CommunityForecast } from './community-forecast.ts';
+import { createCompliance } from './compliance.ts';
+import type { HomeEnergy, HomeForecast } from './home-forecast.ts';
+import type { BatteryGuide, ChainNews, Decision, MarketView, MeteredStep } from './interface.ts';
+import { type BatteryPlan, type Dispatcher, planBattery, type Quote } from './planning.ts';
+
+const KEPT_STEPS = 256;
+/** A charge reported more steps ago than this is not traded on. */
+const MAX_REPORT_AGE = 3;
+/** An offer exceeds the battery's share of the demand, as other batteries may be empty or full. */
+const OFFER_SHARES = 3;
+/** Share of the capacity per hour offered where no demand is forecast, and on probation. */
+const PROBE_SHARE = 0.05;
+/** Share of the capacity that a charge sensor is trusted to resolve. */
+const RESOLUTION_SHARE = 0.03;
+/** Hours of offers over which their success is averaged. */
+const CONFIDENCE_HOURS = 36;
+
+export interface BatteryControlOptions {
+  readonly genesis: Genesis;
+  readonly account: number;
+  readonly battery: Battery;
+  readonly dispatcher: Dispatcher;
+  /** Null: the battery serves its own home only. */
+  readonly trading: { readonly reserveWh: number } | null;
+  readonly forecast: HomeForecast;
+  readonly community: CommunityForecast;
+}
+
+export interface StepPlan
+  extends Pick<Decision, 'loadWh' | 'pvWh' | 'storedBeforeWh' | 'storedAfterWh' | 'imbalanceWh' | 'battery'> {
+  /** The battery's own offer, which replaces the order for the imbalance. */
+  readonly offer: (Quote & { readonly side: 'bid' | 'ask' }) | null;
+  /** Why a battery that should trade does not. */
+  readonly obstacle: string | null;
+}
+
+export interface BatteryControl {
+  /** Once per step, in order. */
+  plan(step: number, view: MarketView): StepPlan;
+  guide(step: number): BatteryGuide | null;
+  learn(delivered: MeteredStep): void;
+  news(news: ChainNews): void;
+}
+
+/** Energies are purchases less sales. */
+interface Booking {
+  bounds: BatteryBounds | null;
+  offeredWh: number;
+  /** The part of an ask that the forecast expects to sell, >= 0. */
+  expectedWh: number;
+  contractedWh: number;
+  /** Null: not cleared yet. */
+  clearedWh: number | null;
+}
+
+interface Control extends BatteryControlOptions {
+  readonly reserveWh: number;
+  readonly isEnabled: boolean;
+  readonly bookings: Map<number, Booking>;
+  /** Separate, as an inverter may be allowed to charge from the grid but not to export, or the reverse. */
+  readonly compliance: Record<'bid' | 'ask', ReturnType<typeof createCompliance>>;
+  /** Before `nextStep`; null: the home does not report it. */
+  storedWh: number | null;
+  nextStep: number;
+  confidence: number;
+}
+
+export function createBatteryControl(options: BatteryControlOptions): BatteryControl {
+  const { genesis, account, battery, dispatcher, trading } = options;
+  const monitor = () => createCompliance(stepsPerDay(genesis), RESOLUTION_SHARE * battery.capacityWh);
+  const control: Control = {
+    ...options,
+    reserveWh: Math.min(battery.capacityWh, trading?.reserveWh ?? 0),
+    isEnabled: trading !== null && dispatcher === 'look-ahead' && battery.capacityWh > 0,
+    bookings: new Map(),
+    compliance: { bid: monitor(), ask: monitor() },
+    storedWh: 0,
+    nextStep: 0,
+    confidence: 0,
+  };
+  const book = (contracts: ChainNews['included'], sign: number) => {
+    for (const { step, buyer, energyWh } of contracts) {
+      bookingOf(control, step).contractedWh += sign * (buyer === account ? energyWh : -energyWh);
+    }
+  };
+  return {
+    plan: (step, view) => planStep(control, step, view),
+    guide: (step) => guideOf(control, step, agreedWhOf(control, step)),
+    learn: (delivered) => learn(control, delivered),
+    news({ included, excluded, cleared }) {
+      if (!control.isEnabled) return;
+      book(excluded, -1);
+      book(included, 1);
+      for (const { step, agreedWh } of cleared) bookingOf(control, step).clearedWh = agreedWh;
+    },
+  };
+}
+
+function bookingOf({ bookings }: Control, step: number): Booking {
+  if (bookings.size > KEPT_STEPS) bookings.delete(bookings.keys().next().value!);
+  return getOrInsert(bookings, step, () => ({
+    bounds: null,
+    offeredWh: 0,
+    expectedWh: 0,
+    contractedWh: 0,
+    clearedWh: null,
+  }));
+}
+
+function agreedWhOf({ bookings }: Control, step: number): number {
+  const booking = bookings.get(step);
+  return booking?.clearedWh ?? booking?.contractedWh ?? 0;
+}
+
+/** A trade overrides the bound that would hinder its delivery. */
+function guideOf(control: Control, step: number, gridWh: number): BatteryGuide | null {
+  const { capacityWh } = control.battery;
+  const bounds = control.bookings.get(step)?.bounds ?? null;
+  if (gridWh === 0 || control.storedWh === null) return bounds;
+  return gridWh < 0
+    ? { floorWh: control.reserveWh, capWh: bounds?.capWh ?? capacityWh, gridWh }
+    : { floorWh: bounds?.floorWh ?? 0, capWh: capacityWh, gridWh };
+}
+
+function run(control: Control, { loadWh, pvWh }: HomeEnergy, storedWh: number, guide: BatteryGuide | null) {
+  const { powerW, efficiencyBps } = control.battery;
+  const capacityWh = control.storedWh === null ? 0 : control.battery.capacityWh;
+  const durationMs = control.genesis.params.stepNominalMs;
+  return greedyBattery(
+    { netLoadWh: loadWh - pvWh, storedWh, capacityWh, powerW, efficiencyBps, durationMs },
+    guide,
+  );
+}
+
+function learn(control: Control, delivered: MeteredStep): void {
+  const { step } = delivered;
+  const { storedWh, nextStep } = control;
+  if (step < nextStep) return;
+  control.forecast.learn(step, delivered);
+  const measured =
+    delivered.storedWh === null ? null : Math.min(delivered.storedWh, control.battery.capacityWh);
+  const agreedWh = agreedWhOf(control, step);
+  if (agreedWh !== 0 && step === nextStep && storedWh !== null && measured !== null) {
+    control.compliance[agreedWh > 0 ? 'bid' : 'ask'].check(step, {
+      measured,
+      followed: run(control, delivered, storedWh, guideOf(control, step, agreedWh)).storedWh,
+      ignored: run(control, delivered, storedWh, guideOf(control, step, 0)).storedWh,
+    });
+  }
+  const expectedWh = control.bookings.get(step)?.expectedWh ?? 0;
+  if (expectedWh > 0) {
+    const weight = control.genesis.params.stepNominalMs / (CONFIDENCE_HOURS * HOUR_MS);
+    const success = Math.max(0, -agreedWh) / expectedWh;
+    control.confidence = Math.min(
+      1,
+      control.confidence + weight * (Math.min(2, success) - control.confidence),
+    );
+  }
+  control.storedWh = measured;
+  control.nextStep = step + 1;
+}
+
+/** The charge before a step if all open offers of one sign are filled, so that nothing is offered twice. */
+function projectWh(control: Control, steps: { from: number; until: number }, sign: -1 | 0 | 1): number {
+  let storedWh = control.storedWh ?? 0;
+  if (control.battery.capacityWh === 0) return 0;
+  for (let step = steps.from; step < steps.until; step++) {
+    const booking = control.bookings.get(step);
+    const isOpen = booking?.clearedWh === null && sign * booking.offeredWh > 0;
+    const guide = guideOf(control, step, isOpen ? booking.offeredWh : agreedWhOf(control, step));
+    storedWh = run(control, control.forecast.forecast(step), storedWh, guide).storedWh;
+  }
+  return storedWh;
+}
+
+function obstacleOf(control: Control, step: number, currentStep: number): string | null {
+  if (!control.isEnabled) return null;
+  if (control.storedWh === null || currentStep - control.nextStep > MAX_REPORT_AGE) {
+    return 'the battery does not trade: the home has not reported its charge';
+  }
+  const until = Math.max(control.compliance.ask.pausedUntil(), control.compliance.bid.pausedUntil());
+  return step < until
+    ? `the battery does not trade before step ${until}: it did not follow its set-points`
+    : null;
+}
+
+function lookAhead(control: Control, step: number, view: MarketView, isTrading: boolean) {
+  const { genesis, battery, community, forecast, reserveWh, confidence } = control;
+  const share = battery.capacityWh / Math.max(battery.capacityWh, community.storageWh());
+  const day = [];
+  for (let at = step; at < step + stepsPerDay(genesis); at++) {
+    const { loadWh, pvWh } = forecast.forecast(at);
+    const { prices, demandWh } = community.at(at, view);
+    day.push({ loadWh, pvWh, prices, demandWh: Math.round(share * demandWh) });
+  }
+  const plan = planBattery(
+    { battery, durationMs: genesis.params.stepNominalMs, isTrading, reserveWh, confidence },
+    day,
+  );
+  return { plan, demandWh: day[0]!.demandWh };
+}
+
+function offerOf(
+  control: Control,
+  { plan, demandWh }: { plan: BatteryPlan; demandWh: number },
+  steps: { from: number; until: number },
+  imbalanceWh: number,
+): StepPlan['offer'] {
+  const probeWh = (PROBE_SHARE * control.battery.capacityWh * control.genesis.params.stepNominalMs) / HOUR_MS;
+  for (const side of ['ask', 'bid'] as const) {
+    const sign = side === 'bid' ? 1 : -1;
+    const ownWh = Math.max(0, sign * imbalanceWh);
+    const wantedWh = -sign * demandWh;
+    // With neighbours on the same side, the home's own imbalance needs a keener limit than the battery's.
+    if (wantedWh <= 0 && (ownWh > 0 || side === 'bid')) continue;
+    const quote = plan[side](projectWh(control, steps, sign));
+    const mostWh = control.compliance[side].isOnProbation()
+      ? probeWh
+      : Math.max(probeWh, OFFER_SHARES * wantedWh);
+    const energyWh = Math.min(quote.energyWh, ownWh + Math.floor(mostWh));
+    if (energyWh > ownWh) return { side, energyWh, limitMicroEurPerKwh: quote.limitMicroEurPerKwh };
+  }
+  return null;
+}
+
+function planStep(control: Control, step: number, view: MarketView): StepPlan {
+  const { genesis, dispatcher, battery } = control;
+  const currentStep = stepAt(genesis, view.clockMs);
+  const steps = { from: Math.max(control.nextStep, currentStep - MAX_REPORT_AGE), until: step };
+  const energy = control.forecast.forecast(step);
+  const obstacle = obstacleOf(control, step, currentStep);
+  const isTrading = control.isEnabled && obstacle === null;
+  const isPlanned = dispatcher === 'look-ahead' && battery.capacityWh > 0 && control.storedWh !== null;
+  const ahead = isPlanned ? lookAhead(control, step, view, isTrading) : null;
+  const storedBeforeWh = projectWh(control, steps, 0);
+  const greedy = run(control, energy, storedBeforeWh, null);
+  let flow = greedy;
+  let offer: StepPlan['offer'] = null;
+  if (ahead !== null) {
+    const booking = bookingOf(control, step);
+    flow = run(control, energy, storedBeforeWh, ahead.plan.bounds);
+    // Bounds are set only where they are expected to bind, so that forecast errors go to the battery first.
+    if (flow.storedWh !== greedy.storedWh) booking.bounds = ahead.plan.bounds;
+    if (isTrading) offer = offerOf(control, ahead, steps, flow.gridImportWh - flow.gridExportWh);
+    if (offer !== null) {
+      booking.offeredWh = offer.side === 'bid' ? offer.energyWh : -offer.energyWh;
+      booking.expectedWh = Math.max(0, Math.min(-booking.offeredWh, ahead.demandWh));
+      flow = run(control, energy, storedBeforeWh, guideOf(control, step, booking.offeredWh));
+    }
+  }
+  const deviation = flow.storedWh > greedy.storedWh ? 'keeps' : 'leaves-room';
+  return {
+    loadWh: energy.loadWh,
+    pvWh: energy.pvWh,
+    storedBeforeWh,
+    storedAfterWh: flow.storedWh,
+    imbalanceWh: flow.gridImportWh - flow.gridExportWh,
+    battery: flow.storedWh === greedy.storedWh ? 'greedy' : deviation,
+    offer,
+    obstacle,
+  };
+}

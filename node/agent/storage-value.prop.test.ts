@@ -1,0 +1,43 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { type Opportunities, storageValue, type Tranche } from './storage-value.ts';
+
+const units = (tranches: readonly Tranche[]) =>
+  tranches.flatMap(({ wh, price }) => new Array<number>(wh).fill(price));
+const sum = (values: number[]) => values.reduce((a, b) => a + b, 0);
+
+/** Best revenue from every charge, trying every move. */
+function exhaustive(capacityWh: number, steps: readonly Opportunities[], finalPrice: number): number[] {
+  let values = Array.from({ length: capacityWh + 1 }, (_, wh) => wh * finalPrice);
+  for (const step of steps.toReversed()) {
+    const costs = units(step.charges).sort((a, b) => a - b);
+    const gains = units(step.discharges).sort((a, b) => b - a);
+    const revenue = (moveWh: number) => {
+      if (moveWh > costs.length || -moveWh > gains.length) return -Infinity;
+      return moveWh > 0 ? -sum(costs.slice(0, moveWh)) : sum(gains.slice(0, -moveWh));
+    };
+    values = values.map((_, from, later) =>
+      Math.max(...later.map((value, to) => value + revenue(to - from))),
+    );
+  }
+  return values;
+}
+
+it('gives the marginal values of an exhaustive search', () => {
+  const price = fc.integer({ min: -10, max: 30 });
+  const step = fc
+    .tuple(fc.array(fc.record({ wh: fc.nat(6), price }), { maxLength: 4 }), price)
+    .map(([tranches, split]) => ({
+      charges: tranches.filter((tranche) => tranche.price >= split),
+      discharges: tranches.filter((tranche) => tranche.price < split),
+    }));
+  fc.assert(
+    fc.property(fc.integer({ min: 1, max: 12 }), fc.array(step), price, (capacityWh, steps, finalPrice) => {
+      const values = exhaustive(capacityWh, steps, finalPrice);
+      expect(units(storageValue(capacityWh, steps, finalPrice))).toEqual(
+        values.slice(1).map((value, wh) => value - values[wh]!),
+      );
+    }),
+    { seed: 23, numRuns: 500 },
+  );
+});

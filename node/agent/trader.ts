@@ -1,0 +1,101 @@
+/** What a member trades in a step and at which limit. Nodes and market-only studies decide with the same code. */
+import { calendarMs, connectionLimitWh } from '../market/windows.ts';
+import { centralEuropeanTime } from '../util/calendar.ts';
+import type { Rng } from '../util/rng.ts';
+import {
+  type BatteryControl,
+  type BatteryControlOptions,
+  createBatteryControl,
+  type StepPlan,
+} from './battery-control.ts';
+import type { Decision, MarketView } from './interface.ts';
+import { createOrderSizing } from './order-sizing.ts';
+import type { PricingStrategy } from './pricing.ts';
+import type { SizingName } from './sizing.ts';
+import { type PastStep, rehearse } from './warm-up.ts';
+
+/** Imbalances below this are not worth a transaction. */
+export const MIN_ORDER_WH = 10;
+
+export interface TraderOptions extends BatteryControlOptions {
+  readonly neighbourhood: number;
+  readonly connectionW: number;
+  readonly pricing: PricingStrategy;
+  readonly sizing: SizingName;
+  /** The home's load and PV before the first decision, in order. */
+  readonly past: readonly PastStep[];
+  readonly rng: Rng;
+}
+
+export interface Trader extends Omit<BatteryControl, 'plan'> {
+  /** Once per step, in order. */
+  decide(step: number, view: MarketView): Decision;
+}
+
+type Order = Pick<Decision, 'side' | 'energyWh' | 'limitMicroEurPerKwh' | 'reason'>;
+
+const noOrder = (reason: string): Order => ({ side: 'none', energyWh: 0, limitMicroEurPerKwh: 0, reason });
+
+export function createTrader(options: TraderOptions): Trader {
+  const { genesis, battery, forecast, pricing, rng } = options;
+  const sizing = createOrderSizing(options);
+  const control = createBatteryControl(options);
+  const connectionWh = connectionLimitWh(genesis, options.connectionW);
+  const hourOf = (step: number) => centralEuropeanTime(calendarMs(genesis, step)).hour;
+  rehearse(
+    { battery, durationMs: genesis.params.stepNominalMs, forecast, hourOf, learn: sizing.learn },
+    options.past,
+  );
+
+  const orderOf = (step: number, plan: StepPlan, view: MarketView): Order => {
+    const leftWh = Math.min(Math.abs(plan.imbalanceWh), connectionWh);
+    if (leftWh < MIN_ORDER_WH) return noOrder(`the battery balances all but ${leftWh} Wh`);
+    if (plan.offer !== null) {
+      const { side, limitMicroEurPerKwh } = plan.offer;
+      const reason =
+        side === 'ask'
+          ? `the battery can spare ${leftWh} Wh for neighbours`
+          : `the battery can use ${leftWh} Wh of neighbours' surplus`;
+      return { side, energyWh: leftWh, limitMicroEurPerKwh, reason };
+    }
+    const side = plan.imbalanceWh > 0 ? 'bid' : 'ask';
+    const order = sizing.order(step, plan, {
+      view,
+      limitMicroEurPerKwh: pricing.limit(side, { genesis, step, view }, rng),
+    });
+    const energyWh = Math.min(order.energyWh, leftWh);
+    const what = `${side === 'bid' ? 'deficit' : 'surplus'} of ${leftWh} Wh after the battery`;
+    if (energyWh < MIN_ORDER_WH) return noOrder(`${what}, limited to ${energyWh} Wh by forecast uncertainty`);
+    const part = energyWh === leftWh ? '' : `, ${energyWh} Wh of it hedged against forecast errors`;
+    const reason = `${what}${part}, priced by ${pricing.name}`;
+    return { side, energyWh, limitMicroEurPerKwh: order.limitMicroEurPerKwh, reason };
+  };
+
+  return {
+    guide: control.guide,
+    learn: control.learn,
+    news(news) {
+      control.news(news);
+      sizing.news(news);
+    },
+    decide(step, view) {
+      const plan = control.plan(step, view);
+      const { side, energyWh, limitMicroEurPerKwh, reason } = orderOf(step, plan, view);
+      const { loadWh, pvWh, storedBeforeWh, storedAfterWh, imbalanceWh, obstacle } = plan;
+      return {
+        step,
+        loadWh,
+        pvWh,
+        storedBeforeWh,
+        storedAfterWh,
+        imbalanceWh,
+        contractedWh: 0,
+        battery: plan.battery,
+        side,
+        energyWh,
+        limitMicroEurPerKwh,
+        reason: obstacle === null ? reason : `${reason}; ${obstacle}`,
+      };
+    },
+  };
+}

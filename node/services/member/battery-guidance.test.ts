@@ -1,0 +1,75 @@
+import { describe, expect, it } from 'vitest';
+import { expectedLoadW } from '../../forecast/load-profile.ts';
+import { createHomeMeter } from '../../household/home/meter.ts';
+import { createTestGenesis } from '../../market/testing/helpers.ts';
+import { calendarMs } from '../../market/windows.ts';
+import { readBatteryBounds } from '../../metering/mqtt/home-link.ts';
+import { centralEuropeanTime } from '../../util/calendar.ts';
+import { createBatteryGuidance } from './battery-guidance.ts';
+
+const genesis = createTestGenesis();
+const at = (step: number, minute = 0) => calendarMs(genesis, step) + minute * 60_000;
+const BOUNDS = { floorWh: 0, capWh: 20_000 };
+const overWire = (command: unknown) => readBatteryBounds(Buffer.from(JSON.stringify(command)));
+
+/** A home without PV that charges its battery from the grid in step 0. */
+function chargedHome() {
+  const meter = createHomeMeter(
+    {
+      attributes: { residents: 2, areaM2: 80, heating: 'natural_gas', yearBuilt: 2000 },
+      location: { latitudeMicroDeg: 45_000_000, longitudeMicroDeg: 7_000_000 },
+      pvWp: 0,
+      batteryWh: 20_000,
+      batteryPowerW: 10_000,
+      seed: 1n,
+    },
+    {
+      expectedLoadW,
+      localTime: centralEuropeanTime,
+      clearSkyPvW: () => 0,
+      clearnessBpsAt: () => 0,
+      temperatureAt: () => 2000,
+    },
+    at(0),
+  );
+  meter.bound({ ...BOUNDS, gridW: 9000, untilMs: at(1) });
+  return meter;
+}
+
+describe('battery set-points', () => {
+  it.each([
+    [-1500, 0],
+    [-1500, 30],
+    [1200, 30],
+  ])('bring the meter to %i Wh when the trade is known at minute %i', (gridWh, knownAt) => {
+    const meter = chargedHome();
+    let minute = 0;
+    const guidance = createBatteryGuidance({
+      genesis,
+      connectionW: 6000,
+      agent: { guide: (step) => (step === 1 && minute >= knownAt ? { ...BOUNDS, gridWh } : null) },
+      publish: (command) => meter.bound(overWire(command)!),
+    });
+    const before = meter.readAt(at(1));
+    for (; minute < 60; minute += 5)
+      guidance.onReading({ atMs: at(1, minute), ...meter.readAt(at(1, minute)) });
+    // The node fails here: the last set-point must expire by itself.
+    const after = meter.readAt(at(3));
+    const netWh = after.importWh - before.importWh - (after.exportWh - before.exportWh);
+    expect(Math.abs(netWh - gridWh)).toBeLessThan(15);
+  });
+
+  it('survive a restart of the simulated home', () => {
+    const [meter, restarted] = [chargedHome(), chargedHome()];
+    meter.readAt(at(1));
+    meter.bound({ ...BOUNDS, gridW: -1000, untilMs: at(2) });
+    meter.readAt(at(1, 10));
+    restarted.restore(JSON.parse(JSON.stringify(meter.snapshot())));
+    // 1 kW for an hour less the first slot of ten seconds.
+    expect(restarted.readAt(at(3)).exportWh).toBe(997);
+  });
+
+  it('are refused without an expiry', () => {
+    expect(overWire({ ...BOUNDS, gridW: -1000 })).toBeUndefined();
+  });
+});

@@ -1,0 +1,23 @@
+import { expect, it } from 'vitest';
+import { greedyBattery } from '../../household/battery.ts';
+import { NODE_BATTERY, type StudyBattery, studyBatteryOf } from './planner.ts';
+
+const durationMs = 3_600_000;
+
+it("a study's battery takes two hours and loses a tenth, or takes one step, or loses nothing", () => {
+  const charged = (change: Partial<StudyBattery>) =>
+    greedyBattery({
+      ...studyBatteryOf({ ...NODE_BATTERY, ...change }, 1000, durationMs),
+      netLoadWh: -4000,
+      storedWh: 0,
+      durationMs,
+    });
+  expect(charged({})).toMatchObject({ storedWh: 450, gridExportWh: 3500, lossWh: 50 });
+  expect(charged({ efficiencyBps: 10_000 })).toMatchObject({ storedWh: 500, gridExportWh: 3500, lossWh: 0 });
+  expect(charged({ isPowerLimited: false })).toMatchObject({ storedWh: 1000, gridExportWh: 2889 });
+  expect(charged({ efficiencyBps: 10_000, isPowerLimited: false })).toMatchObject({
+    storedWh: 1000,
+    gridExportWh: 3000,
+    lossWh: 0,
+  });
+});

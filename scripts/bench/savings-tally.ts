@@ -1,0 +1,71 @@
+/** Members' savings and the delivery of their trades, from receipts and the homes' load and PV. */
+import type { DeliveredStep } from '../../node/agent/interface.ts';
+import { type Battery, greedyBattery } from '../../node/household/battery.ts';
+import {
+  netFlowCostNanoEur,
+  sharedEnergyWh,
+  sharingCostNanoEur,
+  tradeCostNanoEur,
+} from '../../node/market/sharing/savings.ts';
+import type { AggregatorPrices } from '../../node/market/tariff.ts';
+import { AGGREGATOR } from '../../node/protocol/accounts.ts';
+import type { SettlementLine, Trade } from '../../node/protocol/receipts.ts';
+
+export interface TalliedStep {
+  readonly prices: AggregatorPrices;
+  readonly lines: readonly SettlementLine[];
+  readonly trades: readonly Trade[];
+  /** By member. */
+  readonly flows: readonly Omit<DeliveredStep, 'step'>[];
+}
+
+export const sumBy = <T>(items: readonly T[], value: (item: T) => number): number =>
+  items.reduce((sum, item) => sum + value(item), 0);
+
+export type Tally = ReturnType<typeof createTally>;
+
+export function createTally(batteries: readonly Battery[], durationMs: number) {
+  /** Savings in cash: against the battery serving its own home only, and against the metered flows. */
+  const members = batteries.map(() => ({ savedNanoEur: 0n, meteredNanoEur: 0n, aloneWh: 0 }));
+  const totals = { resoldWh: 0, soldWh: 0, exportedWh: 0, sharedWh: 0, agreedWh: 0, tradingSteps: 0 };
+  const add = ({ prices, lines, trades, flows }: TalliedStep): void => {
+    let exportedWh = 0;
+    for (const line of lines) {
+      const member = members[line.member]!;
+      const { loadWh, pvWh } = flows[line.member]!;
+      const alone = greedyBattery({
+        netLoadWh: loadWh - pvWh,
+        storedWh: member.aloneWh,
+        durationMs,
+        ...batteries[line.member]!,
+      });
+      const cost = trades
+        .filter(({ seller, buyer }) => seller === line.member || buyer === line.member)
+        .reduce(
+          (sum, trade) => sum + tradeCostNanoEur(trade, line.member),
+          line.sharing ? sharingCostNanoEur(line.sharing) : 0n,
+        );
+      member.aloneWh = alone.storedWh;
+      member.savedNanoEur +=
+        netFlowCostNanoEur({ importWh: alone.gridImportWh, exportWh: alone.gridExportWh }, prices) - cost;
+      member.meteredNanoEur += netFlowCostNanoEur(line, prices) - cost;
+      exportedWh += Math.min(line.soldWh, Math.max(0, line.exportWh - line.importWh));
+    }
+    const importedWh = sumBy(lines, (line) =>
+      Math.min(line.boughtWh, Math.max(0, line.importWh - line.exportWh)),
+    );
+    const aggregatorWh = (side: 'seller' | 'buyer') =>
+      sumBy(trades, (trade) => (trade[side] === AGGREGATOR ? trade.energyWh : 0));
+    const soldWh = sumBy(lines, (line) => line.soldWh);
+    if (lines.every(({ flags }) => flags === 0))
+      totals.resoldWh += Math.min(aggregatorWh('seller'), aggregatorWh('buyer'));
+    totals.soldWh += soldWh;
+    totals.exportedWh += exportedWh;
+    totals.sharedWh += sharedEnergyWh(lines);
+    totals.agreedWh += lines.some(({ sharing }) => sharing)
+      ? sumBy(lines, ({ sharing }) => sharing?.deliveredWh ?? 0) / 2
+      : Math.min(exportedWh, importedWh);
+    if (soldWh > 0) totals.tradingSteps++;
+  };
+  return { members, totals, add };
+}

@@ -1,0 +1,184 @@
+/** Whether members save money: one day of the full simulation and 30 days of the market alone, per preset and seed. */
+
+import { createGenesisState } from '../../node/consensus/genesis.ts';
+import { installHasher } from '../../node/crypto/hasher.ts';
+import { ASK, BID } from '../../node/market/clearing/interface.ts';
+import { sharingCostNanoEur, tradeCostNanoEur } from '../../node/market/sharing/savings.ts';
+import { stepPrices } from '../../node/market/tariff.ts';
+import { readingWindow, stepsPerDay } from '../../node/market/windows.ts';
+import type { Receipts } from '../../node/protocol/receipts.ts';
+import type { Genesis } from '../../node/protocol/types.ts';
+import { createHouseholdRun } from '../../node/simulation/engine/household-run.ts';
+import { floorHashesPerSecond } from '../../node/studies/community/run.ts';
+import { communityOf } from '../../node/studies/community/simulated-community.ts';
+import { genesisUnder, knowledgeOf, pricingOf, studyCommunity } from '../../node/studies/market/community.ts';
+import { NODE_BATTERY, studyBatteryOf } from '../../node/studies/market/planner.ts';
+import { runStudy } from '../../node/studies/market/run.ts';
+import { flowOf, runBlocks } from '../../node/studies/market/runner.ts';
+import { assert } from '../../node/util/errors.ts';
+import { deriveSeed } from '../../node/util/rng.ts';
+import { createTally, sumBy, type Tally } from './savings-tally.ts';
+
+const DAYS = 30;
+
+function tallyFor({ members, params }: Genesis, battery = NODE_BATTERY): Tally {
+  const batteries = members.map(({ batteryWh }) => studyBatteryOf(battery, batteryWh, params.stepNominalMs));
+  return createTally(batteries, params.stepNominalMs);
+}
+
+/** The community, network and seeds of `simulate run`. */
+export async function fullDay(name: string, seed: string): Promise<Tally> {
+  const { preset, document, nodes } = communityOf(name, seed);
+  const { genesis } = document;
+  const hashesPerSecond = floorHashesPerSecond(preset);
+  const run = await createHouseholdRun({
+    seed: deriveSeed(BigInt(seed), 'simulation'),
+    document,
+    nodes,
+    hashesPerSecond,
+  });
+  const steps = stepsPerDay(genesis);
+  const core = () => run.simulation.machines[0]!.core!;
+  const blocks: { idHex: string; receipts: Receipts }[] = [];
+  do {
+    await run.simulation.run(genesis.params.spacingMs);
+    const { chain } = core();
+    // Overwrites the heights that a reorganisation replaced.
+    for (
+      let node = chain.tip();
+      node.height > 0 && blocks[node.height - 1]?.idHex !== node.idHex;
+      node = node.parent!
+    ) {
+      blocks[node.height - 1] = { idHex: node.idHex, receipts: chain.execution(node).receipts };
+    }
+  } while (core().clockMs() < readingWindow(genesis, steps + 1).untilMs);
+  const tally = tallyFor(genesis);
+  const homes = genesis.members.map(
+    (_, member) => run.deliveries[nodes.findIndex(({ config }) => config.member === member)]!,
+  );
+  for (let step = 0; step < steps; step++) {
+    const of = <T extends { step: number }>(list: (receipts: Receipts) => T[]) =>
+      blocks.flatMap(({ receipts }) => list(receipts).filter((item) => item.step === step));
+    const flows = homes.flatMap((home) => home.filter((delivered) => delivered.step === step));
+    assert(flows.length === homes.length, `${name}, seed ${seed}: a home did not report step ${step}`);
+    const prices = stepPrices(genesis, genesis.policy, of(({ clearings }) => clearings)[0]!);
+    tally.add({
+      prices,
+      flows,
+      lines: of(({ settlements }) => settlements),
+      trades: of(({ trades }) => trades),
+    });
+  }
+  return tally;
+}
+
+export async function marketDays(preset: string, seed: string, days: number): Promise<Tally> {
+  const steps = days * stepsPerDay(communityOf(preset, seed).document.genesis);
+  const community = studyCommunity({ preset, seed, steps, config: null });
+  const knowledge = knowledgeOf(community, { forecast: undefined, sizing: undefined, battery: undefined });
+  const genesis = genesisUnder(community, { rule: null, policy: null, grantNanoEur: 0n });
+  const tally = tallyFor(genesis, knowledge.battery);
+  await runStudy({
+    ...community,
+    ...knowledge,
+    genesis,
+    pricing: pricingOf(community, null),
+    replay: false,
+    onStep: tally.add,
+  });
+  return tally;
+}
+
+/** Joint gain of members 0 and 1, who take turns to sell each other 1 kWh that no meter sees, with money in the fund. */
+function roundTripEur(preset: string, seed: string): number {
+  const community = studyCommunity({ preset, seed, steps: 1, config: null });
+  const genesis = genesisUnder(community, { rule: null, policy: null, grantNanoEur: 5_000_000_000n });
+  const blocks = runBlocks(genesis, createGenesisState(genesis), {
+    steps: stepsPerDay(genesis),
+    observation: () => ({ temperatureCentiC: 2000, wholesaleMicroEurPerKwh: 100_000 }),
+    orders: (step) =>
+      [step, step + 1].map((turn) => ({
+        side: turn % 2 === 0 ? BID : ASK,
+        energyWh: 1000,
+        limitMicroEurPerKwh: turn % 2 === 0 ? 200_000 : 50_000,
+      })),
+    deliver: () => genesis.members.map(() => flowOf({ loadWh: 0, pvWh: 0 }, 0, 0)),
+  });
+  let gain = 0n;
+  for (const { receipts } of blocks) {
+    for (const trade of receipts.trades) gain -= tradeCostNanoEur(trade, 0) + tradeCostNanoEur(trade, 1);
+    // Every member gets the refund, whether it trades or not.
+    for (const { member, sharing } of receipts.settlements) {
+      if (member < 2 && sharing) gain -= sharingCostNanoEur(sharing) + sharing.refundNanoEur;
+    }
+  }
+  return Number(gain) / 1e9;
+}
+
+const percent = (part: number, whole: number) =>
+  whole === 0 ? 'none' : `${((100 * part) / whole).toFixed(1)} %`;
+
+function notWorse(runs: readonly Tally[], key: 'savedNanoEur' | 'meteredNanoEur'): string {
+  const savings = runs.flatMap(({ members }) => members.map((member) => Number(member[key]) / 1e9));
+  const count = savings.filter((eur) => eur >= 0).length;
+  return `${percent(count, savings.length)} (${count} of ${savings.length}; lowest EUR ${Math.min(...savings).toFixed(3)})`;
+}
+
+function rowsOf(days: readonly Tally[], months: readonly Tally[], roundTrips: readonly number[]) {
+  const total = (key: keyof Tally['totals']) => sumBy(days, ({ totals }) => totals[key]);
+  const saved = (runs: readonly Tally[]) =>
+    `EUR ${(
+      sumBy(
+        runs.flatMap(({ members }) => members),
+        ({ savedNanoEur }) => Number(savedNanoEur),
+      ) /
+        1e9 /
+        runs.length
+    ).toFixed(2)}`;
+  return [
+    ['No worse off than stand-alone, one day', '>= 95 %', notWorse(days, 'savedNanoEur')],
+    ['The same on metered flows', '>= 95 %', notWorse(days, 'meteredNanoEur')],
+    [`No worse off than stand-alone, ${DAYS} days`, '100 %', notWorse(months, 'savedNanoEur')],
+    ['Bought and resold by the aggregator', '0 Wh', `${total('resoldWh')} Wh`],
+    ['Sold ahead and really exported', '>= 85 %', percent(total('exportedWh'), total('soldWh'))],
+    ['Shared energy agreed ahead', '>= 50 %', percent(total('agreedWh'), total('sharedWh'))],
+    ['Steps with trade, by seed', '>= 18 of 24', days.map(({ totals }) => totals.tradingSteps).join(' ')],
+    ['Best gain from trading back and forth', '<= 0', `EUR ${Math.max(...roundTrips).toFixed(3)}`],
+    ['Mean shared energy, one day', '', `${(total('sharedWh') / 1000 / days.length).toFixed(1)} kWh`],
+    ['Mean saving of all members, one day', '', saved(days)],
+    [`Mean saving of all members, ${DAYS} days`, '', saved(months)],
+  ].map(([figure, target, measured]) => ({ figure, target, measured }));
+}
+
+export async function benchSavings(options: {
+  json: boolean;
+  presets: string[];
+  seeds: string[];
+}): Promise<void> {
+  const { json, presets, seeds } = options;
+  if (!seeds.every((seed) => /^\d+$/.test(seed)))
+    throw new Error('--seeds takes whole numbers, such as 1,2,3');
+  await installHasher();
+  for (const preset of presets) {
+    const days: Tally[] = [];
+    const months: Tally[] = [];
+    for (const seed of seeds) {
+      process.stderr.write(`${preset}, seed ${seed}\n`);
+      days.push(await fullDay(preset, seed));
+      months.push(await marketDays(preset, seed, DAYS));
+    }
+    const rows = rowsOf(
+      days,
+      months,
+      seeds.map((seed) => roundTripEur(preset, seed)),
+    );
+    const table = rows
+      .map(({ figure, target, measured }) => `| ${figure} | ${target} | ${measured} |\n`)
+      .join('');
+    process.stdout.write(
+      json
+        ? `${JSON.stringify({ preset, seeds, rows })}\n`
+        : `| Figure | Target | ${preset} |\n| --- | --- | --- |\n${table}`,
+    );
+  }
+}
