@@ -14,7 +14,7 @@ import { HOUR_MS, QUARTER_MS } from '../util/time.ts';
 import type { MarketView } from './interface.ts';
 
 /** What is usual of an instant, UTC ms: neither is a forecast. */
-export interface UsualCourse {
+export interface Priors {
   readonly priceEurPerMwh: (utcMs: number) => number;
   readonly temperatureCentiC: (utcMs: number) => number;
 }
@@ -57,7 +57,7 @@ function byStep<T>(of: (step: number) => T): (step: number) => T {
 
 export interface OutlookOptions {
   readonly genesis: Genesis;
-  readonly usual: UsualCourse;
+  readonly usual: Priors;
   /**
    * Begins a forecast of wholesale prices. Default: with the shipped weights, because to calibrate them anew every day
    * would hold up a node for seconds at times.

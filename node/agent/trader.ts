@@ -12,7 +12,7 @@ import type { Decision, MarketView } from './interface.ts';
 import { createOrderSizing } from './order-sizing.ts';
 import type { PricingStrategy } from './pricing.ts';
 import type { SizingName } from './sizing.ts';
-import { type PastStep, rehearse } from './warm-up.ts';
+import { type PastStep, warmUp } from './warm-up.ts';
 
 /** Imbalances below this are not worth a transaction. */
 export const MIN_ORDER_WH = 10;
@@ -42,7 +42,7 @@ export function createTrader(options: TraderOptions): Trader {
   const control = createBatteryControl(options);
   const connectionWh = connectionLimitWh(genesis, options.connectionW);
   const hourOf = (step: number) => centralEuropeanTime(calendarMs(genesis, step)).hour;
-  rehearse(
+  warmUp(
     { battery, durationMs: genesis.params.stepNominalMs, forecast, hourOf, learn: sizing.learn },
     options.past,
   );

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { HOUR_MS } from '../util/time.ts';
 import type { ExpectedStep } from './forecast-errors.ts';
-import { rehearse } from './warm-up.ts';
+import { warmUp } from './warm-up.ts';
 
 const NO_BATTERY = { capacityWh: 0, powerW: 0, efficiencyBps: 9000 };
 
@@ -15,7 +15,7 @@ function rehearsed(loadsWh: readonly number[], battery = NO_BATTERY) {
     },
     forecast: () => ({ loadWh: lastWh, pvWh: 0 }),
   };
-  rehearse(
+  warmUp(
     {
       ...{ battery, durationMs: HOUR_MS, forecast },
       hourOf: (step) => step + 100,

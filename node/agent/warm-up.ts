@@ -11,7 +11,7 @@ export interface PastStep extends HomeEnergy {
   readonly step: number;
 }
 
-export interface RehearsalOptions {
+export interface WarmUpOptions {
   readonly battery: Pick<Battery, 'capacityWh' | 'powerW' | 'efficiencyBps'>;
   readonly durationMs: number;
   readonly forecast: HomeForecast;
@@ -21,7 +21,7 @@ export interface RehearsalOptions {
 }
 
 /** Lives through past steps, which follow each other, with a battery that begins empty and runs by the seed's rule. */
-export function rehearse(options: RehearsalOptions, past: readonly PastStep[]): void {
+export function warmUp(options: WarmUpOptions, past: readonly PastStep[]): void {
   const { battery, durationMs, forecast, hourOf, learn } = options;
   const balance = ({ loadWh, pvWh }: HomeEnergy, storedWh: number) =>
     greedyBattery({ netLoadWh: loadWh - pvWh, storedWh, durationMs, ...battery });

@@ -32,20 +32,20 @@ export const HomeConfig = z.strictObject({
     .int()
     .min(0)
     .max(MAX_ZONES - 1)
-    .meta({ description: 'Number of the neighbourhood.' }),
-  latitudeMicroDeg: location(90).meta({ description: 'Micro-degrees, in hundredths of a degree.' }),
-  longitudeMicroDeg: location(180).meta({ description: 'Micro-degrees, in hundredths of a degree.' }),
-  connectionW: uint32.meta({ description: 'Power of the grid connection, W.' }),
-  pvWp: uint32.meta({ description: 'Peak power of the roof, W; 0: none.' }),
-  batteryWh: uint32.meta({ description: 'Capacity of the battery, Wh; 0: none.' }),
-  heating: z.enum(HEATING_TYPES).meta({ description: 'What the home is heated with.' }),
-  residents: z.int().min(1).max(255).meta({ description: 'People who live there.' }),
+    .meta({ description: 'Neighbourhood number.' }),
+  latitudeMicroDeg: location(90).meta({ description: 'Microdegrees, rounded to hundredths of a degree.' }),
+  longitudeMicroDeg: location(180).meta({ description: 'Microdegrees, rounded to hundredths of a degree.' }),
+  connectionW: uint32.meta({ description: 'Grid connection capacity, W.' }),
+  pvWp: uint32.meta({ description: 'PV peak power, W; 0: none.' }),
+  batteryWh: uint32.meta({ description: 'Battery capacity, Wh; 0: none.' }),
+  heating: z.enum(HEATING_TYPES).meta({ description: 'Heating type.' }),
+  residents: z.int().min(1).max(255).meta({ description: 'Number of occupants.' }),
   areaM2: uint16.meta({ description: 'Living area, square metres.' }),
   yearBuilt: uint16.meta({ description: 'Year of construction.' }),
   creditLimitNanoEur: z
     .string()
     .regex(/^(?:0|[1-9]\d{0,18})$/)
-    .meta({ description: 'What the household may owe at most, nanoEUR, as a decimal string.' }),
+    .meta({ description: 'Credit limit, nanoEUR, as a decimal string.' }),
 });
 export type HomeConfig = z.infer<typeof HomeConfig>;
 
@@ -60,12 +60,10 @@ export const NodeConfig = z.strictObject({
       message: 'a light node cannot mine',
     })
     .meta({
-      description:
-        'What this node does besides holding the chain; with light it holds headers alone and checks proofs.',
+      description: 'Node roles; a light node stores only headers and verifies proofs.',
     }),
   member: z.int().min(0).nullable().meta({
-    description:
-      'Member number of the account key; null: none yet, and the node finds it in the chain once it is admitted.',
+    description: 'Member number of the account key; null: looked up on the chain after admission.',
   }),
   oracle: z
     .int()
@@ -75,7 +73,7 @@ export const NodeConfig = z.strictObject({
     .meta({ description: 'Oracle number in genesis; null: no oracle.' }),
   keysPasswordFile: z.string().min(1).optional().meta({
     description:
-      'File of the password that opens an encrypted keys.json, from the data folder; /dev/fd/3: an open descriptor; left out: it is asked for.',
+      'Password file for an encrypted keys.json, relative to the data folder; /dev/fd/3: an open descriptor; absent: prompt.',
   }),
   p2p: z
     .strictObject({
@@ -83,93 +81,95 @@ export const NodeConfig = z.strictObject({
         description:
           'Address or name to listen on for peers; 0.0.0.0: all IPv4 addresses; "::": all IPv6 ones.',
       }),
-      port: port.meta({ description: 'TCP port for peers; 0: any free one.' }),
+      port: port.meta({ description: 'TCP port for peers; 0: any free port.' }),
       seeds: z
-        .array(z.string().check(withoutUser('give it as /dns4/HOST/tcp/PORT: peers know no passwords')))
+        .array(z.string().check(withoutUser('use /dns4/HOST/tcp/PORT: peers need no password')))
         .default([])
-        .meta({ description: 'Multiaddresses of peers to find the others by.' }),
+        .meta({ description: 'Multiaddresses of bootstrap peers.' }),
       announce: z
         .array(z.string().regex(/^\/(?:ip4|ip6|dns|dns4|dns6)\/[^/\s]+\/tcp\/\d{1,5}$/))
         .default([])
         .meta({
           description:
-            'Addresses told to others instead of the own ones, /ip4/ADDRESS/tcp/PORT, as behind a port that a router passes on. Peers learn numeric ones only.',
+            'Addresses advertised instead of the listen addresses, /ip4/ADDRESS/tcp/PORT, for example with port forwarding. Only numeric addresses are shared between peers.',
         }),
       targetPeers: z
         .int()
         .min(1)
         .max(64)
         .default(8)
-        .meta({ description: 'Connections that the node keeps up.' }),
+        .meta({ description: 'Target number of peer connections.' }),
       allowedPeers: z
         .array(z.string().regex(/^[1-9A-HJ-NP-Za-km-z]{40,64}$/))
         .optional()
-        .meta({ description: 'Peer ids that the node connects to, and nobody else; left out: everybody.' }),
+        .meta({ description: 'Allowlist of peer ids; absent: all peers are allowed.' }),
       banMinutes: z
         .int()
         .min(1)
         .max(100_000)
         .optional()
-        .meta({ description: 'How long a peer that broke the rules stays out; left out: 10.' }),
+        .meta({ description: 'Ban duration for misbehaving peers, minutes; absent: 10.' }),
     })
-    .meta({ description: 'How the node meets its peers.' }),
+    .meta({ description: 'Peer-to-peer networking.' }),
   rpc: z
     .strictObject({
       host: listenHost.default('127.0.0.1').meta({ description: 'Address of the JSON-RPC server.' }),
-      port: port.meta({ description: 'TCP port of JSON-RPC, metrics and health; 0: any free one.' }),
+      port: port.meta({ description: 'TCP port for JSON-RPC, metrics and health checks; 0: any free port.' }),
       insecureNonLoopback: z.boolean().default(false).meta({
         description:
-          'Allow a host that other machines reach: no TLS, everybody there reads; writes still need the token.',
+          'Allow a non-loopback host. There is no TLS and reads are unauthenticated; writes still need the token.',
       }),
       allowedHosts: z
         .array(z.string().regex(/^[a-z0-9][a-z0-9.-]{0,252}$/))
         .default([])
-        .meta({ description: 'Further names, lower case, that clients may call this node by.' }),
+        .meta({ description: 'Additional accepted Host header names, lower case.' }),
       callsPerMinute: z
         .record(z.string().regex(/^[a-z]+_[A-Za-z]+$/), z.int().min(0).max(1_000_000))
         .optional()
         .meta({
           description:
-            'How often a method may be called in a minute by all clients without the token together, such as {"chain_verify": 6}; 0: never. Left out: the defaults of docs/SECURITY.md.',
+            'Calls per minute per method, shared by all clients without the token, such as {"chain_verify": 6}; 0: blocked. Absent: the defaults in docs/SECURITY.md.',
         }),
     })
-    .meta({ description: 'How programs and browsers reach the node.' }),
+    .meta({ description: 'JSON-RPC and dashboard server.' }),
   mining: z
     .strictObject({
-      enabled: z.boolean().default(true).meta({ description: 'Mine from the start (needs the role miner).' }),
+      enabled: z.boolean().default(true).meta({ description: 'Mine on startup (requires the miner role).' }),
       hashPower: z
         .number()
         .min(0.1)
         .max(1)
         .default(1)
-        .meta({ description: 'Share of the hash unit that this miner performs, 0.1 to 1.0.' }),
+        .meta({ description: 'Hash rate as a fraction of the hash unit, 0.1 to 1.0.' }),
     })
-    .meta({ description: 'Whether this node mines, and how hard.' }),
+    .meta({ description: 'Mining settings.' }),
   chain: z
     .strictObject({
       start: z.enum(['genesis', 'snapshot']).default('genesis').meta({
         description:
-          'How a new node catches up: it executes every block, or takes the state after a final block from peers and has no older blocks.',
+          'Initial sync mode: execute every block, or download a finalised state snapshot without older blocks.',
       }),
       keepBlocks: z.int().min(64).nullable().default(null).meta({
         description:
-          'Blocks and receipts kept below the tip, at least; up to about twice as many are. null: all.',
+          'Minimum number of recent blocks and receipts to keep; prunes older blocks at about twice this number. null: keep all.',
       }),
     })
     .default({ start: 'genesis', keepBlocks: null })
-    .meta({ description: 'How much of the chain the node fetches and keeps.' }),
+    .meta({ description: 'Chain sync and pruning.' }),
   feeds: FeedsConfig,
   household: z
     .strictObject({
       seed: seed.meta({ description: 'Seed of the simulated household.' }),
       pricing: z.enum(['zero-intelligence', 'truthful', 'seed']).default('zero-intelligence').meta({
-        description:
-          'How the agent prices: within the tariffs, at its true value, or as the Prosumers project did.',
+        description: 'Pricing strategy: between the tariffs, at true value, or as in the Prosumers project.',
       }),
       battery: z
         .enum(['look-ahead', 'greedy'])
         .default('look-ahead')
-        .meta({ description: 'How the battery is planned: a day ahead, or deficit and surplus first.' }),
+        .meta({
+          description:
+            'Battery strategy: day-ahead planning, or covering the current deficit or surplus first.',
+        }),
       batteryTrading: z.boolean().default(true).meta({
         description:
           'Whether a look-ahead battery sells to neighbours and charges from their surplus when that pays its owner.',
@@ -179,49 +179,49 @@ export const NodeConfig = z.strictObject({
       }),
       priceWeights: z.enum(['shipped', 'daily']).default('shipped').meta({
         description:
-          'How the agent forecasts wholesale prices: with the weights that come with the program, or with weights fitted anew every day to the past of `feeds.prices` and to what the chain has reported since.',
+          'Wholesale forecast weights: built in, or refitted daily to the history in `feeds.prices` and later on-chain prices.',
       }),
       sizing: z.enum(['hedged', 'point']).default('hedged').meta({
         description:
-          'How much of an expected imbalance is traded: what forecast errors let seem worth it, or all of it.',
+          'Share of the expected imbalance to trade: hedged against forecast errors, or all of it.',
       }),
       negotiation: z
         .enum(['concession', 'best-response', 'zero-intelligence', 'off'])
         .default('concession')
-        .meta({ description: 'How contracts are negotiated; off: everything goes to the auction.' }),
+        .meta({ description: 'Contract negotiation strategy; off: trade only in the auction.' }),
       knowsPast: z.boolean().default(false).meta({
         description:
-          'The agent begins with a week of the simulated household that lies behind it; false, for a real home: it learns from the first step on.',
+          'Warm up the agent on one week of simulated history; false, for a real home: learn from the first step.',
       }),
       strategyFile: z.string().min(1).nullable().default(null).meta({
         description:
-          'File of an own negotiation strategy, from the data folder; it decides instead of the one above, which steps in where it fails.',
+          'Custom negotiation strategy file, relative to the data folder; household.negotiation is the fallback if it fails.',
       }),
       home: HomeConfig.nullable()
         .default(null)
-        .meta({ description: 'What the node registers of a household that joins; null: nothing.' }),
+        .meta({ description: 'Household attributes submitted at registration; null: none.' }),
     })
     .nullable()
     .default(null)
-    .meta({ description: 'The household of the member, and how the agent trades for it; null: none.' }),
+    .meta({ description: 'Household and trading agent; null: none.' }),
   metering: MeteringConfig.nullable()
     .default(null)
-    .meta({ description: 'Readings by MQTT; null: the simulated household is read directly.' }),
+    .meta({ description: 'MQTT metering; null: the simulated household is read directly.' }),
   log: z
     .strictObject({
       level: z
         .enum(['trace', 'debug', 'info', 'warn', 'error', 'silent'])
         .default('info')
-        .meta({ description: 'The least serious lines that are written; silent: none.' }),
+        .meta({ description: 'Minimum log level; silent: no logging.' }),
     })
-    .meta({ description: 'The log of the node: JSON lines.' }),
+    .meta({ description: 'Logging, as JSON lines.' }),
   dev: z.boolean().default(false).meta({
     description:
-      'Development: fewer than ten miners allowed; faults of links and clock may be imposed by RPC.',
+      'Development mode: allows fewer than ten miners, and link and clock fault injection over RPC.',
   }),
   lab: z.string().min(1).nullable().default(null).meta({
     description:
-      'Development: folder of the testnet that this node belongs to, from the data folder; the dashboard shows its nodes and steers faults.',
+      'Development: testnet folder, relative to the data folder; lets the dashboard show its nodes and inject faults.',
   }),
 });
 export type NodeConfig = z.infer<typeof NodeConfig>;

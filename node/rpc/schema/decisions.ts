@@ -32,10 +32,10 @@ function stepDecision() {
     pvWh: uint32().describe('forecast'),
     storedBeforeWh: uint32(),
     storedAfterWh: uint32(),
-    imbalanceWh: z.int().describe('load less PV after the battery; negative: surplus'),
+    imbalanceWh: z.int().describe('load minus PV, after the battery; negative: surplus'),
     side: z.enum(['bid', 'ask', 'none']),
-    energyWh: uint32().describe('what was to be traded'),
-    contractedWh: uint32().describe('the part of it under contract'),
+    energyWh: uint32().describe('energy to trade'),
+    contractedWh: uint32().describe('energy under contract'),
     limitMicroEurPerKwh: int32(),
     battery: z.enum(['greedy', 'keeps', 'leaves-room']),
     reason: text(),
@@ -53,26 +53,26 @@ function negotiationDecision() {
     reason: text(),
     others: z
       .array(z.strictObject({ member: accountName(), reason: text() }))
-      .describe('members that were not chosen, and why'),
+      .describe('rejected partners, with reasons'),
   });
 }
 
 export const decisionMethods = {
   prosumer_getDecisions: method({
-    summary: "What this node's household decided lately and why: step by step, and in its negotiations",
+    summary: "List the household agent's recent step and negotiation decisions, with reasons",
     access: 'member',
     params: () =>
       z.strictObject({
-        fromStep: uint32().optional().describe('the first ones from this step on; absent: the latest ones'),
-        untilStep: uint32().optional().describe('none from this step on'),
-        limit: limitParam().describe('of each kind'),
-        kind: z.enum(DECISION_KINDS).optional().describe('absent: both'),
+        fromStep: uint32().optional().describe('first step; default: the latest decisions'),
+        untilStep: uint32().optional().describe('end step, exclusive'),
+        limit: limitParam().describe('maximum per kind'),
+        kind: z.enum(DECISION_KINDS).optional().describe('default: both'),
       }),
     result: () =>
       z.strictObject({
         steps: z.array(stepDecision()).describe('oldest first'),
         negotiations: z.array(negotiationDecision()).describe('oldest first'),
-        complete: z.boolean().describe('false: the limit left some out'),
+        complete: z.boolean().describe('false: truncated by the limit'),
         asOf: asOf(),
       }),
     example: () => ({
@@ -102,8 +102,8 @@ export const decisionMethods = {
             partner: 'p-0007',
             energyWh: 400,
             priceMicroEurPerKwh: 101_500,
-            reason: '400 Wh in reach, fee 0, about 4100 microEUR/kWh to gain; asks for 101500',
-            others: [{ member: 'p-0009', reason: '150 Wh in reach, fee 0' }],
+            reason: '400 Wh available, fee 0, expected gain 4100 microEUR/kWh; proposes 101500',
+            others: [{ member: 'p-0009', reason: '150 Wh available, fee 0' }],
           },
         ],
         complete: true,
