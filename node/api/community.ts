@@ -1,4 +1,5 @@
 /** Handlers of `community_*`. */
+
 import { totalBalanceNanoEur } from '../market/ledger.ts';
 import { deliveryStartMs, stepAt } from '../market/windows.ts';
 import { AGGREGATOR, accountName, FUND, NETWORK_OPERATOR, TREASURY } from '../protocol/accounts.ts';
@@ -9,6 +10,7 @@ import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf, tipState } from '../services/node-access.ts';
 import { addTotals, closes, residualWh, type Totals, zeroTotals } from './digest.ts';
+import { stepOutcomes, totalOutcome } from './outcomes.ts';
 import { asOf, type Queries } from './queries.ts';
 import { clockOf, firstHeightAt, mainChainFrom } from './receipt-walk.ts';
 
@@ -16,18 +18,14 @@ type CommunityHandlers = Pick<RpcHandlers, 'community_getKpis'>;
 type Kpis = Result<'community_getKpis'>;
 
 /** Totals of a range of steps; the residual covers those that are settled. */
-async function totalsOf(
-  { access, walk }: Queries,
-  range: { fromStep: number; toStep: number; settledEnd: number },
-): Promise<{ totals: Totals; residualWh: number }> {
+async function totalsOf(queries: Queries, range: { fromStep: number; toStep: number; settledEnd: number }) {
+  const { access, walk } = queries;
   const { fromStep, toStep, settledEnd } = range;
   const { chain } = access.core;
   const totals = zeroTotals();
   const settled = zeroTotals();
-  for (const node of mainChainFrom(
-    chain,
-    firstHeightAt(chain, deliveryStartMs(genesisOf(access), fromStep)),
-  )) {
+  const nodes = mainChainFrom(chain, firstHeightAt(chain, deliveryStartMs(genesisOf(access), fromStep)));
+  for (const node of nodes) {
     const digest = await walk.digest(node);
     for (const [step, part] of digest.steps) {
       if (step < fromStep || step > toStep) continue;
@@ -36,13 +34,15 @@ async function totalsOf(
     }
     if (closes(digest, toStep)) break;
   }
-  return { totals, residualWh: residualWh(settled) };
+  const outcome = totalOutcome(await stepOutcomes(queries, nodes, range));
+  return { totals, outcome, residualWh: residualWh(settled) };
 }
 
-/** (P2P + auction) / all that members bought, rounded down; null: they bought nothing. */
-function localShareBps({ p2pWh, auctionWh, gridBuyWh }: Totals): number | null {
-  const boughtWh = p2pWh + auctionWh + gridBuyWh;
-  return boughtWh === 0 ? null : Math.floor(((p2pWh + auctionWh) * BPS_ONE) / boughtWh);
+/** (P2P + auction + netting) / all that members bought, rounded down; null: they bought nothing. */
+function localShareBps({ p2pWh, auctionWh, nettedBoughtWh, gridBuyWh }: Totals): number | null {
+  const localWh = p2pWh + auctionWh + nettedBoughtWh;
+  const boughtWh = localWh + gridBuyWh;
+  return boughtWh === 0 ? null : Math.floor((localWh * BPS_ONE) / boughtWh);
 }
 
 /** What buying members paid per kWh, rounded down; null: nobody bought. */
@@ -92,12 +92,17 @@ export function communityHandlers(queries: Queries): CommunityHandlers {
       const fromStep = params.fromStep ?? 0;
       const toStep = params.toStep ?? Math.max(fromStep, nextToClear - 1);
       const blocks = blocksPerMiner(access, params);
-      const { totals, residualWh } = await totalsOf(queries, { fromStep, toStep, settledEnd: nextToSettle });
+      const { totals, outcome, residualWh } = await totalsOf(queries, {
+        fromStep,
+        toStep,
+        settledEnd: nextToSettle,
+      });
       const { p2pWh, auctionWh, gridBuyWh, gridSellWh } = totals;
       return {
         fromStep,
         toStep,
         settledSteps: Math.max(0, Math.min(toStep + 1, nextToSettle) - fromStep),
+        outcome,
         trades: totals.trades,
         energy: { p2pWh, auctionWh, gridBuyWh, gridSellWh },
         importWh: totals.importWh,

@@ -1,16 +1,20 @@
 /** What the handlers of all namespaces share. */
+
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { accountFromName, accountName, isSystemAccount, NOBODY } from '../protocol/accounts.ts';
 import { notFound } from '../rpc/errors.ts';
 import type { Result } from '../rpc/schema/methods.ts';
 import type { NodeAccess } from '../services/node-access.ts';
-import { tipState } from '../services/node-access.ts';
+import { genesisOf, tipState } from '../services/node-access.ts';
 import { createLru, type Lru } from '../util/lru.ts';
 import { createReceiptWalk, type ReceiptWalk } from './receipt-walk.ts';
+import type { StepOutcome } from './step-outcome.ts';
 
 /** Ids whose block is remembered. */
 const MAX_HINTS = 16_384;
 const MAX_SUMMARIES = 4096;
+/** Cached outcomes of one member in one step. */
+const MAX_MEMBER_OUTCOMES = 500_000;
 
 export type BlockSummary = Result<'chain_getBlocks'>['items'][number];
 
@@ -20,6 +24,8 @@ export interface Queries {
   /** Block hash by id of a trade or transaction, where it was seen last; only a hint. */
   readonly hints: Lru<string, string>;
   readonly summaries: Lru<string, BlockSummary>;
+  /** By settling block and step. */
+  readonly outcomes: Lru<string, StepOutcome>;
 }
 
 const known = new WeakMap<NodeAccess, Queries>();
@@ -33,6 +39,7 @@ export function queriesOf(access: NodeAccess): Queries {
       walk: createReceiptWalk(access.core.chain, access.store),
       hints: createLru(MAX_HINTS),
       summaries: createLru(MAX_SUMMARIES),
+      outcomes: createLru(Math.ceil(MAX_MEMBER_OUTCOMES / genesisOf(access).members.length)),
     };
     known.set(access, queries);
   }

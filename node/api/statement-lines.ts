@@ -1,11 +1,13 @@
 /** The lines of a member's statement that one block makes: what it moved on the member's account, and why. */
+
 import { calendarMs } from '../market/windows.ts';
-import { AGGREGATOR, FUND, NETWORK_OPERATOR } from '../protocol/accounts.ts';
+import { AGGREGATOR, FUND, NETWORK_OPERATOR, NOBODY } from '../protocol/accounts.ts';
 import { kindOf, transactionIdHex } from '../protocol/codec.ts';
-import { type Receipts, TRADE_KINDS, type Trade } from '../protocol/receipts.ts';
+import { type Receipts, SettlementLine, TRADE_KINDS, type Trade } from '../protocol/receipts.ts';
 import type { Genesis, Policy, Transaction } from '../protocol/types.ts';
 import { BPS_ONE, valueNanoEur } from '../protocol/units.ts';
 import type { LINE_KINDS } from '../rpc/schema/statement.ts';
+import { toHex } from '../util/bytes.ts';
 import { feedInParts, retailParts, type TariffParts } from './statement-tariff.ts';
 
 /** Amounts in nanoEUR from the member's side: received is positive, paid is negative. */
@@ -75,6 +77,42 @@ export function tradeLines(block: StatementBlock, rules: StatementRules): Line[]
 
 type Nameless = Omit<Draft, 'receiptId'>;
 
+/** The payments that a settlement line records and no trade does; none under version 5. */
+export function sharingLines(genesis: Genesis, settled: SettlementLine): Line[] {
+  const { step, sharing } = settled;
+  if (sharing === undefined) return [];
+  const common = {
+    step,
+    energyWh: 0,
+    priceMicroEurPerKwh: null,
+    valueNanoEur: 0n,
+    ...NOTHING,
+    tariff: null,
+    substituted: (settled.flags & 1) !== 0,
+    corrected: settled.correctedWh > 0,
+    receiptId: toHex(SettlementLine.hashTreeRoot(settled)),
+  };
+  const pooled = (soldWh: number) => ({
+    counterparty: AGGREGATOR,
+    energyWh: Math.abs(soldWh),
+    priceMicroEurPerKwh: sharing.poolMicroEurPerKwh,
+    valueNanoEur: valueNanoEur(soldWh, sharing.poolMicroEurPerKwh),
+  });
+  const payments = [
+    { kind: 'netting-purchase', ...pooled(-sharing.nettedBoughtWh) },
+    { kind: 'netting-sale', ...pooled(sharing.nettedSoldWh) },
+    { kind: 'sharing-charges', counterparty: NETWORK_OPERATOR, feeNanoEur: -sharing.chargesNanoEur },
+    { kind: 'delivery-bonus', counterparty: FUND, bonusNanoEur: sharing.bonusNanoEur },
+    { kind: 'sharing-incentive', counterparty: FUND, bonusNanoEur: sharing.incentiveNanoEur },
+    { kind: 'relief-received', counterparty: NOBODY, valueNanoEur: sharing.reliefNanoEur },
+    { kind: 'relief-paid', counterparty: NOBODY, valueNanoEur: -sharing.reliefPaidNanoEur },
+    { kind: 'fund-refund', counterparty: FUND, valueNanoEur: sharing.refundNanoEur },
+  ] as const;
+  return payments
+    .map((payment) => finished(genesis, { ...common, ...payment }))
+    .filter(({ energyWh, amountNanoEur }) => energyWh > 0 || amountNanoEur !== 0n);
+}
+
 /** A contract or a fill of the auction. */
 function betweenMembers(trade: Trade, member: number): Nameless[] {
   const { step, kind, seller, buyer, energyWh, priceMicroEurPerKwh } = trade;
@@ -110,10 +148,12 @@ function betweenMembers(trade: Trade, member: number): Nameless[] {
 /** What the meter left over, and what a reading took back. */
 function withAggregator({ receipts }: StatementBlock, index: number, rules: StatementRules): Nameless[] {
   const trade = receipts.trades[index]!;
-  const { genesis, member, policies } = rules;
+  const { genesis, member } = rules;
   const { step, seller, buyer, energyWh, priceMicroEurPerKwh, penaltyNanoEur } = trade;
   const kind = TRADE_KINDS[trade.kind];
   const settled = receipts.settlements.find((line) => line.step === step && line.member === member);
+  // Two tariffs can split the same price differently, so a version 6 step tries its own first.
+  const policies = settled?.sharing ? [rules.policyAtClearing(step), ...rules.policies] : rules.policies;
   const corrected = (settled?.correctedWh ?? 0) > 0;
   const common = {
     step,

@@ -29,8 +29,10 @@ export async function actionsOf(queries: Queries, node: HeaderNode): Promise<rea
 export interface PolicyHistory {
   /** Takes the next block of the chain. */
   follow(node: HeaderNode): Promise<void>;
-  /** The policy under which the block taken last cleared a step. */
+  /** The policy under which a step cleared, up to the block taken last. */
   atClearing(step: number): Policy;
+  /** False from the first policy whose transaction is missing, as on a light node. */
+  isKnown(step: number): boolean;
   /** Every policy that was in force up to the block taken last, newest first. */
   known(): readonly Policy[];
 }
@@ -40,14 +42,11 @@ export function createPolicyHistory(queries: Queries): PolicyHistory {
   const waiting: { fromStep: number; policy: Policy }[] = [];
   /** Newest first. */
   const past: Policy[] = [first];
-  /** What was in force before the block taken last, and what it put in force. */
-  let before = first;
-  let inBlock: { fromStep: number; policy: Policy }[] = [];
+  const enacted: typeof waiting = [];
+  let unknownFromStep = Number.POSITIVE_INFINITY;
 
   return {
     async follow(node) {
-      before = past[0]!;
-      inBlock = [];
       for (const action of await actionsOf(queries, node)) {
         const kind = ACTION_KINDS[action.kind];
         if (kind === 'policy') {
@@ -57,15 +56,19 @@ export function createPolicyHistory(queries: Queries): PolicyHistory {
           waiting.push(payloadOf(ordered.body, 'policy'));
         } else if (kind === 'policy-in-force') {
           const at = waiting.findIndex(({ fromStep }) => fromStep === action.fromStep);
-          if (at < 0) continue;
+          if (at < 0) {
+            unknownFromStep = Math.min(unknownFromStep, action.fromStep);
+            continue;
+          }
           const [entry] = waiting.splice(at, 1);
-          inBlock.push(entry!);
+          enacted.push(entry!);
           past.unshift(entry!.policy);
         }
       }
     },
     // What waited for a step at or below the one that clears was put in force before it cleared.
-    atClearing: (step) => inBlock.findLast(({ fromStep }) => fromStep <= step)?.policy ?? before,
+    atClearing: (step) => enacted.findLast(({ fromStep }) => fromStep <= step)?.policy ?? first,
+    isKnown: (step) => step < unknownFromStep,
     known: () => past,
   };
 }

@@ -11,11 +11,12 @@ import { limitExceeded, notFound } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { LINE_KINDS, TARIFF_PARTS } from '../rpc/schema/statement.ts';
 import { genesisOf } from '../services/node-access.ts';
-import { readBlock } from './blocks.ts';
+import { readBlock, sharingOf } from './blocks.ts';
 import { chainName } from './node.ts';
+import { ofMember, stepOutcomes, totalOutcome } from './outcomes.ts';
 import { accountOf, isFinal, nameOf, type Queries } from './queries.ts';
 import { firstHeightAt, mainChainFrom } from './receipt-walk.ts';
-import { depositLines, type Line, tradeLines } from './statement-lines.ts';
+import { depositLines, type Line, sharingLines, tradeLines } from './statement-lines.ts';
 import { createPolicyHistory } from './statement-policies.ts';
 import { labelSimulated } from './statement-simulated.ts';
 import type { TariffParts } from './statement-tariff.ts';
@@ -69,6 +70,8 @@ async function getStatement(
   const amount = lines.reduce((sum, { line }) => sum + line.amountNanoEur, 0n);
   const closing = balance - later;
   readings.sort((a, b) => a.step - b.step);
+  const settled = ofMember(await stepOutcomes(queries, nodes, { fromStep, toStep: until }), member);
+  for (const [i, reading] of readings.entries()) reading.outcome = totalOutcome([settled[i]!]);
   lines.sort((a, b) => a.line.step - b.line.step || a.node.height - b.node.height);
   return {
     member: accountName(member),
@@ -76,6 +79,7 @@ async function getStatement(
     genesisHash: chain.genesis.idHex,
     fromStep,
     toStep: until,
+    outcome: totalOutcome(settled),
     openingNanoEur: moneyToJson(earlier),
     closingNanoEur: moneyToJson(closing),
     residualNanoEur: moneyToJson(closing - earlier - amount),
@@ -122,15 +126,18 @@ async function post(
     const { receipts, tradeIds } = await walk.receipts(node);
     const rules = { genesis, member, policyAtClearing: history.atClearing, policies: history.known() };
     const block = { author: node.author, receipts, tradeIds };
-    for (const line of tradeLines(block, rules)) take(node, line);
+    for (const line of tradeLines(block, rules)) {
+      take(node, history.isKnown(line.step) ? line : { ...line, tariff: null });
+    }
     for (const { step, unrevealed } of receipts.clearings) {
       if (unrevealed === 0 || genesis.params.depositNanoEur === 0n) continue;
       const before = await transactionsBefore(queries, nodes, { step, height: node.height });
       for (const line of depositLines(rules, step, before)) take(node, line);
     }
     for (const line of receipts.settlements) {
-      const isWanted = line.member === member && line.step >= fromStep && line.step <= until;
-      if (isWanted) sums.readings.push(readingOf(queries, node, line));
+      if (line.member !== member) continue;
+      for (const payment of sharingLines(genesis, line)) take(node, payment);
+      if (line.step >= fromStep && line.step <= until) sums.readings.push(readingOf(queries, node, line));
     }
   }
   return sums;
@@ -187,6 +194,7 @@ function readingOf(queries: Queries, node: HeaderNode, line: SettlementLine): St
     bonusBps,
     penaltyBps,
     reasons: reasonNames(line.reasons),
+    ...(line.sharing && { sharing: sharingOf(line.sharing) }),
     ...placeOf(queries, node),
   };
 }

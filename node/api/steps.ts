@@ -1,4 +1,5 @@
 /** Where a market step stands and what it brought. */
+
 import { calendarMs, deliveryStartMs, orderWindow, readingWindow, stepAt } from '../market/windows.ts';
 import type { ClearingReceipt, FeederCheck } from '../protocol/receipts.ts';
 import { invalidParams } from '../rpc/errors.ts';
@@ -8,6 +9,7 @@ import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf, tipState } from '../services/node-access.ts';
 import { feederCheckOf } from './blocks.ts';
 import { addTotals, zeroTotals } from './digest.ts';
+import { stepOutcomes, totalOutcome } from './outcomes.ts';
 import { queriesOf } from './queries.ts';
 
 export type StepState = TopicData<'newStep'>;
@@ -41,7 +43,7 @@ export async function stepStateOf(access: NodeAccess, step: number): Promise<Ste
   const market = state.market();
   const openOrders = state.orders(step).filter((order) => order.energyWh > 0).length;
   const phase = phaseOf(access, step);
-  const { totals, clearing, feederCheck } = await totalsOf(access, step);
+  const { totals, clearing, feederCheck, settled } = await totalsOf(access, step);
   const { p2pWh, auctionWh, gridBuyWh, gridSellWh } = totals;
   return {
     step,
@@ -56,6 +58,7 @@ export async function stepStateOf(access: NodeAccess, step: number): Promise<Ste
     orders: clearing?.orders ?? openOrders,
     trades: totals.trades,
     energy: { p2pWh, auctionWh, gridBuyWh, gridSellWh },
+    ...(settled && { outcome: totalOutcome([settled]), settlementBlockHash: settled.blockHash }),
     wholesaleMicroEurPerKwh: clearing?.wholesaleMicroEurPerKwh ?? null,
     temperatureCentiC: clearing?.temperatureCentiC ?? null,
     isObserved: clearing === null ? null : clearing.staleFlags === 0,
@@ -65,16 +68,19 @@ export async function stepStateOf(access: NodeAccess, step: number): Promise<Ste
 }
 
 async function totalsOf(access: NodeAccess, step: number) {
-  const { walk } = queriesOf(access);
+  const queries = queriesOf(access);
+  const { walk } = queries;
+  const nodes = await walk.blocksOfStep(step);
   const totals = zeroTotals();
   let clearing: ClearingReceipt | null = null;
   let feederCheck: FeederCheck | null = null;
-  for (const node of await walk.blocksOfStep(step)) {
+  for (const node of nodes) {
     const part = (await walk.digest(node)).steps.get(step);
     if (part === undefined) continue;
     addTotals(totals, part);
     clearing ??= part.clearing;
     feederCheck ??= part.feederCheck;
   }
-  return { totals, clearing, feederCheck };
+  const [settled] = await stepOutcomes(queries, nodes, { fromStep: step, toStep: step });
+  return { totals, clearing, feederCheck, settled };
 }

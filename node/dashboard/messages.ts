@@ -80,6 +80,7 @@ export const messages = {
     'network-operator': 'Network operator',
     fund: 'Community fund',
     treasury: 'Treasury',
+    members: 'Members',
   },
   live: {
     title: 'Community overview',
@@ -405,6 +406,14 @@ export const messages = {
       correction: 'Correction',
       'network-fee-share': 'Network fee share',
       deposit: 'Deposit forfeited',
+      'netting-purchase': 'Bought by netting',
+      'netting-sale': 'Sold by netting',
+      'sharing-charges': 'Sharing charges',
+      'delivery-bonus': 'Delivery bonus',
+      'sharing-incentive': 'Sharing incentive',
+      'relief-received': 'Loss relief received',
+      'relief-paid': 'Loss relief paid',
+      'fund-refund': 'Fund refund',
     },
     decisions: 'Agent decisions',
     decisionsPrivate:

@@ -137,7 +137,7 @@ export async function createFixture(seed: number, options?: FixtureOptions): Pro
   };
 }
 
-function callersOf(access: NodeAccess): Pick<Fixture, 'call' | 'fail'> {
+export function callersOf(access: NodeAccess): Pick<Fixture, 'call' | 'fail'> {
   return callers(
     createDispatcher({
       handlers: createHandlers(access),

@@ -1,10 +1,13 @@
 /** A statement as one page of HTML, for the screen and the printer: nothing is loaded and no script runs. */
+
 import { kwhText, moneyText } from '../format.ts';
+import { outcomeFields } from './outcome.ts';
 import {
   balanceFields,
   cellsOf,
   minuteText,
   notesOf,
+  outcomeCells,
   partsOf,
   printedLines,
   SIMULATED_TEXT,
@@ -93,7 +96,15 @@ function lineRows({ lines }: Statement): string[] {
 function readingTable({ readings }: Statement): string {
   const titles = [
     number('step'),
-    ...['import kWh', 'export kWh', 'bought kWh', 'sold kWh', 'corrected kWh'].map(number),
+    ...[
+      'import kWh',
+      'export kWh',
+      'bought kWh',
+      'sold kWh',
+      'corrected kWh',
+      'shared kWh',
+      'saving EUR',
+    ].map(number),
     'reading',
     number('block'),
     'reason counted',
@@ -104,6 +115,7 @@ function readingTable({ readings }: Statement): string {
       ...[reading.importWh, reading.exportWh, reading.boughtWh, reading.soldWh, reading.correctedWh].map(
         (wh) => number(kwhText(wh)),
       ),
+      ...outcomeCells(reading).map(number),
       sourceText(reading),
       blockLink(reading.blockHeight),
       escaped(reading.reasons.join(', ')),
@@ -144,6 +156,8 @@ export function statementHtml(statement: Statement): string {
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${title}</title>
 <style>${STYLE}</style></head><body>
 <h1>${title}</h1>${statement.simulated ? `\n<p><strong>${SIMULATED_TEXT}</strong></p>` : ''}
+${fieldList(outcomeFields(statement.outcome))}
+<h2>Balance</h2>
 ${fieldList(balanceFields(statement))}
 <h2>Lines</h2>
 ${table(LINE_TITLES, lineRows(statement))}

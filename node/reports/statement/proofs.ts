@@ -4,6 +4,7 @@ import { requireProof } from '../../proofs/verify.ts';
 import type { RpcClient } from '../../rpc/client.ts';
 import { proofTextOf } from '../../rpc/proof-text.ts';
 import type { ParamsInput, Result } from '../../rpc/schema/methods.ts';
+import { isSharingKind } from '../../rpc/statement-kinds.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import type { Statement } from './rows.ts';
 
@@ -11,6 +12,7 @@ import type { Statement } from './rows.ts';
 function subjectsOf({ member, lines, readings }: Statement): ParamsInput<'chain_getProof'>[] {
   const receipts = new Map<string, ParamsInput<'chain_getProof'>>();
   for (const { kind, receiptId } of lines) {
+    if (isSharingKind(kind)) continue;
     receipts.set(receiptId, kind === 'deposit' ? { transactionId: receiptId } : { tradeId: receiptId });
   }
   return [...receipts.values(), ...readings.map(({ step }) => ({ settlement: { step, member } }))];

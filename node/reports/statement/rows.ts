@@ -1,6 +1,7 @@
 /** A statement as people read it: which rows it has and what stands in them. */
 
 import type { Result } from '../../rpc/schema/methods.ts';
+import { partyOf } from '../../rpc/statement-kinds.ts';
 import { kwhText, moneyText, priceText, timeText, withEur } from '../format.ts';
 
 export type Statement = Result<'prosumer_getStatement'>;
@@ -17,6 +18,14 @@ const KIND_TEXTS: Readonly<Record<Line['kind'], string>> = {
   correction: 'correction of an estimate',
   'network-fee-share': 'share of network fees',
   deposit: 'sealed order not revealed',
+  'netting-purchase': 'bought by netting',
+  'netting-sale': 'sold by netting',
+  'sharing-charges': 'charges on shared energy',
+  'delivery-bonus': 'bonus on delivered energy',
+  'sharing-incentive': 'incentive on shared energy',
+  'relief-received': 'loss relief received',
+  'relief-paid': 'loss relief paid',
+  'fund-refund': 'refund from the fund',
 };
 
 const PART_TEXTS: Readonly<Record<keyof Parts, string>> = {
@@ -39,6 +48,14 @@ export const SIMULATED_TEXT = 'Simulated home: this statement includes energy th
 export function sourceText({ substituted, simulated }: Statement['readings'][number]): string {
   if (substituted) return 'substituted';
   return simulated ? 'simulated' : 'metered';
+}
+
+/** Shared kWh and saving in EUR of a settled step. */
+export function outcomeCells({ outcome }: Statement['readings'][number]): string[] {
+  return [
+    outcome ? kwhText(outcome.sharedWh) : '-',
+    outcome?.savingNanoEur ? moneyText(outcome.savingNanoEur) : '-',
+  ];
 }
 
 /** Name and amount of each part that is not zero, in nanoEUR. */
@@ -89,7 +106,7 @@ export function cellsOf({ line, count }: { line: Line; count: number }): string[
   const amount = (nanoEur: string) => (nanoEur === '0' ? '-' : moneyText(nanoEur));
   return [
     count === 1 ? kindText(line.kind) : `${kindText(line.kind)} (${count} trades)`,
-    line.counterparty,
+    partyOf(line),
     line.energyWh === 0 ? '-' : kwhText(line.energyWh),
     priceText(line.priceMicroEurPerKwh),
     amount(line.valueNanoEur),

@@ -4,12 +4,14 @@ import { csvText } from '../../files/csv-output.ts';
 import { TARIFF_PARTS } from '../../rpc/schema/statement.ts';
 import { kwhText, moneyText } from '../format.ts';
 import { fieldLines, tableLines } from '../terminal/table.ts';
+import { outcomeFields } from './outcome.ts';
 import {
   balanceFields,
   cellsOf,
   type Line,
   minuteText,
   notesOf,
+  outcomeCells,
   type Parts,
   partsOf,
   printedLines,
@@ -35,6 +37,7 @@ const TITLES = [
 /** The statement for a terminal or a printer, in lines. */
 export function statementLines(statement: Statement): string[] {
   const { member, community, fromStep, toStep, lines, readings, totals } = statement;
+  const outcome = outcomeFields(statement.outcome);
   const printed = printedLines(lines);
   const [titles, ...rows] = tableLines(
     [...TITLES, '>BLOCK', ''],
@@ -53,6 +56,7 @@ export function statementLines(statement: Statement): string[] {
   return [
     `Statement for ${member} in ${community}, steps ${fromStep} to ${toStep}`,
     ...(statement.simulated ? [SIMULATED_TEXT] : []),
+    ...(outcome.length === 0 ? [] : ['', ...fieldLines(outcome)]),
     '',
     ...(rows.length === 0 ? ['no entries in these steps'] : [titles!, ...withParts]),
     '',
@@ -70,7 +74,19 @@ function partsText(parts: Parts): string {
 
 function readingLines(readings: Statement['readings']): string[] {
   return tableLines(
-    ['>STEP', '>IMPORT', '>EXPORT', '>BOUGHT', '>SOLD', '>CORRECTED', 'READING', '>BLOCK', 'REASON COUNTED'],
+    [
+      '>STEP',
+      '>IMPORT',
+      '>EXPORT',
+      '>BOUGHT',
+      '>SOLD',
+      '>CORRECTED',
+      '>SHARED',
+      '>SAVING',
+      'READING',
+      '>BLOCK',
+      'REASON COUNTED',
+    ],
     readings.map((reading) => [
       String(reading.step),
       kwhText(reading.importWh),
@@ -78,6 +94,7 @@ function readingLines(readings: Statement['readings']): string[] {
       kwhText(reading.boughtWh),
       kwhText(reading.soldWh),
       reading.correctedWh === 0 ? '-' : kwhText(reading.correctedWh),
+      ...outcomeCells(reading),
       sourceText(reading),
       String(reading.blockHeight),
       reading.reasons.join(' '),
@@ -113,16 +130,32 @@ const COLUMNS: readonly (readonly [string, (line: Line) => string | number | boo
   ['final', (line) => line.final],
 ];
 
-/** One row per line. A step without an actual reading takes the `simulated` label of the whole statement. */
+/**
+ * One row per line. A step without an actual reading takes the `simulated` label of the whole statement. A step's
+ * outcome is on its first row only, so that those columns can be summed.
+ */
 export function statementCsv({ lines, readings, simulated }: Statement): string {
   const byStep = new Map(
     readings.filter(({ substituted }) => !substituted).map((reading) => [reading.step, reading.simulated]),
   );
+  const outcomes = new Map(readings.map(({ step, outcome }) => [step, outcome]));
   return csvText(
-    [...COLUMNS.map(([name]) => name), 'simulated'],
-    lines.map((line) => [
-      ...COLUMNS.map(([, value]) => value(line)),
-      byStep.get(line.step) ?? simulated ?? null,
-    ]),
+    [
+      ...COLUMNS.map(([name]) => name),
+      'simulated',
+      'stepSavingNanoEur',
+      'stepStandAloneNanoEur',
+      'stepSharedWh',
+    ],
+    lines.map((line, i) => {
+      const outcome = lines[i - 1]?.step === line.step ? undefined : outcomes.get(line.step);
+      return [
+        ...COLUMNS.map(([, value]) => value(line)),
+        byStep.get(line.step) ?? simulated ?? null,
+        outcome?.savingNanoEur ?? null,
+        outcome?.standAloneNanoEur ?? null,
+        outcome?.sharedWh ?? null,
+      ];
+    }),
   );
 }

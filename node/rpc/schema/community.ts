@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { accountName, asOf, bps, nanoEur, uint, uint32 } from './common.ts';
 import { method } from './method.ts';
+import { outcome } from './outcome.ts';
 import { SAMPLE_AS_OF } from './samples.ts';
 import { tiersWh } from './shared.ts';
 
@@ -9,12 +10,15 @@ function kpis() {
     fromStep: uint32(),
     toStep: uint32().describe('last step counted'),
     settledSteps: uint32(),
+    outcome: outcome().optional().describe('over the settled steps of the range'),
     trades: uint32(),
     energy: tiersWh(),
     importWh: uint().describe("sum of the members' settled imports"),
     exportWh: uint(),
-    residualWh: z.int().describe('energy not covered by a trade; 0 in a consistent ledger'),
-    localShareBps: bps().nullable().describe('(P2P + auction) / total purchases; null: no purchases'),
+    residualWh: z.int().describe('energy not covered by a trade or netting; 0 in a consistent ledger'),
+    localShareBps: bps()
+      .nullable()
+      .describe('(P2P + auction + netting) / total purchases; null: no purchases'),
     communityPriceMicroEurPerKwh: z
       .int()
       .nullable()

@@ -13,6 +13,7 @@ import {
   uint32,
 } from './common.ts';
 import { method } from './method.ts';
+import { outcome } from './outcome.ts';
 import { proof, SAMPLE_PROOF } from './proof.ts';
 import { SAMPLE_AS_OF, SAMPLE_ID, SAMPLE_TRADE } from './samples.ts';
 import { feederCheck, stepPhase, TRADE_KIND_NAMES, tiersWh, trade, zonePrices } from './shared.ts';
@@ -33,6 +34,8 @@ export function stepState() {
     orders: uint32(),
     trades: uint32(),
     energy: tiersWh(),
+    outcome: outcome().optional().describe('absent until the step is settled, and for an outage'),
+    settlementBlockHash: hash().optional().describe('the block with the settlement lines'),
     wholesaleMicroEurPerKwh: int32().nullable(),
     temperatureCentiC: int32().nullable(),
     isObserved: z

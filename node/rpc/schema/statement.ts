@@ -1,5 +1,7 @@
 /** `prosumer_getStatement`. */
+
 import * as z from 'zod';
+import { SHARING_KINDS } from '../statement-kinds.ts';
 import {
   accountName,
   accountParam,
@@ -14,7 +16,9 @@ import {
   uint32,
 } from './common.ts';
 import { method } from './method.ts';
+import { outcome, SAMPLE_OUTCOME } from './outcome.ts';
 import { SAMPLE_AS_OF, SAMPLE_HASH, SAMPLE_ID } from './samples.ts';
+import { sharing } from './shared.ts';
 
 /** What a line of a statement is about. */
 export const LINE_KINDS = [
@@ -30,6 +34,7 @@ export const LINE_KINDS = [
   'network-fee-share',
   /** A sealed order that was not revealed. */
   'deposit',
+  ...SHARING_KINDS,
 ] as const;
 
 /** Parts of an amount under a tariff with bands. */
@@ -60,7 +65,7 @@ function line() {
     step: uint32(),
     calendarMs: ms().describe('calendar start of the step'),
     kind: z.enum(LINE_KINDS),
-    counterparty: accountName(),
+    counterparty: accountName().describe('netting is cleared by the aggregator; relief has `nobody`'),
     energyWh: uint32().describe('0 where no energy was traded'),
     priceMicroEurPerKwh: int32().nullable(),
     valueNanoEur: nanoEur().describe(
@@ -72,10 +77,12 @@ function line() {
     amountNanoEur: nanoEur().describe('balance change: sum of value, fee, bonus and penalty'),
     tariff: tariffParts()
       .nullable()
-      .describe('null: no banded tariff, or no energy traded with the aggregator'),
+      .describe('null: no banded tariff known to this node, or no energy traded with the aggregator'),
     substituted: z.boolean().describe('settled without a reading'),
     corrected: z.boolean().describe('the reading reversed an earlier substitution'),
-    receiptId: hash().describe('trade id; for a deposit, the transaction id of the sealed order'),
+    receiptId: hash().describe(
+      'trade id; for a deposit, the transaction id of the sealed order; otherwise the root of the settlement line',
+    ),
     blockHeight: uint32(),
     blockHash: hash(),
     final: z.boolean(),
@@ -95,6 +102,8 @@ function reading() {
     bonusBps: bps(),
     penaltyBps: bps(),
     reasons: z.array(text(40)).describe('reason for the counter update'),
+    sharing: sharing().optional().describe('absent in steps of protocol 5'),
+    outcome: outcome().optional(),
     blockHeight: uint32(),
     blockHash: hash(),
     final: z.boolean(),
@@ -118,6 +127,7 @@ function statement() {
     genesisHash: hash(),
     fromStep: uint32(),
     toStep: uint32(),
+    outcome: outcome().optional().describe('over the settled steps of the range'),
     openingNanoEur: nanoEur().describe('sum of all lines of earlier steps'),
     closingNanoEur: nanoEur().describe('ledger balance minus all lines of later steps'),
     residualNanoEur: nanoEur().describe(
@@ -188,6 +198,7 @@ export const statementMethods = {
         genesisHash: SAMPLE_HASH,
         fromStep: 3,
         toStep: 3,
+        outcome: SAMPLE_OUTCOME,
         openingNanoEur: '1000000',
         closingNanoEur: '-108012500',
         residualNanoEur: '0',

@@ -1,6 +1,8 @@
 /** `wattmesh community kpis`. */
+
 import type { Argv } from 'yargs';
 import { kwhText, moneyText, priceText } from '../../../reports/format.ts';
+import { outcomeFields } from '../../../reports/statement/outcome.ts';
 import { fieldLines } from '../../../reports/terminal/table.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
@@ -8,7 +10,7 @@ import { printResult } from '../../output.ts';
 function kpisCommand(y: Argv): Argv {
   return y.command(
     'kpis',
-    'Show energy, financial and block metrics',
+    'Show savings and energy, financial and block metrics',
     (options) =>
       withNodeOptions(options)
         .option('from-step', { type: 'number', describe: 'First step (default: 0)' })
@@ -25,10 +27,12 @@ function kpisCommand(y: Argv): Argv {
       const { energy, balances } = kpis;
       printResult(args.json, kpis, () =>
         fieldLines([
+          ...outcomeFields(kpis.outcome),
           ['steps', `${kpis.fromStep} to ${kpis.toStep}, ${kpis.settledSteps} of them settled`],
           ['trades', kpis.trades],
           ['local market', `${kwhText(energy.auctionWh)} kWh`],
           ['contracts', `${kwhText(energy.p2pWh)} kWh`],
+          ['netted', `${kwhText(kpis.outcome?.nettedWh ?? 0)} kWh`],
           ['bought from aggregator', `${kwhText(energy.gridBuyWh)} kWh`],
           ['sold to aggregator', `${kwhText(energy.gridSellWh)} kWh`],
           ['local share', kpis.localShareBps === null ? null : `${(kpis.localShareBps / 100).toFixed(1)} %`],

@@ -1,6 +1,8 @@
 /** `wattmesh market step|book|order|trades|replay`. */
+
 import type { Argv } from 'yargs';
 import { kwhText, priceText, timeText } from '../../../reports/format.ts';
+import { outcomeFields } from '../../../reports/statement/outcome.ts';
 import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { TRADE_KIND_NAMES } from '../../../rpc/schema/shared.ts';
@@ -37,12 +39,14 @@ function stepCommand(y: Argv): Argv {
         fieldLines([
           ['step', `${step.step} ${step.phase}`],
           ['calendar', timeText(step.calendarMs)],
+          ...outcomeFields(step.outcome),
           ['orders', step.orders],
           ['trades', step.trades],
           ['wholesale', `${priceText(step.wholesaleMicroEurPerKwh)} EUR/kWh`],
           ['local prices', prices.length === 0 ? null : `${prices.join(', ')} EUR/kWh`],
           ['local market', `${kwhText(step.energy.auctionWh)} kWh`],
           ['contracts', `${kwhText(step.energy.p2pWh)} kWh`],
+          ['netted', step.outcome ? `${kwhText(step.outcome.nettedWh)} kWh` : null],
           ['bought from aggregator', `${kwhText(step.energy.gridBuyWh)} kWh`],
           ['sold to aggregator', `${kwhText(step.energy.gridSellWh)} kWh`],
           ['net import', step.feederCheck === null ? null : feederText(step.feederCheck)],

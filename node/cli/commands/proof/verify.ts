@@ -4,7 +4,7 @@ import type { CheckedCertificate } from '../../../proofs/certificate-file.ts';
 import { accountName, NOBODY } from '../../../protocol/accounts.ts';
 import { kindOf } from '../../../protocol/codec.ts';
 import type { ProvenFact, ProvenFile } from '../../../protocol/proof-check.ts';
-import { TRADE_KINDS } from '../../../protocol/receipts.ts';
+import { type Sharing, TRADE_KINDS } from '../../../protocol/receipts.ts';
 import { kwhText, priceText, timeText, withEur } from '../../../reports/format.ts';
 import { toHex } from '../../../util/bytes.ts';
 
@@ -32,6 +32,25 @@ export function proofRoot({ leaf, gindex, branch }: Branch): string | null {
 
 const nameOf = (account: number): string => (account === NOBODY ? 'everybody' : accountName(account));
 
+/** The netting and the payments of a settlement line that are not zero. */
+function sharingText(sharing: Sharing): string {
+  const price = `${priceText(sharing.poolMicroEurPerKwh)} EUR/kWh`;
+  const netted = Object.entries({ bought: sharing.nettedBoughtWh, sold: sharing.nettedSoldWh })
+    .filter(([, wh]) => wh > 0)
+    .map(([verb, wh]) => `, ${verb} ${kwhText(wh)} kWh by netting at ${price}`);
+  const payments = Object.entries({
+    charges: sharing.chargesNanoEur,
+    bonus: sharing.bonusNanoEur,
+    incentive: sharing.incentiveNanoEur,
+    'relief received': sharing.reliefNanoEur,
+    'relief paid': sharing.reliefPaidNanoEur,
+    refund: sharing.refundNanoEur,
+  })
+    .filter(([, amount]) => amount > 0n)
+    .map(([name, amount]) => `, ${name} ${withEur(amount)}`);
+  return [...netted, ...payments].join('');
+}
+
 /** What a proven fact says, in one line for people. */
 export function factText(fact: ProvenFact): string {
   switch (fact.subject) {
@@ -43,9 +62,9 @@ export function factText(fact: ProvenFact): string {
     case 'transaction':
       return `transaction ${toHex(fact.root)}: ${kindOf(fact.value.body)} of ${nameOf(fact.value.body.account)} for step ${fact.value.body.step}`;
     case 'settlement': {
-      const { step, member, importWh, exportWh, flags } = fact.value;
+      const { step, member, importWh, exportWh, flags, sharing } = fact.value;
       const how = (flags & 1) === 0 ? 'metered' : 'substituted';
-      return `settlement of step ${step}: ${nameOf(member)} imported ${kwhText(importWh)} kWh and exported ${kwhText(exportWh)} kWh (${how})`;
+      return `settlement of step ${step}: ${nameOf(member)} imported ${kwhText(importWh)} kWh and exported ${kwhText(exportWh)} kWh (${how})${sharing ? sharingText(sharing) : ''}`;
     }
     case 'action': {
       const { kind, member, fromStep, untilStep } = fact.value;

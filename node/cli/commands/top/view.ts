@@ -30,13 +30,15 @@ function bar(part: number, whole: number): string {
 /** Energy of a step by tier; sources and uses are equal, and the residual says so. */
 export function flowLines(step: Result<'market_getStep'>, colors: Colors): string[] {
   const { p2pWh, auctionWh, gridBuyWh, gridSellWh } = step.energy;
-  const total = p2pWh + auctionWh + gridBuyWh + gridSellWh;
+  const nettedWh = step.outcome?.nettedWh ?? 0;
+  const total = p2pWh + auctionWh + nettedWh + gridBuyWh + gridSellWh;
   const row = (name: string, wh: number) =>
     `  ${name.padEnd(24)} ${bar(wh, total)} ${kwhText(wh).padStart(9)} kWh`;
   return [
     colors.bold(`Energy of step ${step.step} (${step.phase})`),
     row('contracts', p2pWh),
     row('auction', auctionWh),
+    ...(nettedWh === 0 ? [] : [row('netting', nettedWh)]),
     row('aggregator to members', gridBuyWh),
     row('members to aggregator', gridSellWh),
   ];
@@ -89,6 +91,15 @@ function priceWords({ chain, forecast }: TopData): string {
   return `price now ${priceText(now)}, next ${priceText(next)} EUR/kWh`;
 }
 
+function outcomeLines({ outcome }: TopData['kpis']): string[] {
+  if (outcome === undefined || outcome.members === 0) return [];
+  const { savingNanoEur, sharedWh, membersWorseOff, members, estimatedReadings } = outcome;
+  const shared = `shared ${kwhText(sharedWh)} kWh`;
+  if (savingNanoEur === null) return [`saving unknown  ${shared}`];
+  const saving = `${estimatedReadings > 0 ? 'estimated saving' : 'saving'} ${moneyText(savingNanoEur)} EUR`;
+  return [`${saving}  ${shared}  worse off ${membersWorseOff} of ${members} members`];
+}
+
 function headLines(data: TopData, colors: Colors): string[] {
   const { chain, kpis, peers } = data;
   const final = chain.finality.reached ? String(chain.finalHeight) : `${chain.finalHeight} (no quorum)`;
@@ -97,6 +108,7 @@ function headLines(data: TopData, colors: Colors): string[] {
   const residual = `${kpis.residualWh} Wh, ${kpis.balances.residualNanoEur} nanoEUR`;
   return [
     `${colors.bold(chain.chainName)}  step ${chain.step} ${chain.phase}  height ${chain.height}  final ${final}  peers ${peers}`,
+    ...outcomeLines(kpis),
     `between members ${share}  ${priceWords(data)}  fund ${moneyText(kpis.balances.fundNanoEur)} EUR`,
     `residual ${sound ? residual : colors.red(residual)}`,
     ...(chain.safeMode === null ? [] : [colors.red(`safe mode: ${chain.safeMode}`)]),

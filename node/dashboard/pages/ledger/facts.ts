@@ -5,7 +5,7 @@ import { OBJECTIVES } from '../../../market/regulator.ts';
 import { accountName, NOBODY } from '../../../protocol/accounts.ts';
 import { kindOf } from '../../../protocol/codec.ts';
 import type { ProvenFact } from '../../../protocol/proof-check.ts';
-import { TRADE_KINDS } from '../../../protocol/receipts.ts';
+import { METERINGS, TRADE_KINDS } from '../../../protocol/receipts.ts';
 import { type JsonValue, jsonOf } from '../../../rpc/codec.ts';
 import { toHex } from '../../../util/bytes.ts';
 
@@ -20,9 +20,17 @@ function named(fact: ProvenFact): object {
       return { kind: TRADE_KINDS[kind] ?? kind, seller: nameOf(seller), buyer: nameOf(buyer), ...rest };
     }
     case 'settlement': {
-      const { step, member, flags, reasons, ...rest } = fact.value;
+      const { step, member, flags, reasons, sharing, ...rest } = fact.value;
       const substituted = (flags & 1) !== 0;
-      return { step, member: nameOf(member), ...rest, substituted, reasons: reasonNames(reasons) };
+      const netting = sharing && { ...sharing, metering: METERINGS[sharing.metering] ?? sharing.metering };
+      return {
+        step,
+        member: nameOf(member),
+        ...rest,
+        ...netting,
+        substituted,
+        reasons: reasonNames(reasons),
+      };
     }
     case 'action': {
       const { kind, member, ...rest } = fact.value;

@@ -1,8 +1,9 @@
 /** The statement: every line leads to its block and its receipt, and the sum to the balance. */
 
 import { Link } from 'wouter';
+import { isSharingKind, partyOf } from '../../../rpc/statement-kinds.ts';
 import { AccountLink, Await, Figure, Figures, HashLink, Table } from '../../app/parts.tsx';
-import { ledgerHref } from '../../app/urls.ts';
+import { ledgerHref, settlementHref } from '../../app/urls.ts';
 import { calendar, count, money } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
@@ -39,7 +40,7 @@ export function Statement({ id }: { id: string }) {
               { title: messages.app.step, numeric: true, cell: ({ step }) => count(step) },
               { title: text.begin, cell: ({ calendarMs }) => calendar(calendarMs) },
               { title: text.what, cell: ({ kind }) => text.lineKinds[kind] },
-              { title: text.with, cell: ({ counterparty }) => <AccountLink account={counterparty} /> },
+              { title: text.with, cell: (row) => <AccountLink account={partyOf(row)} /> },
               { title: messages.live.energy, unit: 'kWh', value: ({ energyWh }) => energyWh },
               { title: messages.market.price, unit: 'ct/kWh', value: (row) => row.priceMicroEurPerKwh },
               { title: messages.market.fee, unit: '€', value: ({ feeNanoEur }) => feeNanoEur },
@@ -49,7 +50,13 @@ export function Statement({ id }: { id: string }) {
                 title: text.evidence,
                 cell: (row) => (
                   <>
-                    <HashLink what={row.kind === 'deposit' ? 'tx' : 'trade'} hash={row.receiptId} />{' '}
+                    {isSharingKind(row.kind) ? (
+                      <Link href={settlementHref(row.step, id)} title={row.receiptId}>
+                        <code>{row.receiptId.slice(0, 8)}</code>
+                      </Link>
+                    ) : (
+                      <HashLink what={row.kind === 'deposit' ? 'tx' : 'trade'} hash={row.receiptId} />
+                    )}{' '}
                     <Link href={ledgerHref('block', row.blockHash)}>{count(row.blockHeight)}</Link>
                   </>
                 ),

@@ -1,0 +1,58 @@
+/** A mined chain with chosen flows and transactions, queried through the RPC dispatcher. */
+import { createGenesisBlock } from '../../consensus/genesis.ts';
+import { createTestChain, mineBlock, signTransaction } from '../../consensus/testing/helpers.ts';
+import { createChain } from '../../core/chain.ts';
+import { emptyReceipts } from '../../market/context.ts';
+import { flatTariff, type PlannedStep } from '../../market/sharing/testing/community.ts';
+import { reading, type TestCommunity } from '../../market/testing/helpers.ts';
+import type { NodeAccess } from '../../services/node-access.ts';
+import { toHex } from '../../util/bytes.ts';
+import { callersOf } from './access.ts';
+
+/** Mines until all steps are settled. Each transaction enters the first block that accepts it. */
+export function plannedChain(steps: readonly PlannedStep[], given: TestCommunity = {}) {
+  const registers = steps[0]!.flowsWh.map(() => ({ importWh: 0, exportWh: 0 }));
+  const { rules, genesisNode, genesisState } = createTestChain({
+    version: 6,
+    members: registers.length,
+    miners: 1,
+    grantNanoEur: 0n,
+    member: { connectionW: 20_000 },
+    ...given,
+    policy: { tariff: flatTariff(), minerFeeShareBps: 0, ...given.policy },
+  });
+  let pending = steps
+    .flatMap(({ flowsWh, bodies = [], silent = [] }, step) => [
+      ...bodies,
+      ...flowsWh.flatMap((flowWh, member) => {
+        const register = registers[member]!;
+        register[flowWh > 0 ? 'importWh' : 'exportWh'] += Math.abs(flowWh);
+        return silent.includes(member) ? [] : [reading(step, member, register.importWh, register.exportWh)];
+      }),
+    ])
+    .map((body) => signTransaction(rules, body));
+  let on = { parent: genesisNode, state: genesisState };
+  const execution = { ...mineBlock(rules, on).execution, state: genesisState, receipts: emptyReceipts() };
+  const genesis = createGenesisBlock(rules.genesis, genesisState);
+  const chain = createChain(rules, { genesis, headers: [], execution, finalHeight: 0 });
+  const blocks = new Map<string, ReturnType<typeof mineBlock>>();
+  while (on.state.market().nextToSettle < steps.length) {
+    const mined = mineBlock(rules, on, pending);
+    const added = chain.addHeader(mined.block.signedHeader, Number.MAX_SAFE_INTEGER);
+    if (added.outcome !== 'added' || chain.addBody(added.node, mined.block) !== null) {
+      throw new Error(`block ${mined.node.height} was rejected`);
+    }
+    chain.advance(() => true);
+    blocks.set(mined.node.idHex, mined);
+    pending = pending.filter((transaction) => !mined.block.transactions.includes(transaction));
+    on = { parent: mined.node, state: mined.execution.state };
+  }
+  if (pending.length > 0) throw new Error(`${pending.length} transactions were never included`);
+  const store = {
+    receipts: async (id: Uint8Array) => blocks.get(toHex(id))?.execution.receipts ?? null,
+    block: async (_: number, id: Uint8Array) => blocks.get(toHex(id))?.block ?? null,
+  };
+  const config = { member: null, lab: null, roles: [] };
+  const access = { core: { chain, clockMs: () => 0 }, store, config } as unknown as NodeAccess;
+  return { ...callersOf(access), access, state: on.state };
+}
