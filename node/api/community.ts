@@ -1,5 +1,6 @@
 /** Handlers of `community_*`. */
 
+import { getOverview } from './overview.ts';
 import { totalBalanceNanoEur } from '../market/ledger.ts';
 import { deliveryStartMs, stepAt } from '../market/windows.ts';
 import { AGGREGATOR, accountName, FUND, NETWORK_OPERATOR, TREASURY } from '../protocol/accounts.ts';
@@ -14,7 +15,7 @@ import { stepOutcomes, totalOutcome } from './outcomes.ts';
 import { asOf, type Queries } from './queries.ts';
 import { clockOf, firstHeightAt, mainChainFrom } from './receipt-walk.ts';
 
-type CommunityHandlers = Pick<RpcHandlers, 'community_getKpis'>;
+type CommunityHandlers = Pick<RpcHandlers, 'community_getKpis' | 'community_getOverview'>;
 type Kpis = Result<'community_getKpis'>;
 
 /** Totals of a range of steps; the residual covers those that are settled. */
@@ -85,6 +86,7 @@ function blocksPerMiner(access: NodeAccess, params: Params<'community_getKpis'>)
 export function communityHandlers(queries: Queries): CommunityHandlers {
   const { access } = queries;
   return {
+community_getOverview: (params) => getOverview(queries, params),
     async community_getKpis(params) {
       const state = tipState(access);
       const at = asOf(access);

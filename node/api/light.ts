@@ -15,6 +15,7 @@ const ANSWERED: ReadonlySet<string> = new Set<keyof RpcHandlers>([
   'chain_getHeaders',
   'chain_getReorgs',
   'chain_verify',
+  'community_getOverview',
   'mining_getInfo',
   'market_getStep',
   'market_listTrades',

@@ -169,3 +169,13 @@ it('bills each step of an upgraded chain under its own version', async () => {
   expect(await upTo(2)).toMatchObject({ savingNanoEur: ct(20), membersWorseOff: 1 });
   expect(await upTo(3)).toMatchObject({ savingNanoEur: ct(40), membersWorseOff: 0 });
 });
+
+it('splits a day into shared and grid energy, and leaves unknown values empty', async () => {
+const { call } = plannedChain([{ flowsWh: [-4000, 1000, 500] }]);
+const { day, outcome } = await call('community_getOverview');
+expect(outcome.savingNanoEur).toBe(ct(30));
+expect(day.map(({ gridWh }) => gridWh)).toEqual([-2500, ...Array(23).fill(null)]);
+const own = await call('community_getOverview', { member: 'p-0001' });
+expect(own.outcome.savingNanoEur).toBe(ct(10));
+expect(own.day[0]).toMatchObject({ sharedWh: 1000, gridWh: 0, loadWh: null, pvWh: null, batteryWh: null });
+});

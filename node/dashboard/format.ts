@@ -88,10 +88,16 @@ const CALENDAR = new Intl.DateTimeFormat('en-GB', {
   hour: '2-digit',
   minute: '2-digit',
 });
+const TIME_OF_DAY = new Intl.DateTimeFormat('en-GB', { timeZone: TIME_ZONE, timeStyle: 'short' });
 const CLOCK = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit', second: '2-digit' });
 
 export function calendar(atMs: number): string {
   return CALENDAR.format(atMs);
+}
+
+/** Time of day in the community's calendar. */
+export function timeOfDay(atMs: number): string {
+return TIME_OF_DAY.format(atMs);
 }
 
 /** Time of day of the reader's machine. */

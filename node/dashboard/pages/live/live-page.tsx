@@ -1,5 +1,6 @@
 /** The community now: energy of the step, price, phases of the steps in progress, newest trades. */
 
+import { DayPanel, OutcomeFigures } from '../../app/outcome.tsx';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { AccountLink, Await, Figure, Figures, HashLink, Panel, StepChoice, Table } from '../../app/parts.tsx';
 import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
@@ -20,6 +21,7 @@ export function LivePage() {
   return (
     <>
       <h1>{text.title}</h1>
+<OutcomeFigures />
       <Await query={kpis}>{(data) => <KeyFigures kpis={data} />}</Await>
       <Await query={info}>
         {({ step: delivering, marketClockMs }) => {
@@ -29,6 +31,7 @@ export function LivePage() {
           const step = stepOf(query, latest) ?? (settled < 0 ? latest : settled);
           return (
             <div className="grid">
+<DayPanel />
               <Panel title={text.flows} wide>
                 <StepChoice
                   step={step}
@@ -53,6 +56,7 @@ export function LivePage() {
 
 /** Price now and next, and sums over all settled steps. */
 function KeyFigures({ kpis }: { kpis: Kpis }) {
+const nettedWh = kpis.outcome?.nettedWh ?? 0;
   const sound = kpis.balances.residualNanoEur === '0' && kpis.residualWh === 0;
   return (
     <Figures source={kpis.asOf}>
@@ -65,8 +69,8 @@ function KeyFigures({ kpis }: { kpis: Kpis }) {
       />
       <Figure
         label={text.traded}
-        value={energy(kpis.energy.p2pWh + kpis.energy.auctionWh)}
-        hint={text.tradedHint(energy(kpis.energy.gridBuyWh))}
+        value={energy(kpis.energy.p2pWh + kpis.energy.auctionWh + nettedWh)}
+        hint={text.tradedHint(energy(nettedWh), energy(kpis.energy.gridBuyWh))}
       />
       <Figure
         label={messages.app.residual}

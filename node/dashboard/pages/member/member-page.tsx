@@ -1,4 +1,5 @@
 /** One member: equipment, counters, load and sun and battery as its agent planned them, reasons, statement. */
+import { DayPanel, OutcomeFigures } from '../../app/outcome.tsx';
 import { MemberChoice } from '../../app/member-choice.tsx';
 import { Await, Figure, Figures, Panel } from '../../app/parts.tsx';
 import { TokenField, useHasToken } from '../../app/token-field.tsx';
@@ -49,7 +50,8 @@ function OneMember({ id, isOwn }: { id: string; isOwn: boolean }) {
     <Await query={member}>
       {(data) => (
         <>
-          <Figures source={ledgerHref('account', id)}>
+<OutcomeFigures member={id} />
+<Figures source={ledgerHref('account', id)}>
             <Figure
               label={text.balance}
               value={money(data.balanceNanoEur)}
@@ -72,6 +74,7 @@ function OneMember({ id, isOwn }: { id: string; isOwn: boolean }) {
             />
           </Figures>
           <div className="grid">
+<DayPanel member={id} />
             <Panel title={text.household} wide>
               <Fields
                 fields={[
