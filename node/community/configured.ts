@@ -99,11 +99,20 @@ export function presetOf(given: {
   preset: string;
   config: string | null;
   protocol?: number | undefined;
+  /** The run's wholesale price file, if it has one. */
+  prices?: object | null | undefined;
 }): Preset {
   const { preset, config, protocol } = given;
   // A configuration file asks for the rules of the Prosumers project, which are those of version 5.
   const named = requirePreset(preset, protocol ?? (config === null ? undefined : BASE_VERSION));
-  return config === null ? named : configured(named, parseSeedConfig(config));
+  const priced = given.prices ? onWholesalePrices(named) : named;
+  return config === null ? priced : configured(priced, parseSeedConfig(config));
+}
+
+/** Fixed bands would ignore a price file, so a preset that followed wholesale prices under version 5 still does. */
+function onWholesalePrices(preset: Preset): Preset {
+  const { tariff } = (findPreset(preset.name, BASE_VERSION) ?? preset).policy;
+  return tariff.bands.length > 0 ? preset : { ...preset, policy: { ...preset.policy, tariff } };
 }
 
 /** Wall time from genesis until the last step is settled and that block final, as the preset promises it. */

@@ -84,14 +84,17 @@ it('bills the energy of a used meter at the hourly means of a price file', async
   expect(billed).toMatchObject(
     USED_WH.map((importWh, hour) => ({ step: first + hour, importWh, exportWh: 0, substituted: false })),
   );
-  for (const { step, importWh } of billed) {
+  for (const { step, importWh, outcome, sharing } of billed) {
     const lines = statement.lines.filter((line) => line.step === step);
     const sumWh = (kind: RegExp) =>
       lines.reduce((sum, line) => sum + (kind.test(line.kind) ? line.energyWh : 0), 0);
     // What the member did not trade with neighbours settles at the hour's mean, with the aggregator's margin of 5 %.
-    const restWh = importWh - sumWh(/(contract|auction)-purchase/) + sumWh(/(contract|auction)-sale/);
+    const restWh =
+      importWh - sumWh(/(contract|auction|netting)-purchase/) + sumWh(/(contract|auction|netting)-sale/);
     const meanEurPerMwh = QUARTERS.slice((9 + step) * 4, (10 + step) * 4).reduce((a, b) => a + b) / 4;
     const priceMicroEurPerKwh = meanEurPerMwh * (restWh > 0 ? 1050 : 950);
+    expect(outcome!.standAloneNanoEur).toBe(String(importWh * meanEurPerMwh * 1050));
+    expect(sharing!.poolMicroEurPerKwh).toBe(meanEurPerMwh * 1000);
     const line = {
       energyWh: Math.abs(restWh),
       priceMicroEurPerKwh,
