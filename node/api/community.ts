@@ -1,6 +1,5 @@
 /** Handlers of `community_*`. */
 
-import { getOverview } from './overview.ts';
 import { totalBalanceNanoEur } from '../market/ledger.ts';
 import { deliveryStartMs, stepAt } from '../market/windows.ts';
 import { AGGREGATOR, accountName, FUND, NETWORK_OPERATOR, TREASURY } from '../protocol/accounts.ts';
@@ -12,6 +11,7 @@ import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf, tipState } from '../services/node-access.ts';
 import { addTotals, closes, residualWh, type Totals, zeroTotals } from './digest.ts';
 import { stepOutcomes, totalOutcome } from './outcomes.ts';
+import { getOverview } from './overview.ts';
 import { asOf, type Queries } from './queries.ts';
 import { clockOf, firstHeightAt, mainChainFrom } from './receipt-walk.ts';
 
@@ -86,7 +86,7 @@ function blocksPerMiner(access: NodeAccess, params: Params<'community_getKpis'>)
 export function communityHandlers(queries: Queries): CommunityHandlers {
   const { access } = queries;
   return {
-community_getOverview: (params) => getOverview(queries, params),
+    community_getOverview: (params) => getOverview(queries, params),
     async community_getKpis(params) {
       const state = tipState(access);
       const at = asOf(access);

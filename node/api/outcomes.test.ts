@@ -1,7 +1,9 @@
 /** Bills worked out by hand. The aggregator sells at 30 ct/kWh and buys at 10, so the pool price is 20 without charges. */
+
 import { parse } from 'csv-parse/sync';
 import { describe, expect, it } from 'vitest';
 import { factText } from '../cli/commands/proof/verify.ts';
+import { verifyProof } from '../library/proof.ts';
 import { flatTariff } from '../market/sharing/testing/community.ts';
 import { ask, bid, contract, decree, EUR, TEST_POLICY } from '../market/testing/helpers.ts';
 import { upgradeFileBody } from '../market/upgrade.ts';
@@ -56,6 +58,11 @@ describe('protocol 6', () => {
     expect(facts.map(factText).join()).toContain(
       'bought 1.000 kWh by netting at 0.1700 EUR/kWh, charges 0.0600',
     );
+
+    const proof = await chain.call('chain_getProof', { settlement: { step: 0, member: '1' } });
+    expect(verifyProof(proof).facts).toMatchObject([
+      { value: { sharing: { nettedBoughtWh: 1000, chargesNanoEur: ct(6) } } },
+    ]);
 
     const outcome = {
       savingNanoEur: ct(7 + 9),
@@ -171,11 +178,11 @@ it('bills each step of an upgraded chain under its own version', async () => {
 });
 
 it('splits a day into shared and grid energy, and leaves unknown values empty', async () => {
-const { call } = plannedChain([{ flowsWh: [-4000, 1000, 500] }]);
-const { day, outcome } = await call('community_getOverview');
-expect(outcome.savingNanoEur).toBe(ct(30));
-expect(day.map(({ gridWh }) => gridWh)).toEqual([-2500, ...Array(23).fill(null)]);
-const own = await call('community_getOverview', { member: 'p-0001' });
-expect(own.outcome.savingNanoEur).toBe(ct(10));
-expect(own.day[0]).toMatchObject({ sharedWh: 1000, gridWh: 0, loadWh: null, pvWh: null, batteryWh: null });
+  const { call } = plannedChain([{ flowsWh: [-4000, 1000, 500] }]);
+  const { day, outcome } = await call('community_getOverview');
+  expect(outcome.savingNanoEur).toBe(ct(30));
+  expect(day.map(({ gridWh }) => gridWh)).toEqual([-2500, ...Array(23).fill(null)]);
+  const own = await call('community_getOverview', { member: 'p-0001' });
+  expect(own.outcome.savingNanoEur).toBe(ct(10));
+  expect(own.day[0]).toMatchObject({ sharedWh: 1000, gridWh: 0, loadWh: null, pvWh: null, batteryWh: null });
 });

@@ -28,13 +28,19 @@ function energyOf({ step, sharedWh, members }: StepOutcome, homeOf: ReturnType<t
 }
 
 /** Throws PROSUMER_NOT_FOUND, HISTORY_NOT_KEPT. */
-export async function getOverview(queries: Queries, params: Params<'community_getOverview'>): Promise<Result<'community_getOverview'>> {
+export async function getOverview(
+  queries: Queries,
+  params: Params<'community_getOverview'>,
+): Promise<Result<'community_getOverview'>> {
   const { access } = queries;
   const genesis = genesisOf(access);
   const member = params.member === undefined ? null : accountOf(access, params.member);
   const at = asOf(access);
   const { nextToSettle } = tipState(access).market();
-  const all = await stepOutcomes(queries, mainChainFrom(access.core.chain, 1), { fromStep: 0, toStep: nextToSettle - 1 });
+  const all = await stepOutcomes(queries, mainChainFrom(access.core.chain, 1), {
+    fromStep: 0,
+    toStep: nextToSettle - 1,
+  });
   const steps = member === null ? all : ofMember(all, member);
 
   const length = stepsPerDay(genesis);
@@ -44,7 +50,11 @@ export async function getOverview(queries: Queries, params: Params<'community_ge
   const day = Array.from({ length }, (_, i) => {
     const step = Math.max(0, nextToSettle - length) + i;
     const settled = latest.get(step);
-    return { step, calendarMs: calendarMs(genesis, step), ...(settled ? energyOf(settled, homeOf) : UNKNOWN) };
+    return {
+      step,
+      calendarMs: calendarMs(genesis, step),
+      ...(settled ? energyOf(settled, homeOf) : UNKNOWN),
+    };
   });
   return { outcome: totalOutcome(steps), day, asOf: at };
 }

@@ -97,7 +97,7 @@ export function calendar(atMs: number): string {
 
 /** Time of day in the community's calendar. */
 export function timeOfDay(atMs: number): string {
-return TIME_OF_DAY.format(atMs);
+  return TIME_OF_DAY.format(atMs);
 }
 
 /** Time of day of the reader's machine. */

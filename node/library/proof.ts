@@ -35,6 +35,19 @@ interface FactValues {
     exportWh: number;
     boughtWh: number;
     soldWh: number;
+    /** Netting and rewards; absent in steps of protocol 5. */
+    sharing?: {
+      nettedBoughtWh: number;
+      nettedSoldWh: number;
+      sharedWh: number;
+      poolMicroEurPerKwh: number;
+      chargesNanoEur: string;
+      bonusNanoEur: string;
+      incentiveNanoEur: string;
+      reliefNanoEur: string;
+      reliefPaidNanoEur: string;
+      refundNanoEur: string;
+    };
   };
   balance: { creditNanoEur: string; debitNanoEur: string };
 }

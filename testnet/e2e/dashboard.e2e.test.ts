@@ -29,9 +29,18 @@ if (executable === null) {
 const MAX_FIRST_SCRIPT_BYTES = 150_000;
 const WAIT_MS = 120_000;
 
+const OUTCOME = ['dt:text-is("Saving")', 'dt:text("Shared energy")', 'dt:text("worse off")', '.day-bars'];
 /** What each page must show besides its table or picture; a selector of Playwright. */
 const SHOWS: Record<PageName, readonly string[]> = {
-  live: ['.sankey .flow', '.phase .delivery', 'dt:text("Next price")', 'dt:text("Residual")', 'footer li a'],
+  live: [
+    ...OUTCOME,
+    '.day-line',
+    '.sankey .flow',
+    '.phase .delivery',
+    'dt:text("Next price")',
+    'dt:text("Residual")',
+    'footer li a',
+  ],
   prices: [
     '.plot path[fill-opacity="0.18"]',
     'h2:text("Cheapest hours ahead")',
@@ -55,6 +64,8 @@ const SHOWS: Record<PageName, readonly string[]> = {
     'td meter',
   ],
   member: [
+    ...OUTCOME,
+    '.day-line',
     '[data-reading]',
     'figcaption:text("Values settled on the chain")',
     'h2:text("Household")',
@@ -62,6 +73,7 @@ const SHOWS: Record<PageName, readonly string[]> = {
     'h2:text("Agent decisions")',
   ],
   regulator: [
+    'p:text("Netting uses the dynamic key")',
     'dt:text("Community fund")',
     'h2:text("Counters")',
     'h2:text("Actions")',
@@ -265,6 +277,21 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     await expect.poll(() => timeLabels(plot), { timeout: WAIT_MS }).not.toEqual(zoomed);
     expect(seen).toEqual({ errors: [], foreign: [] });
     page.removeAllListeners();
+  });
+
+  it('draws netting and proves it in the browser', async () => {
+    const call = callOf({ url: origin });
+    const netted = async () =>
+      (await call('prosumer_getStatement', { id: 'p-0002' })).lines.find(({ kind }) =>
+        kind.startsWith('netting'),
+      );
+    await until('netted energy', async () => (await netted()) !== undefined);
+    const { step, receiptId } = (await netted())!;
+    await openPage(page, origin, `live?step=${step}`);
+    await page.locator('.sankey a[aria-label*="p-0002"][aria-label$="Netting"]').dispatchEvent('click');
+    const text = await page.locator('[data-verdict="proven"]').textContent();
+    expect(text).toContain(receiptId);
+    expect(text).toMatch(/netted bought/i);
   });
 
   it('checks proofs in the browser, and refuses one with a changed digit', async () => {

@@ -27,7 +27,11 @@ export function DayChart({ day }: { day: Day }) {
       rows={day.filter(({ gridWh }) => gridWh !== null)}
       columns={[
         { title: messages.member.begin, cell: (row) => calendar(row.calendarMs) },
-        ...known.map(({ key }) => ({ title: text.series[key], unit: 'kWh' as const, value: (row: Day[number]) => row[key] })),
+        ...known.map(({ key }) => ({
+          title: text.series[key],
+          unit: 'kWh' as const,
+          value: (row: Day[number]) => row[key],
+        })),
       ]}
     >
       <Picture day={day} series={known} />
@@ -63,33 +67,50 @@ function Picture({ day, series }: { day: Day; series: readonly Series[] }) {
   const y = (wh: number) => bottom - ((wh - ticks[0]!) / (ticks.at(-1)! - ticks[0]!)) * (bottom - top);
   const labelEvery = Math.ceil(day.length / (width > 36 * em ? 8 : 4));
   const pathOf = ({ key, bar }: Series) =>
-    day.map(({ [key]: wh }, i) => {
+    day
+      .map(({ [key]: wh }, i) => {
         if (wh === null) return '';
         if (bar !== null) return `M${x(i + bar)},${y(0)}V${y(wh)}h${0.4 * slot}V${y(0)}z`;
         // `h0` draws an isolated value as a dot.
         return `${(day[i - 1]?.[key] ?? null) === null ? 'M' : 'L'}${x(i + 0.5)},${y(wh)}h0`;
-      }).join('');
-  const tooltip = (row: Day[number]) => [
+      })
+      .join('');
+  const tooltip = (row: Day[number]) =>
+    [
       calendar(row.calendarMs),
       ...series.flatMap(({ key }) => (row[key] === null ? [] : `${text.series[key]}: ${energy(row[key])}`)),
     ].join('\n');
   return (
     <div ref={ref}>
       <svg className="day" width={width} height={bottom + 1.6 * em} role="img" aria-label={text.day}>
-        <text className="quiet" x={left - em / 2} y={0.8 * em} textAnchor="end">kWh</text>
+        <text className="quiet" x={left - em / 2} y={0.8 * em} textAnchor="end">
+          kWh
+        </text>
         {ticks.map((wh) => (
           <g key={wh} transform={`translate(0 ${y(wh)})`}>
             <line x1={left} x2={width} />
-            <text className="quiet" x={left - em / 2} y={0.3 * em} textAnchor="end">{wh / 1000}</text>
+            <text className="quiet" x={left - em / 2} y={0.3 * em} textAnchor="end">
+              {wh / 1000}
+            </text>
           </g>
         ))}
         {series.map((one) => (
-          <path key={one.key} className={`${one.tone} ${one.bar === null ? 'day-line' : 'day-bars'}`} d={pathOf(one)} />
+          <path
+            key={one.key}
+            className={`${one.tone} ${one.bar === null ? 'day-line' : 'day-bars'}`}
+            d={pathOf(one)}
+          />
         ))}
         {day.map((row, i) => (
           <g key={row.step} transform={`translate(${x(i)} 0)`}>
-            {i % labelEvery === 0 && <text className="quiet" y={bottom + 1.3 * em} textAnchor="middle">{timeOfDay(row.calendarMs)}</text>}
-            <rect y={top} width={slot} height={bottom - top}><title>{tooltip(row)}</title></rect>
+            {i % labelEvery === 0 && (
+              <text className="quiet" y={bottom + 1.3 * em} textAnchor="middle">
+                {timeOfDay(row.calendarMs)}
+              </text>
+            )}
+            <rect y={top} width={slot} height={bottom - top}>
+              <title>{tooltip(row)}</title>
+            </rect>
           </g>
         ))}
       </svg>

@@ -45,23 +45,47 @@ function dayStep() {
     calendarMs: ms(),
     sharedWh: uint().nullable().describe('null: not settled'),
     gridWh: z.int().nullable().describe('settled net import that was not shared; negative: export'),
-    loadWh: z.int().nullable().describe('null, like PV and battery, except for simulated homes of a local testnet'),
+    loadWh: z
+      .int()
+      .nullable()
+      .describe('null, like PV and battery, except for simulated homes of a local testnet'),
     pvWh: z.int().nullable(),
     batteryWh: z.int().nullable().describe('discharged; negative: charged'),
   });
 }
 
 export const communityMethods = {
-community_getOverview: method({
-summary: 'Get the total saving and the latest day of energy, for the community or one member',
-access: 'read',
-params: () => z.strictObject({ member: accountParam().optional().describe('default: the community') }),
-result: () => z.strictObject({
-outcome: outcome(),
-day: z.array(dayStep()).describe('24 hours up to the latest settled step; on a new chain, its first 24 hours'),
-asOf: asOf() }),
-example: () => ({ params: { member: 'p-0003' }, result: { outcome: SAMPLE_OUTCOME, day: [{ step: 3, calendarMs: 1_755_252_000_000, sharedWh: 750, gridWh: 0, loadWh: 900, pvWh: 150, batteryWh: 0 }], asOf: SAMPLE_AS_OF } }),
-}),
+  community_getOverview: method({
+    summary: 'Get the total saving and the latest day of energy, for the community or one member',
+    access: 'read',
+    params: () => z.strictObject({ member: accountParam().optional().describe('default: the community') }),
+    result: () =>
+      z.strictObject({
+        outcome: outcome(),
+        day: z
+          .array(dayStep())
+          .describe('24 hours up to the latest settled step; on a new chain, its first 24 hours'),
+        asOf: asOf(),
+      }),
+    example: () => ({
+      params: { member: 'p-0003' },
+      result: {
+        outcome: SAMPLE_OUTCOME,
+        day: [
+          {
+            step: 3,
+            calendarMs: 1_755_252_000_000,
+            sharedWh: 750,
+            gridWh: 0,
+            loadWh: 900,
+            pvWh: 150,
+            batteryWh: 0,
+          },
+        ],
+        asOf: SAMPLE_AS_OF,
+      },
+    }),
+  }),
   community_getKpis: method({
     summary: 'Get community energy, money and block KPIs for a range of steps (default: all)',
     access: 'read',

@@ -156,8 +156,12 @@ function Settlements({ rows }: { rows: Receipts['settlements'] }) {
           { title: text.exported, unit: 'kWh', value: ({ exportWh }) => exportWh },
           { title: text.bought, unit: 'kWh', value: ({ boughtWh }) => boughtWh },
           { title: text.sold, unit: 'kWh', value: ({ soldWh }) => soldWh },
-{ title: text.netted, unit: 'kWh', value: ({ sharing }) => sharing ? sharing.nettedBoughtWh - sharing.nettedSoldWh : null },
-{ title: text.substituted, cell: ({ substituted }) => (substituted ? text.yes : '') },
+          {
+            title: text.netted,
+            unit: 'kWh',
+            value: ({ sharing }) => (sharing ? sharing.nettedBoughtWh - sharing.nettedSoldWh : null),
+          },
+          { title: text.substituted, cell: ({ substituted }) => (substituted ? text.yes : '') },
           { title: text.reasons, wrap: true, cell: ({ reasons }) => reasons.map(inWords).join(', ') },
         ]}
       />

@@ -16,7 +16,13 @@ import { flowsOfTrades, nettingOf, type StepFlow } from './step-flows.ts';
 const text = messages.live;
 /** Accounts on a side of the picture. */
 const MOST = 14;
-const TONES = { P2P: 'tone-1', AUCTION: 'tone-3', NETTING: 'tone-4', GRID_SELL: 'tone-6', GRID_BUY: 'tone-5' } as const;
+const TONES = {
+  P2P: 'tone-1',
+  AUCTION: 'tone-3',
+  NETTING: 'tone-4',
+  GRID_SELL: 'tone-6',
+  GRID_BUY: 'tone-5',
+} as const;
 
 type Step = Result<'market_getStep'>;
 
@@ -39,28 +45,41 @@ export function EnergyFlows({ step }: { step: number }) {
 
 function Flows({ step }: { step: Step }) {
   const trades = useTrades(step);
-const isNetted = (step.outcome?.nettedWh ?? 0) > 0;
-const block = useRpc('chain_getBlock', { hash: step.settlementBlockHash }, { enabled: isNetted, fresh: 'never' });
-const flows = useMemo(() => {
-const netting = nettingOf(block.data?.receipts?.settlements ?? [], step.step);
-return flowsOfTrades([...(trades.data ?? []), ...(isNetted ? netting : [])], MOST);
-}, [trades.data, block.data, step.step, isNetted]);
-const picture = () => <Picture step={step} flows={flows} />;
-return <Await query={trades}>{() => (isNetted ? <Await query={block}>{picture}</Await> : picture())}</Await>;
+  const isNetted = (step.outcome?.nettedWh ?? 0) > 0;
+  const block = useRpc(
+    'chain_getBlock',
+    { hash: step.settlementBlockHash },
+    { enabled: isNetted, fresh: 'never' },
+  );
+  const flows = useMemo(() => {
+    const netting = nettingOf(block.data?.receipts?.settlements ?? [], step.step);
+    return flowsOfTrades([...(trades.data ?? []), ...(isNetted ? netting : [])], MOST);
+  }, [trades.data, block.data, step.step, isNetted]);
+  const picture = () => <Picture step={step} flows={flows} />;
+  return (
+    <Await query={trades}>{() => (isNetted ? <Await query={block}>{picture}</Await> : picture())}</Await>
+  );
 }
 
 function Picture({ step, flows }: { step: Step; flows: readonly StepFlow[] }) {
-// Netted energy is drawn twice: into the pool and out of it.
-const total = flows.reduce((sum, { kind, energyWh }) => sum + (kind === 'NETTING' ? energyWh / 2 : energyWh), 0);
+  // Netted energy is drawn twice: into the pool and out of it.
+  const total = flows.reduce(
+    (sum, { kind, energyWh }) => sum + (kind === 'NETTING' ? energyWh / 2 : energyWh),
+    0,
+  );
   if (total === 0) return <p className="quiet">{step.settled ? text.nothing : text.noTrades}</p>;
   const from = (flow: StepFlow) => (flow.from === null ? text.sellers : nameOf(flow.from));
   const to = (flow: StepFlow) => (flow.to === null ? text.buyers : nameOf(flow.to));
-const hrefOf = ({ kind, receipts }: StepFlow) => {
-if (kind === 'NETTING') {
-return receipts.length === 1 ? settlementHref(step.step, receipts[0]!) : ledgerHref('block', step.settlementBlockHash!);
-}
-return receipts.length === 1 ? ledgerHref('trade', receipts[0]!) : `/market?step=${step.step}&kind=${kind}`;
-};
+  const hrefOf = ({ kind, receipts }: StepFlow) => {
+    if (kind === 'NETTING') {
+      return receipts.length === 1
+        ? settlementHref(step.step, receipts[0]!)
+        : ledgerHref('block', step.settlementBlockHash!);
+    }
+    return receipts.length === 1
+      ? ledgerHref('trade', receipts[0]!)
+      : `/market?step=${step.step}&kind=${kind}`;
+  };
   const kinds = [...new Set(flows.map(({ kind }) => kind))];
   return (
     <Chart
@@ -78,7 +97,9 @@ return receipts.length === 1 ? ledgerHref('trade', receipts[0]!) : `/market?step
         {
           title: messages.market.receipt,
           cell: (flow) =>
-flow.kind === 'NETTING' ? <Link href={hrefOf(flow)}>{messages.ledger.settlements}</Link> : flow.receipts.length === 1 ? (
+            flow.kind === 'NETTING' ? (
+              <Link href={hrefOf(flow)}>{messages.ledger.settlements}</Link>
+            ) : flow.receipts.length === 1 ? (
               <HashLink what="trade" hash={flow.receipts[0]!} />
             ) : (
               <Link href={hrefOf(flow)}>{text.tradesCounted(String(flow.receipts.length || ''))}</Link>

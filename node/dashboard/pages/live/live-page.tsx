@@ -1,7 +1,7 @@
 /** The community now: energy of the step, price, phases of the steps in progress, newest trades. */
 
-import { DayPanel, OutcomeFigures } from '../../app/outcome.tsx';
 import type { Result } from '../../../rpc/schema/methods.ts';
+import { DayPanel, OutcomeFigures } from '../../app/outcome.tsx';
 import { AccountLink, Await, Figure, Figures, HashLink, Panel, StepChoice, Table } from '../../app/parts.tsx';
 import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
 import { calendar, count, energy, price, share } from '../../format.ts';
@@ -21,7 +21,7 @@ export function LivePage() {
   return (
     <>
       <h1>{text.title}</h1>
-<OutcomeFigures />
+      <OutcomeFigures />
       <Await query={kpis}>{(data) => <KeyFigures kpis={data} />}</Await>
       <Await query={info}>
         {({ step: delivering, marketClockMs }) => {
@@ -31,7 +31,7 @@ export function LivePage() {
           const step = stepOf(query, latest) ?? (settled < 0 ? latest : settled);
           return (
             <div className="grid">
-<DayPanel />
+              <DayPanel />
               <Panel title={text.flows} wide>
                 <StepChoice
                   step={step}
@@ -56,7 +56,7 @@ export function LivePage() {
 
 /** Price now and next, and sums over all settled steps. */
 function KeyFigures({ kpis }: { kpis: Kpis }) {
-const nettedWh = kpis.outcome?.nettedWh ?? 0;
+  const nettedWh = kpis.outcome?.nettedWh ?? 0;
   const sound = kpis.balances.residualNanoEur === '0' && kpis.residualWh === 0;
   return (
     <Figures source={kpis.asOf}>

@@ -26,15 +26,18 @@ describe('flows of a step', () => {
     ]);
   });
 
-it('route the netting of the chosen step through the pool', () => {
-const lines = [
-{ step: 1, member: 'a', sharing: { nettedBoughtWh: 0, nettedSoldWh: 9 } },
-{ step: 1, member: 'b', sharing: { nettedBoughtWh: 9, nettedSoldWh: 0 } },
-{ step: 0, member: 'a' },
-];
-expect(flowsOfTrades(nettingOf(lines, 1), 12)).toMatchObject([{ from: 'a', to: 'pool', energyWh: 9 }, { from: 'pool', to: 'b', energyWh: 9 }]);
-expect(nettingOf(lines, 0)).toEqual([]);
-});
+  it('route the netting of the chosen step through the pool', () => {
+    const lines = [
+      { step: 1, member: 'a', sharing: { nettedBoughtWh: 0, nettedSoldWh: 9 } },
+      { step: 1, member: 'b', sharing: { nettedBoughtWh: 9, nettedSoldWh: 0 } },
+      { step: 0, member: 'a' },
+    ];
+    expect(flowsOfTrades(nettingOf(lines, 1), 12)).toMatchObject([
+      { from: 'a', to: 'pool', energyWh: 9 },
+      { from: 'pool', to: 'b', energyWh: 9 },
+    ]);
+    expect(nettingOf(lines, 0)).toEqual([]);
+  });
 
   it('lose no energy', () => {
     const trades = Array.from({ length: 60 }, (_, i) => trade(`s${i % 7}`, `b${i % 11}`, i + 1));

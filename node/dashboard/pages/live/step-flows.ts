@@ -4,21 +4,21 @@ import type { Trade as TradeRow } from '../../rpc/trades.ts';
 type Trade = Pick<TradeRow, 'id' | 'seller' | 'buyer' | 'energyWh'> & { kind: TradeRow['kind'] | 'NETTING' };
 
 interface Settlement {
-step: number;
-member: string;
-sharing?: { nettedBoughtWh: number; nettedSoldWh: number } | undefined;
+  step: number;
+  member: string;
+  sharing?: { nettedBoughtWh: number; nettedSoldWh: number } | undefined;
 }
 
 /** Netting has no pairs, so it is drawn as trades with the pool. Their `id` is the member of the settlement line. */
 export function nettingOf(settlements: readonly Settlement[], wanted: number): Trade[] {
-return settlements.flatMap(({ step, member, sharing }) => {
-if (step !== wanted || sharing === undefined) return [];
-const common = { id: member, kind: 'NETTING' as const };
-return [
-{ ...common, seller: member, buyer: 'pool', energyWh: sharing.nettedSoldWh },
-{ ...common, seller: 'pool', buyer: member, energyWh: sharing.nettedBoughtWh },
-].filter(({ energyWh }) => energyWh > 0);
-});
+  return settlements.flatMap(({ step, member, sharing }) => {
+    if (step !== wanted || sharing === undefined) return [];
+    const common = { id: member, kind: 'NETTING' as const };
+    return [
+      { ...common, seller: member, buyer: 'pool', energyWh: sharing.nettedSoldWh },
+      { ...common, seller: 'pool', buyer: member, energyWh: sharing.nettedBoughtWh },
+    ].filter(({ energyWh }) => energyWh > 0);
+  });
 }
 
 export interface StepFlow {

@@ -1,6 +1,7 @@
 /** One member: equipment, counters, load and sun and battery as its agent planned them, reasons, statement. */
-import { DayPanel, OutcomeFigures } from '../../app/outcome.tsx';
+
 import { MemberChoice } from '../../app/member-choice.tsx';
+import { DayPanel, OutcomeFigures } from '../../app/outcome.tsx';
 import { Await, Figure, Figures, Panel } from '../../app/parts.tsx';
 import { TokenField, useHasToken } from '../../app/token-field.tsx';
 import { ledgerHref, setQuery, usePageQuery } from '../../app/urls.ts';
@@ -50,8 +51,8 @@ function OneMember({ id, isOwn }: { id: string; isOwn: boolean }) {
     <Await query={member}>
       {(data) => (
         <>
-<OutcomeFigures member={id} />
-<Figures source={ledgerHref('account', id)}>
+          <OutcomeFigures member={id} />
+          <Figures source={ledgerHref('account', id)}>
             <Figure
               label={text.balance}
               value={money(data.balanceNanoEur)}
@@ -74,7 +75,7 @@ function OneMember({ id, isOwn }: { id: string; isOwn: boolean }) {
             />
           </Figures>
           <div className="grid">
-<DayPanel member={id} />
+            <DayPanel member={id} />
             <Panel title={text.household} wide>
               <Fields
                 fields={[

@@ -61,8 +61,18 @@ function Policy() {
               count(data.timeLockSteps),
             )}
           </p>
-{data.tariff.sharing && <p className="quiet below">{text.sharing(data.tariff.sharing.key, price(data.tariff.sharing.networkMicroEurPerKwh + data.tariff.sharing.leviesMicroEurPerKwh), share(data.tariff.sharing.vatBps), data.tariff.sharing.lossProtection, money(data.tariff.sharing.fundReserveNanoEur))}</p>}
-{data.pending.map(({ fromStep, policy: next }) => (
+          {data.tariff.sharing && (
+            <p className="quiet below">
+              {text.sharing(
+                data.tariff.sharing.key,
+                price(data.tariff.sharing.networkMicroEurPerKwh + data.tariff.sharing.leviesMicroEurPerKwh),
+                share(data.tariff.sharing.vatBps),
+                data.tariff.sharing.lossProtection,
+                money(data.tariff.sharing.fundReserveNanoEur),
+              )}
+            </p>
+          )}
+          {data.pending.map(({ fromStep, policy: next }) => (
             <p key={fromStep} className="notice">
               {text.pending(count(fromStep), text.objectives[next.objective])}
             </p>
