@@ -19,7 +19,7 @@ const MAY_IMPORT: Record<string, string> = {
   forecast: '',
   household: '',
   agent: 'forecast household market',
-  analytics: 'market',
+  analytics: 'household market',
   time: '',
   files: '',
   tables: 'files time',

@@ -11,11 +11,11 @@ const FORMULA_ESCAPE = /^'(?=[-=+@\t\r\uFF1D\uFF0B\uFF0D\uFF20])/;
 export function csvText(
   columns: readonly string[],
   rows: readonly (readonly CsvCell[])[],
-  options: { alwaysQuote?: string } = {},
+  options: { alwaysQuote?: string; header?: boolean } = {},
 ): string {
   const quotedIndex = options.alwaysQuote === undefined ? -1 : columns.indexOf(options.alwaysQuote);
   return stringify([...rows], {
-    header: true,
+    header: options.header ?? true,
     columns: [...columns],
     escape_formulas: true,
     cast: {

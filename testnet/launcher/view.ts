@@ -47,7 +47,7 @@ function nodeLine(node: NodeView, roles: readonly string[], colors: Colors): str
 }
 
 function pricesText(community: CommunityView): string {
-  if (community.prices === null) return 'no price yet';
+  if (community.prices === null) return community.step < 0 ? 'no price yet' : 'no auction price in this step';
   const prices = community.prices.microEurPerKwh;
   const [low, high] = [Math.min(...prices), Math.max(...prices)];
   const range =

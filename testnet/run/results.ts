@@ -1,4 +1,5 @@
 /** Checks a finished testnet run and writes its result files. */
+
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { buildGenesis } from '../../node/community/genesis.ts';
@@ -6,7 +7,6 @@ import { writeFileAtomic } from '../../node/files/atomic-write.ts';
 import { type ChainData, collectChain } from '../../node/reports/chain/collect.ts';
 import {
   blockchainCsv,
-  type FlowsOf,
   type MinerPower,
   prosumerCsv,
   type StepCalendar,
@@ -16,8 +16,10 @@ import { homesCheck, readHomes } from '../../node/reports/chain/homes.ts';
 import { kpisCsv, runKpis } from '../../node/reports/chain/kpis.ts';
 import { auditProofs, type ProofAudit, proofCheck } from '../../node/reports/chain/kpis-proofs.ts';
 import { askReferences } from '../../node/reports/chain/kpis-queries.ts';
+import type { FlowsOf } from '../../node/reports/chain/steps.ts';
 import { meanBlockMsOf, type Summary, summarise, summaryLines } from '../../node/reports/chain/summary.ts';
 import type { Check, Verdict } from '../../node/reports/chain/verdict.ts';
+import { outcomeOf } from '../../node/reports/outcome.ts';
 import { callOf } from '../../node/rpc/client-pool.ts';
 import { mapPool } from '../../node/rpc/concurrency.ts';
 import { feederCheck } from '../checks/feeder.ts';
@@ -139,6 +141,7 @@ export async function judge(watch: Watch, finished: Check): Promise<Summary> {
     checks.push(staleCheck(figures, preset.maxStaleBps / 10_000));
   }
   const summary = summarise({
+    outcome: data && outcomeOf(runKpis(data, { genesis: buildGenesis(testnet.manifest), flowsOf }).kpis),
     preset: preset.name,
     seed: testnet.manifest.seed,
     steps,
@@ -182,7 +185,10 @@ async function writeBooks(watch: Watch, summary: Summary, books: Books): Promise
   const calendar = await calendarOf(data);
   const files = {
     'summary.json': `${JSON.stringify(summary, null, 2)}\n`,
-    'prosumer_stats.csv': prosumerCsv(data, calendar, preset.community.pool, flowsOf),
+    'prosumer_stats.csv': prosumerCsv(data, calendar, preset.community.pool, {
+      flowsOf,
+      genesis: buildGenesis(testnet.manifest),
+    }),
     'blockchain_stats.csv': blockchainCsv(data, calendar, powers),
     ...(data.complete ? { 'kpis.csv': await kpisOf(watch, books) } : {}),
   };

@@ -44,6 +44,8 @@ export function communityStepFromOutcome(
         soldContractWh: isContract ? result.soldLocalWh : 0,
         boughtAuctionWh: isContract ? 0 : result.boughtLocalWh,
         soldAuctionWh: isContract ? 0 : result.soldLocalWh,
+        nettedBoughtWh: 0,
+        nettedSoldWh: 0,
         boughtGridWh: result.boughtGridWh,
         soldGridWh: result.soldGridWh,
         costNanoEur: result.costNanoEur,

@@ -31,6 +31,10 @@ export const POLICY_KPIS = [
   'leastSavingNanoEur',
   'savingP50NanoEur',
   'greatestSavingNanoEur',
+  'membersSavingsNanoEur',
+  'membersWorseOff',
+  'sharedWh',
+  'nettedWh',
 ] as const satisfies readonly KpiKey[];
 
 export interface Pair<T> {

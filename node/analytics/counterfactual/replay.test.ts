@@ -1,4 +1,5 @@
 /** A chain of a few steps replayed under its own policy and under others, with figures worked out by hand. */
+
 import { beforeAll, describe, expect, it } from 'vitest';
 import {
   ask,
@@ -11,6 +12,8 @@ import {
   reading,
   TEST_POLICY,
 } from '../../market/testing/helpers.ts';
+import { upgradeFileBody } from '../../market/upgrade.ts';
+import { DEFAULT_SHARING } from '../../protocol/presets/seed-policy.ts';
 import type { Policy, TransactionBody } from '../../protocol/types.ts';
 import { toHex } from '../../util/bytes.ts';
 import { differenceOf } from './difference.ts';
@@ -170,4 +173,16 @@ describe('a change of policy that the chain had', () => {
     // What step 3 earned before counts in step 5 no more: the counts start anew with another objective.
     expect(before.members[SELLER]!.simulated.bonusNanoEur).toBe(0n);
   });
+});
+
+it('applies sharing terms only to the upgraded steps of a chain', () => {
+  record((step) => (step === 2 ? [upgradeFileBody({ version: 6, fromStep: 4 })] : []));
+  const sharing = { ...DEFAULT_SHARING, networkMicroEurPerKwh: 2000 };
+  const actual = replay(null);
+  const simulated = replay({ ...NONE, tariff: { ...NONE.tariff, sharing } });
+  expect(toHex(actual.stateRoot())).toBe(root);
+  expect(simulated.refused().size).toBe(0);
+  const { steps } = simulated.tally();
+  expect(steps.slice(0, 4)).toEqual(actual.tally().steps.slice(0, 4));
+  expect(steps.slice(4).map((step) => step.networkFeesNanoEur)).toEqual([2_000_000n, 2_000_000n]);
 });

@@ -9,6 +9,7 @@ import { FUND } from '../../protocol/accounts.ts';
 import { createBody, kindOf, payloadOf } from '../../protocol/codec.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import type { Genesis, Policy, TransactionBody } from '../../protocol/types.ts';
+import { rulesOfStep, stateVersion } from '../../protocol/versions.ts';
 import { createTallyBook, type Tally } from './tally.ts';
 
 /** What of a block its execution reads. */
@@ -49,23 +50,25 @@ export interface ReplayOptions {
 /**
  * A replay of a chain from its genesis. With the chain's own policy it gives the chain's own state roots. From
  * `fromStep` on, changes of policy that the chain's regulators ordered are replaced; all their other acts stand. As with
- * any change of policy, a step that cleared before `fromStep` and is settled after it is settled under the new policy.
+ * any change of policy, a version 5 step that cleared before `fromStep` and settles after it is billed under the new policy.
  */
 export function createChainReplay(options: ReplayOptions): ChainReplay {
   const { genesis, genesisRoot, state, policy, fromStep } = options;
   const book = createTallyBook(genesis, options);
   const refused = new Map<string, number>();
-  if (policy !== null) enforce(state, policy, fromStep);
+  if (policy !== null) enforce(state, applicable(state, policy, fromStep), fromStep);
 
   return {
     take({ height, clockMs, author, bodies }) {
       if (policy !== null) sortPending(state);
+      const version = stateVersion(state);
       const { receipts, outcome } = executeBlock(
         { genesis, genesisRoot, state, clockMs, height, author },
         (apply) =>
           bodies.flatMap((body) => apply(policy === null ? body : underPolicy(body, options, policy)) ?? []),
       );
       for (const { code } of outcome) refused.set(code, (refused.get(code) ?? 0) + 1);
+      if (policy?.tariff.sharing && stateVersion(state) > version) enforceAfterUpgrade(options, policy);
       book.add(receipts, state.policy());
     },
     nextToSettle: () => state.market().nextToSettle,
@@ -95,12 +98,32 @@ function sortPending(state: StateStore): void {
 /** A change of policy within the replay's range orders the replay's policy instead. */
 function underPolicy(
   body: TransactionBody,
-  { fromStep }: Pick<ReplayOptions, 'fromStep'>,
+  { fromStep, state }: ReplayOptions,
   policy: Policy,
 ): TransactionBody {
   if (kindOf(body) !== 'policy') return body;
   const ordered = payloadOf(body, 'policy');
   if (ordered.fromStep < fromStep) return body;
   const { step, account, sequence } = body;
-  return createBody({ kind: 'policy', step, account, sequence, payload: { ...ordered, policy } });
+  return createBody({
+    kind: 'policy',
+    step,
+    account,
+    sequence,
+    payload: { ...ordered, policy: applicable(state, policy, ordered.fromStep) },
+  });
+}
+
+/** Sharing terms are invalid in a step that does not settle on delivery. */
+function applicable(state: StateStore, policy: Policy, step: number): Policy {
+  if (rulesOfStep(state, step).settlesOnDelivery) return policy;
+  const { sharing: _, ...tariff } = policy.tariff;
+  return { ...policy, tariff };
+}
+
+/** Schedules the whole policy for the first upgraded step within the replay's range. */
+function enforceAfterUpgrade({ state, fromStep }: ReplayOptions, policy: Policy): void {
+  const first = Math.max(fromStep, state.schedule()!.activated.at(-1)!.fromStep);
+  const earlier = state.pendingPolicies().filter((pending) => pending.fromStep < first);
+  state.setPendingPolicies([...earlier, { fromStep: first, policy }]);
 }

@@ -2,16 +2,15 @@
 
 import { ACTION_KINDS } from '../../market/actions.ts';
 import { stepPrices } from '../../market/tariff.ts';
-import { AGGREGATOR, isSystemAccount } from '../../protocol/accounts.ts';
-import { type Receipts, type SettlementLine, TRADE_KINDS, type Trade } from '../../protocol/receipts.ts';
+import { isSystemAccount } from '../../protocol/accounts.ts';
+import type { Receipts, SettlementLine, Trade } from '../../protocol/receipts.ts';
 import type { Genesis, Policy } from '../../protocol/types.ts';
-import { BPS_ONE, valueNanoEur } from '../../protocol/units.ts';
-import { assert } from '../../util/errors.ts';
+import { BPS_ONE } from '../../protocol/units.ts';
 import { getOrInsert } from '../../util/maps.ts';
-import { type CommunityStep, type MemberStep, untradedStep } from '../kpi/community-step.ts';
+import type { CommunityStep } from '../kpi/community-step.ts';
+import { energyByTier, indexTrades, paymentsOf } from '../kpi/member-step.ts';
+import { billedPrices, communityStepOf } from '../kpi/settled-step.ts';
 
-const P2P = TRADE_KINDS.indexOf('P2P');
-const AUCTION = TRADE_KINDS.indexOf('AUCTION');
 const SUSPENDED = ACTION_KINDS.indexOf('suspended-by-policy');
 
 /** A member over the window. Money in nanoEUR, positive is paid; counts and factors as after the window's last step. */
@@ -77,34 +76,6 @@ function emptyMember(): MemberTally {
   };
 }
 
-/** What lies behind a meter the chain does not know: its figures stand for load and production. */
-function emptyLine(line: SettlementLine): MemberStep {
-  const { importWh: loadWh, exportWh: pvWh } = line;
-  return untradedStep(line, { loadWh, pvWh, chargedWh: 0, dischargedWh: 0 });
-}
-
-function postBuyer(line: MemberStep, tally: MemberTally, trade: Trade): void {
-  const { kind, energyWh, priceMicroEurPerKwh, feeNanoEur, penaltyNanoEur, buyerBonusNanoEur } = trade;
-  const value = valueNanoEur(energyWh, priceMicroEurPerKwh);
-  line.costNanoEur += value + feeNanoEur + penaltyNanoEur - buyerBonusNanoEur;
-  tally.bonusNanoEur += buyerBonusNanoEur;
-  if (kind === P2P) line.boughtContractWh += energyWh;
-  else if (kind === AUCTION) line.boughtAuctionWh += energyWh;
-  else {
-    line.boughtGridWh += energyWh;
-    tally.penaltyNanoEur += penaltyNanoEur;
-  }
-}
-
-function postSeller(line: MemberStep, tally: MemberTally, trade: Trade): void {
-  const { kind, energyWh, priceMicroEurPerKwh, sellerBonusNanoEur } = trade;
-  line.costNanoEur -= valueNanoEur(energyWh, priceMicroEurPerKwh) + sellerBonusNanoEur;
-  tally.bonusNanoEur += sellerBonusNanoEur;
-  if (kind === P2P) line.soldContractWh += energyWh;
-  else if (kind === AUCTION) line.soldAuctionWh += energyWh;
-  else line.soldGridWh += energyWh;
-}
-
 /** A book over the steps from `fromStep` to `toStep` (inclusive; Infinity: all). */
 export function createTallyBook(
   genesis: Genesis,
@@ -122,31 +93,10 @@ export function createTallyBook(
   const settle = (step: number, lines: readonly SettlementLine[], policy: Policy): void => {
     const { trades, wholesaleMicroEurPerKwh } = openStep(step);
     open.delete(step);
-    const posted = new Map(lines.map((line) => [line.member, emptyLine(line)]));
-    const lineOf = (member: number): MemberStep => {
-      const line = posted.get(member);
-      assert(line !== undefined, `member ${member} trades in step ${step} without a settlement line`);
-      return line;
-    };
-    let fundDeltaNanoEur = 0n;
-    let networkFeesNanoEur = 0n;
-    for (const trade of trades) {
-      const { buyer, seller, feeNanoEur, penaltyNanoEur, sellerBonusNanoEur, buyerBonusNanoEur } = trade;
-      if (buyer !== AGGREGATOR) postBuyer(lineOf(buyer), memberOf(buyer), trade);
-      if (seller !== AGGREGATOR) postSeller(lineOf(seller), memberOf(seller), trade);
-      fundDeltaNanoEur += penaltyNanoEur - sellerBonusNanoEur - buyerBonusNanoEur;
-      networkFeesNanoEur += feeNanoEur;
-    }
-    for (const line of lines) addLine(memberOf(line.member), line, posted.get(line.member)!);
-    const prices = stepPrices(genesis, policy, { step, wholesaleMicroEurPerKwh });
-    steps.push({
-      step,
-      gridBuyMicroEurPerKwh: prices.buyMicroEurPerKwh,
-      gridSellMicroEurPerKwh: prices.sellMicroEurPerKwh,
-      members: [...posted.values()],
-      fundDeltaNanoEur,
-      networkFeesNanoEur,
-    });
+    const tradesOf = indexTrades(trades);
+    for (const line of lines) addLine(memberOf(line.member), line, tradesOf(line.member));
+    const prices = billedPrices(lines) ?? stepPrices(genesis, policy, { step, wholesaleMicroEurPerKwh });
+    steps.push(communityStepOf({ step, prices, trades, lines, flows: [] }));
   };
 
   return {
@@ -170,12 +120,16 @@ export function createTallyBook(
   };
 }
 
-function addLine(tally: MemberTally, line: SettlementLine, posted: MemberStep): void {
-  tally.billNanoEur += posted.costNanoEur;
+function addLine(tally: MemberTally, line: SettlementLine, trades: readonly Trade[]): void {
+  const paid = paymentsOf(line, trades);
+  const energy = energyByTier(line, trades);
+  tally.billNanoEur += paid.costNanoEur;
+  tally.bonusNanoEur += paid.bonusNanoEur;
+  tally.penaltyNanoEur += paid.penaltyNanoEur;
   tally.boughtWh += line.boughtWh;
   tally.soldWh += line.soldWh;
-  tally.gridBoughtWh += posted.boughtGridWh;
-  tally.gridSoldWh += posted.soldGridWh;
+  tally.gridBoughtWh += energy.boughtGridWh;
+  tally.gridSoldWh += energy.soldGridWh;
   tally.rewardCount = line.p2pSteps;
   tally.penaltyCount = line.gridSteps;
   tally.bonusBps = line.bonusBps;

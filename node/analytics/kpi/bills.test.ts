@@ -11,6 +11,7 @@ const bill = (savings: number) => ({
   member: 0,
   costNanoEur: BigInt(100 - savings),
   gridOnlyNanoEur: 100n,
+  standAloneNanoEur: 100n,
   withoutBatteryNanoEur: 100n,
   savingsNanoEur: BigInt(savings),
 });
@@ -27,11 +28,19 @@ describe('bills', () => {
       }),
     ];
     expect(memberBills(steps)).toEqual([
-      { member: 2, costNanoEur: 0n, gridOnlyNanoEur: 0n, withoutBatteryNanoEur: 0n, savingsNanoEur: 0n },
+      {
+        member: 2,
+        costNanoEur: 0n,
+        gridOnlyNanoEur: 0n,
+        standAloneNanoEur: 0n,
+        withoutBatteryNanoEur: 0n,
+        savingsNanoEur: 0n,
+      },
       {
         member: 7,
         costNanoEur: 190_000_000n,
         gridOnlyNanoEur: 308_000_000n,
+        standAloneNanoEur: 308_000_000n,
         withoutBatteryNanoEur: 310_000_000n,
         savingsNanoEur: 118_000_000n,
       },

@@ -1,7 +1,7 @@
 /** Bills of members against the bills they would have had with the grid alone. Exact, in nanoEUR. */
 import { assert } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/maps.ts';
-import type { CommunityStep, ExactSum } from './community-step.ts';
+import type { CommunityStep, ExactSum, MemberStep } from './community-step.ts';
 import { createExactSum, ratioOf } from './community-step.ts';
 
 /** A member over a series of steps; positive is paid. */
@@ -12,7 +12,9 @@ export interface MemberBill {
   gridOnlyNanoEur: bigint;
   /** Load less PV settled with the grid alone: neither market nor battery. */
   withoutBatteryNanoEur: bigint;
-  /** Grid-only bill less bill; negative for who pays more than before. */
+  /** Without a community: the battery serves its own home only where that is simulated, else the grid-only bill. */
+  standAloneNanoEur: bigint;
+  /** Stand-alone cost minus cost; negative for a member who is worse off. */
   savingsNanoEur: bigint;
 }
 
@@ -21,32 +23,44 @@ function addGridValue(sum: ExactSum, netWh: number, step: CommunityStep): void {
   sum.addProduct(netWh, netWh > 0 ? step.gridBuyMicroEurPerKwh : step.gridSellMicroEurPerKwh);
 }
 
+function addMeteredValue(sum: ExactSum, line: MemberStep, step: CommunityStep): void {
+  if (line.inexact) sum.addBig(line.inexact.gridOnlyNanoEur);
+  else addGridValue(sum, line.importWh - line.exportWh, step);
+}
+
 /**
  * The bills of every member that appears, ascending by member. Import and export of one step are netted, as the
  * settlement does; the grid tariff is the step's, without bonus, penalty or network fee.
  */
 export function memberBills(steps: readonly CommunityStep[]): MemberBill[] {
-  const sums = new Map<number, { costNanoEur: bigint; gridOnly: ExactSum; withoutBattery: ExactSum }>();
+  const sums = new Map<
+    number,
+    { costNanoEur: bigint; gridOnly: ExactSum; standAlone: ExactSum; withoutBattery: ExactSum }
+  >();
   for (const step of steps) {
     for (const line of step.members) {
       const sum = getOrInsert(sums, line.member, () => ({
         costNanoEur: 0n,
         gridOnly: createExactSum(),
+        standAlone: createExactSum(),
         withoutBattery: createExactSum(),
       }));
       sum.costNanoEur += line.costNanoEur;
-      addGridValue(sum.gridOnly, line.importWh - line.exportWh, step);
+      addMeteredValue(sum.gridOnly, line, step);
+      if (line.standAloneWh === undefined) addMeteredValue(sum.standAlone, line, step);
+      else addGridValue(sum.standAlone, line.standAloneWh, step);
       addGridValue(sum.withoutBattery, line.loadWh - line.pvWh, step);
     }
   }
   return [...sums]
     .sort(([a], [b]) => a - b)
-    .map(([member, { costNanoEur, gridOnly, withoutBattery }]) => ({
+    .map(([member, { costNanoEur, gridOnly, standAlone, withoutBattery }]) => ({
       member,
       costNanoEur,
       gridOnlyNanoEur: gridOnly.total(),
       withoutBatteryNanoEur: withoutBattery.total(),
-      savingsNanoEur: gridOnly.total() - costNanoEur,
+      standAloneNanoEur: standAlone.total(),
+      savingsNanoEur: standAlone.total() - costNanoEur,
     }));
 }
 
@@ -61,11 +75,11 @@ export function communityCostNanoEur(steps: readonly CommunityStep[]): bigint {
 }
 
 /**
- * Participation willingness: the share of members whose bill is at most their grid-only bill; null without members.
+ * Participation willingness: the share of members whose bill is at most their stand-alone cost; null without members.
  * Zhou, Wu, Long (2018), Applied Energy 222, 993-1022. Who saves nothing counts as willing.
  */
 export function participationWillingness(bills: readonly MemberBill[]): number | null {
-  const willing = bills.filter((bill) => bill.costNanoEur <= bill.gridOnlyNanoEur).length;
+  const willing = bills.filter((bill) => bill.savingsNanoEur >= 0n).length;
   return ratioOf(BigInt(willing), BigInt(bills.length));
 }
 

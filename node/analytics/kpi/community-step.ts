@@ -22,39 +22,20 @@ export interface MemberStep {
   /** The local auction, or whatever pool stands in for it. */
   boughtAuctionWh: number;
   soldAuctionWh: number;
+  /** Netted with other members after metering. */
+  nettedBoughtWh: number;
+  nettedSoldWh: number;
   /** The grid, by way of the aggregator. */
   boughtGridWh: number;
   soldGridWh: number;
-  /** Paid (positive) or earned (negative) over all tiers; bonus, penalty and network fees included. */
+  /** Paid (positive) or earned (negative) over all tiers; rewards, penalties, fees and refunds included. */
   costNanoEur: bigint;
   /** Metered less contracted net injection; signed. */
   deviationWh: number;
-}
-
-/** A member's step before any trade is posted: what its meter and its devices say. */
-export function untradedStep(
-  line: { member: number; importWh: number; exportWh: number; boughtWh: number; soldWh: number },
-  flow: Pick<MemberStep, 'loadWh' | 'pvWh' | 'chargedWh' | 'dischargedWh'>,
-): MemberStep {
-  const { member, importWh, exportWh, boughtWh, soldWh } = line;
-  const { loadWh, pvWh, chargedWh, dischargedWh } = flow;
-  return {
-    member,
-    loadWh,
-    pvWh,
-    chargedWh,
-    dischargedWh,
-    importWh,
-    exportWh,
-    boughtContractWh: 0,
-    soldContractWh: 0,
-    boughtAuctionWh: 0,
-    soldAuctionWh: 0,
-    boughtGridWh: 0,
-    soldGridWh: 0,
-    costNanoEur: 0n,
-    deviationWh: exportWh - importWh - (soldWh - boughtWh),
-  };
+  /** Net import with the battery serving its own home only. Undefined: the metered flows are the baseline. */
+  standAloneWh?: number | undefined;
+  /** Set for a substituted or catch-up reading, which shares nothing and has prices of its own. */
+  inexact?: { gridOnlyNanoEur: bigint } | undefined;
 }
 
 /** One step of the whole community. */
@@ -68,6 +49,11 @@ export interface CommunityStep {
   members: readonly MemberStep[];
   /** Change of the community fund: what came in less what was paid out. */
   fundDeltaNanoEur: bigint;
+  /** Rewards and refunds paid. Default: the fund's net loss. */
+  fundOutNanoEur?: bigint;
+  /** Agreed energy that both parties' meters cover; undefined where the receipts do not record it. */
+  deliveredWh?: number | undefined;
+  /** Fees on trades and charges on shared energy. */
   networkFeesNanoEur: bigint;
 }
 
@@ -82,6 +68,8 @@ const ENERGIES = [
   'soldContractWh',
   'boughtAuctionWh',
   'soldAuctionWh',
+  'nettedBoughtWh',
+  'nettedSoldWh',
   'boughtGridWh',
   'soldGridWh',
 ] as const satisfies readonly (keyof MemberStep)[];
@@ -129,6 +117,7 @@ export function checkCommunitySteps(steps: readonly CommunityStep[]): void {
 /** Adds whole numbers exactly, whatever their sum comes to; every operand must be a safe integer. */
 export interface ExactSum {
   add(value: number): void;
+  addBig(value: bigint): void;
   addProduct(a: number, b: number): void;
   total(): bigint;
 }
@@ -148,6 +137,9 @@ export function createExactSum(): ExactSum {
   };
   return {
     add,
+    addBig: (value) => {
+      carried += value;
+    },
     addProduct: (a, b) => {
       const product = a * b;
       if (Number.isSafeInteger(product)) add(product);

@@ -19,6 +19,8 @@ const REASONS: Partial<Record<KpiKey, string>> = {
   powerFlatnessRatio: BEHIND_THE_METER,
   withoutBatteryCostNanoEur: BEHIND_THE_METER,
   storedWh: BEHIND_THE_METER,
+  standAloneStoredWh:
+    'the stand-alone cost uses metered flows: wattmesh simulate run simulates the batteries',
   storedValueNanoEur: BEHIND_THE_METER,
   purchasePriceQoeShare: PRICES,
   salePriceQoeShare: PRICES,

@@ -56,25 +56,27 @@ export function renewableShare(steps: readonly CommunityStep[], gridRenewableBps
 export function boughtWh(steps: readonly CommunityStep[]): {
   contractWh: bigint;
   auctionWh: bigint;
+  nettedWh: bigint;
   gridWh: bigint;
 } {
   return {
     contractWh: sumWh(steps, (line) => line.boughtContractWh),
     auctionWh: sumWh(steps, (line) => line.boughtAuctionWh),
+    nettedWh: sumWh(steps, (line) => line.nettedBoughtWh),
     gridWh: sumWh(steps, (line) => line.boughtGridWh),
   };
 }
 
 /** Bilateral energy / all energy bought, every trade counted once (at its buyer); null where nothing was bought. */
 export function p2pShare(steps: readonly CommunityStep[]): number | null {
-  const { contractWh, auctionWh, gridWh } = boughtWh(steps);
-  return ratioOf(contractWh, contractWh + auctionWh + gridWh);
+  const { contractWh, auctionWh, nettedWh, gridWh } = boughtWh(steps);
+  return ratioOf(contractWh, contractWh + auctionWh + nettedWh + gridWh);
 }
 
-/** (Bilateral + auction) / all energy bought, every trade counted once; null where nothing was bought. */
+/** (Bilateral + auction + netted) / all energy bought, every trade counted once; null where nothing was bought. */
 export function localShare(steps: readonly CommunityStep[]): number | null {
-  const { contractWh, auctionWh, gridWh } = boughtWh(steps);
-  return ratioOf(contractWh + auctionWh, contractWh + auctionWh + gridWh);
+  const { contractWh, auctionWh, nettedWh, gridWh } = boughtWh(steps);
+  return ratioOf(contractWh + auctionWh + nettedWh, contractWh + auctionWh + nettedWh + gridWh);
 }
 
 /** Sum of |metered - contracted| / sum of |contracted net position|, over members and steps; null without contracts. */
@@ -93,6 +95,7 @@ export function conservationErrorWh(steps: readonly CommunityStep[]): bigint {
   for (const step of steps) {
     error += absolute(sumWh([step], (line) => line.boughtContractWh - line.soldContractWh));
     error += absolute(sumWh([step], (line) => line.boughtAuctionWh - line.soldAuctionWh));
+    error += absolute(sumWh([step], (line) => line.nettedBoughtWh - line.nettedSoldWh));
   }
   return error;
 }

@@ -85,8 +85,8 @@ export function unitPrices(steps: readonly CommunityStep[]): {
   const sales = new Map<number, { nanoEur: bigint; wh: bigint }>();
   for (const { members } of steps) {
     for (const line of members) {
-      const boughtWh = line.boughtContractWh + line.boughtAuctionWh + line.boughtGridWh;
-      const netWh = boughtWh - line.soldContractWh - line.soldAuctionWh - line.soldGridWh;
+      const boughtWh = line.boughtContractWh + line.boughtAuctionWh + line.nettedBoughtWh + line.boughtGridWh;
+      const netWh = boughtWh - line.soldContractWh - line.soldAuctionWh - line.nettedSoldWh - line.soldGridWh;
       if (netWh === 0) continue;
       const side = netWh > 0 ? purchases : sales;
       const sum = side.get(line.member) ?? { nanoEur: 0n, wh: 0n };

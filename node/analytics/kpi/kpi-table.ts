@@ -39,6 +39,7 @@ import {
   priceErrors,
   tamperDetection,
 } from './quality-kpis.ts';
+import { sharingKpis } from './sharing-kpis.ts';
 import type { Summary } from './statistics.ts';
 import { summarise, summarisePairs } from './statistics.ts';
 import type { NegotiationEffort } from './welfare-kpis.ts';
@@ -117,6 +118,16 @@ export const KPI_CATALOGUE = {
   tamperDetectionShare: { unit: 'share', better: 'higher' },
   proofBytes: { unit: 'B', better: 'lower' },
   proofCheckMs: { unit: 'ms', better: 'lower' },
+  standAloneCostNanoEur: { unit: 'nanoEUR', better: null },
+  membersSavingsNanoEur: { unit: 'nanoEUR', better: 'higher' },
+  membersWorseOff: { unit: 'count', better: 'lower' },
+  standAloneStoredWh: { unit: 'Wh', better: null },
+  sharedWh: { unit: 'Wh', better: 'higher' },
+  sharedAgreedWh: { unit: 'Wh', better: null },
+  soldAheadExportedWh: { unit: 'Wh', better: null },
+  nettedWh: { unit: 'Wh', better: null },
+  resoldWh: { unit: 'Wh', better: 'lower' },
+  tradingSteps: { unit: 'count', better: null },
 } as const satisfies Record<string, { unit: string; better: 'higher' | 'lower' | null }>;
 
 export type KpiKey = keyof typeof KPI_CATALOGUE;
@@ -146,6 +157,8 @@ export interface KpiReferences {
   exchangeWh?: readonly number[];
   /** Energy left in the batteries at the end, which were empty at the begin. */
   storedWh?: number;
+  /** The same in the stand-alone baseline. */
+  standAloneStoredWh?: number;
   /** Renewable share of the grid's supply; default 0. */
   gridRenewableBps?: number;
 }
@@ -166,6 +179,9 @@ export function kpisOf(steps: readonly CommunityStep[], references: KpiReference
     ...fairnessRows(steps, bills),
     ...referenceRows(steps, bills, references),
     ...qualityRows(references),
+    ...sharingKpis(steps),
+    standAloneStoredWh:
+      references.standAloneStoredWh === undefined ? null : BigInt(references.standAloneStoredWh),
   };
   // In the order of the catalogue, whatever the order of the groups above.
   return Object.fromEntries(KPI_KEYS.map((key) => [key, table[key]])) as KpiTable;
@@ -209,7 +225,10 @@ function exchangeRows(steps: readonly CommunityStep[], { exchangeWh }: KpiRefere
 
 function moneyRows(steps: readonly CommunityStep[], bills: readonly MemberBill[]) {
   const total = (amount: (bill: MemberBill) => bigint) => bills.reduce((sum, bill) => sum + amount(bill), 0n);
-  const fund = steps.map((step) => step.fundDeltaNanoEur);
+  const fundOutNanoEur = steps.reduce(
+    (sum, { fundOutNanoEur: out, fundDeltaNanoEur: delta }) => sum + (out ?? (delta < 0n ? -delta : 0n)),
+    0n,
+  );
   const gridOnly = total((bill) => bill.gridOnlyNanoEur);
   return {
     membersCostNanoEur: total((bill) => bill.costNanoEur),
@@ -218,8 +237,11 @@ function moneyRows(steps: readonly CommunityStep[], bills: readonly MemberBill[]
     withoutBatteryCostNanoEur: total((bill) => bill.withoutBatteryNanoEur),
     communitySavingsNanoEur: gridOnly - communityCostNanoEur(steps),
     networkFeesNanoEur: steps.reduce((sum, step) => sum + step.networkFeesNanoEur, 0n),
-    fundInNanoEur: fund.reduce((sum, delta) => (delta > 0n ? sum + delta : sum), 0n),
-    fundOutNanoEur: fund.reduce((sum, delta) => (delta < 0n ? sum - delta : sum), 0n),
+    fundInNanoEur: steps.reduce((sum, step) => sum + step.fundDeltaNanoEur, fundOutNanoEur),
+    fundOutNanoEur,
+    standAloneCostNanoEur: total((bill) => bill.standAloneNanoEur),
+    membersSavingsNanoEur: total((bill) => bill.savingsNanoEur),
+    membersWorseOff: bills.filter((bill) => bill.savingsNanoEur < 0n).length,
     participationShare: participationWillingness(bills),
     leastSavingNanoEur: savingsQuantileNanoEur(bills, 0),
     savingP05NanoEur: savingsQuantileNanoEur(bills, 500),

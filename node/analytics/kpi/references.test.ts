@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { ASK, BID } from '../../market/clearing/interface.ts';
 import { createTestGenesis } from '../../market/testing/helpers.ts';
 import { AGGREGATOR } from '../../protocol/accounts.ts';
-import { TRADE_KINDS, type Trade } from '../../protocol/receipts.ts';
+import { SettlementLine, TRADE_KINDS, type Trade } from '../../protocol/receipts.ts';
 import { referencesOf } from './references.ts';
 import type { SettledStep } from './settled-step.ts';
 
@@ -50,7 +50,7 @@ const settled: SettledStep = {
     { member: 0, importWh: 0, exportWh: 1000, boughtWh: 0, soldWh: 400 },
     { member: 1, importWh: 700, exportWh: 0, boughtWh: 400, soldWh: 0 },
     { member: 2, importWh: 700, exportWh: 0, boughtWh: 0, soldWh: 0 },
-  ],
+  ].map((line) => ({ ...SettlementLine.defaultValue(), ...line })),
   flows: [20, 30, 0].map((storedWh) => ({ loadWh: 0, pvWh: 0, chargedWh: 0, dischargedWh: 0, storedWh })),
 };
 

@@ -3,31 +3,38 @@
 import { ASK } from '../../market/clearing/interface.ts';
 import { legFees } from '../../market/fees.ts';
 import type { Genesis } from '../../protocol/types.ts';
-import { valueNanoEur } from '../../protocol/units.ts';
 import type { BaselineStep } from '../baselines/baseline.ts';
 import { welfareNanoEur } from '../baselines/welfare.ts';
 import { bestWelfareNanoEur } from './best-welfare.ts';
 import type { KpiReferences } from './kpi-table.ts';
-import { isBetweenMembers, isContract, type SettledStep } from './settled-step.ts';
+import { indexTrades, meteredCostNanoEur, meteringOf, paymentsOf } from './member-step.ts';
+import { breakEvenPrices, isBetweenMembers, isContract, type SettledStep } from './settled-step.ts';
 
-/** The metered net loads of a step, valued at the aggregator's prices. */
-export function netLoadsOf({ policy, members }: Genesis, settled: SettledStep): BaselineStep {
-  const { clearing, lines, prices } = settled;
+function zoneFees({ policy, members }: Genesis, { clearing }: SettledStep): number[] {
   const zones = members.reduce((most, { neighbourhood }) => Math.max(most, neighbourhood), 0) + 1;
+  return Array.from(legFees(policy, zones, clearing.wholesaleMicroEurPerKwh));
+}
+
+/** The exactly metered net loads of a step at its break-even prices. Netting, where it exists, has no zone fees. */
+export function netLoadsOf(genesis: Genesis, settled: SettledStep): BaselineStep {
+  const { lines } = settled;
+  const tradesOf = indexTrades(settled.trades);
+  const prices = breakEvenPrices(genesis, settled.prices);
+  const fees = zoneFees(genesis, settled);
   return {
-    members: lines.map(({ member, importWh, exportWh }) => ({
-      member,
-      netWh: importWh - exportWh,
-      zone: members[member]!.neighbourhood,
+    members: lines.map((line) => ({
+      member: line.member,
+      netWh: meteringOf(line, tradesOf(line.member)).metering === 'exact' ? line.importWh - line.exportWh : 0,
+      zone: genesis.members[line.member]!.neighbourhood,
     })),
     gridBuyMicroEurPerKwh: prices.buyMicroEurPerKwh,
     gridSellMicroEurPerKwh: prices.sellMicroEurPerKwh,
-    tariff: { feeMicroEurPerKwh: legFees(policy, zones, clearing.wholesaleMicroEurPerKwh) },
+    tariff: { feeMicroEurPerKwh: lines[0]?.sharing ? fees.fill(0) : fees },
   };
 }
 
 /** What every member wanted from others, by contract and by order, valued as `loads` are. */
-function wantedOf({ members }: Genesis, settled: SettledStep, loads: BaselineStep): BaselineStep {
+function wantedOf(genesis: Genesis, settled: SettledStep, loads: BaselineStep): BaselineStep {
   const netWh = new Map<number, number>();
   const add = (member: number, wh: number) => void netWh.set(member, (netWh.get(member) ?? 0) + wh);
   for (const { account, side, energyWh } of settled.orders) add(account, side === ASK ? -energyWh : energyWh);
@@ -38,25 +45,33 @@ function wantedOf({ members }: Genesis, settled: SettledStep, loads: BaselineSte
   }
   return {
     ...loads,
+    tariff: { feeMicroEurPerKwh: zoneFees(genesis, settled) },
     members: Array.from(netWh, ([member, wh]) => ({
       member,
       netWh: wh,
-      zone: members[member]!.neighbourhood,
+      zone: genesis.members[member]!.neighbourhood,
     })),
   };
 }
 
-/** What net loads cost with the aggregator alone. */
-function gridCostNanoEur({ members, gridBuyMicroEurPerKwh, gridSellMicroEurPerKwh }: BaselineStep): bigint {
-  const sumWh = (sign: 1 | -1) => members.reduce((sum, { netWh }) => sum + Math.max(0, sign * netWh), 0);
-  return valueNanoEur(sumWh(1), gridBuyMicroEurPerKwh) - valueNanoEur(sumWh(-1), gridSellMicroEurPerKwh);
-}
-
 /** What a run leaves in the batteries; nothing where somebody's is not known. */
-export function storedAfter(last: SettledStep | undefined): Pick<KpiReferences, 'storedWh'> {
-  const left = last?.flows.map(({ storedWh }) => storedWh) ?? [];
-  const known = left.filter((wh) => wh !== undefined);
-  return known.length < left.length ? {} : { storedWh: known.reduce((sum, wh) => sum + wh, 0) };
+export function storedAfter(
+  last: SettledStep | undefined,
+): Pick<KpiReferences, 'storedWh' | 'standAloneStoredWh'> {
+  const homes = last?.lines.map(({ member }) => last.flows[member]) ?? [];
+  const total = (key: keyof KpiReferences, charges: (number | undefined)[]) =>
+    charges.every((wh) => wh !== undefined) ? { [key]: charges.reduce((sum, wh) => sum + wh, 0) } : {};
+  return {
+    ...total(
+      'storedWh',
+      homes.map((home) => home?.storedWh),
+    ),
+    ...(last &&
+      total(
+        'standAloneStoredWh',
+        homes.map((home) => home?.standAlone?.storedWh),
+      )),
+  };
 }
 
 export interface ReferenceBook {
@@ -83,8 +98,12 @@ export function createReferenceBook(genesis: Genesis): ReferenceBook {
       const wanted = wantedOf(genesis, settled, loads);
       welfare.welfareNanoEur += welfareNanoEur(wanted, trades);
       welfare.optimumNanoEur += bestWelfareNanoEur(wanted);
-      optimumCostNanoEur += gridCostNanoEur(loads) - bestWelfareNanoEur(loads);
-      for (const trade of trades) bonuses.paidNanoEur += trade.sellerBonusNanoEur + trade.buyerBonusNanoEur;
+      optimumCostNanoEur -= bestWelfareNanoEur(loads);
+      const tradesOf = indexTrades(settled.trades);
+      for (const line of settled.lines) {
+        optimumCostNanoEur += meteredCostNanoEur(line, tradesOf(line.member), settled.prices);
+        bonuses.paidNanoEur += paymentsOf(line, tradesOf(line.member)).bonusNanoEur;
+      }
       if (bonusesDueNanoEur === undefined) areBonusesKnown = false;
       else bonuses.promisedNanoEur += bonusesDueNanoEur;
       last = settled;

@@ -1,6 +1,7 @@
 /** Every scheme on the same community: the chain's rules under policies, rules of others, and the baselines. */
 
 import type { Genesis } from '../../protocol/types.ts';
+import { valueNanoEur } from '../../protocol/units.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
 import { BASELINES, type BaselineName } from '../baselines/baselines.ts';
 import { communityStepFromOutcome } from '../baselines/to-community-step.ts';
@@ -13,6 +14,7 @@ import type { PricePair } from './quality-kpis.ts';
 import { netLoadsOf, referencesOf, storedAfter } from './references.ts';
 import {
   addTradeQuality,
+  breakEvenPrices,
   communityStepOf,
   emptyTradeQuality,
   type SettledStep,
@@ -28,8 +30,6 @@ export interface SchemeResult {
 
 /** What all schemes of a community are measured by. */
 export interface Yardstick {
-  /** The community's cost with the optimum of the metered net loads. */
-  readonly optimumCostNanoEur: bigint;
   /** The community's cost under the reference rule without a policy. */
   readonly referenceCostNanoEur: bigint;
 }
@@ -49,18 +49,38 @@ function baselineSteps(
     const outcome = BASELINES[name](input, rng);
     welfare += welfareNanoEur(input, outcome.trades);
     optimum += bestWelfareNanoEur(input);
-    return communityStepFromOutcome(input, outcome, {
-      step: settled.step,
-      flows: settled.flows,
-      tier: 'auction',
-    });
+    const flows = settled.lines.map(({ member }) => settled.flows[member]!);
+    const step = communityStepFromOutcome(input, outcome, { step: settled.step, flows, tier: 'auction' });
+    // The baseline traded at break-even prices, which leave the charges out of every imported Wh.
+    const charges = settled.prices.buyMicroEurPerKwh - input.gridBuyMicroEurPerKwh;
+    step.gridBuyMicroEurPerKwh += charges;
+    for (const [row, line] of step.members.entries()) {
+      line.costNanoEur += valueNanoEur(line.importWh, charges);
+      line.standAloneWh = flows[row]!.standAlone?.netWh;
+      step.networkFeesNanoEur += valueNanoEur(line.boughtAuctionWh, charges);
+    }
+    return step;
   });
   return { steps: communitySteps, welfare: { welfareNanoEur: welfare, optimumNanoEur: optimum } };
 }
 
-export function yardstickOf(genesis: Genesis, reference: readonly SettledStep[]): Yardstick {
+/** The step with the flows of the stand-alone baseline, where they are known. */
+function withoutCommunity(settled: SettledStep): SettledStep {
+  const lines = settled.lines.map((line) => {
+    const netWh = settled.flows[line.member]?.standAlone?.netWh ?? line.importWh - line.exportWh;
+    return { ...line, importWh: Math.max(0, netWh), exportWh: Math.max(0, -netWh) };
+  });
+  const flows = settled.flows.map((home) => {
+    if (home?.standAlone === undefined) return home;
+    const { netWh, storedWh } = home.standAlone;
+    const takenWh = netWh - home.loadWh + home.pvWh;
+    return { ...home, storedWh, chargedWh: Math.max(0, takenWh), dischargedWh: Math.max(0, -takenWh) };
+  });
+  return { ...settled, lines, flows };
+}
+
+export function yardstickOf(reference: readonly SettledStep[]): Yardstick {
   return {
-    optimumCostNanoEur: referencesOf(genesis, reference).optimumCostNanoEur,
     referenceCostNanoEur: communityCostNanoEur(reference.map(communityStepOf)),
   };
 }
@@ -77,12 +97,11 @@ export function schemeOfRun(
   const { yardstick, priceForecasts = [] } = given;
   const communitySteps = steps.map(communityStepOf);
   const quality = emptyTradeQuality();
-  for (const { trades, prices } of steps) addTradeQuality(quality, trades, prices);
+  for (const { trades, prices } of steps) addTradeQuality(quality, trades, breakEvenPrices(genesis, prices));
   const withPolicyNanoEur = -communityCostNanoEur(communitySteps);
   const kpis = kpisOf(communitySteps, {
     ...referencesOf(genesis, steps),
     priceForecasts,
-    optimumCostNanoEur: yardstick.optimumCostNanoEur,
     regulation: { withoutPolicyNanoEur: -yardstick.referenceCostNanoEur, withPolicyNanoEur },
   });
   return { kpis, quality, bills: memberBills(communitySteps) };
@@ -92,12 +111,14 @@ export function schemeOfRun(
 export function schemeOfBaseline(
   genesis: Genesis,
   reference: readonly SettledStep[],
-  given: { name: BaselineName; seed: bigint; yardstick: Yardstick },
+  given: { name: BaselineName; seed: bigint },
 ): SchemeResult {
-  const { steps, welfare } = baselineSteps(genesis, reference, given);
-  const { optimumCostNanoEur } = given.yardstick;
+  // Without a market no battery would serve its neighbours.
+  const loads = given.name === 'grid-only' ? reference.map(withoutCommunity) : reference;
+  const { steps, welfare } = baselineSteps(genesis, loads, given);
+  const { optimumCostNanoEur } = referencesOf(genesis, loads);
   return {
-    kpis: kpisOf(steps, { welfare, optimumCostNanoEur, ...storedAfter(reference.at(-1)) }),
+    kpis: kpisOf(steps, { welfare, optimumCostNanoEur, ...storedAfter(loads.at(-1)) }),
     quality: emptyTradeQuality(),
     bills: memberBills(steps),
   };

@@ -1,7 +1,8 @@
 /** A settled step as the KPIs want it, and how its trades compare with the aggregator's tariff. */
 
+import { tradeCostNanoEur } from '../../market/sharing/savings.ts';
+import { poolPrices } from '../../market/sharing/terms.ts';
 import type { AggregatorPrices } from '../../market/tariff.ts';
-import { AGGREGATOR } from '../../protocol/accounts.ts';
 import {
   type ClearingReceipt,
   type SettlementLine,
@@ -9,9 +10,12 @@ import {
   type Trade,
 } from '../../protocol/receipts.ts';
 import type { OrderEntry } from '../../protocol/state.ts';
+import type { Genesis } from '../../protocol/types.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
 import type { HouseholdFlows } from '../baselines/to-community-step.ts';
-import { type CommunityStep, type MemberStep, untradedStep } from './community-step.ts';
+import type { CommunityStep, MemberStep } from './community-step.ts';
+import { energyByTier, indexTrades, meteredCostNanoEur, meteringOf, paymentsOf } from './member-step.ts';
+import type { StandAloneFlow } from './stand-alone.ts';
 
 /** A step after its settlement. */
 export interface SettledStep {
@@ -24,25 +28,22 @@ export interface SettledStep {
   readonly trades: readonly Trade[];
   /** Bonuses that its trades earned, whatever the fund could pay of them; absent: not known. */
   readonly bonusesDueNanoEur?: bigint;
-  /** By member. */
-  readonly lines: readonly Pick<SettlementLine, 'member' | 'importWh' | 'exportWh' | 'boughtWh' | 'soldWh'>[];
-  /** `storedWh`: left in the battery at the end of the step; absent: not known. */
-  readonly flows: readonly (HouseholdFlows & { readonly storedWh?: number })[];
+  /** Ascending by member; expelled members have none. */
+  readonly lines: readonly SettlementLine[];
+  /** By member number. Where one is missing, import and export stand in for load and PV. */
+  readonly flows: readonly (HomeStep | undefined)[];
+}
+
+/** What happened behind a meter. */
+export interface HomeStep extends HouseholdFlows {
+  /** At the end of the step. */
+  readonly storedWh?: number;
+  /** Only simulations know it. */
+  readonly standAlone?: StandAloneFlow | undefined;
 }
 
 const P2P = TRADE_KINDS.indexOf('P2P');
 const AUCTION = TRADE_KINDS.indexOf('AUCTION');
-
-/** What a trade costs its buyer: price, network fee and what goes to the fund, less its bonus. */
-export function buyerPaysNanoEur(trade: Trade): bigint {
-  const { energyWh, priceMicroEurPerKwh, feeNanoEur, penaltyNanoEur, buyerBonusNanoEur } = trade;
-  return valueNanoEur(energyWh, priceMicroEurPerKwh) + feeNanoEur + penaltyNanoEur - buyerBonusNanoEur;
-}
-
-/** What a trade brings its seller, its bonus included. */
-export function sellerGetsNanoEur(trade: Trade): bigint {
-  return valueNanoEur(trade.energyWh, trade.priceMicroEurPerKwh) + trade.sellerBonusNanoEur;
-}
 
 export function isContract(trade: Pick<Trade, 'kind'>): boolean {
   return trade.kind === P2P;
@@ -56,42 +57,65 @@ export function isBetweenMembers(trade: Pick<Trade, 'kind'>): boolean {
  * The step as the KPIs see it, from receipts and what happened behind the meters. What a member earns by mining is no
  * part of its bill.
  */
-export function communityStepOf({ step, prices, trades, lines, flows }: SettledStep): CommunityStep {
-  const members = lines.map((line) => untradedStep(line, flows[line.member]!));
-  let fundDeltaNanoEur = 0n;
+export function communityStepOf(settled: Omit<SettledStep, 'clearing' | 'orders'>): CommunityStep {
+  const { step, prices, trades, lines, flows } = settled;
+  const tradesOf = indexTrades(trades);
+  let fundOutNanoEur = 0n;
   let networkFeesNanoEur = 0n;
-  for (const trade of trades) {
-    post(members, trade);
-    fundDeltaNanoEur += trade.penaltyNanoEur - trade.sellerBonusNanoEur - trade.buyerBonusNanoEur;
-    networkFeesNanoEur += trade.feeNanoEur;
-  }
+  let deliveredWh: number | undefined;
+  const members = lines.map((line): MemberStep => {
+    const { member, importWh, exportWh, sharing } = line;
+    const own = tradesOf(member);
+    const home = flows[member];
+    const { costNanoEur, bonusNanoEur, feeNanoEur } = paymentsOf(line, own);
+    fundOutNanoEur += bonusNanoEur + (sharing?.refundNanoEur ?? 0n);
+    networkFeesNanoEur += feeNanoEur + (sharing?.chargesNanoEur ?? 0n);
+    if (sharing) deliveredWh = (deliveredWh ?? 0) + (importWh > exportWh ? sharing.deliveredWh : 0);
+    return {
+      member,
+      loadWh: home?.loadWh ?? importWh,
+      pvWh: home?.pvWh ?? exportWh,
+      chargedWh: home?.chargedWh ?? 0,
+      dischargedWh: home?.dischargedWh ?? 0,
+      importWh,
+      exportWh,
+      costNanoEur,
+      deviationWh: exportWh - importWh - (line.soldWh - line.boughtWh),
+      standAloneWh: home?.standAlone?.netWh,
+      inexact:
+        meteringOf(line, own).metering === 'exact'
+          ? undefined
+          : { gridOnlyNanoEur: meteredCostNanoEur(line, own, prices) },
+      ...energyByTier(line, own),
+    };
+  });
   return {
     step,
     gridBuyMicroEurPerKwh: prices.buyMicroEurPerKwh,
     gridSellMicroEurPerKwh: prices.sellMicroEurPerKwh,
     members,
-    fundDeltaNanoEur,
+    fundDeltaNanoEur: trades.reduce((sum, trade) => sum + trade.penaltyNanoEur, -fundOutNanoEur),
+    fundOutNanoEur,
+    deliveredWh,
     networkFeesNanoEur,
   };
 }
 
-/** Lines stand in the order of the members' numbers, and every member has one. */
-function post(members: MemberStep[], trade: Trade): void {
-  const { kind, seller, buyer, energyWh } = trade;
-  if (buyer !== AGGREGATOR) {
-    const line = members[buyer]!;
-    line.costNanoEur += buyerPaysNanoEur(trade);
-    if (kind === P2P) line.boughtContractWh += energyWh;
-    else if (kind === AUCTION) line.boughtAuctionWh += energyWh;
-    else line.boughtGridWh += energyWh;
-  }
-  if (seller !== AGGREGATOR) {
-    const line = members[seller]!;
-    line.costNanoEur -= sellerGetsNanoEur(trade);
-    if (kind === P2P) line.soldContractWh += energyWh;
-    else if (kind === AUCTION) line.soldAuctionWh += energyWh;
-    else line.soldGridWh += energyWh;
-  }
+/** The aggregator's prices that a step was billed at; only version 6 lines record them. */
+export function billedPrices(lines: readonly SettlementLine[]): AggregatorPrices | undefined {
+  const sharing = lines.find((line) => meteringOf(line, []).metering !== 'catch-up')?.sharing;
+  return (
+    sharing && {
+      buyMicroEurPerKwh: sharing.buyMicroEurPerKwh,
+      sellMicroEurPerKwh: sharing.sellMicroEurPerKwh,
+    }
+  );
+}
+
+/** The range in which a local price beats the aggregator: buyers pay the charges on shared energy on top. */
+export function breakEvenPrices({ policy }: Genesis, prices: AggregatorPrices): AggregatorPrices {
+  const { chargesMicroEurPerKwh } = poolPrices(policy.tariff, prices);
+  return { ...prices, buyMicroEurPerKwh: prices.buyMicroEurPerKwh - chargesMicroEurPerKwh };
 }
 
 /** Trades between members beside the tariff without penalties: what both would have had from the aggregator. */
@@ -109,12 +133,15 @@ export function emptyTradeQuality(): TradeQuality {
   return { trades: 0, energyWh: 0, goodForSeller: 0, goodForBuyer: 0, goodForBoth: 0, goodForBothWh: 0 };
 }
 
+/** `prices` are those of `breakEvenPrices`. */
 export function addTradeQuality(sum: TradeQuality, trades: readonly Trade[], prices: AggregatorPrices): void {
   for (const trade of trades) {
     if (!isBetweenMembers(trade)) continue;
     const { energyWh } = trade;
-    const isGoodForSeller = sellerGetsNanoEur(trade) >= valueNanoEur(energyWh, prices.sellMicroEurPerKwh);
-    const isGoodForBuyer = buyerPaysNanoEur(trade) <= valueNanoEur(energyWh, prices.buyMicroEurPerKwh);
+    const isGoodForSeller =
+      -tradeCostNanoEur(trade, trade.seller) >= valueNanoEur(energyWh, prices.sellMicroEurPerKwh);
+    const isGoodForBuyer =
+      tradeCostNanoEur(trade, trade.buyer) <= valueNanoEur(energyWh, prices.buyMicroEurPerKwh);
     sum.trades++;
     sum.energyWh += energyWh;
     if (isGoodForSeller) sum.goodForSeller++;

@@ -1,13 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ChainData, TradeReceipt } from './collect.ts';
-import {
-  BLOCKCHAIN_COLUMNS,
-  balanceChange,
-  blockchainCsv,
-  eurText,
-  PROSUMER_COLUMNS,
-  prosumerCsv,
-} from './csv.ts';
+import { BLOCKCHAIN_COLUMNS, blockchainCsv, eurText, PROSUMER_COLUMNS, prosumerCsv } from './csv.ts';
 import { summarise, summaryLines } from './summary.ts';
 
 /** The header lines of the Prosumers project's files. */
@@ -150,7 +143,7 @@ describe('the CSV files', () => {
   it('hold what lay behind the meters where the run knows it, in kWh and in Wh', () => {
     const flows = (member: string, step: number) =>
       member === 'p-0000' && step === 0 ? { pvWh: 1750, loadWh: 250, storedWh: 4200 } : null;
-    const [seller, buyer] = parseCsv(prosumerCsv(DATA, CALENDAR, [], flows));
+    const [seller, buyer] = parseCsv(prosumerCsv(DATA, CALENDAR, [], { flowsOf: flows }));
     expect(seller).toMatchObject({
       pv_generation: '1.75',
       load: '0.25',
@@ -242,16 +235,26 @@ describe('the CSV files', () => {
 
   it('count money as the ledger does: what one side pays the others receive', () => {
     const one = trade({ penaltyNanoEur: '7' });
-    expect(balanceChange(one, 'p-0000')).toBe(180_000_000n + 20n);
-    expect(balanceChange(one, 'p-0001')).toBe(-180_000_000n - 1000n - 7n + 3n);
-    expect(balanceChange(one, 'p-0002')).toBe(0n);
+    const rows = parseCsv(prosumerCsv({ ...DATA, trades: [one] }, CALENDAR));
+    expect(rows.map((row) => BigInt(row.money_balance_nano_eur!))).toEqual([
+      180_000_000n + 20n,
+      -180_000_000n - 1000n - 7n + 3n,
+    ]);
     expect([0n, -1n, 1_234_567_890n].map(eurText)).toEqual(['0.000000000', '-0.000000001', '1.234567890']);
   });
 });
 
 describe('the summary', () => {
   const verdict = { nodes: [], checks: [{ name: 'a', ok: true, detail: '' }] };
-  const given = { preset: 'demo', seed: '1', steps: 1, data: DATA, blocksMined: 4, blocksStale: 1 };
+  const given = {
+    outcome: null,
+    preset: 'demo',
+    seed: '1',
+    steps: 1,
+    data: DATA,
+    blocksMined: 4,
+    blocksStale: 1,
+  };
 
   it('adds up trades, energy and money by tier, blocks by miner, and the stale rate', () => {
     const summary = summarise({ ...given, verdict });
@@ -270,6 +273,14 @@ describe('the summary', () => {
     const text = summaryLines(summary).join('\n');
     expect(text).toContain('0.1800 EUR');
     expect(text).toContain('stale rate 25.0 % (1 of 4 mined)');
+  });
+
+  it('prices a step that has contracts but no auction, and accounts for every mined block', () => {
+    const clearings = DATA.clearings.map((clearing) => ({ ...clearing, zonePrices: [] }));
+    const data = { ...DATA, clearings, trades: [trade({ kind: 'P2P' })] };
+    const text = summaryLines(summarise({ ...given, data, verdict, blocksMined: 9 })).join('\n');
+    expect(text).toMatch(/ 0 +0\.1150 +0\.1200 +1\.500 /);
+    expect(text).toContain('9 mined = 3 final + 1 stale + 5 not yet final');
   });
 
   it('is not ok when one check failed', () => {

@@ -5,12 +5,24 @@
  * `testnet run` for the homes that it simulates), and stay empty for others and in `export csv`.
  */
 
+import {
+  energyByTier,
+  indexTrades,
+  meteredCostNanoEur,
+  meteringOf,
+  netCostNanoEur,
+  paymentsOf,
+} from '../../analytics/kpi/member-step.ts';
+import type { HomeStep } from '../../analytics/kpi/settled-step.ts';
 import { type CsvCell, csvText } from '../../files/csv-output.ts';
+import { accountFromName, accountName } from '../../protocol/accounts.ts';
 import { NEIGHBOURHOODS, type Neighbourhood } from '../../protocol/presets/neighbourhoods.ts';
+import { type SettlementLine, TRADE_KINDS, type Trade } from '../../protocol/receipts.ts';
+import type { Genesis, Member } from '../../protocol/types.ts';
 import { localTimeAt } from '../../time/local-time.ts';
-import { getOrInsert } from '../../util/maps.ts';
 import { COMMUNITY_TIME_ZONE } from '../../util/time.ts';
-import type { ChainData, TradeReceipt } from './collect.ts';
+import type { ChainData } from './collect.ts';
+import { type ChainStep, chainSteps, type FlowsOf } from './steps.ts';
 
 export const PROSUMER_COLUMNS = [
   'hour',
@@ -52,6 +64,23 @@ export const PROSUMER_COLUMNS = [
   'pv_generation_wh',
   'load_wh',
   'battery_level_wh',
+  'netted_bought_wh',
+  'netted_sold_wh',
+  'shared_wh',
+  'delivered_wh',
+  'avoidable_wh',
+  'corrected_wh',
+  'metering',
+  'grid_buy_micro_eur_per_kwh',
+  'grid_sell_micro_eur_per_kwh',
+  'pool_price_micro_eur_per_kwh',
+  'sharing_charges_nano_eur',
+  'loss_protection_nano_eur',
+  'refund_nano_eur',
+  'cost_nano_eur',
+  'stand_alone_cost_nano_eur',
+  'saving_nano_eur',
+  'stand_alone_basis',
 ] as const;
 
 export const BLOCKCHAIN_COLUMNS = [
@@ -78,18 +107,6 @@ export interface StepCalendar {
   stepMs: number;
 }
 
-/** What lay behind a meter in a step, Wh; the battery as it stood at the end. */
-export interface HouseFlows {
-  pvWh: number;
-  loadWh: number;
-  storedWh: number;
-  /** Into the battery at its terminals, negative: out of it; absent: what load, sun and meter leave. */
-  chargedWh?: number;
-}
-
-/** Flows of a member in a step; null: the run does not know them. */
-export type FlowsOf = (member: string, step: number) => HouseFlows | null;
-
 export interface MinerPower {
   member: string;
   /** Null: unknown. */
@@ -98,10 +115,11 @@ export interface MinerPower {
 
 const KINDS = { P2P: 'P2P', AUCTION: 'AUCTION', GRID_BUY: 'GRID_buy', GRID_SELL: 'GRID_sell' } as const;
 
-function table(columns: readonly string[], rows: readonly Record<string, CsvCell>[]): string {
+function table(columns: readonly string[], rows: readonly Record<string, CsvCell>[], header = true): string {
   return csvText(
     columns,
     rows.map((row) => columns.map((column) => row[column] ?? null)),
+    { header },
   );
 }
 
@@ -115,39 +133,9 @@ export function eurText(nanoEur: bigint): string {
   return `${nanoEur < 0n ? '-' : ''}${digits.slice(0, -9)}.${digits.slice(-9)}`;
 }
 
-/** What a trade changes on a member's account, nanoEUR. */
-export function balanceChange(trade: TradeReceipt, member: string): bigint {
-  const value = BigInt(trade.energyWh) * BigInt(trade.priceMicroEurPerKwh);
-  let change = 0n;
-  if (trade.seller === member) change += value + BigInt(trade.sellerBonusNanoEur);
-  if (trade.buyer === member) {
-    change -= value + BigInt(trade.feeNanoEur) + BigInt(trade.penaltyNanoEur);
-    change += BigInt(trade.buyerBonusNanoEur);
-  }
-  return change;
-}
-
-/** What bonuses, penalties and network fees of a step moved on a member's account, nanoEUR. */
-function extrasOf(trades: readonly TradeReceipt[], member: string) {
-  const sums = { bonus: 0n, penalty: 0n, fee: 0n };
-  for (const trade of trades) {
-    if (trade.seller === member) sums.bonus += BigInt(trade.sellerBonusNanoEur);
-    if (trade.buyer !== member) continue;
-    sums.bonus += BigInt(trade.buyerBonusNanoEur);
-    sums.fee += BigInt(trade.feeNanoEur);
-    // Between members it is the fund's part of the price, under trade reduction, and no penalty.
-    if (trade.kind === 'GRID_BUY') sums.penalty += BigInt(trade.penaltyNanoEur);
-  }
-  return {
-    bonus_nano_eur: String(sums.bonus),
-    penalty_nano_eur: String(sums.penalty),
-    network_fee_nano_eur: String(sums.fee),
-  };
-}
-
 /** The project's columns in kWh, and ours. */
-function flowCells(flows: HouseFlows | null): Record<string, CsvCell> {
-  if (flows === null) return {};
+function flowCells(flows: HomeStep | undefined): Record<string, CsvCell> {
+  if (flows?.storedWh === undefined) return {};
   const { pvWh, loadWh, storedWh } = flows;
   return {
     pv_generation: kilo(pvWh),
@@ -159,34 +147,121 @@ function flowCells(flows: HouseFlows | null): Record<string, CsvCell> {
   };
 }
 
-function transactionsCell(trades: readonly TradeReceipt[], hour: number): string {
+function transactionsCell(trades: readonly Trade[], hour: number): string {
   const list = trades.map((trade) => ({
-    sender: trade.seller,
-    receiver: trade.buyer,
+    sender: accountName(trade.seller),
+    receiver: accountName(trade.buyer),
     amount: kilo(trade.energyWh),
     price_per_kWh: eurPerKwh(trade.priceMicroEurPerKwh),
-    type: KINDS[trade.kind],
+    type: KINDS[TRADE_KINDS[trade.kind]!],
     hour,
   }));
   return JSON.stringify(list);
 }
 
-function sumWh(
-  trades: readonly TradeReceipt[],
-  kinds: readonly string[],
-  side: 'buyer' | 'seller',
-  id: string,
-): number {
-  const matching = trades.filter((trade) => kinds.includes(trade.kind) && trade[side] === id);
-  return matching.reduce((sum, trade) => sum + trade.energyWh, 0);
-}
-
 const BETWEEN_MEMBERS = ['P2P', 'AUCTION'];
 
-export function groupByStep<T extends { step: number }>(entries: readonly T[]): Map<number, T[]> {
-  const groups = new Map<number, T[]>();
-  for (const entry of entries) getOrInsert(groups, entry.step, () => []).push(entry);
-  return groups;
+function lineCells(line: SettlementLine, trades: readonly Trade[]): Record<string, CsvCell> {
+  const { sharing } = line;
+  const energy = energyByTier(line, trades);
+  return {
+    id: accountName(line.member),
+    step: line.step,
+    imbalance: kilo(line.importWh - line.exportWh),
+    bonus: line.bonusBps / 10_000,
+    penalty: line.penaltyBps / 10_000,
+    p2p_exchanges: line.p2pSteps,
+    agg_exchanges: line.gridSteps,
+    import_wh: line.importWh,
+    export_wh: line.exportWh,
+    bought_from_members_wh: energy.boughtContractWh + energy.boughtAuctionWh,
+    sold_to_members_wh: energy.soldContractWh + energy.soldAuctionWh,
+    bought_from_aggregator_wh: energy.boughtGridWh,
+    sold_to_aggregator_wh: energy.soldGridWh,
+    bonus_bps: line.bonusBps,
+    penalty_bps: line.penaltyBps,
+    reading_substituted: line.flags & 1,
+    netted_bought_wh: energy.nettedBoughtWh,
+    netted_sold_wh: energy.nettedSoldWh,
+    shared_wh: sharing?.sharedWh ?? null,
+    delivered_wh: sharing?.deliveredWh ?? null,
+    avoidable_wh: sharing?.avoidableWh ?? null,
+    corrected_wh: line.correctedWh,
+    metering: meteringOf(line, trades).metering,
+    pool_price_micro_eur_per_kwh: sharing?.poolMicroEurPerKwh ?? null,
+    sharing_charges_nano_eur: sharing?.chargesNanoEur ?? 0,
+    loss_protection_nano_eur: sharing ? sharing.reliefNanoEur - sharing.reliefPaidNanoEur : 0,
+    refund_nano_eur: sharing?.refundNanoEur ?? 0,
+  };
+}
+
+function savingCells(
+  step: ChainStep,
+  line: SettlementLine,
+  trades: readonly Trade[],
+  costNanoEur: bigint,
+): Record<string, CsvCell> {
+  const prices = step.prices ?? line.sharing;
+  if (prices === undefined) return {};
+  const alone = step.flows[line.member]?.standAlone;
+  const standAlone = alone ? netCostNanoEur(alone.netWh, prices) : meteredCostNanoEur(line, trades, prices);
+  return {
+    grid_buy_micro_eur_per_kwh: prices.buyMicroEurPerKwh,
+    grid_sell_micro_eur_per_kwh: prices.sellMicroEurPerKwh,
+    stand_alone_cost_nano_eur: standAlone,
+    saving_nano_eur: standAlone - costNanoEur,
+    stand_alone_basis: alone ? 'own-home' : 'metered',
+  };
+}
+
+export const PROSUMER_HEADER = table(PROSUMER_COLUMNS, []);
+
+/** Returns a function that takes the settled steps in order and formats the rows of each, without the header. */
+export function createProsumerRows(
+  memberOf: (member: number) => Pick<Member, 'pvWp' | 'batteryWh' | 'neighbourhood'> | undefined,
+  calendar: StepCalendar,
+  pool: readonly Neighbourhood[],
+): (step: ChainStep) => string {
+  const balances = new Map<number, bigint>();
+  return (step) => {
+    const startMs = calendar.startMs + step.step * calendar.stepMs;
+    const [hour, startUtc] = [hourOf(startMs), new Date(startMs).toISOString()];
+    const wholesale = step.clearing?.wholesaleMicroEurPerKwh ?? null;
+    const tradesOf = indexTrades(step.trades);
+    const firstOrders = new Map([...step.orders].reverse().map((order) => [order.account, order]));
+    const rows = step.lines.map((line) => {
+      const trades = tradesOf(line.member);
+      const paid = paymentsOf(line, trades);
+      const balance = (balances.get(line.member) ?? 0n) - paid.costNanoEur;
+      balances.set(line.member, balance);
+      const limit = firstOrders.get(line.member)?.limitMicroEurPerKwh ?? null;
+      const prosumer = memberOf(line.member);
+      return {
+        hour,
+        pv_capacity: prosumer === undefined ? null : kilo(prosumer.pvWp),
+        battery_capacity: prosumer === undefined ? null : kilo(prosumer.batteryWh),
+        money_balance: eurText(balance),
+        trading_price: limit === null ? 0 : eurPerKwh(limit),
+        neighbourhood: prosumer === undefined ? null : (pool[prosumer.neighbourhood]?.name ?? null),
+        market_price: wholesale === null ? null : eurPerKwh(wholesale),
+        transactions: transactionsCell(trades, hour),
+        step_start_utc: startUtc,
+        pv_capacity_wp: prosumer?.pvWp ?? null,
+        battery_capacity_wh: prosumer?.batteryWh ?? null,
+        money_balance_nano_eur: balance,
+        trading_price_micro_eur_per_kwh: limit,
+        market_price_micro_eur_per_kwh: wholesale,
+        bonus_nano_eur: paid.bonusNanoEur,
+        penalty_nano_eur: paid.penaltyNanoEur,
+        network_fee_nano_eur: paid.feeNanoEur,
+        cost_nano_eur: paid.costNanoEur,
+        ...lineCells(line, trades),
+        ...flowCells(step.flows[line.member]),
+        ...savingCells(step, line, trades, paid.costNanoEur),
+      };
+    });
+    return table(PROSUMER_COLUMNS, rows, false);
+  };
 }
 
 /** One row per settled step and member, in the order of steps, then members; neighbourhoods are named by the pool. */
@@ -194,62 +269,11 @@ export function prosumerCsv(
   data: ChainData,
   calendar: StepCalendar,
   pool: readonly Neighbourhood[] = NEIGHBOURHOODS,
-  flowsOf: FlowsOf = () => null,
+  { flowsOf = () => null, genesis }: { flowsOf?: FlowsOf; genesis?: Genesis } = {},
 ): string {
-  const trades = groupByStep(data.trades);
-  const orders = groupByStep(data.orders);
-  const clearings = new Map(data.clearings.map((clearing) => [clearing.step, clearing]));
-  const members = new Map(data.prosumers.map((prosumer) => [prosumer.id, prosumer]));
-  const balances = new Map<string, bigint>();
-  const lines = [...data.settlements].sort((a, b) => a.step - b.step || (a.member < b.member ? -1 : 1));
-  const rows = lines.map((line) => {
-    const startMs = calendar.startMs + line.step * calendar.stepMs;
-    const mine = (trades.get(line.step) ?? []).filter(
-      (trade) => trade.seller === line.member || trade.buyer === line.member,
-    );
-    const before = balances.get(line.member) ?? 0n;
-    const balance = mine.reduce((sum, trade) => sum + balanceChange(trade, line.member), before);
-    balances.set(line.member, balance);
-    const order = (orders.get(line.step) ?? []).find((entry) => entry.account === line.member);
-    const limit = order?.limitMicroEurPerKwh ?? null;
-    const wholesale = clearings.get(line.step)?.wholesaleMicroEurPerKwh ?? null;
-    const prosumer = members.get(line.member);
-    return {
-      hour: hourOf(startMs),
-      id: line.member,
-      pv_capacity: prosumer === undefined ? null : kilo(prosumer.pvWp),
-      battery_capacity: prosumer === undefined ? null : kilo(prosumer.batteryWh),
-      imbalance: kilo(line.importWh - line.exportWh),
-      money_balance: eurText(balance),
-      trading_price: limit === null ? 0 : eurPerKwh(limit),
-      neighbourhood: prosumer === undefined ? null : (pool[prosumer.neighbourhood]?.name ?? null),
-      bonus: line.bonusBps / 10_000,
-      penalty: line.penaltyBps / 10_000,
-      p2p_exchanges: line.p2pSteps,
-      agg_exchanges: line.gridSteps,
-      market_price: wholesale === null ? null : eurPerKwh(wholesale),
-      transactions: transactionsCell(mine, hourOf(startMs)),
-      step: line.step,
-      step_start_utc: new Date(startMs).toISOString(),
-      pv_capacity_wp: prosumer?.pvWp ?? null,
-      battery_capacity_wh: prosumer?.batteryWh ?? null,
-      import_wh: line.importWh,
-      export_wh: line.exportWh,
-      bought_from_members_wh: sumWh(mine, BETWEEN_MEMBERS, 'buyer', line.member),
-      sold_to_members_wh: sumWh(mine, BETWEEN_MEMBERS, 'seller', line.member),
-      bought_from_aggregator_wh: sumWh(mine, ['GRID_BUY'], 'buyer', line.member),
-      sold_to_aggregator_wh: sumWh(mine, ['GRID_SELL'], 'seller', line.member),
-      money_balance_nano_eur: String(balance),
-      trading_price_micro_eur_per_kwh: limit,
-      market_price_micro_eur_per_kwh: wholesale,
-      bonus_bps: line.bonusBps,
-      penalty_bps: line.penaltyBps,
-      reading_substituted: line.substituted ? 1 : 0,
-      ...extrasOf(mine, line.member),
-      ...flowCells(flowsOf(line.member, line.step)),
-    };
-  });
-  return table(PROSUMER_COLUMNS, rows);
+  const members = new Map(data.prosumers.map((prosumer) => [accountFromName(prosumer.id), prosumer]));
+  const rowsOf = createProsumerRows((member) => members.get(member), calendar, pool);
+  return PROSUMER_HEADER + chainSteps(data, flowsOf, genesis).map(rowsOf).join('');
 }
 
 /** One row per settled step: the block that settled it, and who competed for it. */

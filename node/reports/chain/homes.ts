@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import { METERS, processFolder } from '../../community/folder.ts';
 import type { ChainData } from './collect.ts';
-import type { FlowsOf } from './csv.ts';
+import type { FlowsOf } from './steps.ts';
 import type { Check } from './verdict.ts';
 
 const wh = z.int().min(0);

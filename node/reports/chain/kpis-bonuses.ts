@@ -4,8 +4,8 @@ import { stepPrices } from '../../market/tariff.ts';
 import { deliveryStartMs, readingWindow } from '../../market/windows.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { BPS_ONE, valueNanoEur } from '../../protocol/units.ts';
-import type { ChainData, Clearing, TradeReceipt } from './collect.ts';
-import { groupByStep } from './csv.ts';
+import type { ChainData, Clearing, Settlement, TradeReceipt } from './collect.ts';
+import { groupByStep } from './steps.ts';
 
 /** Something that a block did when it was due. */
 interface Phase {
@@ -31,6 +31,20 @@ function dueOf(genesis: Genesis, clearing: Clearing, trade: TradeReceipt, factor
   return sellerNanoEur + buyerNanoEur + valueNanoEur(energyWh, genesis.policy.tariff.sharedMicroEurPerKwh);
 }
 
+/** Version 6 rewards delivered energy at the pool price, and a consumer's shared energy. */
+function dueOnDelivery({ policy }: Genesis, line: Settlement, factorOf: FactorOf): bigint {
+  const { deliveredWh, sharedWh, poolMicroEurPerKwh } = line.sharing!;
+  const { sellerNanoEur, buyerNanoEur } = promisedBonus({
+    energyWh: deliveredWh,
+    sellerPriceMicroEurPerKwh: poolMicroEurPerKwh,
+    buyerPriceMicroEurPerKwh: poolMicroEurPerKwh,
+    sellerBonusBps: factorOf(line.member),
+    buyerBonusBps: factorOf(line.member),
+  });
+  if (line.importWh <= line.exportWh) return sellerNanoEur;
+  return buyerNanoEur + valueNanoEur(sharedWh, policy.tariff.sharedMicroEurPerKwh);
+}
+
 /**
  * Bonuses that the trades of each cleared step earned, nanoEUR, under the policy of the genesis. A member's factor is that
  * of its last settlement before the clearing; blocks perform what is due in the order of its time.
@@ -45,7 +59,15 @@ export function bonusesDueOf(data: ChainData, genesis: Genesis): Map<number, big
     ([step, lines]): Phase => ({
       clockMs: clocks.get(lines[0]!.height)!,
       dueMs: readingWindow(genesis, step).untilMs,
-      perform: () => lines.forEach(({ member, bonusBps }) => void factors.set(member, bonusBps)),
+      perform() {
+        // Replaces the version 5 amount that the step's clearing entered.
+        if (lines[0]!.sharing)
+          due.set(
+            step,
+            lines.reduce((sum, line) => sum + dueOnDelivery(genesis, line, factorOf), 0n),
+          );
+        for (const { member, bonusBps } of lines) factors.set(member, bonusBps);
+      },
     }),
   );
   const trades = groupByStep(data.trades.filter(({ kind }) => kind === 'P2P' || kind === 'AUCTION'));

@@ -4,10 +4,10 @@ import { createTestGenesis } from '../../market/testing/helpers.ts';
 import { deliveryStartMs, readingWindow } from '../../market/windows.ts';
 import { simulateCommunity } from '../../studies/community/run.ts';
 import type { ChainData } from './collect.ts';
-import type { FlowsOf } from './csv.ts';
 import { kpisCsv, runKpis } from './kpis.ts';
 import { bonusesDueOf } from './kpis-bonuses.ts';
 import { type ProofAudit, proofCheck } from './kpis-proofs.ts';
+import type { FlowsOf } from './steps.ts';
 
 const STEPS = 6;
 const LIMIT_MS = 120_000;
@@ -15,7 +15,7 @@ const LIMIT_MS = 120_000;
 /** `kpis.csv` by key. */
 let rows: Map<string, { value: string; note: string }>;
 beforeAll(async () => {
-  const given = { preset: 'demo', steps: STEPS, seed: '42' };
+  const given = { preset: 'demo', steps: STEPS, seed: '42', protocol: 5 };
   const { files } = await simulateCommunity(given, new AbortController().signal);
   const lines = files['kpis.csv']!.trimEnd().split('\n');
   rows = new Map(

@@ -11,20 +11,17 @@ import {
 import { referencesOf } from '../../analytics/kpi/references.ts';
 import {
   addTradeQuality,
+  breakEvenPrices,
   communityStepOf,
   emptyTradeQuality,
   type SettledStep,
   type TradeQuality,
 } from '../../analytics/kpi/settled-step.ts';
 import { csvText } from '../../files/csv-output.ts';
-import { ASK, BID } from '../../market/clearing/interface.ts';
-import { stepPrices } from '../../market/tariff.ts';
-import { accountFromName } from '../../protocol/accounts.ts';
-import { TRADE_KINDS, type Trade } from '../../protocol/receipts.ts';
 import type { Genesis } from '../../protocol/types.ts';
-import type { ChainData, Settlement, TradeReceipt } from './collect.ts';
-import { type FlowsOf, groupByStep } from './csv.ts';
+import type { ChainData } from './collect.ts';
 import { bonusesDueOf } from './kpis-bonuses.ts';
+import { chainSteps, type FlowsOf } from './steps.ts';
 
 export interface RunKpis {
   kpis: KpiTable;
@@ -45,61 +42,15 @@ const BEHIND_THE_METER = [
   'withoutBatteryCostNanoEur',
 ] as const satisfies readonly (keyof KpiTable)[];
 
-function tradeOf(trade: TradeReceipt): Trade {
-  return {
-    ...trade,
-    kind: TRADE_KINDS.indexOf(trade.kind),
-    seller: accountFromName(trade.seller)!,
-    buyer: accountFromName(trade.buyer)!,
-    feeNanoEur: BigInt(trade.feeNanoEur),
-    sellerBonusNanoEur: BigInt(trade.sellerBonusNanoEur),
-    buyerBonusNanoEur: BigInt(trade.buyerBonusNanoEur),
-    penaltyNanoEur: BigInt(trade.penaltyNanoEur),
-  };
-}
-
-function flowsAt(line: Settlement, flowsOf: FlowsOf): SettledStep['flows'][number] {
-  const { importWh, exportWh } = line;
-  const told = flowsOf(line.member, line.step);
-  const known = told ?? { loadWh: importWh, pvWh: exportWh };
-  const chargedWh = told?.chargedWh ?? importWh - exportWh - known.loadWh + known.pvWh;
-  return {
-    loadWh: known.loadWh,
-    pvWh: known.pvWh,
-    chargedWh: Math.max(0, chargedWh),
-    dischargedWh: Math.max(0, -chargedWh),
-    ...(told === null ? {} : { storedWh: told.storedWh }),
-  };
-}
-
 /** The settled steps of a chain, under the policy of its genesis. */
 function stepsOf(
   data: ChainData,
   { genesis, flowsOf }: { genesis: Genesis; flowsOf: FlowsOf },
 ): SettledStep[] {
-  const lines = groupByStep(data.settlements);
-  const trades = groupByStep(data.trades);
-  const orders = groupByStep(data.orders);
   const bonusesDue = bonusesDueOf(data, genesis);
-  return data.clearings.flatMap((clearing) => {
-    const { step, wholesaleMicroEurPerKwh } = clearing;
-    const members = [...(lines.get(step) ?? [])].sort((a, b) => (a.member < b.member ? -1 : 1));
-    if (members.length === 0) return [];
-    return {
-      step,
-      clearing,
-      prices: stepPrices(genesis, genesis.policy, { step, wholesaleMicroEurPerKwh }),
-      orders: (orders.get(step) ?? []).map(({ account, side, energyWh }) => ({
-        account: accountFromName(account)!,
-        side: side === 'buy' ? BID : ASK,
-        energyWh,
-      })),
-      trades: (trades.get(step) ?? []).map(tradeOf),
-      bonusesDueNanoEur: bonusesDue.get(step)!,
-      lines: members.map((line) => ({ ...line, member: accountFromName(line.member)! })),
-      flows: members.map((line) => flowsAt(line, flowsOf)),
-    };
-  });
+  return chainSteps(data, flowsOf, genesis).flatMap(({ clearing, prices, ...rest }) =>
+    clearing && prices ? { ...rest, clearing, prices, bonusesDueNanoEur: bonusesDue.get(rest.step)! } : [],
+  );
 }
 
 /** Where `flowsOf` does not know what lay behind every meter in every step, what follows from it stays empty. */
@@ -110,7 +61,7 @@ export function runKpis(
   const { genesis, flowsOf, references } = given;
   const steps = stepsOf(data, given);
   const quality = emptyTradeQuality();
-  for (const { trades, prices } of steps) addTradeQuality(quality, trades, prices);
+  for (const { trades, prices } of steps) addTradeQuality(quality, trades, breakEvenPrices(genesis, prices));
   const kpis = kpisOf(steps.map(communityStepOf), {
     ...referencesOf(genesis, steps),
     ...references,

@@ -1,9 +1,15 @@
 /** What a run of a testnet amounted to, as a document and as text. */
+
+import { sharedEnergyWh } from '../../market/sharing/savings.ts';
 import { TRADE_KINDS, type TradeKind } from '../../protocol/receipts.ts';
-import { kwhText, priceText } from '../format.ts';
+import { valueNanoEur } from '../../protocol/units.ts';
+import { kwhText, moneyText, priceText } from '../format.ts';
+import { type Outcome, outcomeLines } from '../outcome.ts';
+import { tableLines } from '../terminal/table.ts';
 import type { BlockSeen, ChainData } from './collect.ts';
 import { eurText } from './csv.ts';
 import { staleRateAt } from './stale-rate.ts';
+import { groupByStep, lineOf } from './steps.ts';
 import type { Check, NodeVerdict, Verdict } from './verdict.ts';
 
 export interface TierSummary {
@@ -21,10 +27,16 @@ export interface StepSummary {
   pricesMicroEurPerKwh: number[];
   orders: number;
   tradedBetweenMembersWh: number;
+  /** Netted after metering, and shared as metered. */
+  nettedWh: number;
+  sharedWh: number;
+  /** Mean price that sellers got for contracts, auction fills and netted energy; null without any. */
+  localMicroEurPerKwh: number | null;
 }
 
 export interface Summary {
   ok: boolean;
+  outcome: Outcome | null;
   preset: string;
   seed: string;
   steps: number;
@@ -32,6 +44,7 @@ export interface Summary {
   checks: Check[];
   nodes: Omit<NodeVerdict, 'problem' | 'failedHeight'>[];
   tiers: Record<TradeKind, TierSummary>;
+  netted: { energyWh: number; valueNanoEur: string };
   priceByStep: StepSummary[];
   blocks: number;
   blocksPerMiner: Record<string, number>;
@@ -47,17 +60,28 @@ export interface Summary {
   usage: Usage | null;
 }
 
+type Purchase = { energyWh: number; priceMicroEurPerKwh: number };
+
+function totalOf(purchases: readonly Purchase[]): Summary['netted'] {
+  const value = purchases.reduce(
+    (sum, each) => sum + valueNanoEur(each.energyWh, each.priceMicroEurPerKwh),
+    0n,
+  );
+  return { energyWh: purchases.reduce((sum, each) => sum + each.energyWh, 0), valueNanoEur: String(value) };
+}
+
+function poolPurchases(lines: ChainData['settlements']): Purchase[] {
+  return lines.flatMap(({ sharing }) =>
+    sharing ? { energyWh: sharing.nettedBoughtWh, priceMicroEurPerKwh: sharing.poolMicroEurPerKwh } : [],
+  );
+}
+
 function tiersOf(trades: ChainData['trades']): Record<TradeKind, TierSummary> {
   const tier = (kind: TradeKind): TierSummary => {
     const mine = trades.filter((trade) => trade.kind === kind);
-    const value = mine.reduce(
-      (sum, trade) => sum + BigInt(trade.energyWh) * BigInt(trade.priceMicroEurPerKwh),
-      0n,
-    );
     return {
       trades: mine.length,
-      energyWh: mine.reduce((sum, trade) => sum + trade.energyWh, 0),
-      valueNanoEur: String(value),
+      ...totalOf(mine),
       feesNanoEur: String(mine.reduce((sum, trade) => sum + BigInt(trade.feeNanoEur), 0n)),
     };
   };
@@ -65,13 +89,24 @@ function tiersOf(trades: ChainData['trades']): Record<TradeKind, TierSummary> {
 }
 
 function stepsOf(data: ChainData): StepSummary[] {
-  const rows = data.clearings.map((clearing) => ({
-    step: clearing.step,
-    wholesaleMicroEurPerKwh: clearing.wholesaleMicroEurPerKwh,
-    pricesMicroEurPerKwh: clearing.zonePrices.map((zone) => zone.priceMicroEurPerKwh),
-    orders: clearing.orders,
-    tradedBetweenMembersWh: clearing.tradedWh,
-  }));
+  const settlements = groupByStep(data.settlements);
+  const agreed = groupByStep(data.trades.filter(({ kind }) => kind === 'P2P' || kind === 'AUCTION'));
+  const rows = data.clearings.map((clearing) => {
+    const lines = settlements.get(clearing.step) ?? [];
+    const netted = poolPurchases(lines);
+    const local = totalOf([...(agreed.get(clearing.step) ?? []), ...netted]);
+    return {
+      step: clearing.step,
+      wholesaleMicroEurPerKwh: clearing.wholesaleMicroEurPerKwh,
+      pricesMicroEurPerKwh: clearing.zonePrices.map((zone) => zone.priceMicroEurPerKwh),
+      orders: clearing.orders,
+      tradedBetweenMembersWh: clearing.tradedWh,
+      nettedWh: totalOf(netted).energyWh,
+      sharedWh: sharedEnergyWh(lines.map(lineOf)),
+      localMicroEurPerKwh:
+        local.energyWh === 0 ? null : Math.round(Number(local.valueNanoEur) / local.energyWh),
+    };
+  });
   return rows.sort((a, b) => a.step - b.step);
 }
 
@@ -86,6 +121,7 @@ export interface SummaryInput {
   seed: string;
   steps: number;
   verdict: Verdict;
+  outcome: Outcome | null;
   data: ChainData;
   blocksMined: number;
   blocksStale: number;
@@ -107,6 +143,7 @@ export function summarise(input: SummaryInput): Summary {
   const { verdict, data, blocksMined, blocksStale } = input;
   return {
     ok: verdict.checks.every((check) => check.ok),
+    outcome: input.outcome,
     preset: input.preset,
     seed: input.seed,
     steps: input.steps,
@@ -114,6 +151,7 @@ export function summarise(input: SummaryInput): Summary {
     checks: verdict.checks,
     nodes: verdict.nodes.map(({ problem: _, failedHeight: __, ...node }) => node),
     tiers: tiersOf(data.trades),
+    netted: totalOf(poolPurchases(data.settlements)),
     priceByStep: stepsOf(data),
     blocks: data.blocks.length,
     blocksPerMiner: blocksPerAuthor(data.blocks),
@@ -132,11 +170,33 @@ const TIER_NAMES: Record<TradeKind, string> = {
   GRID_SELL: 'sold to the aggregator',
 };
 
-function stepPriceText(step: StepSummary): string {
-  const prices = step.pricesMicroEurPerKwh;
-  if (step.tradedBetweenMembersWh === 0 || prices.length === 0) return 'no trade';
-  const [low, high] = [Math.min(...prices), Math.max(...prices)];
-  return low === high ? priceText(low) : `${priceText(low)}-${priceText(high)}`;
+function stepLines(steps: readonly StepSummary[]): string[] {
+  const rows = steps.map((step) => [
+    String(step.step),
+    ...[step.wholesaleMicroEurPerKwh, step.localMicroEurPerKwh].map((price) => priceText(price)),
+    ...[step.tradedBetweenMembersWh, step.nettedWh, step.sharedWh].map((wh) => kwhText(wh)),
+  ]);
+  const columns = [
+    '>step',
+    '>wholesale EUR/kWh',
+    '>local EUR/kWh',
+    '>agreed kWh',
+    '>netted kWh',
+    '>shared kWh',
+  ];
+  return tableLines(columns, rows).map((line) => `  ${line}`);
+}
+
+/** Accounts for every mined block: mining continues until the last step is final. */
+export function minedText({
+  blocks,
+  blocksMined,
+  blocksStale,
+}: Pick<Summary, 'blocks' | 'blocksMined' | 'blocksStale'>): string {
+  const later = blocksMined - blocks - blocksStale;
+  if (later < 0)
+    return `${blocks} final; the counts of mined and stale blocks omit miners that stopped or restarted`;
+  return `${blocksMined} mined = ${blocks} final + ${blocksStale} stale + ${later} not yet final`;
 }
 
 function propagationLines({ propagationMs, meanBlockMs }: Summary): string[] {
@@ -154,19 +214,21 @@ export function summaryLines(summary: Summary): string[] {
     const eur = eurText(BigInt(valueNanoEur)).slice(0, -5);
     return `  ${TIER_NAMES[kind].padEnd(28)}${String(trades).padStart(6)} trades ${kwhText(energyWh).padStart(11)} kWh ${eur.padStart(11)} EUR`;
   });
-  const steps = summary.priceByStep.map((step) => {
-    const wholesale = step.wholesaleMicroEurPerKwh === null ? '-' : priceText(step.wholesaleMicroEurPerKwh);
-    return `  step ${String(step.step).padStart(3)}  wholesale ${wholesale.padStart(8)}  local ${stepPriceText(step).padStart(15)} EUR/kWh  ${kwhText(step.tradedBetweenMembersWh).padStart(8)} kWh between members`;
-  });
+  const { energyWh: nettedWh, valueNanoEur: nettedValue } = summary.netted;
+  const netted = `  ${'netted after metering'.padEnd(42)}${kwhText(nettedWh).padStart(11)} kWh ${moneyText(nettedValue).padStart(11)} EUR`;
   const miners = Object.entries(summary.blocksPerMiner).map(([member, blocks]) => `${member} ${blocks}`);
   const spacing =
     summary.meanBlockMs === null ? '' : `, one every ${(summary.meanBlockMs / 1000).toFixed(2)} s`;
   return [
+    ...outcomeLines(summary.outcome),
     'Energy and money by tier',
-    ...tiers,
+    ...tiers.slice(0, 2),
+    netted,
+    ...tiers.slice(2),
     'Price per step',
-    ...steps,
+    ...stepLines(summary.priceByStep),
     `Blocks: ${summary.blocks}${spacing}; stale rate ${(100 * summary.staleRate).toFixed(1)} % (${summary.blocksStale} of ${summary.blocksMined} mined)`,
+    `  ${minedText(summary)}`,
     `  ${miners.join('  ')}`,
     ...propagationLines(summary),
   ];

@@ -118,6 +118,25 @@ function gridPrice(readings: readonly Reading[], type: 'GRID_buy' | 'GRID_sell')
   return trade === undefined ? null : Math.round(trade.price_per_kWh * 1e6);
 }
 
+function balanceOf(rows: readonly Row[]): NonNullable<FigureStep['balance']> {
+  const sum = (some: readonly Row[], of: (row: Row) => number) =>
+    some.reduce((total, row) => total + of(row), 0);
+  const netWh = (row: Row) => numberOf(row.import_wh) - numberOf(row.export_wh);
+  const isExact = (row: Row) => row.reading_substituted !== '1' && row.metering !== 'catch-up';
+  const sideWh = (sign: number) => sum(rows.filter(isExact), (row) => Math.max(0, sign * netWh(row)));
+  const homes = rows.filter((row) => maybe(row.load_wh) !== null);
+  const ofHomes = (of: (row: Row) => number) => (homes.length === 0 ? null : sum(homes, of));
+  return {
+    loadWh: ofHomes((row) => numberOf(row.load_wh)),
+    pvWh: ofHomes((row) => numberOf(row.pv_generation_wh)),
+    batteryWh: ofHomes((row) =>
+      isExact(row) ? numberOf(row.load_wh) - numberOf(row.pv_generation_wh) - netWh(row) : 0,
+    ),
+    sharedWh: Math.min(sideWh(1), sideWh(-1)),
+    gridWh: sum(rows, (row) => netWh(row) - numberOf(row.corrected_wh)),
+  };
+}
+
 function stepOf(step: number, readings: readonly Reading[]): FigureStep {
   const sum = (of: (reading: Reading) => number) =>
     readings.reduce((total, reading) => total + of(reading), 0);
@@ -142,10 +161,14 @@ function stepOf(step: number, readings: readonly Reading[]): FigureStep {
       ),
     ),
     wholesaleMicroEurPerKwh: maybe(first!.row.market_price_micro_eur_per_kwh),
-    gridBuyMicroEurPerKwh: gridPrice(readings, 'GRID_buy'),
-    gridSellMicroEurPerKwh: gridPrice(readings, 'GRID_sell'),
+    gridBuyMicroEurPerKwh: maybe(first!.row.grid_buy_micro_eur_per_kwh) ?? gridPrice(readings, 'GRID_buy'),
+    gridSellMicroEurPerKwh: maybe(first!.row.grid_sell_micro_eur_per_kwh) ?? gridPrice(readings, 'GRID_sell'),
     bonusNanoEur: sum(({ row }) => numberOf(row.bonus_nano_eur)),
     penaltyNanoEur: sum(({ row }) => numberOf(row.penalty_nano_eur)),
+    refundNanoEur: sum(({ row }) => numberOf(row.refund_nano_eur)),
+    nettedWh: sum(({ row }) => numberOf(row.netted_bought_wh)),
+    poolMicroEurPerKwh: maybe(first!.row.pool_price_micro_eur_per_kwh),
+    balance: balanceOf(readings.map(({ row }) => row)),
     storedWh: behindMeters(readings, 'battery_level_wh'),
     pvMeanWh: behindMeters(readings, 'pv_generation_wh')?.mean ?? null,
     loadMeanWh: behindMeters(readings, 'load_wh')?.mean ?? null,
@@ -156,7 +179,7 @@ function membersOf(readings: readonly Reading[]): FigureMember[] {
   const members = new Map<string, FigureMember>();
   for (const { row, trades } of readings) {
     const id = row.id!;
-    const member = members.get(id) ?? {
+    const member: FigureMember = members.get(id) ?? {
       id,
       neighbourhood: row.neighbourhood!,
       pvWp: numberOf(row.pv_capacity_wp),
@@ -169,6 +192,9 @@ function membersOf(readings: readonly Reading[]): FigureMember[] {
     };
     members.set(id, member);
     member.balanceNanoEur = numberOf(row.money_balance_nano_eur);
+    const saving = maybe(row.saving_nano_eur);
+    if (saving !== null) member.savingNanoEur = (member.savingNanoEur ?? 0) + saving;
+    member.nettedBoughtWh = (member.nettedBoughtWh ?? 0) + numberOf(row.netted_bought_wh);
     member.localBoughtWh += wattHours(
       trades,
       ({ type, receiver }) => BETWEEN_MEMBERS.includes(type) && receiver === id,

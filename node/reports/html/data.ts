@@ -22,6 +22,18 @@ export interface FigureStep {
   storedWh: { mean: number; deviation: number } | null;
   pvMeanWh: number | null;
   loadMeanWh: number | null;
+  /** The optional fields are missing in a figures.json of release 0.1.0. */
+  nettedWh?: number;
+  poolMicroEurPerKwh?: number | null;
+  refundNanoEur?: number;
+  /** Community totals. The battery is positive when discharging, the grid when importing. */
+  balance?: {
+    loadWh: number | null;
+    pvWh: number | null;
+    batteryWh: number | null;
+    sharedWh: number;
+    gridWh: number;
+  };
 }
 
 export interface FigureMember {
@@ -33,6 +45,9 @@ export interface FigureMember {
   balanceNanoEur: number;
   /** The same with the aggregator alone; null: not known. */
   gridOnlyNanoEur: number | null;
+  /** Against the stand-alone cost. */
+  savingNanoEur?: number;
+  nettedBoughtWh?: number;
   /** Bought from members, and with the aggregator. */
   localBoughtWh: number;
   gridBoughtWh: number;

@@ -64,6 +64,34 @@ function timeline(data: FigureData) {
   };
 }
 
+function dayFigure(data: FigureData): Figure[] {
+  if (data.steps.every(({ balance }) => balance === undefined)) return [];
+  const { x, means } = timeline(data);
+  const kwh = (key: keyof NonNullable<FigureStep['balance']>) =>
+    means((step) => step.balance?.[key] ?? null, KWH);
+  const chart = categoryChart('line', x, 'kWh per step', {
+    load: kwh('loadWh'),
+    PV: kwh('pvWh'),
+    battery: kwh('batteryWh'),
+    shared: kwh('sharedWh'),
+    grid: kwh('gridWh'),
+  });
+  const caption =
+    'Community totals; load, PV and battery cover members with household data. Battery is positive when discharging, grid when importing. Shared energy is exported by one member and imported by another in the same step.';
+  return [figure('00-day', 'Energy over the day', caption, chart)];
+}
+
+function savingsFigure({ members }: FigureData): Figure[] {
+  const savings = members
+    .flatMap(({ id, savingNanoEur }) => (savingNanoEur === undefined ? [] : { id, eur: savingNanoEur / EUR }))
+    .sort((a, b) => a.eur - b.eur);
+  if (savings.length === 0) return [];
+  const x = { name: 'member', categories: savings.map(({ id }) => id) };
+  const chart = categoryChart('bar', x, 'EUR', { saving: savings.map(({ eur }) => eur) });
+  const caption = 'Stand-alone cost minus actual cost. Members below zero are worse off.';
+  return [figure('00-savings', 'Saving per member', caption, chart)];
+}
+
 function energyFigures(data: FigureData): Figure[] {
   const { x, sums, means } = timeline(data);
   const localKwh = sums((step) => step.localWh, KWH);
@@ -72,12 +100,14 @@ function energyFigures(data: FigureData): Figure[] {
     'between members': localKwh,
     'bought from the grid': sums((step) => step.gridBoughtWh, KWH),
     'sold to the grid': sums((step) => step.gridSoldWh, KWH),
+    'netted after metering': sums((step) => step.nettedWh ?? 0, KWH),
   });
   const prices = categoryChart('line', x, 'EUR/kWh', {
     local: localKwh.map((kwh, i) => (kwh === 0 ? null : localEur[i]! / kwh)),
     reference: means((step) => step.wholesaleMicroEurPerKwh, MICRO),
     'grid import': means((step) => step.gridBuyMicroEurPerKwh, MICRO),
     'grid export': means((step) => step.gridSellMicroEurPerKwh, MICRO),
+    pool: means((step) => step.poolMicroEurPerKwh ?? null, MICRO),
   });
   return [
     figure(
@@ -89,7 +119,7 @@ function energyFigures(data: FigureData): Figure[] {
     figure(
       '02-prices',
       'Local price and grid tariffs',
-      'The local price is the energy-weighted price received by sellers. Gaps are periods without trades.',
+      'The local price is the energy-weighted price received by sellers. Gaps are periods without contracts or auction fills. Netted energy has the pool price.',
       { ...prices, zero: false },
     ),
   ];
@@ -126,7 +156,7 @@ function householdFigures(data: FigureData): Figure[] {
   const stored = means((step) => step.storedWh?.mean ?? null, KWH);
   const deviation = means((step) => step.storedWh?.deviation ?? null, KWH);
   const points = stored.flatMap((mean, i) =>
-    mean === null ? [] : { x: i, low: mean - deviation[i]!, high: mean + deviation[i]! },
+    mean === null ? [] : { x: i, low: Math.max(0, mean - deviation[i]!), high: mean + deviation[i]! },
   );
   const pv = means((step) => step.pvMeanWh, KWH);
   const load = means((step) => step.loadMeanWh, KWH);
@@ -135,7 +165,7 @@ function householdFigures(data: FigureData): Figure[] {
     figure(
       '04-battery-charge',
       'Battery charge',
-      `${caption} Measured at the end of the step; includes members without a battery. The band is ±1 standard deviation across members.`,
+      `${caption} Measured at the end of the step; includes members without a battery. The band is ±1 standard deviation across members, cut off at zero.`,
       { ...line(stored), bands: [{ name: '±1 standard deviation', colour: colourAt(0), points }] },
     ),
     figure('05-pv', 'PV generation', caption, line(pv)),
@@ -149,6 +179,7 @@ function regulatorFigure(data: FigureData): Figure[] {
   const chart = categoryChart('bar', x, 'EUR', {
     bonuses: sums((step) => step.bonusNanoEur, EUR),
     penalties: sums((step) => step.penaltyNanoEur, EUR),
+    refunds: sums((step) => step.refundNanoEur ?? 0, EUR),
   });
   return [
     figure('07-regulator', 'Bonuses and penalties', 'Amounts paid by and to the community fund.', chart),
@@ -186,6 +217,7 @@ function neighbourhoodFigures({ neighbourhoods: names, members, betweenWh }: Fig
         'bought from members': kilo((member) => member.localBoughtWh),
         'bought from the grid': kilo((member) => member.gridBoughtWh),
         'sold to the grid': kilo((member) => member.gridSoldWh),
+        'bought by netting': kilo((member) => member.nettedBoughtWh ?? 0),
       }),
     ),
   ];
@@ -259,6 +291,8 @@ function miningFigures(data: FigureData): Figure[] {
 /** All figures for which the run has data. */
 export function notebookFigures(data: FigureData): Figure[] {
   return [
+    ...dayFigure(data),
+    ...savingsFigure(data),
     ...energyFigures(data),
     balanceFigure(data),
     ...householdFigures(data),

@@ -1,18 +1,23 @@
 /** Simulates a community of full nodes and builds its result files. */
 
+import type { KpiTable } from '../../analytics/kpi/kpi-table.ts';
+import { createStandAloneHomes } from '../../analytics/kpi/stand-alone.ts';
 import type { PriceReplay } from '../../community/prices.ts';
 import { FLOOR_TARGET, workOf } from '../../consensus/target.ts';
 import { installHasher } from '../../crypto/hasher.ts';
 import { accountName } from '../../protocol/accounts.ts';
 import type { Preset } from '../../protocol/presets/interface.ts';
+import type { Genesis } from '../../protocol/types.ts';
 import { collectFrom } from '../../reports/chain/collect.ts';
-import { blockchainCsv, type FlowsOf, type MinerPower, prosumerCsv } from '../../reports/chain/csv.ts';
+import { blockchainCsv, type MinerPower, prosumerCsv } from '../../reports/chain/csv.ts';
 import { askCalendar } from '../../reports/chain/export.ts';
 import { kpisCsv, runKpis } from '../../reports/chain/kpis.ts';
 import { auditProofs } from '../../reports/chain/kpis-proofs.ts';
 import { askReferences } from '../../reports/chain/kpis-queries.ts';
+import type { FlowsOf } from '../../reports/chain/steps.ts';
 import { type Summary, summarise } from '../../reports/chain/summary.ts';
 import type { Check } from '../../reports/chain/verdict.ts';
+import { outcomeOf } from '../../reports/outcome.ts';
 import type { FileStrategy } from '../../services/member/strategy-file.ts';
 import { createSyntheticObservations } from '../../services/oracle/oracle.ts';
 import { createHouseholdRun, type HouseholdRun } from '../../simulation/engine/household-run.ts';
@@ -104,12 +109,19 @@ async function minersOf(run: HouseholdRun, { params }: Preset) {
 }
 
 /** What lay behind the meters: this run plays the households itself. */
-function flowsOf({ deliveries }: HouseholdRun, nodes: readonly HouseholdNode[]): FlowsOf {
+function flowsOf({ deliveries }: HouseholdRun, nodes: readonly HouseholdNode[], genesis: Genesis): FlowsOf {
+  const standAlone = createStandAloneHomes(genesis);
   const known = new Map(
     nodes.flatMap(({ config: { member } }, i) =>
       member === null
         ? []
-        : deliveries[i]!.map((delivered) => [`${accountName(member)} ${delivered.step}`, delivered] as const),
+        : deliveries[i]!.map(
+            (delivered) =>
+              [
+                `${accountName(member)} ${delivered.step}`,
+                { ...delivered, standAlone: standAlone(member, delivered) },
+              ] as const,
+          ),
     ),
   );
   return (member, step) => known.get(`${member} ${step}`) ?? null;
@@ -117,6 +129,7 @@ function flowsOf({ deliveries }: HouseholdRun, nodes: readonly HouseholdNode[]):
 
 export interface SimulatedBooks {
   summary: SimulationSummary;
+  kpis: KpiTable;
   /** Contents by file name. */
   files: Record<string, string>;
 }
@@ -163,8 +176,19 @@ export async function simulateCommunity(
     settlementCheck(data, steps),
   ];
   const miners = await minersOf(run, preset);
+  const calendar = await askCalendar(call);
+  const homes = { genesis: document.genesis, flowsOf: flowsOf(run, nodes, document.genesis) };
+  const { stepNominalMs: stepMs } = document.genesis.params;
+  const audit = await auditProofs(call, data, null);
+  const references = {
+    ...(await askReferences(call, { steps, stepMs })),
+    ...(audit === null ? {} : { audit }),
+    negotiation: run.negotiation(),
+  };
+  const measured = runKpis(data, { ...homes, references });
   const summary: SimulationSummary = {
     ...summarise({
+      outcome: outcomeOf(measured.kpis),
       preset: preset.name,
       seed: given.seed,
       steps,
@@ -184,21 +208,13 @@ export async function simulateCommunity(
       residualNanoEur,
     },
   };
-  const calendar = await askCalendar(call);
-  const flows = flowsOf(run, nodes);
-  const { stepNominalMs: stepMs } = document.genesis.params;
-  const audit = await auditProofs(call, data, null);
-  const references = {
-    ...(await askReferences(call, { steps, stepMs })),
-    ...(audit === null ? {} : { audit }),
-    negotiation: run.negotiation(),
-  };
   return {
     summary,
+    kpis: measured.kpis,
     files: {
       'summary.json': `${JSON.stringify(summary, null, 2)}\n`,
-      'prosumer_stats.csv': prosumerCsv(data, calendar, preset.community.pool, flows),
-      'kpis.csv': kpisCsv(runKpis(data, { genesis: document.genesis, flowsOf: flows, references })),
+      'prosumer_stats.csv': prosumerCsv(data, calendar, preset.community.pool, homes),
+      'kpis.csv': kpisCsv(measured),
       'blockchain_stats.csv': blockchainCsv(data, calendar, miners.powers),
       ...(given.strategy?.member == null ? {} : await decisionsOf(run, nodes, given.strategy.member)),
     },

@@ -5,11 +5,12 @@ import { type Figure, figure } from '../../reports/html/figures.ts';
 import { type CompareDocument, readable, type SchemeTable } from './table.ts';
 
 const PLOTTED: readonly { key: string; title: string }[] = [
+  { key: 'membersSavingsNanoEur', title: "Members' savings versus stand-alone" },
   { key: 'communitySavingsNanoEur', title: 'Community savings versus grid-only, including the fund' },
   { key: 'localShare', title: 'Local share of purchases' },
   { key: 'welfareEfficiencyShare', title: 'Welfare relative to the optimum' },
   { key: 'valueTappingShare', title: 'Savings relative to the optimum' },
-  { key: 'participationShare', title: 'Members paying no more than their grid-only bill' },
+  { key: 'participationShare', title: 'Members paying no more than their stand-alone cost' },
   { key: 'savingsEqualityShare', title: 'Equality of savings' },
   { key: 'tradesGoodForBothShare', title: 'Trades at least as good as the tariff for both sides' },
   { key: 'selfConsumptionShare', title: 'Self-consumption' },
@@ -52,7 +53,7 @@ function spreadFigure(document: CompareDocument): Figure {
     return { name: scheme.name, low: low ?? null, middle: middle ?? null, high: high ?? null, ...inner };
   });
   const caption =
-    'Grid-only bill minus actual bill per member, averaged over seeds. Line: 5th to 95th percentile; bar: interquartile range; dot: median.';
+    'Stand-alone cost minus actual cost per member, averaged over seeds. Line: 5th to 95th percentile; bar: interquartile range; dot: median.';
   return figure('compare-savings-spread', title, caption, { kind: 'intervals', unit: 'EUR', rows });
 }
 
@@ -61,7 +62,9 @@ function kebab(key: string): string {
 }
 
 export function compareFigures(document: CompareDocument): Figure[] {
-  const plotted = PLOTTED.map(({ key, title }): Figure => {
+  // A comparison from an earlier release has fewer measures.
+  const known = new Set(document.schemes[0]?.measures.map(({ key }) => key));
+  const plotted = PLOTTED.filter(({ key }) => known.has(key)).map(({ key, title }): Figure => {
     const caption = `Mean over ${document.seeds.length} communities with its 95 % confidence interval.`;
     return figure(`compare-${kebab(key)}`, title, caption, { kind: 'intervals', ...rowsOf(document, key) });
   });

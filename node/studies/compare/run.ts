@@ -159,7 +159,7 @@ async function compareSeed(
   const { seed } = community;
   const reference = await runSeed(community, { rule: REFERENCE_RULE, policy: 'none', choice, signal });
   const { genesis, steps } = reference;
-  const yardstick = yardstickOf(genesis, steps);
+  const yardstick = yardstickOf(steps);
   const results = new Map<string, { result: SchemeResult; worseOff: WorseOff[] }>();
   for (const rule of choice.rules) {
     for (const policy of choice.policies) {
@@ -178,7 +178,7 @@ async function compareSeed(
     results.set(name, { result, worseOff: [] });
   }
   for (const name of Object.keys(BASELINES) as BaselineName[]) {
-    const result = schemeOfBaseline(genesis, steps, { name, seed: BigInt(seed), yardstick });
+    const result = schemeOfBaseline(genesis, steps, { name, seed: BigInt(seed) });
     results.set(`baseline ${name}`, { result, worseOff: [] });
   }
   return { results, reference };

@@ -77,7 +77,7 @@ export interface MeasureRow {
 
 export interface SchemeTable extends Scheme {
   measures: MeasureRow[];
-  /** Seeds in which the community, fund included, paid more than with the grid alone. */
+  /** Seeds in which the community, fund included, paid more than stand-alone. */
   seedsDearerThanGrid: number;
   worseOff: WorseOffRow[];
 }
@@ -90,8 +90,13 @@ export interface WorseOffRow {
   forecastLossNanoEur: string;
   bonusNanoEur: string;
   penaltyNanoEur: string;
+  nettingGainNanoEur: string;
+  chargesNanoEur: string;
+  lossProtectionNanoEur: string;
+  refundNanoEur: string;
+  batteryCostNanoEur: string;
   /** The largest part that made it so. */
-  reason: 'forecast' | 'penalties' | 'prices';
+  reason: 'forecast' | 'penalties' | 'prices' | 'battery';
 }
 
 export interface CompareDocument {
@@ -115,8 +120,10 @@ function reasonOf({
   marketGainNanoEur,
   forecastLossNanoEur,
   penaltyNanoEur,
+  batteryCostNanoEur,
 }: WorseOff): WorseOffRow['reason'] {
   const bad = marketGainNanoEur < 0n ? -marketGainNanoEur : 0n;
+  if ([bad, forecastLossNanoEur, penaltyNanoEur].every((loss) => batteryCostNanoEur > loss)) return 'battery';
   if (penaltyNanoEur >= forecastLossNanoEur && penaltyNanoEur >= bad) return 'penalties';
   return forecastLossNanoEur >= bad ? 'forecast' : 'prices';
 }
@@ -130,6 +137,11 @@ function worseOffRow(worse: WorseOff): WorseOffRow {
     forecastLossNanoEur: String(worse.forecastLossNanoEur),
     bonusNanoEur: String(worse.bonusNanoEur),
     penaltyNanoEur: String(worse.penaltyNanoEur),
+    nettingGainNanoEur: String(worse.nettingGainNanoEur),
+    chargesNanoEur: String(worse.chargesNanoEur),
+    lossProtectionNanoEur: String(worse.lossProtectionNanoEur),
+    refundNanoEur: String(worse.refundNanoEur),
+    batteryCostNanoEur: String(worse.batteryCostNanoEur),
     reason: reasonOf(worse),
   };
 }
@@ -170,7 +182,9 @@ export function compareDocument(
     reference: REFERENCE_RULE,
     schemes: schemes.map(({ scheme, results, worseOff }) => ({
       ...scheme,
-      seedsDearerThanGrid: results.filter(({ kpis }) => (kpis.communitySavingsNanoEur as bigint) < 0n).length,
+      seedsDearerThanGrid: results.filter(
+        ({ kpis }) => kpis.communityCostNanoEur! > kpis.standAloneCostNanoEur!,
+      ).length,
       worseOff: worseOff.map(worseOffRow),
       measures: MEASURES.map((measure) => {
         const values = results.map(measure.of).filter((value) => value !== null);
@@ -270,9 +284,14 @@ export function emptyNotes({ schemes }: CompareDocument): string[] {
   return Array.from(reasons, ([why, keys]) => `${keys.join(', ')}: ${why}`);
 }
 
-const REASONS = ['forecast', 'penalties', 'prices'] as const satisfies readonly WorseOffRow['reason'][];
+export const REASONS = [
+  'forecast',
+  'penalties',
+  'prices',
+  'battery',
+] as const satisfies readonly WorseOffRow['reason'][];
 
-/** Who pays more than with the grid alone under the chain's rules, and what made it so. */
+/** Who pays more than stand-alone under the chain's rules, and what made it so. */
 function worseOffTable({ schemes, seeds, members }: CompareDocument): string[] {
   const all = seeds.length * members;
   const rows = schemes
@@ -281,7 +300,11 @@ function worseOffTable({ schemes, seeds, members }: CompareDocument): string[] {
       const counts = REASONS.map((reason) => worseOff.filter((row) => row.reason === reason).length);
       return `| ${[name, worseOff.length, all, ...counts].join(' | ')} |`;
     });
-  return [`| scheme | worse off | of | ${REASONS.join(' | ')} |`, '|---|---:|---:|---:|---:|---:|', ...rows];
+  return [
+    `| scheme | worse off | of | ${REASONS.join(' | ')} |`,
+    '|---|---:|---:|---:|---:|---:|---:|',
+    ...rows,
+  ];
 }
 
 /** The same as Markdown: measures down, schemes across. */
@@ -304,9 +327,9 @@ export function compareMarkdown(document: CompareDocument): string {
     '',
     ...emptyNotes(document).map((note) => `- ${note}`),
     '',
-    '## Members paying more than their grid-only bill, by main cause',
+    '## Members paying more than their stand-alone cost, by main cause',
     '',
-    "Forecast: energy contracted but not needed or not delivered. Penalties: the regulator's surcharge. Prices: trades worse than the tariff.",
+    "Forecast: energy contracted but not needed or not delivered. Penalties: the regulator's surcharge. Prices: trades worse than the tariff. Battery: it was run differently than stand-alone.",
     '',
     ...worseOffTable(document),
     '',

@@ -5,7 +5,7 @@ import { AGGREGATOR } from '../../protocol/accounts.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
 import type { SettledStep } from './run.ts';
 
-/** savings = marketGain - forecastLoss + bonus - penalty, for every member and exactly. */
+/** savings = marketGain - forecastLoss + bonus - penalty + nettingGain - charges + lossProtection + refund - batteryCost */
 export interface SavingParts {
   /** Trades between members against the aggregator's prices, network fees paid. */
   marketGainNanoEur: bigint;
@@ -14,6 +14,14 @@ export interface SavingParts {
   bonusNanoEur: bigint;
   /** The regulator's surcharge on purchases from the aggregator. */
   penaltyNanoEur: bigint;
+  /** Netted energy at the pool price instead of the aggregator's. */
+  nettingGainNanoEur: bigint;
+  chargesNanoEur: bigint;
+  /** Received minus paid. */
+  lossProtectionNanoEur: bigint;
+  refundNanoEur: bigint;
+  /** Grid-only cost minus stand-alone cost: the effect of running the battery differently. */
+  batteryCostNanoEur: bigint;
 }
 
 export interface SavingsTracker {
@@ -30,11 +38,16 @@ export function createSavingsTracker(members: number): SavingsTracker {
       forecastLossNanoEur: 0n,
       bonusNanoEur: 0n,
       penaltyNanoEur: 0n,
+      nettingGainNanoEur: 0n,
+      chargesNanoEur: 0n,
+      lossProtectionNanoEur: 0n,
+      refundNanoEur: 0n,
+      batteryCostNanoEur: 0n,
     }),
   );
   return {
     parts: () => parts,
-    add({ trades, lines, prices }) {
+    add({ trades, lines, prices, flows }) {
       const { buyMicroEurPerKwh: buy, sellMicroEurPerKwh: sell } = prices;
       for (const trade of trades) {
         const { energyWh, penaltyNanoEur: surcharge } = trade;
@@ -50,10 +63,19 @@ export function createSavingsTracker(members: number): SavingsTracker {
         seller.bonusNanoEur += trade.sellerBonusNanoEur;
       }
       const grid = (netWh: number) => valueNanoEur(netWh, netWh > 0 ? buy : sell);
-      for (const { member, importWh, exportWh, boughtWh, soldWh } of lines) {
+      for (const { member, importWh, exportWh, boughtWh, soldWh, sharing } of lines) {
         const netWh = importWh - exportWh;
-        const agreedWh = boughtWh - soldWh;
-        parts[member]!.forecastLossNanoEur += grid(agreedWh) + grid(netWh - agreedWh) - grid(netWh);
+        const part = parts[member]!;
+        part.forecastLossNanoEur +=
+          grid(boughtWh) + grid(-soldWh) + grid(netWh - boughtWh + soldWh) - grid(netWh);
+        part.batteryCostNanoEur += grid(netWh) - grid(flows[member]!.standAlone?.netWh ?? netWh);
+        if (sharing === undefined) continue;
+        const nettedWh = sharing.nettedBoughtWh - sharing.nettedSoldWh;
+        part.nettingGainNanoEur += grid(nettedWh) - valueNanoEur(nettedWh, sharing.poolMicroEurPerKwh);
+        part.chargesNanoEur += sharing.chargesNanoEur;
+        part.bonusNanoEur += sharing.bonusNanoEur + sharing.incentiveNanoEur;
+        part.lossProtectionNanoEur += sharing.reliefNanoEur - sharing.reliefPaidNanoEur;
+        part.refundNanoEur += sharing.refundNanoEur;
       }
     },
   };

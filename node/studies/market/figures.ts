@@ -1,7 +1,9 @@
 /** Adds up the settled steps of a study for the figures of a report. */
 
+import { memberBills } from '../../analytics/kpi/bills.ts';
 import type { CommunityStep, MemberStep } from '../../analytics/kpi/community-step.ts';
 import { communityStepOf, isBetweenMembers } from '../../analytics/kpi/settled-step.ts';
+import { sharedEnergyWh } from '../../market/sharing/savings.ts';
 import { calendarMs, stepsPerDay } from '../../market/windows.ts';
 import { accountName } from '../../protocol/accounts.ts';
 import type { Preset } from '../../protocol/presets/interface.ts';
@@ -40,6 +42,8 @@ export function createFigureCollector({ genesis, preset, seed }: FigureSource): 
       batteryWh,
       balanceNanoEur: 0,
       gridOnlyNanoEur: 0,
+      savingNanoEur: 0,
+      nettedBoughtWh: 0,
       localBoughtWh: 0,
       gridBoughtWh: 0,
       gridSoldWh: 0,
@@ -50,6 +54,8 @@ export function createFigureCollector({ genesis, preset, seed }: FigureSource): 
       steps.push(stepOf(settled, community, calendarMs(genesis, settled.step)));
       if (firstDay.length < stepsPerDay(genesis)) firstDay.push(settled);
       for (const line of community.members) addMember(members[line.member]!, line, community);
+      for (const bill of memberBills([community]))
+        members[bill.member]!.savingNanoEur! += Number(bill.savingsNanoEur);
       for (const trade of settled.trades) {
         if (isBetweenMembers(trade)) betweenWh[rowOf(trade.seller)]![rowOf(trade.buyer)]! += trade.energyWh;
       }
@@ -73,12 +79,14 @@ function addMember(member: FigureMember, line: MemberStep, community: CommunityS
   member.balanceNanoEur -= Number(line.costNanoEur);
   member.gridOnlyNanoEur! -= netWh * price;
   member.localBoughtWh += line.boughtContractWh + line.boughtAuctionWh;
+  member.nettedBoughtWh! += line.nettedBoughtWh;
   member.gridBoughtWh += line.boughtGridWh;
   member.gridSoldWh += line.soldGridWh;
 }
 
 function stepOf(settled: SettledStep, community: CommunityStep, startMs: number): FigureStep {
-  const { step, clearing, prices, trades, flows } = settled;
+  const { step, clearing, prices, trades, flows, lines } = settled;
+  const sharings = lines.flatMap(({ sharing }) => sharing ?? []);
   const local = trades.filter(isBetweenMembers);
   const sum = <T>(values: readonly T[], of: (value: T) => number) =>
     values.reduce((total, value) => total + of(value), 0);
@@ -94,8 +102,20 @@ function stepOf(settled: SettledStep, community: CommunityStep, startMs: number)
     wholesaleMicroEurPerKwh: clearing.wholesaleMicroEurPerKwh,
     gridBuyMicroEurPerKwh: prices.buyMicroEurPerKwh,
     gridSellMicroEurPerKwh: prices.sellMicroEurPerKwh,
-    bonusNanoEur: sum(trades, (trade) => Number(trade.sellerBonusNanoEur + trade.buyerBonusNanoEur)),
+    bonusNanoEur:
+      sum(trades, (trade) => Number(trade.sellerBonusNanoEur + trade.buyerBonusNanoEur)) +
+      sum(sharings, (each) => Number(each.bonusNanoEur + each.incentiveNanoEur)),
     penaltyNanoEur: sum(trades, (trade) => Number(trade.penaltyNanoEur)),
+    refundNanoEur: sum(sharings, (each) => Number(each.refundNanoEur)),
+    nettedWh: sum(sharings, (each) => each.nettedBoughtWh),
+    poolMicroEurPerKwh: sharings[0]?.poolMicroEurPerKwh ?? null,
+    balance: {
+      loadWh: sum(flows, (flow) => flow.loadWh),
+      pvWh: sum(flows, (flow) => flow.pvWh),
+      batteryWh: sum(flows, (flow) => flow.dischargedWh - flow.chargedWh),
+      sharedWh: sharedEnergyWh(lines),
+      gridWh: sum(lines, (line) => line.importWh - line.exportWh),
+    },
     storedWh: { mean: storedMean, deviation: Math.sqrt(variance) },
     pvMeanWh: meanBy(flows, ({ pvWh }) => pvWh),
     loadMeanWh: meanBy(flows, ({ loadWh }) => loadWh),

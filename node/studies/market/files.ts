@@ -1,7 +1,7 @@
 /** Folders and files of studies. */
 import { mkdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { writeFileAtomic } from '../../files/atomic-write.ts';
+import { openAtomicFile, writeFileAtomic } from '../../files/atomic-write.ts';
 import { WattmeshError } from '../../util/errors.ts';
 
 function outFolderError(path: string, cause: unknown): WattmeshError {
@@ -37,6 +37,28 @@ export function writeOutFiles(folder: string, files: Readonly<Record<string, str
     }
     return path;
   });
+}
+
+/** Writes a file piece by piece; it replaces the old one only if `produce` succeeds. Throws OUT_FOLDER. */
+export async function streamOutFile<T>(
+  path: string,
+  produce: (write: (text: string) => void) => Promise<T>,
+): Promise<T> {
+  const guarded = <R>(action: () => R): R => {
+    try {
+      return action();
+    } catch (cause) {
+      throw outFolderError(path, cause);
+    }
+  };
+  const file = guarded(() => openAtomicFile(path));
+  try {
+    const result = await produce((text) => guarded(() => file.write(text)));
+    guarded(file.commit);
+    return result;
+  } finally {
+    file.close();
+  }
 }
 
 /** JSON with exact integers as decimal text. */

@@ -6,12 +6,16 @@
  */
 
 import { type SchemeResult, schemeOfRun, type Yardstick } from '../../analytics/kpi/schemes.ts';
+import { createGenesisState } from '../../consensus/genesis.ts';
 import type { AuctionTerms, Fill } from '../../market/clearing/auction.ts';
 import type { Book } from '../../market/clearing/interface.ts';
-import { legFees } from '../../market/fees.ts';
-import { bookOf } from '../../market/order-book.ts';
+import { type BlockContext, createBlockContext } from '../../market/context.ts';
+import type { MeteredMember } from '../../market/meter.ts';
+import { bookOf, termsOf } from '../../market/order-book.ts';
+import { settleSharing } from '../../market/sharing/payments.ts';
+import { tradeCostNanoEur } from '../../market/sharing/savings.ts';
 import type { AggregatorPrices } from '../../market/tariff.ts';
-import { AGGREGATOR } from '../../protocol/accounts.ts';
+import { AGGREGATOR, FUND } from '../../protocol/accounts.ts';
 import { type SettlementLine, TRADE_KINDS, type Trade } from '../../protocol/receipts.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
@@ -21,18 +25,13 @@ import type { SettledStep } from './run.ts';
 export type FillRule = (book: Book, terms: AuctionTerms) => { readonly fills: readonly Fill[] };
 
 /** The book of a step and the aggregator's terms, as the chain clears them under a policy that suspends nobody. */
-export function bookOfStep(genesis: Genesis, settled: SettledStep): { book: Book; terms: AuctionTerms } {
-  const { step, orders, prices, clearing } = settled;
+function bookOfStep(genesis: Genesis, settled: SettledStep): { book: Book; terms: AuctionTerms } {
+  const { step, orders, clearing } = settled;
   const { members, policy } = genesis;
   const zones = members.reduce((most, { neighbourhood }) => Math.max(most, neighbourhood), 0) + 1;
   return {
     book: bookOf(orders, step, (account) => members[account]!.neighbourhood),
-    terms: {
-      tariff: { feeMicroEurPerKwh: legFees(policy, zones, clearing.wholesaleMicroEurPerKwh) },
-      gridBuyMicroEurPerKwh: prices.buyMicroEurPerKwh,
-      gridSellMicroEurPerKwh: prices.sellMicroEurPerKwh,
-      owner: Uint32Array.from(orders, ({ account }) => account),
-    },
+    terms: termsOf(genesis, policy, { ...clearing, zones, orders }),
   };
 }
 
@@ -42,9 +41,9 @@ const GRID_SELL = TRADE_KINDS.indexOf('GRID_SELL');
 const NO_EXTRAS = { sellerBonusNanoEur: 0n, buyerBonusNanoEur: 0n };
 
 /** The same step with the rule's fills: trades between members, and deviations at the aggregator's prices. */
-export function clearAgain(genesis: Genesis, settled: SettledStep, rule: FillRule): SettledStep {
+function clearStep(context: BlockContext, settled: SettledStep, rule: FillRule): SettledStep {
   const { step, orders, prices } = settled;
-  const { book, terms } = bookOfStep(genesis, settled);
+  const { book, terms } = bookOfStep(context.genesis, settled);
   const { fills } = rule(book, terms);
   const boughtWh = new Map<number, number>();
   const soldWh = new Map<number, number>();
@@ -75,6 +74,7 @@ export function clearAgain(genesis: Genesis, settled: SettledStep, rule: FillRul
     const { member } = line;
     return { ...line, boughtWh: boughtWh.get(member) ?? 0, soldWh: soldWh.get(member) ?? 0 };
   });
+  if (lines[0]?.sharing) netAgain(context, { ...settled, trades, lines });
   for (const line of lines) {
     const trade = gridTrade(line, prices, trades.length);
     if (trade !== null) trades.push(trade);
@@ -82,10 +82,49 @@ export function clearAgain(genesis: Genesis, settled: SettledStep, rule: FillRul
   return { ...settled, trades, lines };
 }
 
+/** Replaces the `sharing` of each line by the chain's own settlement. Without a policy no offer leads to a penalty. */
+function netAgain(context: BlockContext, { step, prices, trades, lines }: SettledStep): void {
+  for (const { buyer, penaltyNanoEur } of trades) context.ledger.transfer(buyer, FUND, penaltyNanoEur);
+  const agreements = trades.map((trade) => ({
+    ...trade,
+    sellerMicroEurPerKwh: trade.priceMicroEurPerKwh,
+    buyerMicroEurPerKwh: Number(tradeCostNanoEur(trade, trade.buyer) / BigInt(trade.energyWh)),
+  }));
+  const members = lines.map((line): MeteredMember => {
+    const shortWh = line.importWh - line.exportWh - line.boughtWh + line.soldWh;
+    return {
+      ...line,
+      metering: 'exact',
+      prices: { ...prices, refundMicroEurPerKwh: 0 },
+      paidNanoEur: 0n,
+      shortWh: Math.max(0, shortWh),
+      longWh: Math.max(0, -shortWh),
+    };
+  });
+  const cleared = { step, policy: context.genesis.policy, departed: [], agreements, offers: [] };
+  for (const [i, { sharing }] of settleSharing(context, cleared, members, prices).entries())
+    lines[i]!.sharing = sharing;
+}
+
+/** A whole run under another rule; the fund and the members' running savings carry over between steps. */
+export function clearAgain(genesis: Genesis, steps: readonly SettledStep[], rule: FillRule): SettledStep[] {
+  const state = createGenesisState(genesis);
+  const context = createBlockContext({
+    genesis,
+    genesisRoot: state.genesisRoot,
+    state,
+    clockMs: 0,
+    height: 1,
+    author: 0,
+  });
+  return steps.map((settled) => clearStep(context, settled, rule));
+}
+
 /** What a member settles with the aggregator; null where it delivered what it had agreed. */
 function gridTrade(line: SettlementLine, prices: AggregatorPrices, sequence: number): Trade | null {
-  const { step, member } = line;
-  const deviationWh = line.exportWh - line.importWh - (line.soldWh - line.boughtWh);
+  const { step, member, sharing } = line;
+  const nettedWh = sharing ? sharing.nettedSoldWh - sharing.nettedBoughtWh : 0;
+  const deviationWh = line.exportWh - line.importWh - (line.soldWh - line.boughtWh) - nettedWh;
   if (deviationWh === 0) return null;
   const parties =
     deviationWh > 0
@@ -101,6 +140,6 @@ export function schemeOfRule(
   reference: readonly SettledStep[],
   given: { rule: FillRule; yardstick: Yardstick },
 ): SchemeResult {
-  const steps = reference.map((settled) => clearAgain(genesis, settled, given.rule));
+  const steps = clearAgain(genesis, reference, given.rule);
   return schemeOfRun(genesis, steps, given);
 }

@@ -19,6 +19,7 @@ beforeAll(async () => {
 });
 
 const USUAL = {
+  protocol: 6,
   rule: 'kda' as RuleName,
   policy: 'none',
   forecast: 'own' as StudyOptions['forecast'],
@@ -39,8 +40,8 @@ function study(change: Partial<Choice> = {}) {
   return found;
 }
 
-async function runOnce({ rule, policy, ...options }: Choice) {
-  const community = studyCommunity({ preset: 'demo', config: null, seed: '7', steps: STEPS });
+async function runOnce({ rule, policy, protocol, ...options }: Choice) {
+  const community = studyCommunity({ preset: 'demo', config: null, seed: '7', steps: STEPS, protocol });
   const genesis = genesisUnder(community, { rule, policy, grantNanoEur: 0n });
   const steps: SettledStep[] = [];
   const result = await runStudy({
@@ -115,7 +116,7 @@ describe('a study of the market alone', () => {
     for (const [rule, sizing] of [...cases, ['kda', 'hedged'] as const]) {
       const { steps, genesis } = await study({ rule, sizing, forecast: 'perfect' });
       const bills = memberBills(steps.map(communityStepOf));
-      expect(bills.filter(({ savingsNanoEur }) => savingsNanoEur < 0n)).toEqual([]);
+      expect(bills.filter((bill) => bill.costNanoEur > bill.gridOnlyNanoEur)).toEqual([]);
       expect(bills.some(({ savingsNanoEur }) => savingsNanoEur > 0n)).toBe(true);
       const book = createSavingsTracker(genesis.members.length);
       for (const settled of steps) book.add(settled);
@@ -123,10 +124,12 @@ describe('a study of the market alone', () => {
     }
   });
 
-  it('costs fewer members more than the grid alone when orders are hedged', async () => {
+  it('costs fewer members more than the grid alone when orders are hedged and nothing is netted', async () => {
     const worse = async (sizing: 'hedged' | 'point') => {
-      const { steps } = await study({ sizing });
-      return memberBills(steps.map(communityStepOf)).filter(({ savingsNanoEur }) => savingsNanoEur < 0n);
+      const { steps } = await study({ sizing, protocol: 5 });
+      return memberBills(steps.map(communityStepOf)).filter(
+        (bill) => bill.costNanoEur > bill.gridOnlyNanoEur,
+      );
     };
     expect((await worse('hedged')).length).toBeLessThan((await worse('point')).length);
   });
@@ -157,18 +160,29 @@ describe('a study of the market alone', () => {
         const part = book.parts()[member]!;
         expect(part.forecastLossNanoEur).toBeGreaterThanOrEqual(0n);
         expect(savingsNanoEur).toBe(
-          part.marketGainNanoEur - part.forecastLossNanoEur + part.bonusNanoEur - part.penaltyNanoEur,
+          part.marketGainNanoEur -
+            part.forecastLossNanoEur +
+            part.bonusNanoEur -
+            part.penaltyNanoEur +
+            part.nettingGainNanoEur -
+            part.chargesNanoEur +
+            part.lossProtectionNanoEur +
+            part.refundNanoEur -
+            part.batteryCostNanoEur,
         );
       }
     }
   });
 
   it('is what its replica makes of the same books, rule by rule', async () => {
-    // Hedged orders follow from what earlier steps cleared at.
-    const reference = await study({ sizing: 'point' });
+    // Orders depend on earlier prices, so each rule has books of its own.
     for (const rule of RULE_NAMES) {
-      const { steps } = await study({ rule, sizing: 'point' });
-      const replica = reference.steps.map((step) => clearAgain(reference.genesis, step, AUCTION_RULES[rule]));
+      const { steps, genesis } = await study({ rule, sizing: 'point' });
+      const replica = clearAgain(
+        genesis,
+        clearAgain(genesis, steps, () => ({ fills: [] })),
+        AUCTION_RULES[rule],
+      );
       expect(replica.map(communityStepOf)).toEqual(steps.map(communityStepOf));
     }
   });

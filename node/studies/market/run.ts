@@ -6,7 +6,8 @@ import { createOutlook, type Outlook } from '../../agent/outlook.ts';
 import type { PricingStrategy } from '../../agent/pricing.ts';
 import type { SizingName } from '../../agent/sizing.ts';
 import type { PastStep } from '../../agent/warm-up.ts';
-import type { SettledStep as MarketStep } from '../../analytics/kpi/settled-step.ts';
+import type { HomeStep, SettledStep as MarketStep } from '../../analytics/kpi/settled-step.ts';
+import { createStandAloneHomes, type StandAloneHomes } from '../../analytics/kpi/stand-alone.ts';
 import { executeBody, isViolation } from '../../consensus/apply-block.ts';
 import { createGenesisState } from '../../consensus/genesis.ts';
 import { forecastReference } from '../../market/observations.ts';
@@ -67,7 +68,7 @@ export interface SettledStep extends MarketStep {
   readonly clearing: ClearingReceipt;
   readonly orders: readonly OrderEntry[];
   readonly lines: readonly SettlementLine[];
-  readonly flows: readonly HouseFlow[];
+  readonly flows: readonly (HouseFlow & HomeStep)[];
 }
 
 export interface StudyResult {
@@ -211,10 +212,14 @@ function inform({ members, community }: Study, receipts: Receipts): void {
 }
 
 /** Sorts what a block decided into the steps that are still open; hands over those that it settled. */
-function record(study: Study, block: StudyBlock): void {
+function record(study: Study, block: StudyBlock, standAlone: StandAloneHomes): void {
   const { options, open, state } = study;
   const { receipts, bonusesDueNanoEur, flows } = block;
-  if (flows.length > 0) open.get(block.step - 1)!.flows = flows;
+  if (flows.length > 0)
+    open.get(block.step - 1)!.flows = flows.map((flow, member) => ({
+      ...flow,
+      standAlone: standAlone(member, flow),
+    }));
   const next = block.step + 1;
   if (next >= 0 && next < options.exogenous.steps) {
     open.set(next, {
@@ -240,6 +245,8 @@ function record(study: Study, block: StudyBlock): void {
     const { wholesaleMicroEurPerKwh } = clearing;
     const prices = stepPrices(options.genesis, policy, { step, wholesaleMicroEurPerKwh });
     open.delete(step);
+    // Version 6 pays rewards at settlement instead of at clearing.
+    if (lines[0]!.sharing) rest.bonusesDueNanoEur = bonusesDueNanoEur;
     options.onStep({ step, clearing, prices, lines, ...rest });
   }
 }
@@ -271,11 +278,12 @@ export async function runStudy(options: StudyOptions, signal?: AbortSignal): Pro
   let replayed = options.replay ? createGenesisState(options.genesis) : null;
   const dailyRoots: { height: number; stateRoot: string }[] = [];
   const refusals: StudyBlock['refusals'][number][] = [];
+  const standAlone = createStandAloneHomes(options.genesis, options.battery);
   let transactions = 0;
   for (const block of runBlocks(options.genesis, study.state, participantsOf(study))) {
     const { step, height } = block;
     inform(study, block.receipts);
-    record(study, block);
+    record(study, block, standAlone);
     options.onReceipts?.(block.receipts);
     refusals.push(...block.refusals);
     transactions += block.bodies.length;

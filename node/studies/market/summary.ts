@@ -1,4 +1,5 @@
 /** Summary and result files of a market-only study. */
+
 import type { SizingName } from '../../agent/sizing.ts';
 import { type MemberBill, memberBills } from '../../analytics/kpi/bills.ts';
 import type { CommunityStep } from '../../analytics/kpi/community-step.ts';
@@ -7,15 +8,18 @@ import { type KpiTable, kpisOf } from '../../analytics/kpi/kpi-table.ts';
 import { createReferenceBook } from '../../analytics/kpi/references.ts';
 import {
   addTradeQuality,
+  breakEvenPrices,
   communityStepOf,
   emptyTradeQuality,
   type TradeQuality,
 } from '../../analytics/kpi/settled-step.ts';
 import type { PriceReplay } from '../../community/prices.ts';
 import { csvText } from '../../files/csv-output.ts';
-import { stepsPerDay } from '../../market/windows.ts';
+import { calendarMs, stepsPerDay } from '../../market/windows.ts';
 import { accountName } from '../../protocol/accounts.ts';
+import { createProsumerRows, PROSUMER_HEADER } from '../../reports/chain/csv.ts';
 import type { FigureData } from '../../reports/html/data.ts';
+import { type Outcome, outcomeOf } from '../../reports/outcome.ts';
 import { createSavingsTracker, type SavingParts } from './bill-breakdown.ts';
 import {
   type DispatcherName,
@@ -43,6 +47,7 @@ export interface MarketOnlyOptions {
 /** What the folder's summary.json says; money is decimal nanoEUR. */
 export interface MarketOnlySummary {
   kind: 'market-only';
+  outcome: Outcome | null;
   preset: string;
   seed: string;
   steps: number;
@@ -71,7 +76,7 @@ export interface MarketOnlySummary {
   /** The chain's price predictions of the community, by horizon. */
   predictions: HorizonAccuracy[];
   trades: TradeQuality;
-  /** Members whose bill is at most what the aggregator alone would have cost. */
+  /** Members whose bill is at most their stand-alone cost. */
   membersNotWorse: number;
 }
 
@@ -90,7 +95,7 @@ function countCodes(codes: readonly string[]): Record<string, number> {
 
 export async function summariseStudy(
   community: StudiedCommunity,
-  options: MarketOnlyOptions & Pick<ExogenousThread, 'reached'>,
+  options: MarketOnlyOptions & Pick<ExogenousThread, 'reached'> & { writeProsumerStats(text: string): void },
   signal: AbortSignal,
 ): Promise<StudyOutput> {
   const { preset, seed, exogenous, agentSeeds } = community;
@@ -103,6 +108,9 @@ export async function summariseStudy(
   const references = createReferenceBook(genesis);
   const book = createFigureCollector({ genesis, preset, seed });
   const predicted = createPredictionTracker(stepsPerDay(genesis));
+  const calendar = { startMs: calendarMs(genesis, 0), stepMs: genesis.params.stepNominalMs };
+  const rowsOf = createProsumerRows((member) => genesis.members[member], calendar, preset.community.pool);
+  options.writeProsumerStats(PROSUMER_HEADER);
   const result = await runStudy(
     {
       genesis,
@@ -118,10 +126,11 @@ export async function summariseStudy(
       onStep(settled) {
         const step = communityStepOf(settled);
         steps.push(step);
-        addTradeQuality(quality, settled.trades, settled.prices);
+        addTradeQuality(quality, settled.trades, breakEvenPrices(genesis, settled.prices));
         savings.add(settled);
         references.add(settled);
         book.add(settled, step);
+        options.writeProsumerStats(rowsOf(settled));
       },
     },
     signal,
@@ -130,6 +139,7 @@ export async function summariseStudy(
   const kpis = kpisOf(steps, { ...references.references(), priceForecasts: predicted.pairs() });
   const summary: MarketOnlySummary = {
     kind: 'market-only',
+    outcome: outcomeOf(kpis),
     preset: preset.name,
     seed,
     steps: exogenous.steps,
@@ -177,6 +187,12 @@ const MEMBER_COLUMNS = [
   'bought_from_members_wh',
   'bought_from_aggregator_wh',
   'sold_to_aggregator_wh',
+  'stand_alone_cost_nano_eur',
+  'netting_gain_nano_eur',
+  'sharing_charges_nano_eur',
+  'loss_protection_nano_eur',
+  'refund_nano_eur',
+  'battery_cost_nano_eur',
 ] as const;
 
 const STEP_COLUMNS = [
@@ -193,6 +209,8 @@ const STEP_COLUMNS = [
   'mean_stored_wh',
   'mean_pv_wh',
   'mean_load_wh',
+  'netted_wh',
+  'shared_wh',
 ] as const;
 
 export function resultFiles({ summary, bills, parts, figures }: StudyOutput): Record<string, string> {
@@ -200,7 +218,8 @@ export function resultFiles({ summary, bills, parts, figures }: StudyOutput): Re
     const { neighbourhood, pvWp, batteryWh, localBoughtWh, gridBoughtWh, gridSoldWh } =
       figures.members[bill.member]!;
     const { costNanoEur, gridOnlyNanoEur, savingsNanoEur, withoutBatteryNanoEur } = bill;
-    const { marketGainNanoEur, forecastLossNanoEur, bonusNanoEur, penaltyNanoEur } = parts[bill.member]!;
+    const part = parts[bill.member]!;
+    const { marketGainNanoEur, forecastLossNanoEur, bonusNanoEur, penaltyNanoEur } = part;
     const money = [
       costNanoEur,
       gridOnlyNanoEur,
@@ -212,7 +231,19 @@ export function resultFiles({ summary, bills, parts, figures }: StudyOutput): Re
       penaltyNanoEur,
     ];
     const home = [accountName(bill.member), neighbourhood, pvWp, batteryWh];
-    return [...home, ...money, localBoughtWh, gridBoughtWh, gridSoldWh];
+    return [
+      ...home,
+      ...money,
+      localBoughtWh,
+      gridBoughtWh,
+      gridSoldWh,
+      bill.standAloneNanoEur,
+      part.nettingGainNanoEur,
+      part.chargesNanoEur,
+      part.lossProtectionNanoEur,
+      part.refundNanoEur,
+      part.batteryCostNanoEur,
+    ];
   });
   const steps = figures.steps.map((at) => [
     at.step,
@@ -228,6 +259,8 @@ export function resultFiles({ summary, bills, parts, figures }: StudyOutput): Re
     Math.round(at.storedWh?.mean ?? 0),
     Math.round(at.pvMeanWh ?? 0),
     Math.round(at.loadMeanWh ?? 0),
+    at.nettedWh ?? null,
+    at.balance?.sharedWh ?? null,
   ]);
   return {
     'summary.json': jsonText(summary),

@@ -14,12 +14,12 @@ import {
   runObjective,
 } from './run.ts';
 
-/** What an objective is for, and which way is the intended one. */
+/** The metered quantity that an objective is for, and which way is the intended one. */
 export const OWN_KPI = {
-  'maximise-p2p': { kpi: 'localShare', intended: 'higher' },
+  'maximise-p2p': { kpi: 'sharedWh', intended: 'higher' },
   'maximise-renewables': { kpi: 'selfConsumptionShare', intended: 'higher' },
   'maximise-community-profit': { kpi: 'communityCostNanoEur', intended: 'lower' },
-  'maximum-chaos': { kpi: 'localShare', intended: 'lower' },
+  'maximum-chaos': { kpi: 'sharedWh', intended: 'lower' },
 } as const satisfies Record<string, { kpi: keyof ObjectiveRun; intended: 'higher' | 'lower' }>;
 
 /** Paired differences to no policy: mean over the seeds and its 95 % interval (Student). */
@@ -59,6 +59,8 @@ const KEYS: readonly (keyof ObjectiveRun)[] = [
   'suspensions',
   'bonusesNanoEur',
   'penaltiesNanoEur',
+  'sharedWh',
+  'membersSavingsNanoEur',
 ];
 
 const meanOf = (runs: readonly ObjectiveRun[], key: keyof ObjectiveRun): number =>

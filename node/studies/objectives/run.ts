@@ -30,6 +30,9 @@ const FIRST_HOUR = 7;
 
 /** Figures of one run; money in nanoEUR. */
 export interface ObjectiveRun {
+  /** Metered; trades on paper do not change it. */
+  sharedWh: number;
+  membersSavingsNanoEur: number;
   /** Bought from members / all bought. */
   localShare: number;
   /** PV used inside the community / PV generated; what is still stored at the end does not count. */
@@ -172,6 +175,8 @@ function figuresOf(world: World, steps: readonly CommunityStep[], lastFlows: rea
   const leftWh = lastFlows.reduce((sum, { storedWh }) => sum + storedWh, 0);
   const stored = valueNanoEur(leftWh, world.referenceMicroEurPerKwh);
   return {
+    sharedWh: Number(kpis.sharedWh),
+    membersSavingsNanoEur: Number(kpis.membersSavingsNanoEur),
     localShare: Number(kpis.localShare),
     selfConsumptionShare: Number(kpis.selfConsumptionShare),
     communityCostNanoEur: Number(communityCostNanoEur(steps) - stored),
@@ -238,11 +243,16 @@ export function runObjective(
     if (block.flows.length > 0) flows.push(block.flows);
   }
   const { steps: settled, suspensions, members: tallies } = book.tally();
+  const aloneStoredWh = world.homes.map(() => 0);
   const steps = settled.map((at) => ({
     ...at,
     members: at.members.map((line) => {
       const { loadWh, pvWh, chargedWh, dischargedWh } = flows[at.step]![line.member]!;
-      return { ...line, loadWh, pvWh, chargedWh, dischargedWh };
+      // The model's own battery, so that the baseline differs only in how it is used.
+      const storedWh = aloneStoredWh[line.member]!;
+      const alone = battery(world.homes[line.member]!, { storedWh, rawNetWh: pvWh - loadWh, extraWh: 0 });
+      aloneStoredWh[line.member] = alone.storedWh;
+      return { ...line, loadWh, pvWh, chargedWh, dischargedWh, standAloneWh: -alone.netWh };
     }),
   }));
   const sum = (of: 'bonusNanoEur' | 'penaltyNanoEur') =>

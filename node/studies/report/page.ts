@@ -5,13 +5,16 @@ import { whyEmpty } from '../../analytics/kpi/empty-kpis.ts';
 import { KPI_CATALOGUE, KPI_KEYS } from '../../analytics/kpi/kpi-table.ts';
 import type { Table } from '../../charts/spec.ts';
 import { chartTable, escapeText, numberText } from '../../charts/text.ts';
+import { minedText } from '../../reports/chain/summary.ts';
 import { withEur, withKwh } from '../../reports/format.ts';
 import type { FigureData } from '../../reports/html/data.ts';
 import { type Figure, notebookFigures } from '../../reports/html/figures.ts';
+import { outcomeSentences } from '../../reports/outcome.ts';
 import { compareFigures } from '../compare/figures.ts';
 import {
   type CompareDocument,
   emptyNotes,
+  REASONS,
   readable,
   type SchemeTable,
   summaryText,
@@ -22,6 +25,7 @@ const STYLE = `body{font:16px/1.5 sans-serif;max-width:60rem;margin:2rem auto;pa
 figure{margin:2rem 0}figcaption{color:#555;font-size:.9rem}svg{max-width:100%;height:auto}
 table{border-collapse:collapse;font-size:.85rem}td,th{border:1px solid #ccc;padding:.2rem .5rem;text-align:right}
 td:first-child,th:first-child{text-align:left}.wide,.plot{overflow-x:auto}
+.outcome{border-left:4px solid #0072b2;padding-left:1rem}.outcome p{margin:.25rem 0}.outcome p:nth-child(-n+3){font-weight:bold}
 @media screen{.plot+svg{display:none}}@media print{.plot{display:none}}`;
 
 const eur = (nanoEur: number | bigint): string => withEur(String(Math.round(Number(nanoEur))));
@@ -36,12 +40,16 @@ function energySentences({ steps, members, blocks, areBlocksRaced }: FigureData)
   const sum = (of: (step: FigureData['steps'][number]) => number) =>
     steps.reduce((total, step) => total + of(step), 0);
   const localWh = sum(({ localWh: wh }) => wh);
+  const nettedWh = sum((step) => step.nettedWh ?? 0);
+  const insideWh = localWh + nettedWh;
   const gridWh = sum(({ gridBoughtWh }) => gridBoughtWh);
   const soldWh = sum(({ gridSoldWh }) => gridSoldWh);
   const value = sum(({ localValueNanoEur }) => localValueNanoEur);
   const balances = members.map(({ balanceNanoEur }) => balanceNanoEur).sort((a, b) => a - b);
   const total = balances.reduce((all, balance) => all + balance, 0);
-  const never = members.filter(({ localBoughtWh }) => localBoughtWh === 0).length;
+  const never = members.filter(
+    ({ localBoughtWh, nettedBoughtWh = 0 }) => localBoughtWh + nettedBoughtWh === 0,
+  ).length;
   const price = localWh === 0 ? '' : ` at ${(value / localWh / 1e6).toFixed(4)} EUR/kWh on average`;
   const miners = new Set(blocks.map(({ winner }) => winner)).size;
   const mined =
@@ -50,8 +58,8 @@ function energySentences({ steps, members, blocks, areBlocksRaced }: FigureData)
       : [`The settlement blocks of the ${blocks.length} steps were mined by ${miners} miners.`];
   const isHomeKnown = steps.some(({ loadMeanWh }) => loadMeanWh !== null);
   return [
-    `${members.length} members traded ${withKwh(localWh)} with each other${price}, bought ${withKwh(gridWh)} from the grid and sold ${withKwh(soldWh)} to it.`,
-    `${percent(localWh, localWh + gridWh)} of purchased energy came from members; ${percent(localWh, localWh + soldWh)} of sold energy went to members.`,
+    `${members.length} members traded ${withKwh(localWh)} with each other${price}, netted ${withKwh(nettedWh)} after metering, bought ${withKwh(gridWh)} from the grid and sold ${withKwh(soldWh)} to it.`,
+    `${percent(insideWh, insideWh + gridWh)} of purchased energy came from members; ${percent(insideWh, insideWh + soldWh)} of sold energy went to members.`,
     `Member balances total ${eur(total)} and range from ${eur(balances[0] ?? 0)} to ${eur(balances.at(-1) ?? 0)}; ${never} members made no local purchases.`,
     ...mined,
     ...(isHomeKnown ? [] : [HOMES_UNKNOWN]),
@@ -60,23 +68,21 @@ function energySentences({ steps, members, blocks, areBlocksRaced }: FigureData)
 
 function runSentences(input: ReportInput): string[] {
   if (input.kind === 'run') {
-    const { preset, seed, steps, ok, checks, blocks, blocksMined, blocksStale, meanBlockMs } = input.summary;
+    const { preset, seed, steps, ok, checks, blocks, meanBlockMs } = input.summary;
     const failed = checks.filter((check) => !check.ok).map(({ name }) => name);
     const spacing = meanBlockMs === null ? '' : `, one every ${(meanBlockMs / 1000).toFixed(2)} s`;
     return [
       `Preset ${preset}, seed ${seed}, ${steps} steps: ${ok ? `all ${checks.length} checks passed` : `failed: ${failed.join(', ')}`}.`,
-      `The chain has ${blocks} blocks${spacing}; ${blocksStale} of ${blocksMined} mined blocks became stale.`,
+      `The chain has ${blocks} blocks${spacing}; ${minedText(input.summary)}.`,
     ];
   }
   if (input.kind === 'compare') return compareSentences(input.document);
   const { summary } = input;
-  const { kpis, trades } = summary;
+  const { trades } = summary;
   const again =
     summary.replayedBlocks === 0 ? '' : `; replaying ${summary.replayedBlocks} blocks gave the same result`;
   return [
     `Preset ${summary.preset}, seed ${summary.seed}, ${summary.steps} steps: rule ${summary.rule}, policy ${summary.policy}, pricing ${summary.pricing}, forecast ${summary.forecast}, orders ${summary.sizing}; single node, without mining or networking.`,
-    `The community paid ${eur(Number(kpis.communityCostNanoEur))}, including its fund; the grid-only cost is ${eur(Number(kpis.gridOnlyCostNanoEur))}.`,
-    `${summary.membersNotWorse} of ${summary.members} members paid no more than their grid-only cost.`,
     `${trades.goodForBoth} of ${trades.trades} trades between members were at least as good as the tariff for both sides.`,
     `The state root after ${summary.blocks} blocks is ${summary.stateRoot}${again}.`,
   ];
@@ -91,16 +97,22 @@ function schemeSentence(scheme: SchemeTable, { seeds, members }: CompareDocument
     const { summary, unit } = measureOf(scheme, key);
     return `${summaryText(summary, unit)} ${readable(unit).unit}`;
   };
+  // A comparison of release 0.1.0 has only the saving against the metered flows.
+  const saved = scheme.measures.some(({ key }) => key === 'membersSavingsNanoEur')
+    ? `members saved ${text('membersSavingsNanoEur')} against stand-alone, with ${text('sharedWh')} of shared energy`
+    : `the community saved ${text('communitySavingsNanoEur')}`;
   const worse = scheme.worseOff.length;
-  const reasons = (['forecast', 'penalties', 'prices'] as const)
-    .map((reason) => ({ reason, count: scheme.worseOff.filter((row) => row.reason === reason).length }))
+  const reasons = REASONS.map((reason) => ({
+    reason,
+    count: scheme.worseOff.filter((row) => row.reason === reason).length,
+  }))
     .filter(({ count }) => count > 0)
     .map(({ reason, count }) => `${count} due to ${reason}`);
   const losers =
     scheme.kind !== 'rule'
       ? ''
-      : ` ${worse} of ${seeds.length * members} members paid more than their grid-only cost${reasons.length === 0 ? '' : ` (${reasons.join(', ')})`}.`;
-  return `${scheme.name}: the community saved ${text('communitySavingsNanoEur')} relative to the grid-only baseline (including the fund); costs exceeded the baseline in ${scheme.seedsDearerThanGrid} of ${seeds.length} communities.${losers}`;
+      : ` ${worse} of ${seeds.length * members} members paid more than their stand-alone cost${reasons.length === 0 ? '' : ` (${reasons.join(', ')})`}.`;
+  return `${scheme.name}: ${saved}; costs including the fund exceeded the baseline in ${scheme.seedsDearerThanGrid} of ${seeds.length} communities.${losers}`;
 }
 
 function compareSentences(document: CompareDocument): string[] {
@@ -132,7 +144,24 @@ function kpiRows(input: ReportInput): KpiRow[] {
   if (input.kind === 'compare') return [];
   if (input.kind === 'run') return input.kpis;
   const { kpis } = input.summary;
-  return KPI_KEYS.map((kpi) => ({ kpi, value: String(kpis[kpi] ?? ''), unit: KPI_CATALOGUE[kpi].unit }));
+  return KPI_KEYS.filter((kpi) => kpi in kpis).map((kpi) => ({
+    kpi,
+    value: String(kpis[kpi] ?? ''),
+    unit: KPI_CATALOGUE[kpi].unit,
+  }));
+}
+
+/** Runs of release 0.1.0 recorded no outcome, but their KPIs give the saving on metered flows. */
+function headline(input: ReportInput): string[] {
+  if (input.kind === 'compare') return [];
+  if (input.summary.outcome !== undefined) return outcomeSentences(input.summary.outcome);
+  const kpis = new Map(kpiRows(input).map(({ kpi, value }) => [kpi, Number(value)]));
+  const members = kpis.get('members');
+  if (members === undefined) return [];
+  return [
+    `Members saved ${eur(kpis.get('gridOnlyCostNanoEur')! - kpis.get('membersCostNanoEur')!)} against the same metered flows at the aggregator's prices.`,
+    `Worse off than stand-alone: ${Math.round(members * (1 - kpis.get('participationShare')!))} of ${members} members.`,
+  ];
 }
 
 function kpisTable(input: ReportInput): string {
@@ -183,6 +212,7 @@ export function reportPage(input: ReportInput, viewer: string): string {
 </head>
 <body>
 <h1>${escapeText(heading)}</h1>
+<section class="outcome">${paragraphs(headline(input))}</section>
 ${paragraphs(sentences)}
 ${compared.map(figureHtml).join('\n')}
 <h2>${isComparison ? `Sample run: ${escapeText(figures.title)}` : 'Figures'}</h2>

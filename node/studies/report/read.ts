@@ -1,9 +1,11 @@
 /** Reads what a finished testnet run, simulate run or simulate compare has written. */
+
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../files/read-file.ts';
 import { chainFigures, parseCsv } from '../../reports/html/chain.ts';
 import { damaged, type FigureData } from '../../reports/html/data.ts';
+import type { Outcome } from '../../reports/outcome.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import type { CompareDocument } from '../compare/table.ts';
 import type { MarketOnlySummary } from '../market/summary.ts';
@@ -11,6 +13,8 @@ import type { MarketOnlySummary } from '../market/summary.ts';
 /** What a testnet's summary.json says, as far as the report tells it. */
 export interface RunSummary {
   ok: boolean;
+  /** Missing in a summary of release 0.1.0. */
+  outcome?: Outcome | null;
   preset: string;
   seed: string;
   steps: number;

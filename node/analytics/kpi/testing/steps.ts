@@ -14,6 +14,8 @@ export function memberStep(fields: Partial<MemberStep> & { member: number }): Me
     soldContractWh: 0,
     boughtAuctionWh: 0,
     soldAuctionWh: 0,
+    nettedBoughtWh: 0,
+    nettedSoldWh: 0,
     boughtGridWh: 0,
     soldGridWh: 0,
     costNanoEur: 0n,

@@ -70,7 +70,7 @@ function runCommand(y: Argv): Argv {
           .option('out', {
             type: 'string',
             demandOption: true,
-            describe: 'Output directory for prosumer_stats.csv, blockchain_stats.csv and summary.json',
+            describe: 'Output directory for summary.json, prosumer_stats.csv and the other result files',
           })
           .option('strategy', {
             type: 'string',

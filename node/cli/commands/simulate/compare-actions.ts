@@ -91,10 +91,11 @@ async function choiceOf(args: CompareArguments): Promise<CompareChoice> {
 }
 
 const SHOWN = [
-  ['communitySavingsNanoEur', '>savings EUR'],
+  ['membersSavingsNanoEur', '>savings EUR'],
+  ['sharedWh', '>shared kWh'],
+  ['membersWorseOff', '>worse off'],
   ['localShare', '>local share'],
   ['welfareEfficiencyShare', '>welfare'],
-  ['participationShare', '>not worse'],
   ['tradesGoodForBothShare', '>good trades'],
 ] as const;
 

@@ -110,7 +110,8 @@ describe('simulate compare', () => {
     const { comparison, document } = await compared();
     const { figures } = comparison;
     const drawn = notebookFigures(figures).map(({ name }) => name.slice(0, 2));
-    expect(drawn).toEqual(Array.from({ length: 15 }, (_, i) => String(i + 1).padStart(2, '0')));
+    expect(drawn.slice(0, 2)).toEqual(['00', '00']);
+    expect(drawn.slice(2)).toEqual(Array.from({ length: 15 }, (_, i) => String(i + 1).padStart(2, '0')));
     const local = figures.steps.reduce((sum, { localWh }) => sum + localWh, 0);
     expect(local).toBeGreaterThan(0);
     expect(figures.betweenWh.flat().reduce((sum, wh) => sum + wh, 0)).toBe(local);
@@ -194,7 +195,7 @@ describe('report', () => {
     expect(page.replace('<script>viewer()</script>', '')).not.toMatch(
       /<script|https?:|src=|@import|url\((?!#)/,
     );
-    expect(page.match(/<figure>/g)).toHaveLength(15 + compareFigures(document).length);
+    expect(page.match(/<figure>/g)).toHaveLength(17 + compareFigures(document).length);
     expect(page).toContain('mid-market-rate + maximise-p2p: the community saved');
     expect(page).toContain('Market studies do not mine');
     expect(page).not.toContain('figures are unavailable');

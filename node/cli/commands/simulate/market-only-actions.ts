@@ -1,11 +1,14 @@
 /** What `simulate run --market-only` does; loaded when it is called. */
+
+import { join } from 'node:path';
 import type { KpiTable } from '../../../analytics/kpi/kpi-table.ts';
 import { installHasher } from '../../../crypto/hasher.ts';
-import { priceText, withEur, withKwh } from '../../../reports/format.ts';
+import { priceText, withKwh } from '../../../reports/format.ts';
+import { outcomeLines } from '../../../reports/outcome.ts';
 import { fieldLines } from '../../../reports/terminal/table.ts';
 import { studyCommunity } from '../../../studies/market/community.ts';
 import { createExogenousThread } from '../../../studies/market/exogenous-thread.ts';
-import { jsonText, makeOutFolder, writeOutFiles } from '../../../studies/market/files.ts';
+import { jsonText, makeOutFolder, streamOutFile, writeOutFiles } from '../../../studies/market/files.ts';
 import type { HorizonAccuracy } from '../../../studies/market/prediction-accuracy.ts';
 import {
   type MarketOnlyOptions,
@@ -31,7 +34,6 @@ function predictionFields(horizons: readonly HorizonAccuracy[]): [string, string
 
 function summaryLines(summary: MarketOnlySummary): string[] {
   const { kpis, trades } = summary;
-  const eur = (key: keyof KpiTable) => withEur(String(kpis[key]));
   const kwh = (key: keyof KpiTable) => withKwh(Number(kpis[key]));
   return fieldLines([
     ['community', `${summary.preset}, seed ${summary.seed}, ${summary.members} members`],
@@ -41,11 +43,9 @@ function summaryLines(summary: MarketOnlySummary): string[] {
       `${summary.rule}, policy ${summary.policy}, ${summary.pricing}, forecast ${summary.forecast}, orders ${summary.sizing}, batteries ${summary.battery}${summary.study === null ? '' : `; study mode "${summary.study}"`}`,
     ],
     ['traded between members', kwh('boughtAuctionWh')],
+    ['netted after metering', kwh('nettedWh')],
     ['bought from the grid', kwh('boughtGridWh')],
     ['sold to the grid', kwh('soldGridWh')],
-    ['community cost', `${eur('communityCostNanoEur')}, including the fund`],
-    ['grid-only cost', eur('gridOnlyCostNanoEur')],
-    ['members not worse off', `${summary.membersNotWorse} of ${summary.members}`],
     ['trades as good as the tariff', `${trades.goodForBoth} of ${trades.trades}, for both sides`],
     ...predictionFields(summary.predictions),
     ['refused', JSON.stringify(summary.refused)],
@@ -62,13 +62,22 @@ export async function runMarketOnly(args: MarketOnlyArguments): Promise<void> {
   await installHasher();
   const exogenous = createExogenousThread();
   const community = studyCommunity({ ...args, preset, config, priceAt: prices?.stepPriceAt }, exogenous.draw);
+  const statsPath = join(folder, 'prosumer_stats.csv');
   const studied = await withInterrupt((signal) =>
-    summariseStudy(community, { ...args, reached: exogenous.reached }, signal),
+    streamOutFile(statsPath, (writeProsumerStats) =>
+      summariseStudy(community, { ...args, reached: exogenous.reached, writeProsumerStats }, signal),
+    ),
   ).finally(exogenous.close);
   if (prices !== null) studied.summary.priceSource = prices.source;
   const print = args.json ? printNote : printLine;
   const paths = writeOutFiles(folder, resultFiles(studied));
-  for (const line of [...summaryLines(studied.summary), ...paths]) print(line);
+  for (const line of [
+    ...outcomeLines(studied.summary.outcome),
+    ...summaryLines(studied.summary),
+    ...paths,
+    statsPath,
+  ])
+    print(line);
   const cpu = process.cpuUsage();
   const seconds = (ms: number) => (ms / 1000).toFixed(1);
   printNote(

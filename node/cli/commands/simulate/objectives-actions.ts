@@ -53,6 +53,7 @@ const isMoney = (kpi: string): boolean => kpi.endsWith('NanoEur');
 
 function figureText(kpi: string, value: number | null): string {
   if (value === null) return '-';
+  if (kpi.endsWith('Wh')) return `${(value / 1000).toFixed(2)} kWh`;
   return isMoney(kpi) ? `${(value / 1e9).toFixed(3)} EUR` : value.toFixed(4);
 }
 
@@ -61,7 +62,7 @@ function tableOf({ rows }: ObjectivesDocument): string[] {
     ['OBJECTIVE', 'ITS KPI', '>NO POLICY', '>WITH IT', '>DIFFERENCE', '>95 % INTERVAL', 'AS INTENDED'],
     rows.map(({ objective, kpi, intended, none, mean, difference, moved }) => [
       objective,
-      `${kpi.replace('NanoEur', '')} ${intended}`,
+      `${kpi.replace(/NanoEur$|Wh$/, '')} ${intended}`,
       figureText(kpi, none),
       figureText(kpi, mean),
       figureText(kpi, difference.mean),

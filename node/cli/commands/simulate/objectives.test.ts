@@ -12,6 +12,8 @@ import {
 import { objectivesDocument } from './objectives-actions.ts';
 
 const RUN: ObjectiveRun = {
+  sharedWh: 0.4,
+  membersSavingsNanoEur: 0,
   localShare: 0.4,
   selfConsumptionShare: 0.8,
   communityCostNanoEur: 1e9,
@@ -23,13 +25,13 @@ const RUN: ObjectiveRun = {
 };
 
 describe('a row of the experiment', () => {
-  const none = [RUN, { ...RUN, localShare: 0.5 }, { ...RUN, localShare: 0.6 }];
+  const none = [RUN, { ...RUN, sharedWh: 0.5 }, { ...RUN, sharedWh: 0.6 }];
   const moved = (by: readonly number[]) =>
-    none.map((run, i) => ({ ...run, localShare: run.localShare + by[i]! }));
+    none.map((run, i) => ({ ...run, sharedWh: run.sharedWh + by[i]! }));
 
   it('pairs the seeds: their own spread does not widen the interval', () => {
     const row = rowOf('maximise-p2p', { runs: moved([0.1, 0.11, 0.09]), none });
-    expect(row).toMatchObject({ kpi: 'localShare', intended: 'higher', moved: true });
+    expect(row).toMatchObject({ kpi: 'sharedWh', intended: 'higher', moved: true });
     expect(row.none).toBeCloseTo(0.5);
     expect(row.difference.mean).toBeCloseTo(0.1);
     // t with 2 degrees of freedom: 4.303; s = 0.01.

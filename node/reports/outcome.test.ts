@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest';
+import { kpisOf } from '../analytics/kpi/kpi-table.ts';
+import { communityStep } from '../analytics/kpi/testing/steps.ts';
+import { outcomeOf, outcomeSentences } from './outcome.ts';
+
+it('states a loss, its baseline and where the money went', () => {
+  const members = [
+    { member: 0, importWh: 1000, costNanoEur: 350_000_000n },
+    { member: 1, exportWh: 400, costNanoEur: -50_000_000n },
+  ];
+  expect(
+    outcomeSentences(outcomeOf(kpisOf([communityStep(members, { fundDeltaNanoEur: 40_000_000n })]))),
+  ).toEqual([
+    'Members lost 0.0400 EUR: they paid 0.3000 EUR, and stand-alone would have paid 0.2600 EUR.',
+    'Worse off than stand-alone: 1 of 2 members (largest loss 0.0500 EUR).',
+    'Shared energy: 0.400 kWh, as metered.',
+    "Stand-alone means the same metered flows at the aggregator's prices.",
+    'Not counted: the fund gained 0.0400 EUR.',
+  ]);
+});
+
+it('discloses savings that come from a grant or from emptier batteries', () => {
+  const step = communityStep([{ member: 0, costNanoEur: -90_000_000n }], { fundDeltaNanoEur: -10_000_000n });
+  expect(
+    outcomeSentences(outcomeOf(kpisOf([step], { storedWh: 100, standAloneStoredWh: 600 }))).slice(4),
+  ).toEqual([
+    "This includes 0.0100 EUR from the fund's grant.",
+    'Not counted: batteries end with 0.500 kWh less than stand-alone.',
+  ]);
+});
+
+it('has no outcome without a settled step', () => {
+  expect(outcomeOf(kpisOf([]))).toBeNull();
+});

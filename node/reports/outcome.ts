@@ -1,0 +1,72 @@
+/** The headline of every run: savings, members who are worse off, and shared energy. */
+import type { KpiTable } from '../analytics/kpi/kpi-table.ts';
+import { kwhText, moneyText } from './format.ts';
+
+/** Money is decimal nanoEUR. */
+export interface Outcome {
+  /** The stand-alone cost runs each battery for its own home, or prices the metered flows. */
+  basis: 'own-home' | 'metered';
+  savingsNanoEur: string;
+  costNanoEur: string;
+  standAloneCostNanoEur: string;
+  members: number;
+  membersWorseOff: number;
+  leastSavingNanoEur: string;
+  sharedWh: number;
+  /** Negative: a grant paid part of the savings. */
+  fundChangeNanoEur: string;
+  /** Final battery charge minus that of the stand-alone baseline. */
+  storedDifferenceWh: number;
+}
+
+/** Null if nothing was settled. */
+export function outcomeOf(kpis: KpiTable): Outcome | null {
+  if (kpis.members === 0) return null;
+  const isSimulated = kpis.standAloneStoredWh !== null;
+  return {
+    basis: isSimulated ? 'own-home' : 'metered',
+    savingsNanoEur: String(kpis.membersSavingsNanoEur),
+    costNanoEur: String(kpis.membersCostNanoEur),
+    standAloneCostNanoEur: String(kpis.standAloneCostNanoEur),
+    members: Number(kpis.members),
+    membersWorseOff: Number(kpis.membersWorseOff),
+    leastSavingNanoEur: String(kpis.leastSavingNanoEur),
+    sharedWh: Number(kpis.sharedWh),
+    fundChangeNanoEur: String(BigInt(kpis.fundInNanoEur!) - BigInt(kpis.fundOutNanoEur!)),
+    storedDifferenceWh: isSimulated ? Number(kpis.storedWh) - Number(kpis.standAloneStoredWh) : 0,
+  };
+}
+
+const BASES = {
+  'own-home': 'Stand-alone means no community, with each battery serving its own home only.',
+  metered: "Stand-alone means the same metered flows at the aggregator's prices.",
+};
+
+const isNegative = (nanoEur: string): boolean => nanoEur.startsWith('-');
+const amount = (nanoEur: string): string => `${moneyText(nanoEur.replace('-', ''))} EUR`;
+const bill = (nanoEur: string): string => `${isNegative(nanoEur) ? 'earned' : 'paid'} ${amount(nanoEur)}`;
+
+export function outcomeSentences(outcome: Outcome | null): string[] {
+  if (outcome === null) return ['No settled step is available.'];
+  const { savingsNanoEur: savings, leastSavingNanoEur: least, fundChangeNanoEur: fund } = outcome;
+  const stored = outcome.storedDifferenceWh;
+  const sentences = [
+    `Members ${isNegative(savings) ? 'lost' : 'saved'} ${amount(savings)}: they ${bill(outcome.costNanoEur)}, and stand-alone would have ${bill(outcome.standAloneCostNanoEur)}.`,
+    `Worse off than stand-alone: ${outcome.membersWorseOff} of ${outcome.members} members (${isNegative(least) ? 'largest loss' : 'smallest saving'} ${amount(least)}).`,
+    `Shared energy: ${kwhText(outcome.sharedWh)} kWh, as metered.`,
+    BASES[outcome.basis],
+  ];
+  if (isNegative(fund)) sentences.push(`This includes ${amount(fund)} from the fund's grant.`);
+  // Refunds leave less than 1 nanoEUR per member behind.
+  else if (amount(fund) !== amount('0')) sentences.push(`Not counted: the fund gained ${amount(fund)}.`);
+  if (stored !== 0) {
+    sentences.push(
+      `Not counted: batteries end with ${kwhText(Math.abs(stored))} kWh ${stored < 0 ? 'less' : 'more'} than stand-alone.`,
+    );
+  }
+  return sentences;
+}
+
+export function outcomeLines(outcome: Outcome | null): string[] {
+  return ['Outcome', ...outcomeSentences(outcome).map((sentence) => `  ${sentence}`)];
+}
