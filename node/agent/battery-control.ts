@@ -22,6 +22,8 @@ const PROBE_SHARE = 0.05;
 const RESOLUTION_SHARE = 0.03;
 /** Hours of offers over which their success is averaged. */
 const CONFIDENCE_HOURS = 36;
+/** Without offers confidence grows slowly, or a battery without PV would never have anything to sell. */
+const RECOVERY_HOURS = 168;
 
 export interface BatteryControlOptions {
   readonly genesis: Genesis;
@@ -156,14 +158,10 @@ function learn(control: Control, delivered: MeteredStep): void {
     });
   }
   const expectedWh = control.bookings.get(step)?.expectedWh ?? 0;
-  if (expectedWh > 0) {
-    const weight = control.genesis.params.stepNominalMs / (CONFIDENCE_HOURS * HOUR_MS);
-    const success = Math.max(0, -agreedWh) / expectedWh;
-    control.confidence = Math.min(
-      1,
-      control.confidence + weight * (Math.min(2, success) - control.confidence),
-    );
-  }
+  const hours = expectedWh > 0 ? CONFIDENCE_HOURS : RECOVERY_HOURS;
+  const success = expectedWh > 0 ? Math.min(2, Math.max(0, -agreedWh) / expectedWh) : 1;
+  const weight = control.genesis.params.stepNominalMs / (hours * HOUR_MS);
+  control.confidence = Math.min(1, control.confidence + weight * (success - control.confidence));
   control.storedWh = measured;
   control.nextStep = step + 1;
 }

@@ -29,15 +29,19 @@ const OWN_HOME: Scenario = { load: 1, pv: 1, demand: 0, surplus: 0, days: 1 };
 /** A worse day than forecast and the night after it, so that the battery rarely sells what its home will need. */
 const SELLING: Scenario = { load: 1.1, pv: 0.8, demand: 1, surplus: 1, days: 1.5 };
 
+/** A few hours of sales are no record yet. */
+const MIN_CONFIDENCE = 0.15;
+
 /** Without a record of sales, the battery buys only what its home will need within hours even on a good day. */
 function buying(confidence: number): Scenario {
-  const between = (none: number, full: number) => none + confidence * (full - none);
+  const weight = Math.max(0, (confidence - MIN_CONFIDENCE) / (1 - MIN_CONFIDENCE));
+  const between = (none: number, full: number) => none + weight * (full - none);
   return {
-    load: between(0.8, 1),
-    pv: between(1.2, 1),
-    demand: confidence,
+    load: between(0.5, 1),
+    pv: between(1.3, 1),
+    demand: weight,
     surplus: 0.5,
-    days: between(0.35, 1),
+    days: between(0.3, 1),
   };
 }
 

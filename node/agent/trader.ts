@@ -16,6 +16,8 @@ import { type PastStep, warmUp } from './warm-up.ts';
 
 /** Imbalances below this are not worth a transaction. */
 export const MIN_ORDER_WH = 10;
+/** After more steps without a report the oracles are taken to be down, and the chain keeps its last price. */
+const MAX_LATE_STEPS = 3;
 
 export interface TraderOptions extends BatteryControlOptions {
   readonly neighbourhood: number;
@@ -47,9 +49,16 @@ export function createTrader(options: TraderOptions): Trader {
     options.past,
   );
 
+  let reportedStep = Number.NEGATIVE_INFINITY;
+
   const orderOf = (step: number, plan: StepPlan, view: MarketView): Order => {
     const leftWh = Math.min(Math.abs(plan.imbalanceWh), connectionWh);
     if (leftWh < MIN_ORDER_WH) return noOrder(`the battery balances all but ${leftWh} Wh`);
+    // A limit based on an older wholesale price can lie outside this step's spread; the pool never does.
+    const isPriceLate = reportedStep < step && step - reportedStep <= MAX_LATE_STEPS;
+    if (isPriceLate && view.isNetted(step) && view.policy.tariff.bands.length === 0) {
+      return noOrder(`the wholesale price is not reported yet, so ${leftWh} Wh are left to netting`);
+    }
     if (plan.offer !== null) {
       const { side, limitMicroEurPerKwh } = plan.offer;
       const reason =
@@ -79,6 +88,7 @@ export function createTrader(options: TraderOptions): Trader {
       sizing.news(news);
     },
     decide(step, view) {
+      if (view.references.has(step)) reportedStep = step;
       const plan = control.plan(step, view);
       const { side, energyWh, limitMicroEurPerKwh, reason } = orderOf(step, plan, view);
       const { loadWh, pvWh, storedBeforeWh, storedAfterWh, imbalanceWh, obstacle } = plan;

@@ -26,13 +26,13 @@ export type Tally = ReturnType<typeof createTally>;
 
 export function createTally(batteries: readonly Battery[], durationMs: number) {
   /** Savings in cash: against the battery serving its own home only, and against the metered flows. */
-  const members = batteries.map(() => ({ savedNanoEur: 0n, meteredNanoEur: 0n, aloneWh: 0 }));
+  const members = batteries.map(() => ({ savedNanoEur: 0n, meteredNanoEur: 0n, aloneWh: 0, storageNanoEur: 0 }));
   const totals = { resoldWh: 0, soldWh: 0, exportedWh: 0, sharedWh: 0, agreedWh: 0, tradingSteps: 0 };
   const add = ({ prices, lines, trades, flows }: TalliedStep): void => {
     let exportedWh = 0;
     for (const line of lines) {
       const member = members[line.member]!;
-      const { loadWh, pvWh } = flows[line.member]!;
+      const { loadWh, pvWh, storedWh } = flows[line.member]!;
       const alone = greedyBattery({
         netLoadWh: loadWh - pvWh,
         storedWh: member.aloneWh,
@@ -46,6 +46,8 @@ export function createTally(batteries: readonly Battery[], durationMs: number) {
           line.sharing ? sharingCostNanoEur(line.sharing) : 0n,
         );
       member.aloneWh = alone.storedWh;
+      // The charge beyond the stand-alone battery's, at the latest feed-in price.
+      member.storageNanoEur = (storedWh - alone.storedWh) * prices.sellMicroEurPerKwh;
       member.savedNanoEur +=
         netFlowCostNanoEur({ importWh: alone.gridImportWh, exportWh: alone.gridExportWh }, prices) - cost;
       member.meteredNanoEur += netFlowCostNanoEur(line, prices) - cost;

@@ -27,7 +27,7 @@ function tallyFor({ members, params }: Genesis, battery = NODE_BATTERY): Tally {
 }
 
 /** The community, network and seeds of `simulate run`. */
-export async function fullDay(name: string, seed: string): Promise<Tally> {
+async function fullDay(name: string, seed: string): Promise<Tally> {
   const { preset, document, nodes } = communityOf(name, seed);
   const { genesis } = document;
   const hashesPerSecond = floorHashesPerSecond(preset);
@@ -72,7 +72,7 @@ export async function fullDay(name: string, seed: string): Promise<Tally> {
   return tally;
 }
 
-export async function marketDays(preset: string, seed: string, days: number): Promise<Tally> {
+async function marketDays(preset: string, seed: string, days: number): Promise<Tally> {
   const steps = days * stepsPerDay(communityOf(preset, seed).document.genesis);
   const community = studyCommunity({ preset, seed, steps, config: null });
   const knowledge = knowledgeOf(community, { forecast: undefined, sizing: undefined, battery: undefined });
@@ -126,15 +126,12 @@ function notWorse(runs: readonly Tally[], key: 'savedNanoEur' | 'meteredNanoEur'
 
 function rowsOf(days: readonly Tally[], months: readonly Tally[], roundTrips: readonly number[]) {
   const total = (key: keyof Tally['totals']) => sumBy(days, ({ totals }) => totals[key]);
-  const saved = (runs: readonly Tally[]) =>
-    `EUR ${(
-      sumBy(
-        runs.flatMap(({ members }) => members),
-        ({ savedNanoEur }) => Number(savedNanoEur),
-      ) /
-        1e9 /
-        runs.length
-    ).toFixed(2)}`;
+  const saved = (runs: readonly Tally[]) => {
+    const members = runs.flatMap((run) => run.members);
+    const eur = (key: 'savedNanoEur' | 'storageNanoEur') => sumBy(members, (member) => Number(member[key])) / 1e9 / runs.length;
+    const cash = eur('savedNanoEur');
+    return `EUR ${cash.toFixed(2)} (${(cash + eur('storageNanoEur')).toFixed(2)} counting the final charge)`;
+  };
   return [
     ['No worse off than stand-alone, one day', '>= 95 %', notWorse(days, 'savedNanoEur')],
     ['The same on metered flows', '>= 95 %', notWorse(days, 'meteredNanoEur')],
@@ -163,9 +160,10 @@ export async function benchSavings(options: {
     const days: Tally[] = [];
     const months: Tally[] = [];
     for (const seed of seeds) {
-      process.stderr.write(`${preset}, seed ${seed}\n`);
       days.push(await fullDay(preset, seed));
       months.push(await marketDays(preset, seed, DAYS));
+      const [day, month] = [days, months].map((runs) => notWorse(runs, 'savedNanoEur'));
+      process.stderr.write(`${preset} up to seed ${seed}: one day ${day}, ${DAYS} days ${month}\n`);
     }
     const rows = rowsOf(
       days,
