@@ -26,7 +26,12 @@ export type Tally = ReturnType<typeof createTally>;
 
 export function createTally(batteries: readonly Battery[], durationMs: number) {
   /** Savings in cash: against the battery serving its own home only, and against the metered flows. */
-  const members = batteries.map(() => ({ savedNanoEur: 0n, meteredNanoEur: 0n, aloneWh: 0, storageNanoEur: 0 }));
+  const members = batteries.map(() => ({
+    savedNanoEur: 0n,
+    meteredNanoEur: 0n,
+    aloneWh: 0,
+    storageNanoEur: 0,
+  }));
   const totals = { resoldWh: 0, soldWh: 0, exportedWh: 0, sharedWh: 0, agreedWh: 0, tradingSteps: 0 };
   const add = ({ prices, lines, trades, flows }: TalliedStep): void => {
     let exportedWh = 0;

@@ -128,7 +128,8 @@ function rowsOf(days: readonly Tally[], months: readonly Tally[], roundTrips: re
   const total = (key: keyof Tally['totals']) => sumBy(days, ({ totals }) => totals[key]);
   const saved = (runs: readonly Tally[]) => {
     const members = runs.flatMap((run) => run.members);
-    const eur = (key: 'savedNanoEur' | 'storageNanoEur') => sumBy(members, (member) => Number(member[key])) / 1e9 / runs.length;
+    const eur = (key: 'savedNanoEur' | 'storageNanoEur') =>
+      sumBy(members, (member) => Number(member[key])) / 1e9 / runs.length;
     const cash = eur('savedNanoEur');
     return `EUR ${cash.toFixed(2)} (${(cash + eur('storageNanoEur')).toFixed(2)} counting the final charge)`;
   };
