@@ -12,6 +12,9 @@ export const WARNING_CODES = [
   'PRICE_FILE_ENDED',
   'PRICE_FILE_ENDS_SOON',
   'PRICE_FILE_UNREADABLE',
+  'MEMBER_EXPELLED',
+  'PROTOCOL_UNSUPPORTED',
+  'UPGRADE_FILE',
 ] as const;
 
 /** Labels of simulated input: normal on a testnet, so they are kept apart from warnings. */

@@ -20,6 +20,7 @@ function settledFeeder(state: StateStore): SettledMeter {
     exportWh: market.feederExportRegisterWh,
     nextStep: market.feederNextStep,
     substitutedWh: 0,
+    trueUpExpires: () => false,
     connectionW,
   };
 }

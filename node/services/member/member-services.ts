@@ -1,4 +1,5 @@
 /** What runs beside the core on a member's node: the agent and its dialogues, the meters, the oracle. */
+
 import { contractBody } from '../../agent/bargaining.ts';
 import type { Agent, AgentEffect } from '../../agent/interface.ts';
 import type { ContractSigner } from '../../agent/negotiation/interface.ts';
@@ -17,6 +18,7 @@ import { WattmeshError } from '../../util/errors.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
 import { createOracle } from '../oracle/oracle.ts';
 import { guardAgent } from './agent-guard.ts';
+import { type ExpulsionTracker, trackExpulsion } from './expulsion.ts';
 import { createFeederMeter } from './feeder-meter.ts';
 import { pastOf } from './household-history.ts';
 import { createMeter, homeOf, type Meter } from './household-meter.ts';
@@ -53,6 +55,7 @@ interface Household {
   readonly account: number;
   readonly agent: Agent;
   readonly meter: Meter;
+  readonly expulsion: ExpulsionTracker;
   readonly talks: NegotiationTransport;
 }
 
@@ -127,6 +130,7 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
         const { account, agent, meter } = home;
         for (const body of meter.onTip(core)) out.push(sign(keys.meter!, body));
         const view = viewOf(core, account);
+        if (home.expulsion.isExpelled()) view.suspendedUntilStep = Number.POSITIVE_INFINITY;
         const news = newsOf(core, notice, account);
         out.push(...signAll(agent.step({ type: 'tip', nowMs: ports.nowMs(), view, news })));
       }
@@ -176,16 +180,24 @@ interface Opening {
   readonly onReading: (body: TransactionBody) => void;
 }
 
-function openMeter(options: MemberServicesOptions, agent: Agent, opening: Opening): Meter {
+function openMeter(
+  options: MemberServicesOptions,
+  agent: Agent,
+  opening: Opening,
+  { acceptsReading }: ExpulsionTracker,
+): Meter {
   const { config, genesis, core, file, metering, onError = () => {} } = options;
   const { account } = opening;
   const state = stateOf(core());
   const firstStep = state.account(account).nextMeteredStep;
   const member = state.member(account);
   if (metering === undefined) {
-    return createMeter({ config, genesis, account, member, agent, file, firstStep });
+    const meter = createMeter({ config, genesis, account, member, agent, file, firstStep });
+    return { ...meter, onTip: (tip) => meter.onTip(tip).filter(({ step }) => acceptsReading(step)) };
   }
-  const report = opening.onReading;
+  const report = (body: TransactionBody): void => {
+    if (acceptsReading(body.step)) opening.onReading(body);
+  };
   const home = homeOf(member);
   return createMqttMeter({ genesis, account, home, agent, metering, core, firstStep, report, onError });
 }
@@ -231,7 +243,8 @@ function openHousehold(options: MemberServicesOptions, opening: Opening): Househ
   });
   const agent =
     options.onAgentFailure === undefined ? prosumer : guardAgent(prosumer, options.onAgentFailure);
-  const meter = openMeter(options, agent, opening);
+  const expulsion = trackExpulsion(state, account);
+  const meter = openMeter(options, agent, opening, expulsion);
   const signer = keys.account;
   const talks = createNegotiationTransport({
     genesisRoot: root,
@@ -243,7 +256,7 @@ function openHousehold(options: MemberServicesOptions, opening: Opening): Househ
     ports,
     onEffects,
   });
-  return { account, agent, meter, talks };
+  return { account, agent, meter, expulsion, talks };
 }
 
 function stateOf({ chain }: Core): StateStore {

@@ -12,8 +12,9 @@ import { eachRegister, REGISTERS, type Registers, type StoredReading } from '../
 import type { ReadingStore } from '../../metering/mqtt/reading-store.ts';
 import type { Anchor } from '../../metering/mqtt/records.ts';
 import { type Boundary, boundaryAt, type ReadingHistory } from '../../metering/mqtt/step-boundary.ts';
-import type { Account } from '../../protocol/state.ts';
+import type { StateStore } from '../../protocol/state-interface.ts';
 import type { Genesis } from '../../protocol/types.ts';
+import { rulesOfStep } from '../../protocol/versions.ts';
 import { WattmeshError } from '../../util/errors.ts';
 
 /** The registers that the chain settled last. */
@@ -24,16 +25,19 @@ export interface SettledMeter extends Registers {
   readonly substitutedWh: number;
   /** The chain refuses readings that imply more. */
   readonly connectionW: number;
+  /** Whether a reading of `step` refunds substitutes only within the true-up period. */
+  trueUpExpires(step: number): boolean;
 }
 
-export function settledMeter(account: Readonly<Account>, connectionW: number): SettledMeter {
-  const { importRegisterWh, exportRegisterWh, nextMeteredStep, substitutedWh } = account;
+export function settledMeter(state: StateStore, account: number): SettledMeter {
+  const { importRegisterWh, exportRegisterWh, nextMeteredStep, substitutedWh } = state.account(account);
   return {
     importWh: importRegisterWh,
     exportWh: exportRegisterWh,
     nextStep: nextMeteredStep,
     substitutedWh,
-    connectionW,
+    connectionW: state.member(account).connectionW,
+    trueUpExpires: (step) => rulesOfStep(state, step).trueUpExpires,
   };
 }
 
@@ -123,6 +127,7 @@ export async function newAnchor(context: StepContext): Promise<Anchor> {
   // Substitutes past the true-up period are never refunded, so their steps must not be billed again.
   const isBilled =
     settled.substitutedWh > 0 &&
+    settled.trueUpExpires(step) &&
     readingWindow(genesis, step).untilMs >= trueUpEndMs(genesis, settled.nextStep);
   const boundary = await startOfStep(context, isBilled ? step : settled.nextStep);
   const start = boundary?.before ?? (await firstReading(context))!;

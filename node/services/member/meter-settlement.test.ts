@@ -175,6 +175,21 @@ describe('a readings folder without anchors', () => {
       },
       { trueUpMs: 24_000 },
     ));
+
+  it('bills the metered energy of the whole gap under protocol 6, which refunds every substitute', () =>
+    withMeteredMember(
+      {},
+      async (member) => {
+        member.submit(reading(0, 0, 500));
+        await runUnanchored(
+          member,
+          [0, 300, 600, 900].map((wh) => USED_WH + wh),
+        );
+        await publish(member, { from: 50, to: 75, wh: USED_WH + 1000 });
+        expect(member.billedWh()).toBe(500 + 3 * 300);
+      },
+      { trueUpMs: 24_000, version: 6 },
+    ));
 });
 
 describe('a meter that signs its registers', () => {

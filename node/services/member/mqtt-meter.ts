@@ -129,7 +129,7 @@ export function createMqttMeter(given: {
     metering,
     settled() {
       const { chain } = core();
-      return settledMeter(chain.execution(chain.tip()).state.account(account), connectionW);
+      return settledMeter(chain.execution(chain.tip()).state, account);
     },
     core: { clockMs: () => core().clockMs() },
     firstStep,

@@ -36,7 +36,14 @@ function world(firstStep = 0) {
     meterId: 'm1',
     core: { clockMs: () => clockMs },
     firstStep,
-    settled: () => ({ importWh: 0, exportWh: 0, nextStep: firstStep, substitutedWh: 0, connectionW: 3000 }),
+    settled: () => ({
+      importWh: 0,
+      exportWh: 0,
+      nextStep: firstStep,
+      substitutedWh: 0,
+      connectionW: 3000,
+      trueUpExpires: () => true,
+    }),
     metering: {
       ...metering,
       store: {

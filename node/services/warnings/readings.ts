@@ -1,9 +1,11 @@
 /** Warnings about the member's readings on the chain. Uses only state that a light node also holds. */
+
 import { checkMemberRegisters } from '../../market/rules/readings.ts';
 import { calendarMs } from '../../market/windows.ts';
 import { accountName } from '../../protocol/accounts.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import type { Genesis } from '../../protocol/types.ts';
+import { rulesOfStep } from '../../protocol/versions.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
 import { equalBytes } from '../../util/bytes.ts';
 
@@ -84,8 +86,21 @@ function absenceOf({ genesis, meter, meterKey }: ReadingFacts, step: number): Ca
   };
 }
 
+function expulsionWarning({ state, account }: ReadingFacts): Warning {
+  const { substitutedWh } = state.account(account);
+  const open = substitutedWh === 0 ? '' : `; ${substitutedWh} Wh billed by substitution are uncorrected`;
+  return {
+    code: 'MEMBER_EXPELLED',
+    message: `${accountName(account)} was expelled and no longer trades; only earlier steps are reported and billed${open}`,
+    remedy:
+      'keep the node running until those steps are settled, then save the final statement: wattmesh prosumer statement',
+  };
+}
+
 export function readingWarnings(facts: ReadingFacts): Warning[] {
   const { state, account } = facts;
+  const { billsExpelled } = rulesOfStep(state, state.market().nextToSettle);
+  if (state.member(account).status !== 0 && !billsExpelled) return [expulsionWarning(facts)];
   const refusal = refusalOf(facts);
   const warnings: Warning[] = refusal === null ? [] : [{ code: 'READING_REFUSED', ...refusal }];
   const { nextMeteredStep: first, substitutedWh } = state.account(account);

@@ -16,8 +16,15 @@ export const START_MS = Date.UTC(2026, 4, 12, 9);
 /** The calendar instant of a minute, counted from the start of step 0. Steps last 15 minutes. */
 export const minuteMs = (minute: number): number => START_MS + Math.round(minute * MINUTE_MS);
 
-async function openMember(dir: string, meter: Partial<MeterSource>, params: Partial<Params>) {
+type ChainOptions = Partial<Params> & { version?: number };
+
+async function openMember(
+  dir: string,
+  meter: Partial<MeterSource>,
+  { version = 5, ...params }: ChainOptions,
+) {
   const genesis = createTestGenesis({
+    version,
     members: 2,
     miners: 1,
     params: { calendarStartMs: START_MS, stepNominalMs: 15 * MINUTE_MS, ...params },
@@ -29,7 +36,7 @@ async function openMember(dir: string, meter: Partial<MeterSource>, params: Part
   let now = 0;
   let blockMinute = 0;
   const clockMs = () => market.startMs(0) + (blockMinute * genesis.params.stepMs) / 15;
-  const settled = () => settledMeter(market.state().account(0), genesis.members[0]!.connectionW);
+  const settled = () => settledMeter(market.state(), 0);
 
   async function start(change: Partial<MeterSource> = {}) {
     const store = await openStore(dir);
@@ -99,7 +106,7 @@ export type MeteredMember = Awaited<ReturnType<typeof openMember>>;
 export function withMeteredMember(
   meter: Partial<MeterSource>,
   body: (member: MeteredMember) => Promise<void>,
-  params: Partial<Params> = {},
+  params: ChainOptions = {},
 ): Promise<void> {
   return withFolder(async (dir) => {
     const member = await openMember(dir, meter, params);

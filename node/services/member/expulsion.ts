@@ -1,0 +1,29 @@
+/** Which readings an expelled member still sends. */
+import type { StateStore } from '../../protocol/state-interface.ts';
+import { rulesOfStep } from '../../protocol/versions.ts';
+
+export interface ExpulsionTracker {
+  isExpelled(): boolean;
+  acceptsReading(step: number): boolean;
+}
+
+/**
+ * An expulsion applies from the step whose clearing enacts it. A light node does not hold that step, so the last cleared
+ * step at first sight stands for it: exact if asked at every tip, and never too early after a restart.
+ */
+export function trackExpulsion(tipState: () => StateStore, account: number): ExpulsionTracker {
+  let fromStep: number | null = null;
+  const update = (): number | null => {
+    const state = tipState();
+    if (state.member(account).status === 0) fromStep = null;
+    else fromStep ??= state.market().nextToClear - 1;
+    return fromStep;
+  };
+  return {
+    isExpelled: () => update() !== null,
+    acceptsReading(step) {
+      const expelledFrom = update();
+      return expelledFrom === null || (step < expelledFrom && !rulesOfStep(tipState(), step).billsExpelled);
+    },
+  };
+}
