@@ -21,6 +21,10 @@ const NEXT: Readonly<Record<string, string>> = {
   ADMIN_FULL: 'wait until some of them take effect: wattmesh regulator actions',
   ADMIN_SEQUENCE: 'another action was included first: propose this one again',
   ROTATE_MINER: 'miner keys cannot be changed',
+  TX_VERSION:
+    'this needs protocol 6: upgrade the chain (wattmesh upgrade create), or name a step after the upgrade',
+  UPGRADE_TIME_LOCK: 'choose a later --from-step that leaves every operator time to update',
+  UPGRADE_VERSION: 'versions activate one at a time; wattmesh status shows the current one',
   TX_WINDOW_CLOSED: 'it expired before inclusion: sign it again',
 };
 

@@ -1,4 +1,5 @@
 /** The handlers of every method that the node answers, over one view of the running node. */
+
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
 import type { NodeAccess } from '../services/node-access.ts';
 import { auditHandlers } from './audit.ts';
@@ -21,6 +22,7 @@ import { simulatePolicyHandlers } from './simulate-policy.ts';
 import { statementHandlers } from './statement.ts';
 import { treeHandlers } from './tree.ts';
 import { txHandlers } from './tx.ts';
+import { upgradeHandlers } from './upgrade.ts';
 
 export function createHandlers(access: NodeAccess): RpcHandlers {
   const queries = queriesOf(access);
@@ -40,6 +42,7 @@ export function createHandlers(access: NodeAccess): RpcHandlers {
     ...statementHandlers(queries),
     ...communityHandlers(queries),
     ...regulatorHandlers(queries),
+    ...upgradeHandlers(queries),
     ...simulatePolicyHandlers(queries),
     ...memberHandlers(queries),
     ...meterHandlers(queries),

@@ -1,7 +1,9 @@
 /** Handlers of `node_*`. */
+
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf } from '../services/node-access.ts';
+import { protocolStatusOf } from '../services/upgrade/schedule.ts';
 import { memberName, type Queries } from './queries.ts';
 
 type NodeHandlers = Pick<
@@ -55,6 +57,7 @@ export function nodeHandlers({ access }: Queries): NodeHandlers {
       name: config.name,
       version: access.version,
       protocolVersion: core.chain.tip().signed.header.body.version,
+      protocol: protocolStatusOf(access),
       chainName: chainName(access),
       genesisHash: core.chain.genesis.idHex,
       peerId: network.peerId,

@@ -1,13 +1,19 @@
 /** Policies as the interface shows and takes them. */
+import { sharingTerms } from '../market/sharing/terms.ts';
+import { accountName } from '../protocol/accounts.ts';
 import type { PendingPolicy } from '../protocol/state.ts';
 import { type Policy, SHARING_KEYS, type SharingTerms, type Tariff } from '../protocol/types.ts';
+import { rulesOfStep } from '../protocol/versions.ts';
+import { invalidParams } from '../rpc/errors.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
 import { OBJECTIVE_NAMES } from '../rpc/schema/regulator.ts';
+import { genesisOf, type NodeAccess, tipState } from '../services/node-access.ts';
 
 type PolicyRow = Result<'regulator_getPolicy'>['pending'][number]['policy'];
 type Band = Tariff['bands'][number];
 type PolicyAct = Extract<Params<'regulator_propose'>['action'], { kind: 'policy' }>;
 type PolicyChange = PolicyAct['change'];
+type SharingChange = NonNullable<NonNullable<PolicyChange['tariff']>['sharing']>;
 
 const WEEK = [0, 1, 2, 3, 4, 5, 6];
 
@@ -26,8 +32,37 @@ function tariffRow({ sharing, ...tariff }: Tariff): PolicyRow['tariff'] {
   return { ...row, sharing: { ...sharing, key: SHARING_KEYS[sharing.key]!, fundReserveNanoEur } };
 }
 
-function sharingTermsOf(row: NonNullable<PolicyRow['tariff']['sharing']>): SharingTerms {
-  return { ...row, key: SHARING_KEYS.indexOf(row.key), fundReserveNanoEur: BigInt(row.fundReserveNanoEur) };
+/** Shares by member number. A share for a non-member is refused: it would go to whoever joins next. */
+function sharesOf(access: NodeAccess, given: NonNullable<SharingChange['sharesBps']>): number[] {
+  const shares = new Map(
+    Array.isArray(given) ? given.map((bps, member) => [accountName(member), bps]) : Object.entries(given),
+  );
+  const members = new Set(Array.from({ length: tipState(access).memberCount() }, (_, i) => accountName(i)));
+  for (const name of shares.keys()) {
+    if (!members.has(name))
+      throw invalidParams(
+        `tariff.sharing.sharesBps: ${name} is not a member (p-0000 to ${accountName(members.size - 1)})`,
+      );
+  }
+  return Array.isArray(given) ? given : [...members].map((name) => shares.get(name) ?? 0);
+}
+
+function changedSharing(access: NodeAccess, tariff: Tariff, change: SharingChange): SharingTerms {
+  const { key, sharesBps, fundReserveNanoEur, ...rest } = change;
+  return {
+    ...sharingTerms(genesisOf(access), tariff),
+    ...defined(rest),
+    ...(key === undefined ? {} : { key: SHARING_KEYS.indexOf(key) }),
+    ...(sharesBps === undefined ? {} : { sharesBps: sharesOf(access, sharesBps) }),
+    ...(fundReserveNanoEur === undefined ? {} : { fundReserveNanoEur: BigInt(fundReserveNanoEur) }),
+  };
+}
+
+/** The policy as it applies to a step, with the default sharing terms spelled out. */
+export function effectivePolicyRow(access: NodeAccess, policy: Policy, step: number): PolicyRow {
+  if (!rulesOfStep(tipState(access), step).hasExtensions) return policyRow(policy);
+  const sharing = sharingTerms(genesisOf(access), policy.tariff);
+  return policyRow({ ...policy, tariff: { ...policy.tariff, sharing } });
 }
 
 export function policyRow(policy: Policy): PolicyRow {
@@ -46,7 +81,7 @@ export function policyRow(policy: Policy): PolicyRow {
 }
 
 /** The policy with what the change names; everything else stays. */
-export function changedPolicy(policy: Policy, change: PolicyChange): Policy {
+export function changedPolicy(access: NodeAccess, policy: Policy, change: PolicyChange): Policy {
   const { objective, tariff, ...rest } = change;
   const { bands, sharing, ...tariffRest } = tariff ?? {};
   return {
@@ -57,7 +92,7 @@ export function changedPolicy(policy: Policy, change: PolicyChange): Policy {
       ...policy.tariff,
       ...defined(tariffRest),
       ...(bands === undefined ? {} : { bands: bands.map(bandOf) }),
-      ...(sharing === undefined ? {} : { sharing: sharingTermsOf(sharing) }),
+      ...(sharing === undefined ? {} : { sharing: changedSharing(access, policy.tariff, sharing) }),
     },
   };
 }

@@ -40,7 +40,14 @@ function pendingActs(state: StateStore): Page['pending'] {
     action: toHex(transaction),
     key: isZero(key) ? null : toHex(key),
   }));
-  return [...policies, ...changes].sort((a, b) => a.fromStep - b.fromStep);
+  const upgrades = state.schedule().pending.map(({ fromStep }) => ({
+    kind: 'upgrade' as const,
+    member: null,
+    fromStep,
+    action: null,
+    key: null,
+  }));
+  return [...policies, ...changes, ...upgrades].sort((a, b) => a.fromStep - b.fromStep);
 }
 
 async function rowOf(access: NodeAccess, node: HeaderNode, action: RegulatorAction): Promise<Row> {

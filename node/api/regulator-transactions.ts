@@ -1,10 +1,13 @@
 /** What a regulator orders: proposed and signed here, signed by others where the community wants more than one. */
+
 import { LOCATION_GRID_MICRO_DEG } from '../config/node-config.ts';
 import { isAdministrative } from '../market/rules/admin.ts';
+import { checkTransactionVersion } from '../market/rules/upgrade.ts';
 import { orderWindow } from '../market/windows.ts';
 import { createBody, decode, encode, kindOf, payloadOf, transactionIdHex } from '../protocol/codec.ts';
 import { type Signer, transactionMessage, verifySignature } from '../protocol/signing.ts';
-import { Transaction, type TransactionBody } from '../protocol/types.ts';
+import { Transaction, type TransactionBody, type Upgrade } from '../protocol/types.ts';
+import { stateVersion } from '../protocol/versions.ts';
 import { invalidParams, rejected } from '../rpc/errors.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
 import type { NodeAccess } from '../services/node-access.ts';
@@ -22,6 +25,8 @@ type Proposal = Params<'regulator_propose'>['action'];
 const SEQUENCES = 65_536;
 /** `suspend` until this step lifts what there is. */
 const LIFTED = 0;
+/** `upgrade` from this step cancels the pending one. */
+const CANCELLED = 0;
 const NO_EVIDENCE = new Uint8Array(32);
 
 /** A signature with the place of its key in genesis. */
@@ -31,7 +36,7 @@ interface Vote {
 }
 
 /** Throws REGULATOR_KEY_MISSING, REGULATOR_KEY_UNKNOWN. */
-function ownKey(access: NodeAccess): { signer: Signer; regulator: number } {
+export function ownKey(access: NodeAccess): { signer: Signer; regulator: number } {
   const signer = access.regulator;
   if (signer === undefined) {
     throw new WattmeshError({
@@ -60,7 +65,27 @@ function nextSequence(access: NodeAccess): number {
   return sequence;
 }
 
+function summaryOf(body: TransactionBody): Pick<Act, 'kind' | 'fromStep'> {
+  const kind = kindOf(body);
+  if (kind === 'policy') return { kind, fromStep: payloadOf(body, kind).fromStep };
+  if (kind === 'upgrade') {
+    const { fromStep } = payloadOf(body, kind);
+    return fromStep === CANCELLED ? { kind: 'cancelUpgrade', fromStep: null } : { kind, fromStep };
+  }
+  const isLift = kind === 'suspend' && payloadOf(body, kind).untilStep === LIFTED;
+  return { kind: isLift ? 'lift' : kind, fromStep: null };
+}
+
 const bytesOf = (hex: string): Uint8Array => fromHex(hex)!;
+
+function cancellation(access: NodeAccess): Upgrade {
+  const state = tipState(access);
+  if (state.schedule().pending.length > 0) return { version: stateVersion(state), fromStep: CANCELLED };
+  throw rejected(
+    { code: 'UPGRADE_VERSION', message: 'no upgrade is scheduled on the chain' },
+    'to withdraw an upgrade file, delete upgrade.json on every miner and restart it',
+  );
+}
 
 function bodyOf(access: NodeAccess, proposal: Proposal): TransactionBody {
   const place = { step: lastOpenStep(access), account: 0, sequence: nextSequence(access) };
@@ -98,13 +123,19 @@ function bodyOf(access: NodeAccess, proposal: Proposal): TransactionBody {
       const payload = { member: accountOf(access, proposal.member), key: bytesOf(proposal.key) };
       return createBody({ kind: 'rotateKey', ...place, payload });
     }
+    case 'upgrade': {
+      const { version, fromStep } = proposal;
+      return createBody({ kind: 'upgrade', ...place, payload: { version, fromStep } });
+    }
+    case 'cancelUpgrade':
+      return createBody({ kind: 'upgrade', ...place, payload: cancellation(access) });
     case 'policy': {
       const state = tipState(access);
       const { timeLockSteps } = genesisOf(access).params;
       // Counted from the last step in which the act can still reach a block: early enough in every case.
       const fromStep = proposal.fromStep ?? place.step + timeLockSteps;
       const base = policyAt(state.policy(), state.pendingPolicies(), fromStep);
-      const payload = { policy: changedPolicy(base, proposal.change), fromStep };
+      const payload = { policy: changedPolicy(access, base, proposal.change), fromStep };
       return createBody({ kind: 'policy', ...place, payload });
     }
   }
@@ -128,6 +159,8 @@ function checkPosition(access: NodeAccess, body: TransactionBody): void {
 
 /** What the chain would say of it by its turn. Throws the broken rule with the next command, and ADMIT_POSITION. */
 function checkAct(access: NodeAccess, body: TransactionBody): void {
+  const unsupported = checkTransactionVersion(tipState(access), body);
+  if (unsupported !== null) throw refusedAct(unsupported);
   if (kindOf(body) === 'admit') checkPosition(access, body);
   if (access.core.clockMs() >= orderWindow(genesisOf(access), body.step).untilMs) {
     throw refusedAct({
@@ -152,14 +185,12 @@ async function finish(access: NodeAccess, body: TransactionBody, votes: readonly
     const { violation } = await access.submit(transaction);
     if (violation !== null) throw refusedAct(violation);
   }
-  const kind = kindOf(body);
   return {
     status: missing === 0 ? 'pending' : 'partly-signed',
     id: missing === 0 ? transactionIdHex(transaction) : null,
-    kind: kind === 'suspend' && payloadOf(body, 'suspend').untilStep === LIFTED ? 'lift' : kind,
+    ...summaryOf(body),
     step: body.step,
     sequence: body.sequence,
-    fromStep: kind === 'policy' ? payloadOf(body, 'policy').fromStep : null,
     transaction: toHex(encode(Transaction, transaction)),
     signedBy: ordered.map(({ regulator }) => toHex(regulators[regulator]!)),
     missing,

@@ -8,7 +8,7 @@ import { moneyToJson } from '../rpc/codec.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { genesisOf, tipState } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
-import { policyRow } from './policy-json.ts';
+import { effectivePolicyRow } from './policy-json.ts';
 import { asOf, type Queries } from './queries.ts';
 import { createActionList } from './regulator-actions.ts';
 import { cosign, propose } from './regulator-transactions.ts';
@@ -51,15 +51,16 @@ export function regulatorHandlers(queries: Queries): RegulatorHandlers {
       const fund = state.systemBalance(FUND);
       const { regulators, regulatorThreshold, params } = genesisOf(access);
       return {
-        ...policyRow(state.policy()),
+        ...effectivePolicyRow(access, state.policy(), state.market().nextToClear),
         fundNanoEur: moneyToJson(fund.creditNanoEur - fund.debitNanoEur),
         regulatorThreshold,
         regulators: regulators.map((key) => toHex(key)),
         timeLockSteps: params.timeLockSteps,
         nextStep: state.market().nextToClear,
-        pending: state
-          .pendingPolicies()
-          .map(({ fromStep, policy }) => ({ fromStep, policy: policyRow(policy) })),
+        pending: state.pendingPolicies().map(({ fromStep, policy }) => ({
+          fromStep,
+          policy: effectivePolicyRow(access, policy, fromStep),
+        })),
         asOf: asOf(access),
       };
     },

@@ -8,6 +8,7 @@ import type { HeaderNode } from '../consensus/header-chain.ts';
 import { checkPolicy } from '../market/regulator.ts';
 import { accountName } from '../protocol/accounts.ts';
 import type { Policy } from '../protocol/types.ts';
+import { rulesOfState } from '../protocol/versions.ts';
 import { jsonOf, moneyToJson } from '../rpc/codec.ts';
 import { invalidParams, limitExceeded } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
@@ -31,7 +32,10 @@ const BLOCKS_PER_TURN = 4;
 const busy = new WeakSet<NodeAccess>();
 
 function askedPolicy(access: NodeAccess, { change }: Asked): Policy {
-  const policy = changedPolicy(tipState(access).policy(), change);
+  if (change.tariff?.sharing !== undefined && !rulesOfState(tipState(access)).hasExtensions) {
+    throw invalidParams('change: tariff.sharing needs a chain on protocol 6', { reason: 'TX_VERSION' });
+  }
+  const policy = changedPolicy(access, tipState(access).policy(), change);
   const broken = checkPolicy(policy);
   if (broken !== null) throw invalidParams(`change: ${broken.message}`, { reason: broken.code });
   return policy;

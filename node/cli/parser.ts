@@ -1,4 +1,5 @@
 /** The tree of commands. Each group declares itself here and loads its work only when it is called. */
+
 import yargs, { type Argv } from 'yargs';
 import packageJson from '../../package.json' with { type: 'json' };
 import { WattmeshError } from '../util/errors.ts';
@@ -31,6 +32,7 @@ import { rpcCommand } from './commands/rpc/command.ts';
 import { simulateCommand } from './commands/simulate/command.ts';
 import { testnetCommand } from './commands/testnet/command.ts';
 import { topCommand } from './commands/top/command.ts';
+import { upgradeCommand } from './commands/upgrade/command.ts';
 
 const MAX_WIDTH = 110;
 
@@ -49,6 +51,7 @@ const COMMANDS: readonly ((y: Argv) => Argv)[] = [
   keyCommand,
   prosumerCommand,
   regulatorCommand,
+  upgradeCommand,
   proofCommand,
   priceCommand,
   auditCommand,

@@ -30,6 +30,8 @@ export interface DataFolder {
   readonly readings: string;
   /** Answers of the weather service, for an oracle. */
   readonly weather: string;
+  /** A miner's signed upgrade file. */
+  readonly upgrade: string;
 }
 
 export function dataFolder(root: string): DataFolder {
@@ -49,5 +51,6 @@ export function dataFolder(root: string): DataFolder {
     dropped: join(root, 'dropped.jsonl'),
     readings: join(root, 'readings'),
     weather: join(root, 'weather'),
+    upgrade: join(root, 'upgrade.json'),
   };
 }

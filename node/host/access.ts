@@ -7,7 +7,7 @@ import { isLight, type LiveNode, VERSION } from './assembly.ts';
 import { createDevControls } from './dev-controls.ts';
 
 export interface Served
-  extends Pick<NodeAccess, 'network' | 'miner' | 'meterKey' | 'regulator' | 'metering'> {
+  extends Pick<NodeAccess, 'network' | 'miner' | 'meterKey' | 'regulator' | 'metering' | 'upgrade'> {
   account: NodeAccess['signer'];
 }
 

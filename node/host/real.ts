@@ -1,4 +1,5 @@
 /** The composition root of the daemon: one process, one node. Started in this order, stopped in the reverse. */
+
 import { randomBytes } from 'node:crypto';
 import { dataFolder } from '../config/data-folder.ts';
 import { readNodeConfig } from '../config/layers.ts';
@@ -23,6 +24,7 @@ import { calendarNow, type Metering, startMetering } from '../services/member/me
 import { openSealedOrders } from '../services/member/sealed-orders.ts';
 import { withStrategyFile } from '../services/member/strategy-file.ts';
 import { openObservations } from '../services/oracle/source.ts';
+import { openInstalledUpgrade } from '../services/upgrade/installed.ts';
 import { fromHex } from '../util/bytes.ts';
 import { createAccess, type Served } from './access.ts';
 import { type Assembly, isLight, type LiveNode, type StartOptions, VERSION, wallMs } from './assembly.ts';
@@ -30,6 +32,7 @@ import { createPeerNetwork } from './network.ts';
 import { createPeerSide } from './peer-handlers.ts';
 import { createRuntime, type Runtime } from './runtime.ts';
 import { serveRpc } from './serve.ts';
+import { startVersionGuard } from './version-guard.ts';
 
 export interface RunningNode {
   readonly url: string;
@@ -268,10 +271,19 @@ function onNotice(node: LiveNode, notice: Notice): void {
 async function serve(node: LiveNode, parts: Served): Promise<string> {
   const { folder, log, stack, options } = node.assembly;
   const startedMs = Date.now();
-  const access = createAccess(node, parts, startedMs);
+  const upgrade =
+    parts.miner === null
+      ? undefined
+      : await openInstalledUpgrade(folder.upgrade, node.chain.core, node.runtime().setUpgradeFile);
+  const access = createAccess(node, { ...parts, upgrade }, startedMs);
   const served = await serveRpc({ access, folder, log, pagesDir: options.pagesDir ?? null });
   stack.push({ name: 'rpc', stop: served.stop });
-  node.onTip = served.onTip;
+  const guard = startVersionGuard(access, (error) => fail(node, error));
+  stack.push({ name: 'version guard', stop: guard.stop });
+  node.onTip = (notice) => {
+    served.onTip(notice);
+    guard.onTip();
+  };
   return served.url;
 }
 

@@ -32,6 +32,8 @@ export interface RuntimeParts {
 export interface Runtime {
   dispatch(event: CoreEvent): void;
   submit(transaction: Transaction): Promise<{ idHex: string; violation: Violation | null }>;
+  /** Full nodes only. */
+  setUpgradeFile: Runtime['submit'];
   /** A peer's request; the answer, or null to reset the stream. */
   answer(request: { from: string; protocol: Protocol; bytes: Uint8Array }): Promise<Uint8Array | null>;
   /** Stops timers and waits for writes under way. */
@@ -68,13 +70,8 @@ export function createRuntime(parts: RuntimeParts): Runtime {
   parts.store.onWaiting((cause) => onWaiting(runtime, cause));
   return {
     dispatch: (event) => dispatch(runtime, event),
-    submit(transaction) {
-      const requestId = runtime.nextId++;
-      return new Promise((resolve) => {
-        runtime.submissions.set(requestId, ({ idHex, violation }) => resolve({ idHex, violation }));
-        dispatch(runtime, { type: 'submit', requestId, transaction });
-      });
-    },
+    submit: (transaction) => submit(runtime, 'submit', transaction),
+    setUpgradeFile: (transaction) => submit(runtime, 'upgradeFile', transaction),
     answer({ from, protocol, bytes }) {
       const requestId = runtime.nextId++;
       return new Promise((resolve) => {
@@ -90,6 +87,18 @@ export function createRuntime(parts: RuntimeParts): Runtime {
       await runtime.writes;
     },
   };
+}
+
+function submit(
+  runtime: RuntimeState,
+  type: 'submit' | 'upgradeFile',
+  transaction: Transaction,
+): ReturnType<Runtime['submit']> {
+  const requestId = runtime.nextId++;
+  return new Promise((resolve) => {
+    runtime.submissions.set(requestId, ({ idHex, violation }) => resolve({ idHex, violation }));
+    dispatch(runtime, { type, requestId, transaction });
+  });
 }
 
 function dispatch(runtime: RuntimeState, event: CoreEvent): void {

@@ -17,6 +17,7 @@ import type { DamageRecord } from './chain/stored-records.ts';
 import type { ChainVerification } from './chain/verify-chain.ts';
 import type { Metering } from './member/metering.ts';
 import type { SealedOrders } from './member/sealed-orders.ts';
+import type { InstalledUpgrade } from './upgrade/installed.ts';
 import type { SubmittedReading } from './warnings/readings.ts';
 
 /** Faults that a development node imposes on itself. */
@@ -59,6 +60,8 @@ export interface NodeAccess {
   readonly metering?: Metering;
   /** Absent: this node has no regulator's key. */
   readonly regulator?: Signer;
+  /** Absent: this node is not a miner. */
+  readonly upgrade?: InstalledUpgrade | undefined;
   /** Hands a transaction to the core; the violation is null when it now waits for a block. */
   submit(transaction: Transaction): Promise<{ idHex: string; violation: Violation | null }>;
   transactionStatus(idHex: string): TransactionStatus;

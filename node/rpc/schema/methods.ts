@@ -1,4 +1,5 @@
 /** The one table of methods. */
+
 import type * as z from 'zod';
 import { auditMethods } from './audit.ts';
 import { bookMethods } from './book.ts';
@@ -22,6 +23,7 @@ import { simulatePolicyMethods } from './simulate-policy.ts';
 import { statementMethods } from './statement.ts';
 import { treeMethods } from './tree.ts';
 import { txMethods } from './tx.ts';
+import { upgradeMethods } from './upgrade.ts';
 
 /** Version of the interface as a whole. */
 export const RPC_VERSION = '1.0.0';
@@ -43,6 +45,7 @@ export const METHODS = {
   ...statementMethods,
   ...communityMethods,
   ...regulatorMethods,
+  ...upgradeMethods,
   ...simulatePolicyMethods,
   ...memberMethods,
   ...meterMethods,

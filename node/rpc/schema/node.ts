@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { accountName, hash, ms, text, uint32 } from './common.ts';
 import { method } from './method.ts';
+import { protocolStatus } from './upgrade.ts';
 import { warningFields } from './warnings.ts';
 
 export const NODE_ROLES = ['miner', 'prosumer', 'regulator', 'oracle', 'network-operator', 'light'] as const;
@@ -25,6 +26,7 @@ export const nodeMethods = {
         name: text(64),
         version: text(40),
         protocolVersion: uint32(),
+        protocol: protocolStatus().optional().describe('absent: the node only implements protocol 5'),
         chainName: text(64),
         genesisHash: hash(),
         peerId: text(100),

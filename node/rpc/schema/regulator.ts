@@ -47,7 +47,7 @@ export const ACTION_NAMES = [
 ] as const;
 
 /** What waits for its step. */
-const PENDING_KINDS = ['policy', 'expulsion', 'key', 'appealed-expulsion'] as const;
+const PENDING_KINDS = ['policy', 'expulsion', 'key', 'appealed-expulsion', 'upgrade'] as const;
 
 const WEEKDAYS = 7;
 
@@ -111,7 +111,14 @@ export function policyFields() {
 
 /** A policy of which only what changes is named; what is not, stays. */
 export function policyChange() {
-  return z.strictObject({ ...policyFields(), tariff: z.strictObject(tariffFields()).partial() }).partial();
+  const terms = sharingTerms();
+  const sharesBps = z
+    .union([terms.shape.sharesBps, z.record(z.string(), bps())], {
+      error: 'expected whole basis points by member, such as {"p-0003": 2500}, or a list of them',
+    })
+    .describe('replaces all static shares: by member name, or a list by member number');
+  const tariff = z.strictObject({ ...tariffFields(), sharing: terms.extend({ sharesBps }).partial() });
+  return z.strictObject({ ...policyFields(), tariff: tariff.partial() }).partial();
 }
 
 function memberParam() {
@@ -132,6 +139,8 @@ function proposal() {
       untilStep: uint32().describe('first step in which the member may trade again'),
       evidence: evidenceParam(),
     }),
+    z.strictObject({ kind: kind('upgrade'), version: uint32(), fromStep: uint32().min(1) }),
+    z.strictObject({ kind: kind('cancelUpgrade') }),
     z.strictObject({ kind: kind('lift'), member: memberParam() }),
     z.strictObject({ kind: kind('expel'), member: memberParam(), evidence: evidenceParam() }),
     z.strictObject({
@@ -155,7 +164,9 @@ function act() {
     kind: text(40),
     step: uint32().describe('must be included before this step starts'),
     sequence: uint(0xffff),
-    fromStep: uint32().nullable().describe('step at which a policy takes effect; null for other actions'),
+    fromStep: uint32()
+      .nullable()
+      .describe('step at which a policy or upgrade takes effect; null for other actions'),
     transaction: hexBytes().describe('SSZ bytes with the signatures so far, for regulator_cosign'),
     signedBy: z.array(hash()).describe('keys of the regulators who signed'),
     missing: uint(255),
@@ -221,7 +232,9 @@ function action() {
     kind: z.enum(ACTION_NAMES),
     member: accountName().nullable().describe('null: applies to all members'),
     fromStep: uint32(),
-    untilStep: uint32().describe('for an equivocation the height of the two blocks'),
+    untilStep: uint32().describe(
+      'for an equivocation the height of the two blocks; for an upgrade, its version',
+    ),
     action: hash().nullable().describe('action id for appeals; null: automatic policy action'),
     transaction: hash().nullable().describe('transaction id for tx_get, if in the same block'),
     blockHash: hash(),

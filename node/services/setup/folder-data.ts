@@ -32,6 +32,7 @@ const CONTENT = [
   ['dropped', 'ids of dropped transactions, with reasons', 'at least the latest 4096'],
   ['log', 'node log, including peer ids and addresses', 'until rotated'],
   ['chain', 'the chain, the same on every node', 'until deleted'],
+  ['upgrade', 'the installed protocol upgrade file', 'until deleted'],
 ] as const satisfies readonly (readonly [keyof DataFolder, string, string])[];
 
 function bytesOf(path: string): number {
@@ -98,6 +99,7 @@ const Backup = z.strictObject({
   genesis: z.string(),
   config: z.string(),
   keys: z.string(),
+  upgrade: z.string().optional(),
 });
 const SAVED = ['genesis', 'config', 'keys'] as const;
 
@@ -126,7 +128,8 @@ export async function exportHousehold(
 export function writeBackup(folder: DataFolder, path: string): { isEncrypted: boolean } {
   const [genesis, config, keys] = SAVED.map((name) => readTextFile(folder[name], MAX_BYTES.document));
   const isEncrypted = isKeystoreFile(folder.keys);
-  writeNew(path, { format: 'wattmesh-backup', version: 1, genesis, config, keys });
+  const upgrade = existsSync(folder.upgrade) ? readTextFile(folder.upgrade, MAX_BYTES.document) : undefined;
+  writeNew(path, { format: 'wattmesh-backup', version: 1, genesis, config, keys, upgrade });
   return { isEncrypted };
 }
 
@@ -141,7 +144,9 @@ export function restoreBackup(folder: DataFolder, path: string): { isMiner: bool
     });
   }
   mkdirSync(folder.root, { recursive: true, mode: 0o700 });
-  createFiles(SAVED.map((name) => ({ path: folder[name], text: backup[name], mode: 0o600 })));
+  const files = SAVED.map((name) => ({ path: folder[name], text: backup[name], mode: 0o600 }));
+  if (backup.upgrade !== undefined) files.push({ path: folder.upgrade, text: backup.upgrade, mode: 0o600 });
+  createFiles(files);
   const { config } = readNodeConfig({ path: folder.config, env: {}, settings: [] });
   return { isMiner: config.roles.includes('miner') };
 }

@@ -13,6 +13,7 @@ import { type MeterWarning, meteringWarnings, trackRefusals } from './gateway.ts
 import { priceNotices, priceWarnings } from './prices.ts';
 import { readingWarnings, type SubmittedReading } from './readings.ts';
 import { homeNotices, type Periods, trackSimulatedPeriods } from './simulated-home.ts';
+import { upgradeWarnings } from './upgrade.ts';
 
 const CHECK_EVERY_MS = 2000;
 
@@ -54,6 +55,7 @@ function currentReport(access: NodeAccess, periods: Periods, refused: MeterWarni
   const gateway = metering === undefined ? [] : [...meteringWarnings(metering), ...refused];
   const own = gateway.find(({ meterId }) => meterId === metering?.meterId);
   const warnings = [
+    ...(isProven(state) ? upgradeWarnings(access) : []),
     ...gateway,
     ...(isProven(state) ? memberWarnings(access, state, own) : []),
     ...(access.priceProblems?.() ?? []),

@@ -3,9 +3,27 @@
 import type { Argv } from 'yargs';
 import { timeText } from '../../../reports/format.ts';
 import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
+import type { Result } from '../../../rpc/schema/methods.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { warningLines } from '../../warning-lines.ts';
+
+function protocolFields({ protocolVersion, protocol }: Result<'node_info'>): [string, string][] {
+  const fromStep = protocol?.activated?.at(-1)?.fromStep ?? 0;
+  const current = fromStep > 0 ? `${protocolVersion} from step ${fromStep}` : protocolVersion;
+  const supported = protocol?.supportedVersion ?? protocolVersion;
+  const fields: [string, string][] = [['protocol', `${current} (software supports up to ${supported})`]];
+  const next = protocol?.pending;
+  if (!next) return fields;
+  const source = next.source === 'file' ? 'installed file' : 'scheduled on the chain';
+  return [
+    ...fields,
+    [
+      'upgrade',
+      `protocol ${next.version} from step ${next.fromStep}, activates ${timeText(next.activationMs)} (${source})`,
+    ],
+  ];
+}
 
 export function statusCommand(y: Argv): Argv {
   return y.command(
@@ -30,6 +48,7 @@ export function statusCommand(y: Argv): Argv {
           ['peer id', info.peerId],
           ['member', info.member],
           ['chain', `${info.chainName} ${info.genesisHash.slice(0, 16)}`],
+          ...protocolFields(info),
           ['height', `${chain.height} ${chain.hash.slice(0, 16)}`],
           ['final', `${chain.finalHeight}${chain.finality.reached ? '' : ' (no quorum: finality stalled)'}`],
           ['step', `${chain.step} ${chain.phase}`],

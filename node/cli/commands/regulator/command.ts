@@ -1,5 +1,7 @@
 /** `wattmesh regulator policy|registrations|actions|simulate-policy`; the acts of a regulator stand beside. */
+
 import type { Argv } from 'yargs';
+import { accountName } from '../../../protocol/accounts.ts';
 import { moneyText, priceText } from '../../../reports/format.ts';
 import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
@@ -14,13 +16,13 @@ type Tariff = Policy['tariff'];
 
 const DAYS = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'];
 const percent = (bps: number): string => `${(bps / 100).toFixed(2)} %`;
+const perKwh = (microEur: number) => `${priceText(microEur)} EUR/kWh`;
 const timeOfDay = (minute: number): string =>
   [Math.floor(minute / 60), minute % 60].map((part) => String(part).padStart(2, '0')).join(':');
 
 function tariffFields(tariff: Tariff): [string, string][] {
   const { bands, vatBps } = tariff;
   if (bands.length === 0) return [['tariff', 'wholesale price plus margin']];
-  const perKwh = (microEur: number) => `${priceText(microEur)} EUR/kWh`;
   return [
     ...bands.map((band): [string, string] => [
       'tariff',
@@ -32,6 +34,26 @@ function tariffFields(tariff: Tariff): [string, string][] {
     ['feed-in', perKwh(tariff.feedInMicroEurPerKwh)],
     ['shared energy', perKwh(tariff.sharedMicroEurPerKwh)],
   ];
+}
+
+function sharingFields({ sharing }: Tariff): [string, string][] {
+  if (sharing === undefined) return [];
+  const { key, networkMicroEurPerKwh: network, leviesMicroEurPerKwh: levies, vatBps } = sharing;
+  const shares = key === 'dynamic' ? [] : sharing.sharesBps;
+  return [
+    ['sharing key', key],
+    ...shares.flatMap((bps, member): [string, string][] =>
+      bps === 0 ? [] : [[`share of ${accountName(member)}`, percent(bps)]],
+    ),
+    ['sharing charges', `network ${perKwh(network)}, levies ${perKwh(levies)}, VAT ${percent(vatBps)}`],
+    ['loss protection', sharing.lossProtection ? 'on' : 'off'],
+    ['fund reserve', `${moneyText(sharing.fundReserveNanoEur)} EUR`],
+  ];
+}
+
+function untilText({ kind, untilStep }: Result<'regulator_listActions'>['items'][number]): string {
+  if (kind === 'upgrade' || kind === 'upgrade-in-force') return `protocol ${untilStep}`;
+  return untilStep === 0 ? '-' : String(untilStep);
 }
 
 function tiersText(tiers: Policy['bonusTiers']): string | null {
@@ -50,6 +72,7 @@ function policyFields(policy: Policy['pending'][number]['policy']): [string, str
     ['bonus', tiersText(policy.bonusTiers)],
     ['penalty', tiersText(policy.penaltyTiers)],
     ...tariffFields(policy.tariff),
+    ...sharingFields(policy.tariff),
   ];
 }
 
@@ -154,7 +177,7 @@ function actionsCommand(y: Argv): Argv {
             row.kind,
             row.member ?? '-',
             String(row.fromStep),
-            row.untilStep === 0 ? '-' : String(row.untilStep),
+            untilText(row),
             String(row.blockHeight),
             row.final ? 'final' : '',
           ]),

@@ -33,7 +33,7 @@ function actLines(act: Result<'regulator_propose'>): string[] {
   ];
 }
 
-async function propose(args: NodeOptions, action: Proposal): Promise<void> {
+export async function propose(args: NodeOptions, action: Proposal): Promise<void> {
   const { findNode } = await import('../../target.ts');
   const act = await (await findNode(args)).client.call('regulator_propose', { action });
   printResult(args.json, act, () => actLines(act));
