@@ -29,6 +29,7 @@ services:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
       - no-new-privileges:true
@@ -45,7 +46,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --node n01 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n01 --out /data/node && exec wattmesh start --data-dir /data/node
     depends_on:
       broker:
         condition: service_healthy
@@ -58,6 +59,7 @@ services:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
       - no-new-privileges:true
@@ -72,7 +74,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --node n02 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n02 --out /data/node && exec wattmesh start --data-dir /data/node
     depends_on:
       broker:
         condition: service_healthy
@@ -83,6 +85,7 @@ services:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
       - no-new-privileges:true
@@ -97,7 +100,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --node n03 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n03 --out /data/node && exec wattmesh start --data-dir /data/node
     depends_on:
       broker:
         condition: service_healthy
@@ -108,6 +111,7 @@ services:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
       - no-new-privileges:true
@@ -122,7 +126,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --node n04 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n04 --out /data/node && exec wattmesh start --data-dir /data/node
     depends_on:
       broker:
         condition: service_healthy
@@ -133,6 +137,7 @@ services:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
       - no-new-privileges:true
@@ -147,7 +152,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --node n05 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n05 --out /data/node && exec wattmesh start --data-dir /data/node
     depends_on:
       broker:
         condition: service_healthy
@@ -158,6 +163,7 @@ services:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
       - no-new-privileges:true
@@ -172,7 +178,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --node n06 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n06 --out /data/node && exec wattmesh start --data-dir /data/node
     depends_on:
       broker:
         condition: service_healthy
@@ -183,6 +189,7 @@ services:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
       - no-new-privileges:true
@@ -197,7 +204,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --node n07 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n07 --out /data/node && exec wattmesh start --data-dir /data/node
     depends_on:
       broker:
         condition: service_healthy
@@ -208,6 +215,7 @@ services:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
       - no-new-privileges:true
@@ -222,7 +230,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --node n08 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n08 --out /data/node && exec wattmesh start --data-dir /data/node
     depends_on:
       broker:
         condition: service_healthy
@@ -233,6 +241,7 @@ services:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
       - no-new-privileges:true
@@ -247,7 +256,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --node n09 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n09 --out /data/node && exec wattmesh start --data-dir /data/node
     depends_on:
       broker:
         condition: service_healthy
@@ -258,6 +267,7 @@ services:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
       - no-new-privileges:true
@@ -272,7 +282,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --node n10 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n10 --out /data/node && exec wattmesh start --data-dir /data/node
     depends_on:
       broker:
         condition: service_healthy
@@ -283,6 +293,7 @@ services:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
       - no-new-privileges:true
@@ -297,7 +308,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --node n11 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n11 --out /data/node && exec wattmesh start --data-dir /data/node
     depends_on:
       broker:
         condition: service_healthy
@@ -308,6 +319,7 @@ services:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
       - no-new-privileges:true
@@ -322,7 +334,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --node n12 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n12 --out /data/node && exec wattmesh start --data-dir /data/node
     depends_on:
       broker:
         condition: service_healthy
@@ -333,6 +345,7 @@ services:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
       - no-new-privileges:true
@@ -346,7 +359,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --all --out /data/net && exec wattmesh meters simulate --testnet /data/net --state /data/meters --confirm stored --interval 1s
+      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --all --out /data/net && exec wattmesh meters simulate --testnet /data/net --state /data/meters --confirm stored --interval 1s
     depends_on:
       broker:
         condition: service_healthy

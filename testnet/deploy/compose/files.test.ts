@@ -130,7 +130,10 @@ describe('the commands of the services', () => {
     expect(scripts).toHaveLength(13);
   });
 
-  it('make the folders of one chain', async () => {
+  it.each([
+    ['', 6],
+    ['5', 5],
+  ])('create the folders of one chain with WATTMESH_GENESIS_PROTOCOL=%s', async (given, protocol) => {
     const dir = mkdtempSync(join(tmpdir(), 'wattmesh-compose-'));
     const write = process.stdout.write;
     process.stdout.write = () => true;
@@ -138,8 +141,13 @@ describe('the commands of the services', () => {
       for (const name of ['n01', 'n12', 'meters']) {
         const script = scripts.find(([of]) => of === name)![1];
         const [folder, start] = script.split(' && ');
-        const words = folder!.replace('"$WATTMESH_GENESIS_TIME"', '2026-06-01T10:00:00Z').replaceAll("'", '');
-        const argv = words.split(' ').slice(1);
+        const env = {
+          PATH: process.env.PATH,
+          WATTMESH_GENESIS_TIME: '2026-06-01T10:00:00Z',
+          WATTMESH_GENESIS_PROTOCOL: given,
+        };
+        const words = execFileSync('sh', ['-c', `echo ${folder}`], { env, encoding: 'utf8' });
+        const argv = words.trim().split(' ').slice(1);
         argv[argv.indexOf('--out') + 1] = join(dir, name);
         await createParser(argv).parseAsync();
         expect(start).toMatch(
@@ -150,6 +158,7 @@ describe('the commands of the services', () => {
       expect(genesis('n12')).toBe(genesis('n01'));
       expect(genesis('meters/nodes/n05')).toBe(genesis('n01'));
       expect(readManifest(join(dir, 'meters'))?.nodes).toHaveLength(12);
+      expect(readManifest(join(dir, 'meters'))?.protocol).toBe(protocol);
     } finally {
       process.stdout.write = write;
       rmSync(dir, { recursive: true });

@@ -10,6 +10,9 @@ export interface ComposeOptions {
 
 const P2P_PORT = 4001;
 const RPC_PORT = 8645;
+/** Empty: an existing volume keeps its genesis version, and a new one gets the newest. */
+const GENESIS_PROTOCOL = '$' + '{WATTMESH_GENESIS_PROTOCOL:-}';
+const PROTOCOL_OPTION = '$$' + '{WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL}';
 const BROKER = 'mqtt://broker:1883';
 const NOTICE = '# Made by `node scripts/compose.mjs` from the preset. Do not edit.\n';
 /** What a variable of the environment must say before anything starts. */
@@ -22,6 +25,7 @@ function folderWords({ preset, seed }: ComposeOptions): string {
     `wattmesh testnet folder --preset ${preset} --seed ${seed} --genesis-time "$$WATTMESH_GENESIS_TIME"`,
     `--hosts 'n{nn}' --p2p-port ${P2P_PORT} --rpc-port ${RPC_PORT} --rpc-host 0.0.0.0 --insecure-rpc`,
     `--broker ${BROKER}`,
+    PROTOCOL_OPTION,
   ].join(' ');
 }
 
@@ -45,7 +49,7 @@ const HARDENED: Record<string, Yaml> = {
 function wattmeshService(fields: Record<string, Yaml>): Record<string, Yaml> {
   return {
     image: '$' + '{WATTMESH_IMAGE:-wattmesh}',
-    environment: { WATTMESH_GENESIS_TIME: GENESIS_TIME },
+    environment: { WATTMESH_GENESIS_TIME: GENESIS_TIME, WATTMESH_GENESIS_PROTOCOL: GENESIS_PROTOCOL },
     entrypoint: [],
     ...HARDENED,
     ...fields,

@@ -199,6 +199,15 @@ describe.skipIf(!hasHelm)('the rendered Helm chart (skipped where helm is not in
     expect(position.toString().trim()).toBe('10');
   });
 
+  it('passes the genesis protocol to miners, prosumers and meters only if it is set', () => {
+    const optionsOf = (genesisProtocol: number) => {
+      const { resources } = render((values) => Object.assign(values.community!, { genesisProtocol }));
+      return JSON.stringify(resources).match(/ --protocol \S+/g);
+    };
+    expect(optionsOf(0)).toBeNull();
+    expect(optionsOf(5)).toEqual(Array(3).fill(' --protocol 5'));
+  });
+
   it('leaves out what is switched off', () => {
     const kindsOf = (change: (values: Values) => void) => render(change).resources.map(({ kind }) => kind);
     expect(kindsOf((v) => Object.assign(v.networkPolicy!, { enabled: false }))).not.toContain(

@@ -22,6 +22,7 @@ wattmesh testnet folder --preset {{ .Values.community.preset }} --seed {{ .Value
 --genesis-time {{ required "set community.genesisTime, such as 2026-06-01T10:00:00Z" .Values.community.genesisTime }}
 --hosts '{{ .Release.Name }}-miner-{i}.{{ .Release.Name }}-nodes' --p2p-port {{ .Values.ports.p2p }}
 --rpc-port {{ .Values.ports.rpc }} --rpc-host 0.0.0.0 --insecure-rpc --allowed-hosts {{ .Release.Name }}-rpc
+{{- with .Values.community.genesisProtocol }} --protocol {{ . }}{{ end }}
 {{- if .Values.meters.enabled }} --broker mqtt://{{ .Release.Name }}-broker:1883{{ end }}
 {{- end }}
 
