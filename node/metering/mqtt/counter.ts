@@ -4,7 +4,7 @@
  * A value that does not continue the series is a suspect and counts nothing. If a later value continues the suspect
  * instead of the series, the counter has restarted there, and only the rise from the suspect counts.
  */
-import { HOUR_MS } from '../../util/time.ts';
+import { HOUR_MS, MINUTE_MS } from '../../util/time.ts';
 
 export interface Point {
   readonly valueWh: number;
@@ -36,8 +36,9 @@ export interface Counter {
   /** The series before its last rise, in case that rise was a small spike. */
   readonly previous: Series | null;
   readonly suspects: readonly Point[];
-  /** Allowance that the last rise left for the rest of its burst. */
+  /** Allowance that is left from a silence, for the rest of the burst that ended it or until `spareUntilMs`. */
   readonly spareWh: number;
+  readonly spareUntilMs: number;
 }
 
 /** `corrected`: the last rise was a spike and is taken back. `restarted`: a suspect was confirmed. */
@@ -51,6 +52,8 @@ export const DEFAULT_MAX_POWER_W = 45_000;
 export const IMPLAUSIBLE_SLACK_WH = 1000;
 /** Falls up to this size are the device's floating-point rounding. */
 const JITTER_WH = 2;
+/** The first values after a silence may be old: a cache, or a broker's queue that dropped the newer ones. */
+const CATCH_UP_MS = 15 * MINUTE_MS;
 const MAX_SUSPECTS = 4;
 const RETURN_WITHIN_RISES = 10;
 /** A 0 often means "not read yet", so a rise from 0 gets a fraction of the power limit, for a bounded time. */
@@ -132,7 +135,13 @@ export const isRunning = ({ series, suspects }: Counter): boolean =>
   series.totalWh > 0 && suspects.length === 0;
 
 export function openCounter(point: Point): Counter {
-  return { series: { point, totalWh: 0, former: null }, previous: null, suspects: [], spareWh: 0 };
+  return {
+    series: { point, totalWh: 0, former: null },
+    previous: null,
+    suspects: [],
+    spareWh: 0,
+    spareUntilMs: 0,
+  };
 }
 
 export function observe(
@@ -142,11 +151,12 @@ export function observe(
 ): { counter: Counter; verdict: Verdict } {
   const { series, previous, suspects } = counter;
   const riseWh = point.valueWh - series.point.valueWh;
-  const from = (base: Series, spareWh = 0) => ({
+  const from = (base: Series, spareWh = 0, spareUntilMs = 0) => ({
     series: advance(base, point),
     previous: base,
     suspects: [],
     spareWh,
+    spareUntilMs,
   });
   if (riseWh <= 0 && riseWh >= -JITTER_WH) {
     const kept = series.point.valueWh === 0 ? { ...series, point } : series;
@@ -158,9 +168,11 @@ export function observe(
     ({ valueWh }) => valueWh > series.point.valueWh && valueWh <= point.valueWh,
   );
   const isBurst = point.receivedMs - series.point.receivedMs < limits.burstMs;
-  const allowedWh = Math.max(allowanceWh(series.point, point, limits), isBurst ? counter.spareWh : 0);
+  const spareWh = isBurst || point.receivedMs < counter.spareUntilMs ? counter.spareWh : 0;
+  const allowedWh = Math.max(allowanceWh(series.point, point, limits), spareWh);
   if (riseWh > 0 && riseWh <= allowedWh + IMPLAUSIBLE_SLACK_WH && !isAfterJump) {
-    return { counter: from(series, Math.max(0, allowedWh - riseWh)), verdict: 'counted' };
+    const untilMs = allowedWh > spareWh ? point.receivedMs + CATCH_UP_MS : counter.spareUntilMs;
+    return { counter: from(series, Math.max(0, allowedWh - riseWh), untilMs), verdict: 'counted' };
   }
   if (riseWh < 0 && start === undefined && previous !== null && point.valueWh >= previous.point.valueWh) {
     // Keeps the earlier time: if this value is the faulty one, the rise must be allowed again.
