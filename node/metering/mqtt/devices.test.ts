@@ -84,6 +84,37 @@ describe('counters of one device', () => {
   });
 });
 
+describe('a Tasmota meter that exports', () => {
+  const registers = (rows: readonly (readonly [totalWh: number, exportWh: number])[]) =>
+    tasmota(
+      rows.map(([total, out]) => ({ ENERGY: { Total: total / 1000, ExportActive: [out / 1000, 0, 0] } })),
+    );
+
+  it('may have a total that runs backwards', async () => {
+    const imports = [0, 200, 0, 10, 0, 0, 50, 300, 0, 100];
+    const exports = [0, 0, 80, 90, 100, 100, 20, 0, 60, 0];
+    const sum = (list: number[], n: number) => list.slice(0, n + 1).reduce((a, b) => a + b);
+    const { energy, outcomes } = await registers(
+      imports.map((_, n) => [50_000 + sum(imports, n) - sum(exports, n), 7000 + sum(exports, n)]),
+    );
+    expect(energy).toEqual([660, 450]);
+    expect(outcomes.slice(4)).toEqual(Array(6).fill('stored'));
+  });
+
+  it('is not billed its export after separate fall-backs', async () => {
+    const totals = [5000, 4950, 4950, 4900, 4900, 4850, 4850, 4850];
+    expect((await registers(totals.map((wh, n) => [wh, 7000 + 100 * n]))).energy).toEqual([0, 700]);
+  });
+
+  it.each(['ENERGY', 'MT631'])('is read from %s.ImportActive where it has one', async (name) => {
+    const { energy } = await tasmota([
+      { [name]: { Total: 30, ImportActive: 20, ExportActive: 10 } },
+      { [name]: { Total: 30.4, ImportActive: 20.1, ExportActive: 10.3 } },
+    ]);
+    expect(energy).toEqual([100, 300]);
+  });
+});
+
 describe('old messages', () => {
   it('are skipped when retained, unless their own time is recent', async () => {
     const messages = [0, 9].map((minute): Sent => [9, SENSOR, timed(minute), { retain: true }]);

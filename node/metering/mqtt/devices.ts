@@ -80,10 +80,10 @@ const SHELLY_RELAY: readonly Row[] = [
 export const DEVICES: Readonly<Record<Exclude<PayloadMap, 'wattmesh' | 'custom'>, Mapping>> = {
   tasmota: {
     timePath: 'Time',
-    // The script of an SML reading head chooses the name of its object.
+    // The script of an SML reading head chooses the name of its object. Beside `ImportActive`, `Total` may include export.
     fields: onTopic('tele/{device}/SENSOR', [
-      ['import', 'kWh', 'ENERGY.Total', '*.Total_in', '*.total_in', '*.E_in'],
-      ['export', 'kWh', 'ENERGY.ExportActive', '*.Total_out', '*.total_out', '*.E_out'],
+      ['import', 'kWh', '*.ImportActive', 'ENERGY.Total', '*.Total_in', '*.total_in', '*.E_in'],
+      ['export', 'kWh', '*.ExportActive', '*.Total_out', '*.total_out', '*.E_out'],
       ['power', 'W', 'ENERGY.Power', '*.Power_curr', '*.Power_cur'],
     ]),
   },

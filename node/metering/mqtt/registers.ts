@@ -1,19 +1,11 @@
 /** Combines a meter's counters (phases, tariffs, directions) into one continuous import and export register. Pure. */
-import {
-  type Counter,
-  isRunning,
-  type Limits,
-  MAX_CLOCK_STEP_MS,
-  observe,
-  openCounter,
-  type Point,
-} from './counter.ts';
+import { isRunning, type Limits, MAX_CLOCK_STEP_MS, observe, openCounter, type Point } from './counter.ts';
 import type { Sample } from './mappings.ts';
+import { countedSamples, type NetState, watchNetTotal } from './net-total.ts';
 import type { Registers } from './reading.ts';
 
 /** Plain JSON, stored atomically with each reading. */
-export interface RegisterState extends Registers {
-  readonly counters: Readonly<Record<string, Counter>>;
+export interface RegisterState extends Registers, NetState {
   /** What the device last showed, for readings that were stored without counters; each is used once. */
   readonly inherited: Partial<Record<keyof Registers, Point>>;
   readonly isThreePhase: boolean;
@@ -88,11 +80,8 @@ function withCounters(state: RegisterState, { samples, receivedMs, clockMs }: Ob
   return { ...state, counters, inherited, isThreePhase, hasGross };
 }
 
-export function updateRegisters(
-  before: RegisterState,
-  observation: Observation,
-  limits: Limits,
-): RegisterUpdate {
+function count(before: RegisterState, shown: Observation, limits: Limits): RegisterUpdate {
+  const observation = { ...shown, samples: countedSamples(before, shown.samples) };
   if (isReplay(before, observation)) return { state: before, skipped: 'duplicate', event: null };
   const { samples, receivedMs, clockMs } = observation;
   const opened = withCounters(before, observation);
@@ -133,4 +122,16 @@ export function updateRegisters(
     skipped ??= isOtherAlive ? 'ignored' : stuck;
   }
   return { state, skipped, event };
+}
+
+export function updateRegisters(
+  before: RegisterState,
+  observation: Observation,
+  limits: Limits,
+): RegisterUpdate {
+  const update = count(before, observation, limits);
+  if (update.skipped === 'duplicate') return update;
+  const state = { ...update.state, ...watchNetTotal(update.state, observation.samples, observation) };
+  // The message that reveals a net total is counted again, by the counter that replaces the import counters.
+  return state.counters === update.state.counters ? { ...update, state } : count(state, observation, limits);
 }
