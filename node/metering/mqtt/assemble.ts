@@ -65,9 +65,11 @@ function resume(meter: MeterSource, head: StoredReading, tracking: Tracking | nu
   }
   if (head.attested && meter.map !== 'wattmesh') return openRegisters(head);
   const time = { receivedMs: head.receivedMs, clockMs: null };
+  // Export is also stored as 0 when it was never read; continuing from there would credit its lifetime total.
+  const hasExport = head.exportWh > 0 || head.attested;
   return openRegisters(head, {
     importWh: { ...time, valueWh: head.importWh - meter.importOffsetWh },
-    exportWh: { ...time, valueWh: head.exportWh - meter.exportOffsetWh },
+    ...(hasExport && { exportWh: { ...time, valueWh: head.exportWh - meter.exportOffsetWh } }),
   });
 }
 

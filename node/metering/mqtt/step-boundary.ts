@@ -8,10 +8,12 @@ export interface Boundary extends Registers {
   /** The last valid reading at or before the boundary. */
   readonly before: StoredReading;
   /**
-   * `measured`: `before` is close enough. `interpolated`: between `before` and the next reading. `unconfirmed`: the
-   * same, but that next reading is the newest and could still be a spike. `stale`: `before`, for lack of better.
+   * `measured`: `before` is close enough. `interpolated`: between `before` and the next reading.
+   * `stale`: `before`, for lack of better.
    */
-  readonly basis: 'measured' | 'interpolated' | 'unconfirmed' | 'stale';
+  readonly basis: 'measured' | 'interpolated' | 'stale';
+  /** Readings stored after those that were used; only they can reveal a small spike. */
+  readonly followers: number;
 }
 
 export interface BoundaryQuery {
@@ -40,7 +42,7 @@ export async function boundaryAt(store: ReadingHistory, query: BoundaryQuery): P
   while (last !== null && isSpike(last)) last = await store.readingAt(meterId, last.atMs - 1);
   if (last === null) return null;
   const before = last;
-  const plain = { importWh: before.importWh, exportWh: before.exportWh, before };
+  const plain = { importWh: before.importWh, exportWh: before.exportWh, before, followers: later.length };
   if (atMs - before.atMs <= toleranceMs) return { ...plain, basis: 'measured' };
   const valid = later.filter((reading) => reading.atMs > atMs && !isSpike(reading));
   const after = valid.findLast((reading) => reading.atMs - valid[0]!.atMs < burstMs);
@@ -49,6 +51,7 @@ export async function boundaryAt(store: ReadingHistory, query: BoundaryQuery): P
   return {
     ...eachRegister((name) => before[name] + Number((BigInt(after[name] - before[name]) * partMs) / wholeMs)),
     before,
-    basis: after === valid.at(-1) ? 'unconfirmed' : 'interpolated',
+    basis: 'interpolated',
+    followers: later.length - 1 - later.indexOf(after),
   };
 }

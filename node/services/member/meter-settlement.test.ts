@@ -95,6 +95,51 @@ describe('the chain settles', () => {
       { seed: 21, numRuns: 20 },
     ));
 
+  it.each([
+    ['a dead phase', (n: number) => ({ Total: [(9000 + 100 * n) / 1000, n < 4 ? 77 : 0, null] }), 1500, 0],
+    [
+      'a reset to 100 Wh',
+      (n: number) => ({ Total: (n < 5 ? USED_WH + 100 * n : 100 * (n - 4)) / 1000 }),
+      1500,
+      0,
+    ],
+    [
+      'a total that runs backwards during export',
+      (n: number) => ({ Total: (9000 + 100 * Math.abs(n - 9)) / 1000, ExportActive: Math.min(n, 9) / 10 }),
+      600,
+      900,
+    ],
+  ])('%s, with a restart after every message', (_, energyAt, importWh, exportWh) =>
+    withMeteredMember({}, async (member) => {
+      for (let n = 0; n <= 18; n++) {
+        await member.send(5 * n, JSON.stringify({ ENERGY: energyAt(n) }));
+        await member.restart();
+      }
+      expect(member.settled()).toMatchObject({ importWh, exportWh });
+    }),
+  );
+
+  it('all energy of a meter that reports only on change', () =>
+    withMeteredMember({}, async (member) => {
+      await publish(member, { from: 0, to: 30, wh: USED_WH });
+      await publish(member, { from: 125, to: 165, wh: USED_WH + 700 });
+      expect(member.billedWh()).toBe(1200);
+    }));
+
+  it.each([
+    [5, 30],
+    [3.5, 31.5],
+  ])('no spike in the last of separate messages, every %d minutes with the spike at %d', (every, spikeAt) =>
+    withMeteredMember({ map: 'shelly-gen1' }, async (member) => {
+      for (let minute = 0; minute <= 63; minute += every) {
+        const topic = 'shellies/meter/emeter/0/total';
+        await member.send(minute, String(USED_WH + 20 * minute), topic);
+        await member.send(minute, minute === spikeAt ? '7900' : '7000', `${topic}_returned`);
+      }
+      expect(member.settled()).toMatchObject({ nextStep: 3, importWh: 900, exportWh: 0 });
+    }),
+  );
+
   it('no spike that falls exactly on the end of a step', () =>
     withMeteredMember({}, async (member) => {
       await publish(member, { from: 0, to: 75, wh: USED_WH }, (wh, minute) =>
@@ -158,6 +203,16 @@ describe('a readings folder without anchors', () => {
       await runUnanchored(member, registers);
       await publish(member, { from: 35, to: 75, wh });
       expect(member.billedWh()).toBe(billedWh);
+    }),
+  );
+
+  it.each([35, 60])('does not credit the total of an export register first seen at minute %i', (first) =>
+    withMeteredMember({}, async (member) => {
+      await runUnanchored(member, [0, 300, 600]);
+      await publish(member, { from: 35, to: 90, wh: 700 }, (wh, minute) =>
+        JSON.stringify({ ENERGY: { Total: wh / 1000, ...(minute >= first && { ExportActive: 1.2 }) } }),
+      );
+      expect(member.settled()).toMatchObject({ importWh: 1500, exportWh: 0 });
     }),
   );
 

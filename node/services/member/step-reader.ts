@@ -1,8 +1,9 @@
 /** Reports the registers of a member's own meter to the chain, once for every step that has been delivered. */
 import type { Core } from '../../core/node.ts';
 import { calendarMs, connectionLimitWh, readingWindow, stepAt } from '../../market/windows.ts';
+import { isPower, type MeterFormat, mappingOf } from '../../metering/mqtt/mappings.ts';
 import { eachRegister, type StoredReading } from '../../metering/mqtt/reading.ts';
-import type { Anchor, StepClose } from '../../metering/mqtt/records.ts';
+import type { Anchor, StepClose, Tracking } from '../../metering/mqtt/records.ts';
 import type { Boundary } from '../../metering/mqtt/step-boundary.ts';
 import { createBody } from '../../protocol/codec.ts';
 import type { Genesis, TransactionBody } from '../../protocol/types.ts';
@@ -86,6 +87,12 @@ function reportOf(context: StepContext, end: Boundary, anchor: Anchor) {
   return { ...registers, anchor, attested: end.before.attested && isWithin(end.before, registers, 0) };
 }
 
+/** Some devices send each counter on a topic of its own. */
+function messagesPerReport(meter: MeterFormat, tracking: Tracking | null): number {
+  const topics = new Set(mappingOf(meter).fields.flatMap((field) => (isPower(field) ? [] : [field.topic])));
+  return Math.max(1, Math.min(topics.size, Object.keys(tracking?.state.counters ?? {}).length));
+}
+
 /** Closes a step, or says why not. `wait`: try again later; null: nothing to report. */
 async function tryClose(
   options: StepReaderOptions,
@@ -108,9 +115,10 @@ async function tryClose(
   const end = await startOfStep(context, step + 1);
   if (end === null || !isUsable(context, end)) return unreported(meterId, step, store.latest(meterId));
   const canWait = clockMs < fromMs + readingWindowMs / 2;
-  // Only the next message shows whether a device's newest value is a small spike.
-  const isNewest = meter.map !== 'wattmesh' && end.before.sequence === store.latest(meterId)?.sequence;
-  if ((end.basis === 'unconfirmed' || isNewest) && canWait) return 'wait';
+  // Only the next whole report shows whether a device's newest value is a small spike.
+  const needsReport = meter.map !== 'wattmesh' || end.basis === 'interpolated';
+  if (needsReport && canWait && end.followers < messagesPerReport(meter, store.tracking(meterId)))
+    return 'wait';
   const current = await currentAnchor(context, end.before.attested);
   // Until the previous step is settled, a reading from the member's former meter may still move the registers.
   const mayMove = settled.nextStep < step && clockMs < readingWindow(genesis, step - 1).untilMs;
