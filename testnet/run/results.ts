@@ -3,6 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { buildGenesis } from '../../node/community/genesis.ts';
+import { readHomes } from '../../node/community/home-flows.ts';
 import { writeFileAtomic } from '../../node/files/atomic-write.ts';
 import { type ChainData, collectChain } from '../../node/reports/chain/collect.ts';
 import {
@@ -12,7 +13,7 @@ import {
   type StepCalendar,
 } from '../../node/reports/chain/csv.ts';
 import { askCalendar } from '../../node/reports/chain/export.ts';
-import { homesCheck, readHomes } from '../../node/reports/chain/homes.ts';
+import { homesCheck } from '../../node/reports/chain/homes.ts';
 import { kpisCsv, runKpis } from '../../node/reports/chain/kpis.ts';
 import { auditProofs, type ProofAudit, proofCheck } from '../../node/reports/chain/kpis-proofs.ts';
 import { askReferences } from '../../node/reports/chain/kpis-queries.ts';

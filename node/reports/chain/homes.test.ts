@@ -3,8 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { METERS, processFolder } from '../../community/folder.ts';
+import { homesPath, readHomes } from '../../community/home-flows.ts';
 import type { Settlement } from './collect.ts';
-import { homesCheck, homesPath, readHomes } from './homes.ts';
+import { homesCheck } from './homes.ts';
 
 describe('what the homes of a testnet tell', () => {
   let dir: string;

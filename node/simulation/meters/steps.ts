@@ -1,7 +1,7 @@
 /** Notes for the books of a testnet what its homes did in every step, which no chain tells. */
 import { existsSync, mkdirSync, readFileSync, truncateSync } from 'node:fs';
+import { type HomesLine, homesPath } from '../../community/home-flows.ts';
 import { appendFileAtomic } from '../../files/atomic-write.ts';
-import { type HomesLine, homesPath } from '../../reports/chain/homes.ts';
 import type { SimulatedMeter } from './homes.ts';
 import type { NodeHomes } from './testnet.ts';
 

@@ -1,13 +1,22 @@
 /** The community of a preset as every simulation draws it. */
+
 import { presetOf } from '../../community/configured.ts';
 import { buildGenesis } from '../../community/genesis.ts';
 import { createManifest, type Manifest } from '../../community/manifest.ts';
+import type { PriceReplay } from '../../community/prices.ts';
 import { requireGenesis } from '../../consensus/genesis.ts';
 import type { Preset } from '../../protocol/presets/interface.ts';
 import type { Genesis } from '../../protocol/types.ts';
 
 /** First of the ports in the manifest; nothing listens. */
 const NO_PORTS = 1;
+
+export interface CommunityOptions {
+  /** Default: the preset's newest. */
+  readonly protocol?: number | undefined;
+  /** Must cover every step. Default: synthetic prices. */
+  readonly prices?: PriceReplay | null | undefined;
+}
 
 /**
  * Every node holds the chain, and the genesis is dated to the preset's calendar, so that files repeat. `config` is the text
@@ -17,12 +26,13 @@ export function drawCommunity(
   presetName: string,
   seed: string,
   config: string | null,
-  protocol?: number,
+  { protocol, prices: replay }: CommunityOptions = {},
 ): { preset: Preset; manifest: Manifest; genesis: Genesis } {
-  const preset = presetOf({ preset: presetName, config, protocol });
+  const prices = replay?.source ?? null;
+  const preset = presetOf({ preset: presetName, config, protocol, prices });
   const timeMs = preset.params.calendarStartMs;
   const drawn = { preset: preset.name, protocol, config, seed, timeMs, portBase: NO_PORTS, light: null };
-  const manifest = createManifest(drawn);
+  const manifest = createManifest({ ...drawn, prices });
   const genesis = buildGenesis(manifest);
   requireGenesis(genesis, { development: false });
   return { preset, manifest, genesis };

@@ -153,7 +153,7 @@ export async function simulateCommunity(
     preset,
     document,
     nodes: plain,
-  } = communityOf(given.preset, given.seed, given.config ?? null, given.protocol);
+  } = communityOf(given.preset, given.seed, given.config ?? null, given);
   const nodes = withStrategy(withPrices(plain, given.prices ?? null), given.strategy ?? null);
   const steps = given.steps ?? preset.steps;
   const hashesPerSecond = floorHashesPerSecond(preset);

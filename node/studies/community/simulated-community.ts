@@ -9,7 +9,7 @@ import type { GenesisDocument } from '../../protocol/genesis-file.ts';
 import type { Preset } from '../../protocol/presets/interface.ts';
 import type { HouseholdNode } from '../../simulation/engine/members.ts';
 import { deriveSeed } from '../../util/rng.ts';
-import { drawCommunity } from './drawn-community.ts';
+import { type CommunityOptions, drawCommunity } from './drawn-community.ts';
 
 export interface Community {
   preset: Preset;
@@ -26,9 +26,9 @@ export function communityOf(
   presetName: string,
   seed: string,
   config: string | null = null,
-  protocol?: number,
+  options: CommunityOptions = {},
 ): Community {
-  const { preset, manifest, genesis } = drawCommunity(presetName, seed, config, protocol);
+  const { preset, manifest, genesis } = drawCommunity(presetName, seed, config, options);
   const { signedHeader } = createGenesisBlock(genesis, createGenesisState(genesis));
   const document = { genesis, nonce: signedHeader.header.nonce };
   return {

@@ -12,7 +12,7 @@ import { pastStepsOf } from '../../services/member/household-history.ts';
 import { homeOf } from '../../services/member/household-meter.ts';
 import { assert, WattmeshError } from '../../util/errors.ts';
 import { deriveSeed } from '../../util/rng.ts';
-import { drawCommunity } from '../community/drawn-community.ts';
+import { type CommunityOptions, drawCommunity } from '../community/drawn-community.ts';
 import { drawExogenousSeries, type ExogenousOptions, type ExogenousSeries } from './exogenous-series.ts';
 import { NODE_BATTERY, type StudyBattery } from './planner.ts';
 
@@ -41,17 +41,13 @@ export interface StudyTerms {
   readonly grantNanoEur: bigint | null;
 }
 
-export interface StudyChoice {
+export interface StudyChoice extends CommunityOptions {
   readonly preset: string;
   /** Text of a configuration file. */
   readonly config: string | null;
-  /** Default: the preset's newest. */
-  readonly protocol?: number | undefined;
   readonly seed: string;
   /** Undefined: as the preset or the configuration says. */
   readonly steps: number | undefined;
-  /** Wholesale price by step start, microEUR/kWh; must cover every step. Default: synthetic prices. */
-  readonly priceAt?: ((calendarMs: number) => number | null) | undefined;
 }
 
 /**
@@ -59,10 +55,10 @@ export interface StudyChoice {
  * Throws PRESET_UNKNOWN, CONFIG_KEY_UNKNOWN, CONFIG_INVALID.
  */
 export function studyCommunity(
-  { preset: name, config, seed, steps, priceAt, protocol }: StudyChoice,
+  { preset: name, config, seed, steps, prices, protocol }: StudyChoice,
   draw: (options: ExogenousOptions) => ExogenousSeries = drawExogenousSeries,
 ): StudiedCommunity {
-  const { preset, manifest, genesis: drawn } = drawCommunity(name, seed, config, protocol);
+  const { preset, manifest, genesis: drawn } = drawCommunity(name, seed, config, { protocol, prices });
   const householdSeeds = manifest.nodes
     .filter(({ member }) => member !== null)
     .map(({ name }) => deriveSeed(BigInt(seed), `household ${name}`));
@@ -73,9 +69,9 @@ export function studyCommunity(
     feedsSeed: deriveSeed(BigInt(seed), 'weather'),
     householdSeeds,
   });
-  if (priceAt !== undefined) {
+  if (prices) {
     for (let step = 0; step < exogenous.steps; step++) {
-      const price = priceAt(calendarMs(drawn, step));
+      const price = prices.stepPriceAt(calendarMs(drawn, step));
       assert(price !== null, `no wholesale price for step ${step}`);
       exogenous.wholesaleMicroEurPerKwh[step] = price;
     }

@@ -61,7 +61,7 @@ export async function runMarketOnly(args: MarketOnlyArguments): Promise<void> {
   const startedMs = performance.now();
   await installHasher();
   const exogenous = createExogenousThread();
-  const community = studyCommunity({ ...args, preset, config, priceAt: prices?.stepPriceAt }, exogenous.draw);
+  const community = studyCommunity({ ...args, preset, config, prices }, exogenous.draw);
   const statsPath = join(folder, 'prosumer_stats.csv');
   const studied = await withInterrupt((signal) =>
     streamOutFile(statsPath, (writeProsumerStats) =>
