@@ -6,6 +6,7 @@ import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../files/read-file.ts'
 import { genesisFromJson } from '../protocol/genesis-file.ts';
 import { fromHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
+import { usageError } from '../util/usage-error.ts';
 
 /** The text of a file. Throws FILE_NOT_FOUND, FILE_UNREADABLE. */
 export function readText(path: string, maxBytes = MAX_BYTES.records): string {
@@ -47,9 +48,8 @@ export function genesisRootFrom(given: string): Uint8Array {
     return genesisRoot(genesisFromJson(readText(given, MAX_BYTES.document)).genesis);
   const root = /^(?:0[xX])?[0-9a-fA-F]{64}$/.test(given) ? fromHex(given.replace(/^0x/i, '')) : null;
   if (root !== null) return root;
-  throw new WattmeshError({
-    code: 'USAGE',
-    message: `"${given}" is neither a genesis file nor a genesis root`,
-    remedy: 'pass the path to genesis.json, or the parent hash of block 0: wattmesh chain block 0',
-  });
+  throw usageError(
+    `"${given}" is neither a genesis file nor a genesis root`,
+    'pass the path to genesis.json, or the parent hash of block 0: wattmesh chain block 0',
+  );
 }

@@ -1,7 +1,6 @@
 /** Options that many commands share. */
 import type { Argv } from 'yargs';
 import { holdsUser } from '../util/addresses.ts';
-import { WattmeshError } from '../util/errors.ts';
 import { usageError } from '../util/usage-error.ts';
 
 export interface NodeOptions {
@@ -46,29 +45,17 @@ export function checkAddress(address: string, remedy: string): void {
 /** A seed as it was given; throws USAGE unless it is a whole number. */
 export function checkSeed(seed: string): string {
   if (/^\d{1,18}$/.test(seed)) return seed;
-  throw new WattmeshError({
-    code: 'USAGE',
-    message: `invalid seed "${seed}"`,
-    remedy: 'use a non-negative integer, for example --seed 42',
-  });
+  throw usageError(`invalid seed "${seed}"`, 'use a non-negative integer, for example --seed 42');
 }
 
 /** A number of steps as it was given, undefined where it was not; throws USAGE unless it is a whole number from 1. */
 export function checkSteps(steps: number | undefined): number | undefined {
   if (steps === undefined || (Number.isInteger(steps) && steps >= 1)) return steps;
-  throw new WattmeshError({
-    code: 'USAGE',
-    message: `invalid --steps ${steps}`,
-    remedy: 'use an integer of at least 1',
-  });
+  throw usageError(`invalid --steps ${steps}`, 'use an integer of at least 1');
 }
 
 /** As `checkSteps`, of another option that counts. */
 export function checkCount(count: number | undefined, option: string, least = 1): number | undefined {
   if (count === undefined || (Number.isInteger(count) && count >= least)) return count;
-  throw new WattmeshError({
-    code: 'USAGE',
-    message: `invalid ${option} ${count}`,
-    remedy: `use an integer of at least ${least}`,
-  });
+  throw usageError(`invalid ${option} ${count}`, `use an integer of at least ${least}`);
 }

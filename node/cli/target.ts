@@ -7,6 +7,7 @@ import { readRunningFile, readToken } from '../config/running-file.ts';
 import type { RpcClient } from '../rpc/client.ts';
 import { clientOf } from '../rpc/client-pool.ts';
 import { WattmeshError } from '../util/errors.ts';
+import { usageError } from '../util/usage-error.ts';
 import { checkAddress, type NodeOptions } from './options.ts';
 import { defaultDataDir } from './paths.ts';
 
@@ -48,11 +49,10 @@ function checkedUrl(text: string): string {
   if (url !== null && (url.protocol === 'http:' || url.protocol === 'https:')) {
     return url.href.replace(/\/$/, '');
   }
-  throw new WattmeshError({
-    code: 'USAGE',
-    message: `invalid node URL "${text}"`,
-    remedy: 'use http://HOST:PORT, for example --rpc http://127.0.0.1:20000',
-  });
+  throw usageError(
+    `invalid node URL "${text}"`,
+    'use http://HOST:PORT, for example --rpc http://127.0.0.1:20000',
+  );
 }
 
 /** A node named by its address keeps the token of the data folder that goes with it, if we know which. */

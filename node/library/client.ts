@@ -1,6 +1,6 @@
 /** The public part of the JSON-RPC client. */
 import { createRpcClient } from '../rpc/client.ts';
-import { WattmeshError } from '../util/errors.ts';
+import { usageError } from '../util/usage-error.ts';
 import type { RpcEvents, RpcMethods } from './rpc-types.ts';
 
 export interface ClientOptions {
@@ -44,18 +44,16 @@ export function createClient(target: string | ClientOptions): Client {
   const { url, token, timeoutMs }: ClientOptions =
     typeof target === 'string' ? { url: target } : { ...target };
   if (!URL.canParse(url) || new URL(url).protocol !== 'http:') {
-    throw new WattmeshError({
-      code: 'USAGE',
-      message: 'invalid node URL: expected http://HOST:PORT',
-      remedy: "use the url in running.json in the node's data folder",
-    });
+    throw usageError(
+      'invalid node URL: expected http://HOST:PORT',
+      "use the url in running.json in the node's data folder",
+    );
   }
   if (timeoutMs !== undefined && !(timeoutMs >= 1 && timeoutMs <= MAX_TIMEOUT_MS)) {
-    throw new WattmeshError({
-      code: 'USAGE',
-      message: `invalid timeoutMs ${timeoutMs}: expected 1-${MAX_TIMEOUT_MS}`,
-      remedy: 'omit timeoutMs to wait 30 seconds',
-    });
+    throw usageError(
+      `invalid timeoutMs ${timeoutMs}: expected 1-${MAX_TIMEOUT_MS}`,
+      'omit timeoutMs to wait 30 seconds',
+    );
   }
   const { call, subscribe, close } = createRpcClient({
     url: new URL(url).href,

@@ -5,14 +5,14 @@ import type { Manifest } from '../../node/community/manifest.ts';
 import { MeterConfig } from '../../node/config/metering-config.ts';
 import { accountName } from '../../node/protocol/accounts.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
+import { usageError } from '../../node/util/usage-error.ts';
 import type { Testnet } from './state.ts';
 
 function invalid(option: string, cause: string): WattmeshError {
-  return new WattmeshError({
-    code: 'USAGE',
-    message: `--meter ${option}: ${cause}`,
-    remedy: 'use --meter NODE=PAYLOAD[:DEVICE] once per node, for example --meter n03=tasmota:kitchen',
-  });
+  return usageError(
+    `--meter ${option}: ${cause}`,
+    'use --meter NODE=PAYLOAD[:DEVICE] once per node, for example --meter n03=tasmota:kitchen',
+  );
 }
 
 /** Applies `NODE=PAYLOAD[:DEVICE]` options to a manifest. Throws USAGE. */

@@ -18,6 +18,7 @@ import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
 import { genesisVersion } from '../../node/protocol/versions.ts';
 import { genesisFileText, type NodeFiles, writeNodeFolder } from '../../node/services/setup/node-folder.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
+import { usageError } from '../../node/util/usage-error.ts';
 import { configOf, keysOf, seedsOf } from './folders.ts';
 
 export interface MachineFolderOptions {
@@ -53,10 +54,6 @@ export interface MachineFolder {
   isNew: boolean;
 }
 
-function usage(message: string, remedy: string): WattmeshError {
-  return new WattmeshError({ code: 'USAGE', message, remedy });
-}
-
 /** The node of a name or position; throws NODE_UNKNOWN. */
 function requireNode({ nodes }: Manifest, given: string): ManifestNode {
   const node = nodes.find(({ name }, i) => name === given || String(i) === given);
@@ -76,7 +73,7 @@ export function hostOf(template: string, name: string, index: number): string {
     .replaceAll('{n}', String(index + 1))
     .replaceAll('{i}', String(index));
   if (isIP(host) !== 0 || /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/i.test(host)) return host;
-  throw usage(
+  throw usageError(
     `invalid hostname "${host}"`,
     "use a pattern such as --hosts 'n{nn}' or --hosts 'node-{i}.lan'",
   );
@@ -159,7 +156,7 @@ function manifestOf(options: MachineFolderOptions): Manifest {
 /** Throws USAGE for an address that opens JSON-RPC to others without saying so. */
 function checkRpc({ rpcHost, insecureRpc }: MachineFolderOptions): void {
   if (insecureRpc || /^(127\.|localhost$|::1$)/.test(rpcHost)) return;
-  throw usage(
+  throw usageError(
     `--rpc-host ${rpcHost} exposes JSON-RPC to other machines`,
     'add --insecure-rpc if only trusted machines can reach it, or omit --rpc-host',
   );

@@ -13,6 +13,7 @@ import type { Genesis } from '../../protocol/types.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { mean } from '../../util/statistics.ts';
+import { usageError } from '../../util/usage-error.ts';
 import { readOffer } from '../chain/genesis-offer.ts';
 import { genesisFileText, writeNodeFolder } from './node-folder.ts';
 
@@ -174,9 +175,8 @@ function configOf(
   });
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
-  throw new WattmeshError({
-    code: 'USAGE',
-    message: `${issue!.path.at(-1)?.toString() ?? 'household'}: ${issue!.message}`,
-    remedy: 'correct the household options; see: wattmesh init --help',
-  });
+  throw usageError(
+    `${issue!.path.at(-1)?.toString() ?? 'household'}: ${issue!.message}`,
+    'correct the household options; see: wattmesh init --help',
+  );
 }

@@ -10,8 +10,8 @@ import { createHomeMeter, type HomeMeter } from '../../household/home/meter.ts';
 import { accountName } from '../../protocol/accounts.ts';
 import { batteryPowerW, HEATING_TYPES } from '../../protocol/households.ts';
 import { centralEuropeanTime } from '../../util/calendar.ts';
-import { WattmeshError } from '../../util/errors.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
+import { usageError } from '../../util/usage-error.ts';
 
 export interface SimulatedMeter {
   /** The member's name. */
@@ -36,16 +36,12 @@ const MOST_METERS = 10_000;
 /** 10 000 km a year at 18 kWh per 100 km; a charger of 16 A. */
 const CAR = { kwhPerYear: 1800, powerW: 3700 };
 
-function usage(message: string, remedy: string): WattmeshError {
-  return new WattmeshError({ code: 'USAGE', message, remedy });
-}
-
 function checkChoice({ meters, cars }: HomesChoice): void {
   if (meters !== undefined && !(Number.isInteger(meters) && meters >= 1 && meters <= MOST_METERS)) {
-    throw usage(`invalid --meters ${meters}`, `use a whole number from 1 to ${MOST_METERS}`);
+    throw usageError(`invalid --meters ${meters}`, `use a whole number from 1 to ${MOST_METERS}`);
   }
   if (!(cars >= 0 && cars <= 100))
-    throw usage(`invalid --cars ${cars}: expected a percentage`, 'use a number from 0 to 100');
+    throw usageError(`invalid --cars ${cars}: expected a percentage`, 'use a number from 0 to 100');
 }
 
 /** Registers count from `startMs`. Throws USAGE, PRESET_UNKNOWN, CONFIG_KEY_UNKNOWN, CONFIG_INVALID. */

@@ -22,6 +22,7 @@ import { fromHex } from '../../util/bytes.ts';
 import { centralEuropeanTime } from '../../util/calendar.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { listenerUrl } from '../../util/hosts.ts';
+import { usageError } from '../../util/usage-error.ts';
 import type { SimulatedMeter } from './homes.ts';
 
 /** Where the readings of a home go, and how the meter signs them. */
@@ -109,11 +110,10 @@ export function nodeHome(dataDir: string, url: string): NodeHomes {
   const { genesis } = readGenesis(dataFolder(dataDir).genesis, { development: true });
   const home = openHome(dataDir, genesis);
   if (home === null) {
-    throw new WattmeshError({
-      code: 'USAGE',
-      message: `the node of ${dataDir} reads no simulated home by MQTT`,
-      remedy: 'set member, household and metering in its node.json',
-    });
+    throw usageError(
+      `the node of ${dataDir} reads no simulated home by MQTT`,
+      'set member, household and metering in its node.json',
+    );
   }
   return { homes: [{ ...home, broker: { ...home.broker, url } }], feeder: null, ...calendarOf(genesis) };
 }

@@ -3,6 +3,7 @@ import type { Argv } from 'yargs';
 import { priceText, timeText } from '../../../reports/format.ts';
 import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import { WattmeshError } from '../../../util/errors.ts';
+import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printLine, printNote, printResult } from '../../output.ts';
 
@@ -16,8 +17,7 @@ function listCommand(y: Argv): Argv {
         .option('to', { type: 'number', describe: 'Latest settled step to show' })
         .example('$0 audit list --limit 5', 'Show the last five'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const { client } = await findNode(args);
+      const { client } = await connectToNode(args);
       const to = args.to === undefined ? {} : { toStep: args.to };
       const page = await client.call('audit_list', { ...to, limit: args.limit });
       printResult(args.json, page, () => [
@@ -67,8 +67,7 @@ function verifyCommand(y: Argv): Argv {
         await verifyBundleFile(args.file, args.genesis, args.json);
         return;
       }
-      const { findNode } = await import('../../target.ts');
-      const { client } = await findNode(args);
+      const { client } = await connectToNode(args);
       const result = await client.call('audit_verify', {
         steps: args.steps,
         ...(args.from === undefined ? {} : { fromStep: args.from }),
@@ -116,11 +115,8 @@ function exportCommand(y: Argv): Argv {
         .example('$0 audit export --out audit.json', 'Then: wattmesh audit verify audit.json')
         .example('$0 audit export --member p-0003 --out mine.json', 'Export one member for the latest step'),
     async (args) => {
-      const [{ findNode }, { writeText }] = await Promise.all([
-        import('../../target.ts'),
-        import('../../document-files.ts'),
-      ]);
-      const { client } = await findNode(args);
+      const { writeText } = await import('../../document-files.ts');
+      const { client } = await connectToNode(args);
       const { bundle, ...result } = await client.call('audit_export', {
         ...(args.step === undefined ? {} : { issuedStep: args.step }),
         ...(args.member === undefined ? {} : { member: args.member }),

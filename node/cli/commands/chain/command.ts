@@ -3,6 +3,7 @@ import type { Argv } from 'yargs';
 import { kwhText, priceText, timeText } from '../../../reports/format.ts';
 import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import { WattmeshError } from '../../../util/errors.ts';
+import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
@@ -12,8 +13,7 @@ function infoCommand(y: Argv): Argv {
     'Show the chain tip, finality, work and market clock',
     (options) => withNodeOptions(options).example('$0 chain info --json', 'Print JSON'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const info = await (await findNode(args)).client.call('chain_getInfo');
+      const info = await (await connectToNode(args)).client.call('chain_getInfo');
       printResult(args.json, info, () =>
         fieldLines([
           ['height', info.height],
@@ -52,8 +52,7 @@ function blockCommand(y: Argv): Argv {
         .example('$0 chain block 12', 'Show block 12')
         .example('$0 chain block 12 --full --json', 'Include full transactions'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const { client } = await findNode(args);
+      const { client } = await connectToNode(args);
       const id =
         args.id.length < 12 && /^\d+$/.test(args.id) ? { height: Number(args.id) } : { hash: args.id };
       const block = await client.call('chain_getBlock', { ...id, transactions: args.full ? 'full' : 'ids' });
@@ -99,8 +98,7 @@ function verifyCommand(y: Argv): Argv {
         .option('to', { type: 'number', describe: 'Last height (default: the tip)' })
         .example('$0 chain verify --node n03', 'Exit code 7 if a block is corrupt'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const { client } = await findNode({ ...args, timeout: Math.max(args.timeout, 300) });
+      const { client } = await connectToNode({ ...args, timeout: Math.max(args.timeout, 300) });
       const range = {
         ...(args.from === undefined ? {} : { from: args.from }),
         ...(args.to === undefined ? {} : { to: args.to }),
@@ -144,11 +142,8 @@ function proofCommand(y: Argv): Argv {
         })
         .example('$0 chain proof 7b02ce41…', 'Prove a trade ("market trades" lists the IDs)'),
     async (args) => {
-      const [{ findNode }, { proofRoot }] = await Promise.all([
-        import('../../target.ts'),
-        import('../proof/verify.ts'),
-      ]);
-      const { client } = await findNode(args);
+      const { proofRoot } = await import('../proof/verify.ts');
+      const { client } = await connectToNode(args);
       const subject = args.trade === undefined ? { transactionId: args.tx! } : { tradeId: args.trade };
       const proof = await client.call('chain_getProof', subject);
       const verified = proofRoot(proof) === proof.blockHash;

@@ -11,6 +11,7 @@ import {
   writeBackup,
 } from '../../../services/setup/folder-data.ts';
 import { WattmeshError } from '../../../util/errors.ts';
+import { usageError } from '../../../util/usage-error.ts';
 import { printNote, printResult } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 import { stoppedFolder } from '../lesson/folder.ts';
@@ -57,11 +58,10 @@ export function deleteData(
     });
   }
   if (!args.yes) {
-    throw new WattmeshError({
-      code: 'USAGE',
-      message: `${path} would be permanently deleted`,
-      remedy: `add --yes to confirm${args.what === 'everything' ? '; back up the keys first: wattmesh data backup' : ''}`,
-    });
+    throw usageError(
+      `${path} would be permanently deleted`,
+      `add --yes to confirm${args.what === 'everything' ? '; back up the keys first: wattmesh data backup' : ''}`,
+    );
   }
   const siblings = args.what === 'readings' ? readingsSiblings(path) : [];
   for (const target of [...siblings, path]) rmSync(target, { recursive: true, force: true });

@@ -1,5 +1,6 @@
 /** `wattmesh export csv|chain`. */
 import type { Argv } from 'yargs';
+import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 
@@ -13,11 +14,8 @@ function csvCommand(y: Argv): Argv {
         .option('steps', { type: 'number', describe: 'Export only steps below this number' })
         .example('$0 export csv --out results', 'Write to the results directory'),
     async (args) => {
-      const [{ findNode }, { exportCsv }] = await Promise.all([
-        import('../../target.ts'),
-        import('../../../reports/chain/export.ts'),
-      ]);
-      const { url } = await findNode(args);
+      const { exportCsv } = await import('../../../reports/chain/export.ts');
+      const { url } = await connectToNode(args);
       const result = await exportCsv(url, { folder: args.out, steps: args.steps ?? null });
       if (!result.complete)
         printNote('warning: this node lacks the receipts of some blocks; rows are missing');

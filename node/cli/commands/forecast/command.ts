@@ -1,7 +1,7 @@
 /** `wattmesh forecast evaluate`: declarations and the table; the work is in forecast-prices and forecast-pv. */
 import type { Argv } from 'yargs';
 import { tableLines } from '../../../reports/terminal/table.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import { usageError } from '../../../util/usage-error.ts';
 import { printNote, printResult } from '../../output.ts';
 import { type PriceReadArguments, priceReadOptions, withPriceReadOptions } from '../../price-options.ts';
 
@@ -40,11 +40,7 @@ interface EvaluateArguments extends PriceReadArguments {
 
 function fileOf(path: string | undefined, option: 'prices' | 'pv', market: string): string {
   if (path !== undefined) return path;
-  throw new WattmeshError({
-    code: 'USAGE',
-    message: `--market ${market} needs --${option}`,
-    remedy: 'See: wattmesh forecast evaluate --help',
-  });
+  throw usageError(`--market ${market} needs --${option}`, 'See: wattmesh forecast evaluate --help');
 }
 
 async function evaluateMarket(args: EvaluateArguments): Promise<Report> {

@@ -11,6 +11,7 @@ import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import { meterSources } from '../../../services/member/metering.ts';
 import { replayTelemetry } from '../../../services/member/replay-telemetry.ts';
 import { WattmeshError } from '../../../util/errors.ts';
+import { usageError } from '../../../util/usage-error.ts';
 import { printNote, printResult } from '../../output.ts';
 
 export interface TelemetryOptions {
@@ -34,11 +35,7 @@ const EVENTS = {
 const isoTime = (utcMs: number): string => new Date(utcMs).toISOString().replace('.000Z', 'Z');
 
 function usage(message: string): WattmeshError {
-  return new WattmeshError({
-    code: 'USAGE',
-    message,
-    remedy: 'correct the option; docs/guides/meters.md has examples',
-  });
+  return usageError(message, 'correct the option; docs/guides/meters.md has examples');
 }
 
 function readMapping(path: string): unknown {

@@ -1,6 +1,7 @@
 /** `wattmesh member register|status|appeal`. */
 import type { Argv } from 'yargs';
 import { fieldLines } from '../../../reports/terminal/table.ts';
+import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
@@ -14,8 +15,7 @@ function registerCommand(y: Argv): Argv {
         'Register the household created by "wattmesh init --join"',
       ),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const sent = await (await findNode(args)).client.call('member_register');
+      const sent = await (await connectToNode(args)).client.call('member_register');
       printResult(args.json, sent, () => [
         `registration ${sent.registration}: submitted`,
         `The regulator approves it with: wattmesh regulator admit ${sent.registration}`,
@@ -42,8 +42,7 @@ function statusCommand(y: Argv): Argv {
         .example('$0 member status', 'Prints unknown, submitted, registered or admitted')
         .example('$0 member status --json', 'Print JSON'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const status = await (await findNode(args)).client.call('member_status');
+      const status = await (await connectToNode(args)).client.call('member_status');
       const until = status.memberStatus === 'suspended' ? ` until step ${status.suspendedUntilStep}` : '';
       printResult(args.json, status, () =>
         fieldLines([
@@ -76,8 +75,7 @@ function appealCommand(y: Argv): Argv {
         })
         .example('$0 member appeal 5e7d... --evidence 00a1...', 'Both values are 64 hex digits'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const { client } = await findNode(args);
+      const { client } = await connectToNode(args);
       const sent = await client.call('member_appeal', { action: args.action, evidence: args.evidence });
       printResult(args.json, sent, () => [
         `appeal by ${sent.member}: submitted`,

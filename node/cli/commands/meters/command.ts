@@ -5,6 +5,7 @@ import { timeText } from '../../../reports/format.ts';
 import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { WattmeshError } from '../../../util/errors.ts';
+import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printLine, printNote, printResult } from '../../output.ts';
 import { warningLines } from '../../warning-lines.ts';
@@ -45,8 +46,7 @@ function listCommand(y: Argv): Argv {
     'List meters, latest readings and message counts',
     (options) => withNodeOptions(options).example('$0 meters list --node n03', 'Query a testnet node'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const list = await (await findNode(args)).client.call('meters_list');
+      const list = await (await connectToNode(args)).client.call('meters_list');
       printResult(args.json, list, () => [...listLines(list), ...warningLines(list)]);
     },
   );
@@ -69,11 +69,8 @@ function watchCommand(y: Argv): Argv {
         .option('meter', { type: 'string', describe: 'Filter by meter ID' })
         .example('$0 meters watch --json', 'Print JSON lines'),
     async (args) => {
-      const [{ findNode }, { withInterrupt }] = await Promise.all([
-        import('../../target.ts'),
-        import('../../interrupt.ts'),
-      ]);
-      const { client, url } = await findNode(args);
+      const { withInterrupt } = await import('../../interrupt.ts');
+      const { client, url } = await connectToNode(args);
       printNote(`watching readings from ${url}; press Ctrl-C to stop`);
       await withInterrupt(async (signal) => {
         const { closed } = await client.subscribe('meter', ({ data }) => {

@@ -3,7 +3,7 @@
 import { brokerPassword, READER } from '../../../metering/mqtt/credentials.ts';
 import { METER_ID } from '../../../metering/mqtt/reading.ts';
 import { meteringSecret } from '../../../services/member/metering.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import { usageError } from '../../../util/usage-error.ts';
 import { openKeys } from '../key/actions.ts';
 
 /** 64 hex digits. Throws USAGE and what opening the keys throws. */
@@ -12,11 +12,10 @@ export async function meterPassword(
   place: { dataDir: string | undefined; passwordFile: string | undefined },
 ): Promise<string> {
   if (user !== READER && !METER_ID.test(user)) {
-    throw new WattmeshError({
-      code: 'USAGE',
-      message: `invalid meter ID "${user}"`,
-      remedy: 'use letters, digits, dashes and underscores, such as p-0003',
-    });
+    throw usageError(
+      `invalid meter ID "${user}"`,
+      'use letters, digits, dashes and underscores, such as p-0003',
+    );
   }
   const { keys } = await openKeys(place);
   return brokerPassword(meteringSecret(keys), user);

@@ -1,6 +1,7 @@
 /** `wattmesh mine start|stop|info|omissions`. */
 import type { Argv } from 'yargs';
 import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
+import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
@@ -10,8 +11,7 @@ function switchCommand(y: Argv, verb: 'start' | 'stop'): Argv {
     verb === 'start' ? 'Start mining' : 'Stop mining; the node keeps following the chain',
     (options) => withNodeOptions(options).example(`$0 mine ${verb} --node n03`, 'Target a testnet node'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const { client, url } = await findNode(args);
+      const { client, url } = await connectToNode(args);
       const result = await client.call(verb === 'start' ? 'mining_start' : 'mining_stop');
       printResult(args.json, result, () => [`${url} mining: ${result.enabled ? 'yes' : 'no'}`]);
     },
@@ -24,8 +24,7 @@ function infoCommand(y: Argv): Argv {
     'Show declared and measured hash rate, and mined and stale blocks',
     (options) => withNodeOptions(options).example('$0 mine info --node n03 --json', 'Print JSON'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const info = await (await findNode(args)).client.call('mining_getInfo');
+      const info = await (await connectToNode(args)).client.call('mining_getInfo');
       printResult(args.json, info, () =>
         fieldLines([
           ['mining', info.enabled ? 'yes' : 'no'],
@@ -53,8 +52,7 @@ function omissionsCommand(y: Argv): Argv {
         .example('$0 mine omissions', 'Query the first reachable node')
         .example('$0 mine omissions --node n03 --json', 'Query n03 and print JSON'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const result = await (await findNode(args)).client.call('mining_getOmissions');
+      const result = await (await connectToNode(args)).client.call('mining_getOmissions');
       printResult(args.json, result, () => [
         `Transactions received at least ${result.toleranceMs / 1000} s before a block that omitted them:`,
         ...tableLines(

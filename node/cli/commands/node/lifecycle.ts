@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { HEATING_TYPES } from '../../../protocol/households.ts';
 import type { Joined } from '../../../services/setup/join.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import { usageError } from '../../../util/usage-error.ts';
 import { checkAddress } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 import { defaultDataDir, nodeScriptPath } from '../../paths.ts';
@@ -14,11 +14,7 @@ const DATA_DIR = 'data-dir';
 
 function checkPort(port: number): number {
   if (Number.isInteger(port) && port >= 0 && port <= 65_535) return port;
-  throw new WattmeshError({
-    code: 'USAGE',
-    message: `invalid port ${port}: expected 0-65535`,
-    remedy: 'use 0 to select a free port',
-  });
+  throw usageError(`invalid port ${port}: expected 0-65535`, 'use 0 to select a free port');
 }
 
 /** What a household that joins says of itself; each needs --join. */

@@ -2,6 +2,7 @@
 import type { Argv } from 'yargs';
 import { kwhText, priceText, timeText } from '../../../reports/format.ts';
 import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
+import { connectToNode } from '../../connect.ts';
 import { type NodeOptions, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
@@ -20,11 +21,6 @@ const ofMember = ({ member }: PriceOptions) => (member === undefined ? {} : { me
 const percent = (bps: number | null): string => (bps === null ? '-' : `${(bps / 100).toFixed(1)} %`);
 const whoseText = (member: string | null): string => member ?? 'the community';
 
-async function clientFor(args: NodeOptions) {
-  const { findNode } = await import('../../target.ts');
-  return (await findNode(args)).client;
-}
-
 function nowCommand(y: Argv): Argv {
   return y.command(
     'now',
@@ -35,7 +31,7 @@ function nowCommand(y: Argv): Argv {
         .example('$0 price now', 'Show the community price')
         .example('$0 price now --member p-0003 --explain', "Explain one member's price"),
     async (args) => {
-      const client = await clientFor(args);
+      const { client } = await connectToNode(args);
       const current = await client.call('price_getCurrent', ofMember(args));
       const { now, settled, member, issuedStep } = current;
       const explained = args.explain
@@ -82,7 +78,7 @@ function cheapestCommand(y: Argv): Argv {
         .example('$0 price cheapest', 'Find the best time to run an appliance')
         .example('$0 price cheapest --member p-0003 --count 3 --json', 'Show one member as JSON'),
     async (args) => {
-      const client = await clientFor(args);
+      const { client } = await connectToNode(args);
       const forecast = await client.call('price_getForecast', { ...ofMember(args), cheapest: args.count });
       const { points } = forecast;
       const dearest = Math.max(...points.map((point) => point.priceMicroEurPerKwh));
@@ -117,7 +113,7 @@ function historyCommand(y: Argv): Argv {
         .option('to', { type: 'number', describe: 'Latest step to show' })
         .example('$0 price history', 'Show the last 24 steps'),
     async (args) => {
-      const client = await clientFor(args);
+      const { client } = await connectToNode(args);
       const to = args.to === undefined ? {} : { toStep: args.to };
       const page = await client.call('price_getHistory', { ...ofMember(args), ...to, limit: args.limit });
       printResult(args.json, page, () => [
@@ -153,7 +149,7 @@ function accuracyCommand(y: Argv): Argv {
         .example('$0 price accuracy', 'Show errors by horizon over the last 336 steps')
         .example('$0 price accuracy --member p-0003 --json', 'Show one member as JSON'),
     async (args) => {
-      const client = await clientFor(args);
+      const { client } = await connectToNode(args);
       const accuracy = await client.call('price_getAccuracy', { ...ofMember(args), steps: args.steps });
       printResult(args.json, accuracy, () => [
         `${whoseText(accuracy.member)}, steps ${accuracy.fromStep ?? '-'} to ${accuracy.toStep ?? '-'}; mean absolute error in EUR/kWh and as a share of the price`,

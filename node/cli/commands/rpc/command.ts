@@ -1,6 +1,7 @@
 /** `wattmesh rpc METHOD [k=v ...]`. */
 import type { Argv } from 'yargs';
 import { WattmeshError } from '../../../util/errors.ts';
+import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printJson } from '../../output.ts';
 
@@ -54,8 +55,7 @@ export function rpcCommand(y: Argv): Argv {
         .example('$0 rpc rpc.discover', 'Print the OpenRPC description'),
     async (args) => {
       const params = parseRpcParams((args.params ?? []).map(String));
-      const { findNode } = await import('../../target.ts');
-      const { client } = await findNode(args);
+      const { client } = await connectToNode(args);
       printJson(await client.callAny(args.method, params));
     },
   );

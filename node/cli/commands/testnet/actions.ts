@@ -22,6 +22,7 @@ import type { RunOutput } from '../../../../testnet/run/watch.ts';
 import { readConfig } from '../../../community/configured.ts';
 import { colorsOf } from '../../../reports/terminal/colors.ts';
 import { WattmeshError } from '../../../util/errors.ts';
+import { usageError } from '../../../util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { checkCount, checkSteps } from '../../options.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
@@ -150,11 +151,7 @@ function pattern(text: string | undefined): RegExp | null {
   try {
     return new RegExp(text, 'i');
   } catch {
-    throw new WattmeshError({
-      code: 'USAGE',
-      message: `invalid regular expression "${text}"`,
-      remedy: 'escape special characters with a backslash',
-    });
+    throw usageError(`invalid regular expression "${text}"`, 'escape special characters with a backslash');
   }
 }
 

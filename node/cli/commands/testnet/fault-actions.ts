@@ -20,6 +20,7 @@ import { stopProcesses } from '../../../../testnet/launcher/processes.ts';
 import { findTestnet, runningNodes } from '../../../../testnet/launcher/state.ts';
 import { STOP_GRACE_MS } from '../../../../testnet/launcher/up.ts';
 import { WattmeshError } from '../../../util/errors.ts';
+import { usageError } from '../../../util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printLine, printNote, printResult } from '../../output.ts';
 import { startBase } from './actions.ts';
@@ -34,10 +35,6 @@ interface OnNode {
 const MAX_FLIPS = 1000;
 
 const quiet = { bound: false, onProgress: () => {} };
-
-function usage(message: string, remedy: string): WattmeshError {
-  return new WattmeshError({ code: 'USAGE', message, remedy });
-}
 
 export async function pause({ dir, name, json }: OnNode): Promise<void> {
   pauseNode(findTestnet(dir), name);
@@ -65,7 +62,10 @@ export async function cut(args: {
   json: boolean;
 }): Promise<void> {
   if (args.halves === args.sets.length > 0) {
-    throw usage('specify node sets or --halves', 'for example: wattmesh testnet partition n01,n02 n03,n04');
+    throw usageError(
+      'specify node sets or --halves',
+      'for example: wattmesh testnet partition n01,n02 n03,n04',
+    );
   }
   const testnet = findTestnet(args.dir);
   const named = args.halves
@@ -93,7 +93,7 @@ export async function slow(
   const slowness = { delayMs: args.delay, jitterMs: args.jitter, kbitPerSecond: args.kbit ?? null };
   const whole = [args.delay, args.jitter].every((ms) => Number.isInteger(ms) && ms >= 0 && ms <= 60_000);
   if (!whole || (args.kbit !== undefined && (!Number.isInteger(args.kbit) || args.kbit < 1))) {
-    throw usage(
+    throw usageError(
       '--delay and --jitter must be integers up to 60000 ms, and --kbit a positive integer',
       'for example: wattmesh testnet slow n03 --delay 300 --jitter 50 --kbit 512',
     );
@@ -111,7 +111,7 @@ export function parseOffset(text: string): number {
   const unitMs = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 }[match?.[2] ?? 's'] ?? 0;
   const ms = match === null ? Number.NaN : Number(match[1]) * unitMs;
   if (ms <= 86_400_000) return ms;
-  throw usage(
+  throw usageError(
     `invalid clock offset "${text}"`,
     'use an offset of up to a day, such as +14s, 300ms, 2m or --behind 14s; 0 resets the clock',
   );
@@ -122,7 +122,7 @@ export async function skew(
 ): Promise<void> {
   const behind = args.behind === undefined ? 0 : parseOffset(args.behind);
   if (args.behind === undefined && args.offset === undefined) {
-    throw usage('missing clock offset', 'for example: wattmesh testnet skew n03 +14s');
+    throw usageError('missing clock offset', 'for example: wattmesh testnet skew n03 +14s');
   }
   const skewMs = args.offset === undefined ? 0 - behind : parseOffset(args.offset);
   await skewNode(findTestnet(args.dir), args.name, skewMs);
@@ -135,7 +135,7 @@ export async function skew(
 
 export async function corrupt(args: OnNode & { seed: string; bytes: number }): Promise<void> {
   if (!Number.isInteger(args.bytes) || args.bytes < 1 || args.bytes > MAX_FLIPS) {
-    throw usage(
+    throw usageError(
       `--bytes must be an integer from 1 to ${MAX_FLIPS}`,
       'for example: wattmesh testnet corrupt n03 --bytes 3',
     );
@@ -184,7 +184,7 @@ export async function chaos(args: {
 }): Promise<void> {
   const scenario = requireScenario(args.scenario);
   if (!(args.minutes > 0) || !Number.isInteger(args.kills) || args.kills < 1) {
-    throw usage(
+    throw usageError(
       '--minutes must be positive, and --kills a positive integer',
       'for example: wattmesh testnet chaos storm --minutes 5',
     );

@@ -1,7 +1,7 @@
 /** `wattmesh testnet folder`: one node of a testnet whose nodes run on machines apart. */
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { WattmeshError } from '../../../util/errors.ts';
+import { usageError } from '../../../util/usage-error.ts';
 import { checkAddress, checkSeed } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
@@ -12,20 +12,18 @@ const RPC_PORT = 8645;
 export function genesisTimeMs(text: string): number {
   const ms = /(?:Z|[+-]\d\d:?\d\d)$/.test(text) ? Date.parse(text) : Number.NaN;
   if (ms >= 0) return ms;
-  throw new WattmeshError({
-    code: 'USAGE',
-    message: `invalid --genesis-time ${text}: expected a timestamp with a time zone`,
-    remedy: 'use the same value on every machine, for example --genesis-time 2026-06-01T10:00:00Z',
-  });
+  throw usageError(
+    `invalid --genesis-time ${text}: expected a timestamp with a time zone`,
+    'use the same value on every machine, for example --genesis-time 2026-06-01T10:00:00Z',
+  );
 }
 
 function checkPort(name: string, port: number): number {
   if (Number.isInteger(port) && port >= 1 && port <= 65_535) return port;
-  throw new WattmeshError({
-    code: 'USAGE',
-    message: `invalid --${name} ${port}: expected 1-65535`,
-    remedy: 'use a fixed port so that other machines can connect',
-  });
+  throw usageError(
+    `invalid --${name} ${port}: expected 1-65535`,
+    'use a fixed port so that other machines can connect',
+  );
 }
 
 interface FolderArguments {
@@ -77,11 +75,7 @@ async function folder(args: FolderArguments): Promise<void> {
     return;
   }
   if (node === undefined) {
-    throw new WattmeshError({
-      code: 'USAGE',
-      message: 'no node specified',
-      remedy: 'use --node n03, --node 2, or --all',
-    });
+    throw usageError('no node specified', 'use --node n03, --node 2, or --all');
   }
   const made = await writeMachineFolder({ ...options, node });
   printResult(args.json, made, () => [
