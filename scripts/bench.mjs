@@ -1,16 +1,7 @@
-/**
- * Measures the node against its yardsticks.
- *
- * Usage: node scripts/bench.mjs [--json] [--only NAME] [--blocks N] [--minutes N] [--presets A,B] [--seeds 1,2]
- *
- * `--only savings`, `--only difficulty` and `--only dashboard` (which needs a browser) take minutes and run only when they are named.
- */
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { build } from 'esbuild';
 import { readArguments } from './arguments.mjs';
-import { bundleOptions, DIST, ensureBuilt, ROOT } from './build.mjs';
+import { DIST, ensureBuilt } from './build.mjs';
+import { bundleSource, importSource } from './import-source.mjs';
 
 const { values } = readArguments(import.meta.url, {
   options: {
@@ -24,21 +15,8 @@ const { values } = readArguments(import.meta.url, {
 });
 
 await ensureBuilt();
-mkdirSync(DIST, { recursive: true });
-const outfile = join(DIST, 'bench.mjs');
-await build({
-  ...bundleOptions,
-  entryPoints: [join(ROOT, 'scripts/bench/main.ts')],
-  external: [...bundleOptions.external, 'playwright-core', 'axe-core'],
-  outfile,
-});
-const gateway = join(DIST, 'metering-gateway.mjs');
-await build({
-  ...bundleOptions,
-  entryPoints: [join(ROOT, 'node/metering/mqtt/testing/gateway-child.ts')],
-  outfile: gateway,
-});
-const { main } = await import(pathToFileURL(outfile).href);
+const gateway = await bundleSource('metering-gateway', ['node/metering/mqtt/testing/gateway-child.ts']);
+const { main } = await importSource('bench', ['scripts/bench/main.ts']);
 await main({
   json: values.json,
   only: values.only,

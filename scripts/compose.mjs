@@ -5,11 +5,11 @@
  *
  * `--check` writes nothing and fails when a file differs from what the code says.
  */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { readArguments } from './arguments.mjs';
-import { bundleOptions, DIST, ROOT } from './build.mjs';
+import { ROOT } from './build.mjs';
+import { importSource } from './import-source.mjs';
 
 const { values } = readArguments(import.meta.url, {
   options: {
@@ -20,24 +20,13 @@ const { values } = readArguments(import.meta.url, {
   },
 });
 
-const { build } = await import('esbuild');
-const outfile = join(DIST, 'compose.mjs');
-await build({ ...bundleOptions, entryPoints: [join(ROOT, 'testnet/deploy/compose/files.ts')], outfile });
-const { composeFiles } = await import(pathToFileURL(outfile).href);
-
-function textOf(path) {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return null;
-  }
-}
+const { composeFiles } = await importSource('compose', ['testnet/deploy/compose/files.ts']);
 
 mkdirSync(values.out, { recursive: true });
 for (const [name, text] of composeFiles({ preset: values.preset, seed: values.seed })) {
   const path = join(values.out, name);
   if (!values.check) writeFileSync(path, text);
-  else if (textOf(path) !== text) {
+  else if (!existsSync(path) || readFileSync(path, 'utf8') !== text) {
     process.stderr.write(`${path} differs from the code\nRun: node scripts/compose.mjs\n`);
     process.exitCode = 1;
   }

@@ -8,10 +8,9 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { build } from 'esbuild';
 import { readArguments } from './arguments.mjs';
-import { bundleOptions, DIST, ROOT } from './build.mjs';
+import { ROOT } from './build.mjs';
+import { importSource } from './import-source.mjs';
 
 const HOURS = 24;
 const DAY_MS = 86_400_000;
@@ -27,15 +26,14 @@ const { values, positionals } = readArguments(import.meta.url, {
   },
 });
 
-const outfile = join(DIST, 'fit-price-weights.mjs');
-const contents = [
-  "export * from './node/feeds/wholesale/load.ts';",
-  ...['features', 'holidays', 'market-days', 'matrix', 'shipped'].map(
-    (name) => `export * from './node/forecast/prices/${name}.ts';`,
-  ),
-].join('\n');
-await build({ ...bundleOptions, stdin: { contents, resolveDir: ROOT }, outfile });
-const prices = await import(pathToFileURL(outfile).href);
+const prices = await importSource('fit-price-weights', [
+  'node/feeds/wholesale/load.ts',
+  'node/forecast/matrix.ts',
+  'node/forecast/prices/features.ts',
+  'node/forecast/prices/holidays.ts',
+  'node/forecast/prices/market-days.ts',
+  'node/forecast/prices/shipped.ts',
+]);
 
 async function load(path) {
   const periods = (await prices.loadWholesaleFile(path)).map((price) => ({

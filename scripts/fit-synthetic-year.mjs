@@ -1,17 +1,5 @@
-/**
- * Fits the synthetic year of wholesale prices (node/feeds/synthetic-year.ts) to a file of past prices, prints the
- * parameters as they stand there, and says whether they do.
- *
- * Usage: node scripts/fit-synthetic-year.mjs FILE [--from 2023-01-01] [--to 2025-04-30] [--json]
- *
- * FILE is as for `wattmesh forecast evaluate --market pun`. Days are local, both included. Ends with 7 when
- * the parameters differ.
- */
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { build } from 'esbuild';
 import { readArguments } from './arguments.mjs';
-import { bundleOptions, DIST, ROOT } from './build.mjs';
+import { importSource } from './import-source.mjs';
 
 const TIME_ZONE = 'Europe/Rome';
 const HOUR_MS = 3_600_000;
@@ -28,12 +16,12 @@ const { values, positionals } = readArguments(import.meta.url, {
 });
 const [path] = positionals;
 
-const outfile = join(DIST, 'synthetic-year.mjs');
-const contents = ['synthetic-year', 'local-time', 'wholesale/load', 'wholesale/series']
-  .map((name) => `export * from './node/feeds/${name}.ts';`)
-  .join('\n');
-await build({ ...bundleOptions, stdin: { contents, resolveDir: ROOT }, outfile });
-const feeds = await import(pathToFileURL(outfile).href);
+const feeds = await importSource('fit-synthetic-year', [
+  'node/feeds/synthetic-year.ts',
+  'node/feeds/wholesale/load.ts',
+  'node/feeds/wholesale/series.ts',
+  'node/time/local-time.ts',
+]);
 
 const mean = (list) => list.reduce((sum, value) => sum + value, 0) / list.length;
 

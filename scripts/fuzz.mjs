@@ -1,17 +1,7 @@
-/**
- * Searches for inputs that break a promise of the node.
- *
- * Usage: node scripts/fuzz.mjs [--target NAME] [--minutes N] [--seed S] [--json] [--keep]
- *        node scripts/fuzz.mjs --target NAME --input FILE
- *        node scripts/fuzz.mjs --target NAME --property SEED
- *        node scripts/fuzz.mjs --list
- */
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { build } from 'esbuild';
 import { readArguments } from './arguments.mjs';
-import { bundleOptions, DIST, ROOT } from './build.mjs';
+import { ROOT } from './build.mjs';
+import { importSource } from './import-source.mjs';
 
 const { values } = readArguments(import.meta.url, {
   options: {
@@ -30,15 +20,6 @@ const { values } = readArguments(import.meta.url, {
   },
 });
 
-mkdirSync(DIST, { recursive: true });
-const outfile = join(DIST, 'fuzz.mjs');
-await build({
-  ...bundleOptions,
-  // Names in stacks are worth more than bytes here.
-  minify: false,
-  entryPoints: [join(ROOT, 'scripts/fuzz/main.ts')],
-  outfile,
-  external: [...bundleOptions.external, 'vitest'],
-});
-const { main } = await import(pathToFileURL(outfile).href);
+// Unminified, for readable stack traces.
+const { main } = await importSource('fuzz', ['scripts/fuzz/main.ts'], { minify: false });
 process.exitCode = await main({ ...values, hangSeconds: values['hang-seconds'], heapMb: values['heap-mb'] });

@@ -7,30 +7,15 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import { DIST, ROOT } from './build.mjs';
-
-const BUNDLE = join(DIST, 'generate-docs.mjs');
-
-/** The generator reads the project's own modules, so it is bundled like them. */
-async function loadGenerator() {
-  const { build } = await import('esbuild');
-  await build({
-    absWorkingDir: ROOT,
-    entryPoints: ['scripts/docs/main.ts'],
-    outfile: BUNDLE,
-    bundle: true,
-    packages: 'external',
-    platform: 'node',
-    format: 'esm',
-    target: 'node20.19',
-    logLevel: 'warning',
-  });
-  return import(pathToFileURL(BUNDLE).href);
-}
+import { fileURLToPath } from 'node:url';
+import { ROOT } from './build.mjs';
+import { importSource } from './import-source.mjs';
 
 async function main() {
-  const { referencePages, stalePages } = await loadGenerator();
+  const { referencePages, stalePages } = await importSource('generate-docs', ['scripts/docs/main.ts'], {
+    packages: 'external',
+    minify: false,
+  });
   if (process.argv.includes('--check')) {
     const stale = await stalePages(ROOT);
     for (const path of stale) process.stderr.write(`${path} differs from the code\n`);

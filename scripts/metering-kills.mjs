@@ -1,17 +1,6 @@
-/**
- * Kills mosquitto, the daemon and `wattmesh meters simulate` at random under load, and counts the readings lost and
- * counted twice.
- *
- * Usage: node scripts/metering-kills.mjs [--kills 50] [--rate 1000] [--meters 10] [--seed 1] [--broker embedded|mosquitto]
- *                                        [--json]
- *
- * Without --broker both run, mosquitto where it is installed. Ends with 7 when a reading was lost, counted twice or refused.
- */
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { build } from 'esbuild';
 import { readArguments } from './arguments.mjs';
-import { bundleOptions, DIST, ensureBuilt, ROOT } from './build.mjs';
+import { ensureBuilt } from './build.mjs';
+import { importSource } from './import-source.mjs';
 
 const { values } = readArguments(import.meta.url, {
   options: {
@@ -25,7 +14,5 @@ const { values } = readArguments(import.meta.url, {
 });
 
 await ensureBuilt();
-const outfile = join(DIST, 'metering-kills.mjs');
-await build({ ...bundleOptions, entryPoints: [join(ROOT, 'scripts/metering-kills.ts')], outfile });
-const { main } = await import(pathToFileURL(outfile).href);
+const { main } = await importSource('metering-kills', ['scripts/metering-kills.ts']);
 process.exitCode = await main(values);

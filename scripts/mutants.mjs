@@ -8,10 +8,9 @@
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { build } from 'esbuild';
 import { readArguments } from './arguments.mjs';
 import { bundleOptions, DIST, ROOT } from './build.mjs';
+import { importSource } from './import-source.mjs';
 
 const { values } = readArguments(import.meta.url, {
   options: {
@@ -26,10 +25,7 @@ mkdirSync(DIST, { recursive: true });
 // Its own folder: two runs at once do not read each other's bundles.
 const outdir = mkdtempSync(join(DIST, 'mutants-'));
 try {
-  const outfile = join(outdir, 'main.mjs');
-  const entry = join(ROOT, 'scripts/mutants/main.ts');
-  await build({ ...bundleOptions, minify: false, entryPoints: [entry], outfile });
-  const { main } = await import(pathToFileURL(outfile).href);
+  const { main } = await importSource('mutants', ['scripts/mutants/main.ts'], { minify: false });
   process.exitCode = await main({
     root: ROOT,
     bundleOptions,

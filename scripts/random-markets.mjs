@@ -1,17 +1,5 @@
-/**
- * Conservation, uniqueness, anonymity and individual rationality over random markets.
- *
- * Usage: node scripts/random-markets.mjs [--markets N] [--seed S] [--chunks C] [--out DIR]
- *
- * Runs C chunks of N markets with the seeds S, S + 1, ... and prints one JSON. With --out every finished chunk is kept,
- * and one that is there already is not run again. Exit code 1: something that must be 0 is not.
- */
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { build } from 'esbuild';
 import { readArguments } from './arguments.mjs';
-import { bundleOptions, DIST, ROOT } from './build.mjs';
+import { importSource } from './import-source.mjs';
 
 const { values } = readArguments(import.meta.url, {
   options: {
@@ -22,22 +10,12 @@ const { values } = readArguments(import.meta.url, {
   },
 });
 
-mkdirSync(DIST, { recursive: true });
-// Its own folder: two runs at once do not read each other's bundles.
-const outdir = mkdtempSync(join(DIST, 'random-markets-'));
-try {
-  const outfile = join(outdir, 'main.mjs');
-  const entryPoints = [join(ROOT, 'scripts/random-markets/main.ts')];
-  await build({ ...bundleOptions, minify: false, entryPoints, outfile });
-  const { main } = await import(pathToFileURL(outfile).href);
-  process.exitCode = main({
-    markets: Number(values.markets),
-    seed: Number(values.seed),
-    chunks: Number(values.chunks),
-    out: values.out,
-    write: (text) => process.stdout.write(text),
-    note: (text) => process.stderr.write(`${text}\n`),
-  });
-} finally {
-  rmSync(outdir, { recursive: true, force: true });
-}
+const { main } = await importSource('random-markets', ['scripts/random-markets/main.ts'], { minify: false });
+process.exitCode = main({
+  markets: Number(values.markets),
+  seed: Number(values.seed),
+  chunks: Number(values.chunks),
+  out: values.out,
+  write: (text) => process.stdout.write(text),
+  note: (text) => process.stderr.write(`${text}\n`),
+});

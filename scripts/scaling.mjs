@@ -7,12 +7,11 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { build } from 'esbuild';
+import { text as readText } from 'node:stream/consumers';
 import { readArguments } from './arguments.mjs';
-import { bundleOptions, DIST, ensureBuilt, ROOT } from './build.mjs';
+import { ensureBuilt, ROOT } from './build.mjs';
+import { importSource } from './import-source.mjs';
 
 const { values } = readArguments(import.meta.url, {
   options: {
@@ -30,10 +29,7 @@ async function run(prosumers) {
   const argv = [join(ROOT, 'scripts/wattmesh.mjs'), ...words, '--prosumers', prosumers, '--json'];
   const child = spawn(process.execPath, argv, { stdio: ['ignore', 'pipe', 'inherit'] });
   const ended = once(child, 'close');
-  let text = '';
-  child.stdout.setEncoding('utf8').on('data', (part) => {
-    text += part;
-  });
+  const text = await readText(child.stdout);
   const [code] = await ended;
   // A run whose checks fail has figures, too, and the table says so.
   if (text !== '') return JSON.parse(text);
@@ -42,10 +38,7 @@ async function run(prosumers) {
 }
 
 await ensureBuilt();
-mkdirSync(DIST, { recursive: true });
-const outfile = join(DIST, 'scaling.mjs');
-await build({ ...bundleOptions, entryPoints: [join(ROOT, 'scripts/scaling.ts')], outfile });
-const { rowOf, tableOf } = await import(pathToFileURL(outfile).href);
+const { rowOf, tableOf } = await importSource('scaling', ['scripts/scaling.ts']);
 
 const rows = [];
 for (const prosumers of values.households.split(',')) rows.push(rowOf(await run(prosumers)));

@@ -1,16 +1,5 @@
-/**
- * Writes the sky that one roof of a file of PV output was under, as the weather service would have observed it, so that
- * `wattmesh forecast evaluate --market pv --weather` can be tried on the other roofs without the service.
- *
- * Usage: node scripts/sky-of-pv.mjs FILE ROOF > sky.json
- *
- * FILE is as for `--pv`, ROOF the name of a column without its unit. The roof is taken to stand in Turin and face south.
- */
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { build } from 'esbuild';
 import { readArguments } from './arguments.mjs';
-import { bundleOptions, DIST, ROOT } from './build.mjs';
+import { importSource } from './import-source.mjs';
 
 const HOUR_MS = 3_600_000;
 const MOST_CLEARNESS = 1.2;
@@ -18,12 +7,12 @@ const MOST_CLEARNESS = 1.2;
 const { positionals } = readArguments(import.meta.url, { allowPositionals: true, options: {} });
 const [path, roof] = positionals;
 
-const outfile = join(DIST, 'sky-of-pv.mjs');
-const contents = ['cli/forecast-pv-file', 'forecast/solar', 'forecast/pv/site', 'forecast/pv/history']
-  .map((name) => `export * from './node/${name}.ts';`)
-  .join('\n');
-await build({ ...bundleOptions, stdin: { contents, resolveDir: ROOT }, outfile });
-const { readPvFile, DEFAULT_PLACE, clearSkyAt, clearSkyShares } = await import(pathToFileURL(outfile).href);
+const { readPvFile, DEFAULT_PLACE, clearSkyAt, clearSkyShares } = await importSource('sky-of-pv', [
+  'node/studies/forecast/pv-file.ts',
+  'node/forecast/solar.ts',
+  'node/forecast/pv/site.ts',
+  'node/forecast/pv/history.ts',
+]);
 
 const { history, names } = readPvFile(path);
 const values = history.roofs[names.indexOf(roof)];
