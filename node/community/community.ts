@@ -3,7 +3,7 @@ import { expectedLoadW } from '../forecast/load-profile.ts';
 import { householdPeakW } from '../household/home/thermal.ts';
 import { HEATING_TYPES } from '../protocol/households.ts';
 import type { CommunityRanges } from '../protocol/presets/interface.ts';
-import { createRng, deriveSeed, type Rng } from '../util/rng.ts';
+import { between, createRng, deriveSeed, type Rng } from '../util/rng.ts';
 
 /** What a member registers about its home; locations are rounded to a thousandth of a degree. */
 export interface Home {
@@ -23,11 +23,6 @@ export interface Home {
 const LOCATION_GRID_MICRO_DEG = 1000;
 /** Shares of heating types, per hundred homes, in the order of their numbers: our estimate of a northern Italian city. */
 const HEATING_SHARES = [8, 12, 70, 6, 4];
-
-/** An integer in [min, max]. */
-function between(rng: Rng, min: number, max: number): number {
-  return min + rng.below(max - min + 1);
-}
 
 function pick<T>(rng: Rng, values: readonly T[]): T {
   return values[rng.below(values.length)]!;

@@ -18,8 +18,11 @@ const TOKENS =
 
 const keyOf = (token: string): string => (/^["']/.test(token) ? (JSON5.parse(token) as string) : token);
 
-/** Line of every key by its path, such as `p2p.port`. Throws JsonTextError for a key that stands twice. */
-function linesOf(text: string): Map<string, number> {
+/** Line of every key by its path, such as `p2p.port`. Calls `onDuplicate` for a repeated key. */
+export function linesOfKeys(
+  text: string,
+  onDuplicate: (path: string, line: number, firstLine: number) => never,
+): Map<string, number> {
   const lines = new Map<string, number>();
   const open: { isObject: boolean; key: string; isAtKey: boolean; index: number }[] = [];
   let line = 1;
@@ -36,8 +39,7 @@ function linesOf(text: string): Map<string, number> {
       top.key = keyOf(token);
       const path = open.map(({ key }) => key).join('.');
       const first = lines.get(path);
-      if (first !== undefined)
-        throw new JsonTextError(`${path} is given twice, first in line ${first}`, line);
+      if (first !== undefined) onDuplicate(path, line, first);
       lines.set(path, line);
     }
     line += token.split('\n').length - 1;
@@ -54,5 +56,12 @@ export function readJsonText(text: string): { value: unknown; lines: ReadonlyMap
     const { message, lineNumber } = cause as Error & { lineNumber?: number };
     throw new JsonTextError(message.replace(/^JSON5: | at \d+:\d+$/g, ''), lineNumber ?? 1);
   }
-  return { value, lines: linesOf(text) };
+  const lines = linesOfKeys(text, (path, line, first) => {
+    throw new JsonTextError(`${path} is given twice, first in line ${first}`, line);
+  });
+  return { value, lines };
+}
+
+export function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import * as z from 'zod';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../files/read-file.ts';
 import { WattmeshError } from '../util/errors.ts';
-import { JsonTextError, readJsonText } from './json-text.ts';
+import { isObject, JsonTextError, readJsonText } from './json-text.ts';
 import { NodeConfig, remedyOf } from './node-config.ts';
 
 /** Where a value comes from. */
@@ -70,10 +70,6 @@ function parsed(setting: string, text: string): unknown {
   const fitting = candidates.filter((value) => z.safeParse(schema, value).success);
   // What is right in its kind and wrong in its size is refused for that.
   return fitting.length === 0 ? candidates[0] : fitting[0];
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** Puts a value at a path; an object on the way that is missing or null is made. */

@@ -4,8 +4,10 @@ import type { Neighbourhood } from '../protocol/presets/neighbourhoods.ts';
 import { MAX_MEMBERS, MAX_MINERS, MAX_ZONES, type Policy } from '../protocol/types.ts';
 import { BPS_ONE } from '../protocol/units.ts';
 import { localDayStartUtcMs } from '../time/local-time.ts';
+import { editDistance } from '../util/edit-distance.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { COMMUNITY_TIME_ZONE, HOUR_MS } from '../util/time.ts';
+import { isObject, linesOfKeys } from './json-text.ts';
 import { FLOOR_HEX_ZEROS, MAX_TIERS, MICRO_DEG, MIN_MINERS, SEED_CONFIG_KEYS } from './seed-config-keys.ts';
 
 const MAX_UINT32 = 2 ** 32 - 1;
@@ -69,42 +71,6 @@ function withoutComments(text: string): string {
   );
 }
 
-/** Line of every key of a valid JSON text by its dotted path; a key given twice is an error. */
-function linesOfKeys(json: string): Map<string, number> {
-  const lines = new Map<string, number>();
-  const open: { isObject: boolean; key: string; atKey: boolean }[] = [];
-  let line = 1;
-  for (const [token] of json.matchAll(/"(?:[^"\\]|\\.)*"|[{}[\],:\n]/g)) {
-    const top = open.at(-1);
-    if (token === '\n') line++;
-    else if (token === '{' || token === '[') open.push({ isObject: token === '{', key: '', atKey: true });
-    else if (token === '}' || token === ']') open.pop();
-    else if (top !== undefined && token === ',') top.atKey = true;
-    else if (top !== undefined && token === ':') top.atKey = false;
-    else if (top?.isObject && top.atKey) {
-      top.key = JSON.parse(token);
-      const path = open.map(({ key }) => key).join('.');
-      if (lines.has(path)) fail(`line ${line}, ${path}`, `given twice, first in line ${lines.get(path)}`);
-      lines.set(path, line);
-    }
-  }
-  return lines;
-}
-
-/** Edits (insert, delete, replace) from one word to another (Levenshtein 1966). */
-function editDistance(from: string, to: string): number {
-  let row = Array.from({ length: to.length + 1 }, (_, i) => i);
-  for (let i = 1; i <= from.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= to.length; j++) {
-      const replaced = row[j - 1]! + Number(from[i - 1] !== to[j - 1]);
-      next.push(Math.min(replaced, row[j]! + 1, next[j - 1]! + 1));
-    }
-    row = next;
-  }
-  return row[to.length]!;
-}
-
 function failUnknown(path: string, line: number | undefined): never {
   const nameOf = (key: string) => key.slice(key.lastIndexOf('.') + 1).toLowerCase();
   const sectionOf = (key: string) => key.slice(0, key.lastIndexOf('.') + 1);
@@ -119,10 +85,6 @@ function failUnknown(path: string, line: number | undefined): never {
     remedy: 'correct or remove the key; the configuration reference lists all keys',
     details: { key: path, line, nearest },
   });
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function parseJson(json: string): unknown {
@@ -143,7 +105,9 @@ function sourceOf(text: string): Source {
   const json = withoutComments(text.replace(/^\uFEFF/, ''));
   const root = parseJson(json);
   if (!isObject(root)) return fail('file', 'expected an object of keys');
-  const lines = linesOfKeys(json);
+  const lines = linesOfKeys(json, (path, line, first) =>
+    fail(`line ${line}, ${path}`, `given twice, first in line ${first}`),
+  );
   const given = new Map<string, unknown>();
   const add = (key: string, value: unknown) => {
     if (!KEYS.has(key)) failUnknown(key, lines.get(key));

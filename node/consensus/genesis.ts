@@ -202,10 +202,11 @@ function checkSizes({ params, members }: GenesisValue): Violation | null {
   return null;
 }
 
-export function createGenesisState(genesis: GenesisValue): StateStore {
+/** The state before the first block, in the form of the base protocol version. */
+export function genesisStateValue(genesis: GenesisValue) {
   const nothing = { creditNanoEur: 0n, debitNanoEur: 0n };
   const granted = genesis.grantNanoEur;
-  const state = createStateStore({
+  return {
     genesisRoot: genesisRoot(genesis),
     market: {
       nextToClear: 0,
@@ -231,7 +232,11 @@ export function createGenesisState(genesis: GenesisValue): StateStore {
     miners: genesis.miners,
     policy: genesis.policy,
     prediction: { errorsBps: startErrorsBps(genesis.params.prediction) },
-  });
+  };
+}
+
+export function createGenesisState(genesis: GenesisValue): StateStore {
+  const state = createStateStore(genesisStateValue(genesis));
   return upgradeState(state, { version: genesisVersion(genesis), fromStep: 0 });
 }
 

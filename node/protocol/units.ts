@@ -31,3 +31,7 @@ export function scalePriceUp(priceMicroEurPerKwh: number, factorBps: number): nu
 export function scalePriceDown(priceMicroEurPerKwh: number, factorBps: number): number {
   return Math.floor((priceMicroEurPerKwh * factorBps) / BPS_ONE);
 }
+
+export function clamp(value: number, low: number, high: number): number {
+  return Math.min(Math.max(value, low), high);
+}

@@ -46,3 +46,8 @@ export function deriveSeed(seed: bigint, label: string): bigint {
   }
   return h;
 }
+
+/** An integer in [min, max]. */
+export function between(rng: Rng, min: number, max: number): number {
+  return min + rng.below(max - min + 1);
+}

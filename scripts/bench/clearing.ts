@@ -2,20 +2,12 @@ import { limitKey } from '../../node/market/clearing/curves.ts';
 import type { Book, ZoneTariff } from '../../node/market/clearing/interface.ts';
 import { clearKda } from '../../node/market/clearing/kda.ts';
 import { createRng } from '../../node/util/rng.ts';
+import { type Benchmark } from './interface.ts';
 
 const ORDERS = 100_000;
 const ZONES = 8;
 const ROUNDS = 15;
 const WARM_UP_ROUNDS = 3;
-
-/** A measured figure beside a yardstick of the same run; `ratio` = value / yardstick, higher is better. */
-export interface ClearingBenchmark {
-  name: 'clearing-100k';
-  value: number;
-  unit: string;
-  yardstick: { name: string; value: number; unit: string };
-  ratio: number;
-}
 
 /** Half bids, half asks: limits uniform in 80 000..300 000 microEUR/kWh, energies uniform in 50..2 000 Wh. */
 function randomMarket(): { book: Book; tariff: ZoneTariff } {
@@ -52,7 +44,7 @@ function ordersPerCpuSecond(run: () => void, cpuTimeMs: () => number): number {
 }
 
 /** Clears a seeded book of 100 000 orders in 8 zones; the clock gives CPU milliseconds of this process. */
-export function benchClearing(cpuTimeMs: () => number): ClearingBenchmark {
+export function benchClearing(cpuTimeMs: () => number): Benchmark {
   const { book, tariff } = randomMarket();
   const keys = Float64Array.from({ length: ORDERS }, (_, i) => limitKey(book.limitMicroEurPerKwh[i]!, i));
   const unit = 'orders per CPU second';

@@ -10,7 +10,7 @@ import { identityFromSeed } from '../../node/p2p/identity.ts';
 import type { LinkRule } from '../../node/p2p/link-rules.ts';
 import { callOf, type RpcCall } from '../../node/rpc/client-pool.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
-import { requireNode, sharersOf } from '../launcher/control.ts';
+import { notRunning, requireNode, sharersOf } from '../launcher/control.ts';
 import { guardPaused } from '../launcher/pause-guard.ts';
 import { type ProcessRecord, signalProcess } from '../launcher/processes.ts';
 import {
@@ -61,15 +61,6 @@ export function adminCall(testnet: Testnet, name: string): RpcCall {
   const running = readRunningFile(root);
   if (running === null || !runningNodes(testnet.dir, testnet.manifest).has(name)) throw notRunning(name);
   return callOf({ url: running.url, token: readToken(root), timeoutMs: ANSWER_LIMIT_MS });
-}
-
-function notRunning(name: string): WattmeshError {
-  return new WattmeshError({
-    code: 'NODE_NOT_RUNNING',
-    message: `node ${name} is not running`,
-    remedy: `start it: wattmesh testnet start ${name}`,
-    details: { node: name },
-  });
 }
 
 /** Tells a running node the faults that stand for it. */

@@ -95,11 +95,6 @@ export function draw<T>(rng: Rng, items: readonly T[], count: number): T[] {
   );
 }
 
-/** An integer in [min, max]. */
-export function between(rng: Rng, min: number, max: number): number {
-  return min + rng.below(max - min + 1);
-}
-
 /** A fault fired; scenarios whose faults never fire prove nothing. */
 export function count(figures: Figures, fault: string): void {
   figures.faults[fault] = (figures.faults[fault] ?? 0) + 1;

@@ -47,7 +47,7 @@ export function requireNode({ manifest }: Testnet, name: string): ManifestNode {
   });
 }
 
-function notRunning(name: string): WattmeshError {
+export function notRunning(name: string): WattmeshError {
   return new WattmeshError({
     code: 'NODE_NOT_RUNNING',
     message: `node ${name} is not running`,

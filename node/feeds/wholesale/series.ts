@@ -1,4 +1,6 @@
 /** Looks up wholesale prices by time. Times are UTC ms; prices are integer microEUR/kWh and may be negative. */
+
+import { partitionPoint } from '../../util/binary-search.ts';
 import type { WholesalePrice } from './interface.ts';
 
 export interface PriceSeries {
@@ -13,13 +15,8 @@ export interface PriceSeries {
 /** `prices` must be non-empty, sorted and free of overlaps, as `loadWholesaleFile` returns them. */
 export function priceSeries(prices: readonly WholesalePrice[]): PriceSeries {
   const periodAt = (utcMs: number): WholesalePrice | null => {
-    let [low, high] = [0, prices.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (prices[middle]!.startUtcMs <= utcMs) low = middle + 1;
-      else high = middle;
-    }
-    const found = prices[low - 1];
+    const started = partitionPoint(0, prices.length, (i) => prices[i]!.startUtcMs <= utcMs);
+    const found = prices[started - 1];
     return found !== undefined && utcMs < found.startUtcMs + found.lengthMs ? found : null;
   };
   const last = prices.at(-1)!;

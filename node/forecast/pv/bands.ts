@@ -1,5 +1,6 @@
 /** Quantiles of what an hour will bring, from the recent errors of forecasts for hours like it. */
 
+import { partitionPoint } from '../../util/binary-search.ts';
 import { weibullQuantile } from '../../util/statistics.ts';
 import { DAY_HOURS } from './history.ts';
 
@@ -38,13 +39,7 @@ export interface ErrorBands {
 
 /** First position whose clearness is not below the given one. */
 function lowerBound(sorted: readonly Judged[], clearness: number): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (sorted[middle]!.clearness < clearness) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(0, sorted.length, (i) => sorted[i]!.clearness < clearness);
 }
 
 /** Errors of the forecasts whose clearness was nearest, ascending; empty while there are too few. */

@@ -1,3 +1,4 @@
+import { clamp } from '../../protocol/units.ts';
 import type { Curves } from './curves.ts';
 import { leastImportWh } from './curves.ts';
 import { ASK, BID } from './interface.ts';
@@ -13,10 +14,6 @@ export interface PriceInterval {
 /** The middle of an interval, floored toward minus infinity. */
 export function midpoint(interval: PriceInterval): number {
   return Math.floor((interval.low + interval.high) / 2);
-}
-
-function clamp(value: number, low: number, high: number): number {
-  return Math.min(Math.max(value, low), high);
 }
 
 /** The interval where a falling net import is zero: from the first price with import <= 0 to the first with < 0. */

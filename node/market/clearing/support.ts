@@ -1,4 +1,6 @@
 /** Which prices support given fills, in linear time: the dual side of the call auction. */
+
+import { clamp } from '../../protocol/units.ts';
 import type { Book } from './interface.ts';
 import { BID } from './interface.ts';
 import type { PriceInterval } from './prices.ts';
@@ -65,10 +67,6 @@ export function supportOf(book: Book, fees: readonly number[], filledWh: ArrayLi
   const balanced = zones.reduce((sum, zone) => sum + zone.netImportWh, 0) === 0;
   const supported = hub.low <= hub.high && zones.every(({ price }) => price.low <= price.high);
   return { zones, hub, consistent: balanced && supported };
-}
-
-function clamp(value: number, low: number, high: number): number {
-  return Math.min(Math.max(value, low), high);
 }
 
 /** The zone prices `clearKda` sets for consistent fills; null where nothing traded. */

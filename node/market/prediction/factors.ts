@@ -5,7 +5,7 @@
 import type { FactorBand, FactorTables } from '../../protocol/prediction-params.ts';
 import { FACTOR_NAMES } from '../../protocol/receipts.ts';
 import type { Member } from '../../protocol/types.ts';
-import { BPS_ONE } from '../../protocol/units.ts';
+import { BPS_ONE, clamp } from '../../protocol/units.ts';
 import { HOUR_MS } from '../../util/time.ts';
 
 /** Bounds of every factor in genesis, and of a household's product of them. */
@@ -14,10 +14,6 @@ export const MAX_FACTOR_BPS = 40_000;
 
 /** Largest magnitude of a predicted or realised price: 1000 EUR/kWh. */
 export const MAX_PRICE_MICRO_EUR_PER_KWH = 1_000_000_000;
-
-export function clamp(value: number, low: number, high: number): number {
-  return Math.min(Math.max(value, low), high);
-}
 
 /** `value x bps / 10 000`, towards minus infinity; |value| at most 10^11. */
 export function scaled(value: number, bps: number): number {

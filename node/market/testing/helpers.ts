@@ -1,14 +1,15 @@
 /** Fixtures of the tests: a small community with real keys, and a market that is driven block by block. */
-import { createHash, createPrivateKey, createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
+import { createHash } from 'node:crypto';
+import { genesisStateValue } from '../../consensus/genesis.ts';
+import { loadVerifier, signerFromSeed } from '../../crypto/ed25519.ts';
 import { createBody, payloadOf } from '../../protocol/codec.ts';
-import { HOURLY_PREDICTION } from '../../protocol/presets/prediction.ts';
-import { NO_TARIFF } from '../../protocol/presets/seed-policy.ts';
+import { BASE_PARAMS } from '../../protocol/presets/presets.ts';
+import { SEED_POLICY } from '../../protocol/presets/seed-policy.ts';
 import type { Receipts } from '../../protocol/receipts.ts';
 import type { Signer, Verifier } from '../../protocol/signing.ts';
-import { type Account, State } from '../../protocol/state.ts';
+import { type Account } from '../../protocol/state.ts';
 import { createStateStore, type StateStore } from '../../protocol/state-store.ts';
 import {
-  Genesis,
   type Genesis as GenesisValue,
   type Member,
   type Params,
@@ -18,42 +19,19 @@ import {
 } from '../../protocol/types.ts';
 import { BASE_VERSION, genesisVersion, versionField } from '../../protocol/versions.ts';
 import { assert } from '../../util/errors.ts';
-import { HOUR_MS } from '../../util/time.ts';
 import { executeBlock } from '../pipeline.ts';
-import { startErrorsBps } from '../prediction/params.ts';
 import { openAccount, registrantOf } from '../rules/joining.ts';
 import { commitmentOf } from '../rules/sealed.ts';
 import { upgradeState } from '../upgrade.ts';
 import type { Violation } from '../violation.ts';
 import { deliveryStartMs } from '../windows.ts';
 
-const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
-const SPKI_PREFIX = Buffer.from('302a300506032b6570032100', 'hex');
-
 /** The ed25519 key of a label: the same on every run. */
 export function testSigner(label: string): Signer {
-  const seed = createHash('sha256').update(label).digest();
-  const key = createPrivateKey({ key: Buffer.concat([PKCS8_PREFIX, seed]), format: 'der', type: 'pkcs8' });
-  const spki = createPublicKey(key).export({ format: 'der', type: 'spki' });
-  return {
-    publicKey: new Uint8Array(spki.subarray(SPKI_PREFIX.length)),
-    sign: (message) => new Uint8Array(sign(null, message, key)),
-  };
+  return signerFromSeed(createHash('sha256').update(label).digest());
 }
 
-const publicKeys = new Map<string, KeyObject>();
-
-export const testVerifier: Verifier = {
-  verify(publicKey, message, signature) {
-    const hex = Buffer.from(publicKey).toString('hex');
-    let key = publicKeys.get(hex);
-    if (key === undefined) {
-      key = createPublicKey({ key: Buffer.concat([SPKI_PREFIX, publicKey]), format: 'der', type: 'spki' });
-      publicKeys.set(hex, key);
-    }
-    return verify(null, message, key, signature);
-  },
-};
+export const testVerifier: Verifier = loadVerifier('node').verifier;
 
 export const accountSigner = (member: number): Signer => testSigner(`account-${member}`);
 export const meterSigner = (member: number): Signer => testSigner(`meter-${member}`);
@@ -66,53 +44,19 @@ export const EUR = 1_000_000_000n;
 
 /** The demo's clock: a step of one hour lasts 12 s, order window 24 s, reading window 12 s. */
 export const TEST_PARAMS: Params = {
+  ...BASE_PARAMS,
   spacingMs: 2000,
   finalityDepth: 12,
-  confirmationDepth: 12,
-  authorSpacing: 0,
   hashUnit: 22_500,
   stepMs: 12_000,
-  stepNominalMs: HOUR_MS,
   calendarStartMs: 1_755_208_800_000,
   firstStepDelayMs: 24_000,
   orderWindowMs: 24_000,
   readingWindowMs: 12_000,
   trueUpMs: 240_000,
-  orderQuota: 4,
-  clearingRule: 0,
-  contractQuota: 16,
-  thinMarketMembers: 0,
-  sealedOrders: false,
-  revealWindowMs: 0,
-  depositNanoEur: 0n,
-  timeLockSteps: 2,
-  feederToleranceBps: 500,
-  maxBlockBytes: 262_144,
-  maxBlockTransactions: 1000,
-  defaultWholesaleMicroEurPerKwh: 115_000,
-  defaultTemperatureCentiC: 2400,
-  observationMaxAgeSteps: 24,
-  referencePrice: 0,
-  prediction: HOURLY_PREDICTION,
 };
 
-export const TEST_POLICY: Policy = {
-  objective: 1,
-  aggregatorFeeBps: 500,
-  networkFeeBps: 200,
-  minerFeeShareBps: 5000,
-  bonusTiers: [
-    { threshold: 1, factorBps: 10_200 },
-    { threshold: 5, factorBps: 10_500 },
-    { threshold: 10, factorBps: 11_000 },
-  ],
-  penaltyTiers: [
-    { threshold: 5, factorBps: 10_500 },
-    { threshold: 10, factorBps: 11_000 },
-  ],
-  zoneFeeMicroEurPerKwh: [],
-  tariff: NO_TARIFF,
-};
+export const TEST_POLICY: Policy = SEED_POLICY;
 
 export interface TestCommunity {
   /** Protocol version of the genesis; 5. */
@@ -182,28 +126,10 @@ export type TestAccount = Partial<Account> & { reservedNanoEur?: bigint };
 /** The state at the start of a test genesis; `account` and `reservedNanoEur` override every member's. */
 export function createTestState(genesis: GenesisValue, given: TestAccount = {}): StateStore {
   const { reservedNanoEur = 0n, ...account } = given;
-  const empty = State.defaultValue();
-  const nothing = { creditNanoEur: 0n, debitNanoEur: 0n };
   const state = createStateStore({
-    ...empty,
-    genesisRoot: Genesis.hashTreeRoot(genesis),
-    market: {
-      ...empty.market,
-      wholesaleMicroEurPerKwh: genesis.params.defaultWholesaleMicroEurPerKwh,
-      temperatureCentiC: genesis.params.defaultTemperatureCentiC,
-    },
-    members: genesis.members,
+    ...genesisStateValue(genesis),
     accounts: genesis.members.map(() => ({ ...openAccount(0), ...account })),
     reservedNanoEur: genesis.members.map(() => reservedNanoEur),
-    systemBalances: [
-      nothing,
-      nothing,
-      { creditNanoEur: genesis.grantNanoEur, debitNanoEur: 0n },
-      { creditNanoEur: 0n, debitNanoEur: genesis.grantNanoEur },
-    ],
-    miners: genesis.miners,
-    policy: genesis.policy,
-    prediction: { errorsBps: startErrorsBps(genesis.params.prediction) },
   });
   return upgradeState(state, { version: genesisVersion(genesis), fromStep: 0 });
 }

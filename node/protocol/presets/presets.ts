@@ -16,7 +16,7 @@ function hashUnit(spacingMs: number): number {
   return Math.ceil(45_000_000 / spacingMs);
 }
 
-const BASE: Params = {
+export const BASE_PARAMS: Params = {
   spacingMs: 5000,
   finalityDepth: 36,
   confirmationDepth: 12,
@@ -107,7 +107,7 @@ const VERSION_5_PRESETS: readonly Preset[] = [
       '12 prosumers, ten of them mining; a step of one hour lasts 12 s, from 09:00 of a summer day',
     protocol: 5,
     params: {
-      ...BASE,
+      ...BASE_PARAMS,
       spacingMs: 2000,
       finalityDepth: 12,
       hashUnit: hashUnit(2000),
@@ -135,7 +135,7 @@ const VERSION_5_PRESETS: readonly Preset[] = [
     description:
       '100 prosumers in 5 of 10 neighbourhoods of Turin, ten mining; a step of one hour lasts 30 s',
     protocol: 5,
-    params: BASE,
+    params: BASE_PARAMS,
     policy: SEED_POLICY,
     community: TURIN_COMMUNITY,
     grantNanoEur: 5n * EUR,
@@ -148,7 +148,7 @@ const VERSION_5_PRESETS: readonly Preset[] = [
     description:
       'turin-100 with the rules of the Prosumers project: pairwise-midpoint, its prices (the forecast is the reference), battery rule and fees',
     protocol: 5,
-    params: { ...BASE, clearingRule: 1, referencePrice: 1 },
+    params: { ...BASE_PARAMS, clearingRule: 1, referencePrice: 1 },
     // 2 % of the price on each side; the policy counts both legs together.
     policy: { ...SEED_POLICY, networkFeeBps: 400 },
     // numpy.random.randint(0, 20), with which that project draws, never gives 20.
@@ -171,7 +171,7 @@ const VERSION_5_PRESETS: readonly Preset[] = [
       'template for a real community: 15-minute steps in real time, sealed orders, a posted rate when a side has fewer than three members',
     protocol: 5,
     params: {
-      ...BASE,
+      ...BASE_PARAMS,
       stepMs: HOUR_MS / 4,
       stepNominalMs: HOUR_MS / 4,
       firstStepDelayMs: HOUR_MS,

@@ -9,6 +9,7 @@ import {
   storeError,
   writesStoppedError,
 } from '../../storage/store-errors.ts';
+import { partitionPoint } from '../../util/binary-search.ts';
 import { equalBytes } from '../../util/bytes.ts';
 import { assert, type WattmeshError } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/maps.ts';
@@ -324,14 +325,7 @@ function applyTo(records: Map<string, Uint8Array>, batch: Batch): void {
 
 /** Where `hex` stands, or would stand, in a sorted list. */
 function placeIn(sorted: readonly string[], hex: string): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (sorted[middle]! < hex) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(0, sorted.length, (i) => sorted[i]! < hex);
 }
 
 function orderedRecords(records: Iterable<readonly [string, Uint8Array]>): OrderedRecords {

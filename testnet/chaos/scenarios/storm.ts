@@ -1,7 +1,8 @@
 /** Random faults, one every few seconds, several standing at a time. */
 
+import { between } from '../../../node/util/rng.ts';
 import { halves } from '../faults.ts';
-import { between, type ChaosContext, draw, type Scenario } from '../scenario.ts';
+import { type ChaosContext, draw, type Scenario } from '../scenario.ts';
 import { healToOneTip } from './links.ts';
 
 const GAP_MS = [2000, 6000] as const;

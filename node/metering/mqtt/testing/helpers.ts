@@ -1,7 +1,5 @@
 /** Stores, gateways and brokers for tests. */
 import { createPublicKey, verify } from 'node:crypto';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { signerFromSeed } from '../../../crypto/ed25519.ts';
 import type { Signer } from '../../../protocol/signing.ts';
@@ -12,17 +10,10 @@ import type { MeterFigures } from '../publisher.ts';
 import type { Reading } from '../reading.ts';
 import { openReadingStore, type ReadingStore } from '../reading-store.ts';
 
+export { withFolder } from '../../../storage/testing/folder.ts';
+
 export const silentLog = { info() {}, warn() {} };
 export const T0 = Date.UTC(2026, 0, 1);
-
-export async function withFolder(body: (dir: string) => Promise<void>): Promise<void> {
-  const dir = await mkdtemp(join(tmpdir(), 'wattmesh-mqtt-'));
-  try {
-    await body(dir);
-  } finally {
-    await rm(dir, { recursive: true, force: true });
-  }
-}
 
 export function openStore(dir: string, meters: readonly string[] = ['m1', 'm2']): Promise<ReadingStore> {
   return openReadingStore({
