@@ -4,7 +4,7 @@ import { nodeFolder } from '../../node/community/folder.ts';
 import type { Manifest } from '../../node/community/manifest.ts';
 import { MeterConfig } from '../../node/config/metering-config.ts';
 import { accountName } from '../../node/protocol/accounts.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
+import type { WattmeshError } from '../../node/util/errors.ts';
 import { usageError } from '../../node/util/usage-error.ts';
 import type { Testnet } from './state.ts';
 

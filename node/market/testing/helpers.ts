@@ -7,15 +7,15 @@ import { BASE_PARAMS } from '../../protocol/presets/presets.ts';
 import { SEED_POLICY } from '../../protocol/presets/seed-policy.ts';
 import type { Receipts } from '../../protocol/receipts.ts';
 import type { Signer, Verifier } from '../../protocol/signing.ts';
-import { type Account } from '../../protocol/state.ts';
+import type { Account } from '../../protocol/state.ts';
 import { createStateStore, type StateStore } from '../../protocol/state-store.ts';
-import {
-  type Genesis as GenesisValue,
-  type Member,
-  type Params,
-  type Payloads,
-  type Policy,
-  type TransactionBody,
+import type {
+  Genesis as GenesisValue,
+  Member,
+  Params,
+  Payloads,
+  Policy,
+  TransactionBody,
 } from '../../protocol/types.ts';
 import { BASE_VERSION, genesisVersion, versionField } from '../../protocol/versions.ts';
 import { assert } from '../../util/errors.ts';

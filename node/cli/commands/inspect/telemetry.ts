@@ -10,7 +10,7 @@ import type { Outcome, StoredReading } from '../../../metering/mqtt/reading.ts';
 import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import { meterSources } from '../../../services/member/metering.ts';
 import { replayTelemetry } from '../../../services/member/replay-telemetry.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import type { WattmeshError } from '../../../util/errors.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import { printNote, printResult } from '../../output.ts';
 
