@@ -5,7 +5,7 @@ import { build } from 'esbuild';
 import writeFileAtomic from 'write-file-atomic';
 import { bundleOptions, DIST, ROOT } from './build.mjs';
 
-/** Bundles TypeScript modules (paths from the repository root) into dist/NAME.mjs and returns its path. */
+/** Bundles TypeScript modules (paths from the repository root) into dist/NAME.js and returns its path. */
 export async function bundleSource(name, paths, options = {}) {
   const contents = paths.map((path) => `export * from './${path}';`).join('\n');
   const { outputFiles } = await build({
@@ -15,7 +15,8 @@ export async function bundleSource(name, paths, options = {}) {
     write: false,
     ...options,
   });
-  const outfile = join(DIST, `${name}.mjs`);
+  // The package ships dist/*.mjs, so this extension keeps development tools out of it.
+  const outfile = join(DIST, `${name}.js`);
   mkdirSync(DIST, { recursive: true });
   // A concurrent run must never load a partial bundle.
   writeFileAtomic.sync(outfile, outputFiles[0].text);

@@ -57,7 +57,6 @@ export interface Sync {
   pendingRequests(): number;
   /** Most work and the highest justified height that peers told of; null: none has told. */
   bestPeerStatus(): { work: bigint; justifiedHeight: number } | null;
-  statusOf(peer: string): Status | null;
   /** Whether most of those who told their status know no longer chain than the best headers here. */
   hasMostHeaders(): boolean;
   /** What to ask now; call after every event that may change the answer. */
@@ -322,7 +321,6 @@ export function createSync(chain: Chain, rng: Rng, limits: CoreLimits = DEFAULT_
     peerCount: () => peers.size,
     pendingRequests: () => pending.size,
     bestPeerStatus: () => bestOf(peerStatuses(sync)),
-    statusOf: (peer) => peers.get(peer)?.status ?? null,
     unhelpful: (peer) => unhelpful(sync, peer),
     failed: (peer) => failed(sync, peer),
     reached(peer, node) {

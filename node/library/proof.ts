@@ -1,6 +1,7 @@
 /** Offline proof verification, with the checks of `wattmesh proof verify`. */
 
 import { genesisRoot } from '../consensus/genesis.ts';
+import { usageError } from '../util/usage-error.ts';
 import { requireCertificate } from '../proofs/certificate-file.ts';
 import { invalidProof, requireProof } from '../proofs/verify.ts';
 import { genesisFromJson } from '../protocol/genesis-file.ts';
@@ -86,11 +87,10 @@ function trustedRoot(options: VerifyOptions): Uint8Array | null {
   if (text.startsWith('{')) return genesisRoot(genesisFromJson(text).genesis);
   const root = fromHex(text.replace(/^0x/i, ''));
   if (root?.length === 32) return root;
-  throw new WattmeshError({
-    code: 'USAGE',
-    message: 'invalid options: expected { genesis } with the content of genesis.json or 64 hex digits',
-    remedy: "pass { genesis: readFileSync('genesis.json') }",
-  });
+  throw usageError(
+    'invalid options: expected { genesis } with the content of genesis.json or 64 hex digits',
+    "pass { genesis: readFileSync('genesis.json') }",
+  );
 }
 
 function textOf(proof: string | Uint8Array | ProofResponse): string {

@@ -1,5 +1,6 @@
 /** Readings by MQTT: how many one gateway takes, and how long one needs from its meter to a subscriber of the node. */
 import { spawn } from 'node:child_process';
+import { openStore } from '../../node/metering/mqtt/testing/helpers.ts';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
@@ -13,7 +14,6 @@ import { startBroker } from '../../node/metering/mqtt/broker.ts';
 import { brokerPassword } from '../../node/metering/mqtt/credentials.ts';
 import { createGateway } from '../../node/metering/mqtt/gateway.ts';
 import { createMeterPublisher } from '../../node/metering/mqtt/publisher.ts';
-import { openReadingStore } from '../../node/metering/mqtt/reading-store.ts';
 import { CHILD_SECRET, silentLog, sourceOf } from '../../node/metering/mqtt/testing/helpers.ts';
 import { createRpcClient } from '../../node/rpc/client.ts';
 import type { RpcHandlers } from '../../node/rpc/schema/methods.ts';
@@ -135,13 +135,7 @@ async function benchThroughput(gateway: string): Promise<Benchmark> {
 
 /** A node's metering and RPC server in this process; `stop` ends both. */
 async function startServer(dir: string, meters: readonly string[]) {
-  const store = await openReadingStore({
-    dir: join(dir, 'readings'),
-    meters,
-    log: silentLog,
-    nowMs: Date.now,
-    monotonicMs: () => performance.now(),
-  });
+  const store = await openStore(dir, meters);
   const gateway = createGateway({
     store,
     meters: meters.map((meterId) => sourceOf({ meterId })),

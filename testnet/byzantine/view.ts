@@ -33,8 +33,6 @@ export interface TargetView {
   honestLinks(): Promise<Set<string>>;
   /** Honest nodes in the target's gossip mesh of blocks. */
   honestMesh(): Promise<number>;
-  /** The lowest score that the target gives an honest node. */
-  lowestHonestScore(): Promise<number>;
   /** What the target lacks to be ready; null: nothing. */
   unready(): Promise<string | null>;
   /** Why target and honest nodes do not agree on the blocks below their tips; null: they do. */
@@ -128,7 +126,6 @@ export function createView({ target, honest }: ViewOptions): TargetView {
     honestLinks: () => honestLinks(nodes),
     honestMesh: async () =>
       (await honestPeers()).filter(({ meshTopics }) => meshTopics.includes('block')).length,
-    lowestHonestScore: async () => Math.min(0, ...(await honestPeers()).map(({ score }) => score)),
     async unready() {
       const { ready, checks } = await call('node_health', {});
       const why = checks.filter(({ ok }) => !ok).map(({ name, detail }) => `${name}: ${detail}`);

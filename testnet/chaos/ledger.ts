@@ -60,7 +60,6 @@ export interface Ledger {
   violations(): readonly Violation[];
   /** Judges every transaction by one node's main chain: the one that all agree on. */
   account(reference: string): Accounts;
-  blocksSeen(): number;
 }
 
 /** Blocks that once held a transaction: on the main chain of which nodes, and at which heights. */
@@ -138,7 +137,6 @@ export function createLedger(confirmationDepth: number): Ledger {
     missingBodies: () => [...state.wanted.values()].sort((a, b) => a.height - b.height),
     violations: () => state.violations,
     account: (reference) => account(state, reference),
-    blocksSeen: () => state.standings.size,
   };
 }
 

@@ -5,6 +5,7 @@
  * share, by demand and by temperature.
  */
 import { NOBODY } from '../../protocol/accounts.ts';
+import { clamp } from '../../protocol/units.ts';
 import { PREDICTION_STEPS, type PredictionParams } from '../../protocol/prediction-params.ts';
 import type { FactorName, Prediction, PredictionInputs } from '../../protocol/receipts.ts';
 import { FACTOR_NAMES } from '../../protocol/receipts.ts';
@@ -12,7 +13,6 @@ import { BPS_ONE } from '../../protocol/units.ts';
 import { centralEuropeanTime } from '../../util/calendar.ts';
 import {
   bandFactorBps,
-  clamp,
   listFactorBps,
   MAX_FACTOR_BPS,
   MAX_PRICE_MICRO_EUR_PER_KWH,

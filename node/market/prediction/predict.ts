@@ -1,6 +1,7 @@
 /** The chain's own price prediction: after a settled step, for the community and every active member. */
 
 import { PREDICTION_STEPS } from '../../protocol/prediction-params.ts';
+import { clamp } from '../../protocol/units.ts';
 import { type Prediction, PredictionInputs } from '../../protocol/receipts.ts';
 import type { PriceRow } from '../../protocol/state.ts';
 import { STEP_RING } from '../../protocol/types.ts';
@@ -10,7 +11,7 @@ import { lowerMedian, MIN_REPORTS } from '../observations.ts';
 import { stepPrices } from '../tariff.ts';
 import { errorBps, smoothed } from './accuracy.ts';
 import { communityPrediction, forecastReferences, householdPrediction, isShared } from './community.ts';
-import { clamp, householdFactors, MAX_FACTOR_BPS, MIN_FACTOR_BPS, productBps, scaled } from './factors.ts';
+import { householdFactors, MAX_FACTOR_BPS, MIN_FACTOR_BPS, productBps, scaled } from './factors.ts';
 import { addPurchases, type Purchases, realisedPrice } from './realised.ts';
 import { createWindow, ringLength, rowAt, type Series, usualOf, type Window } from './window.ts';
 

@@ -1,5 +1,4 @@
-/** Stores, gateways and brokers for tests. */
-import { createPublicKey, verify } from 'node:crypto';
+import { loadVerifier } from '../../../crypto/ed25519.ts';
 import { join } from 'node:path';
 import { signerFromSeed } from '../../../crypto/ed25519.ts';
 import type { Signer } from '../../../protocol/signing.ts';
@@ -66,12 +65,8 @@ export const CHILD_SECRET = new Uint8Array(32).fill(9);
 export function registersAt(sequence: number): { importWh: number; exportWh: number } {
   return { importWh: 3 * sequence, exportWh: Math.floor(sequence / 2) };
 }
-const SPKI_PREFIX = Buffer.from('302a300506032b6570032100', 'hex');
 
-export function verifyEd25519(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
-  const key = createPublicKey({ key: Buffer.concat([SPKI_PREFIX, publicKey]), format: 'der', type: 'spki' });
-  return verify(null, message, key, signature);
-}
+export const verifyEd25519 = loadVerifier('node').verifier.verify;
 
 export function signerOf(seedByte: number): Signer {
   return signerFromSeed(Buffer.alloc(32, seedByte));

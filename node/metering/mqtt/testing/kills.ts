@@ -1,5 +1,6 @@
 /** Kills what stands between a meter and its stored readings, again and again, and counts what became of them. */
 import { REFUSED, STORED } from '../reading.ts';
+import { setTimeout as pause } from 'node:timers/promises';
 import { openStore } from './helpers.ts';
 
 export type Target = 'broker' | 'node' | 'simulator';
@@ -36,7 +37,6 @@ export interface Audit {
 }
 
 const MOST_PAUSE_MS = 400;
-const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
 function shuffle<T>(list: T[], random: () => number): void {
   for (let at = list.length - 1; at > 0; at--) {
