@@ -1,4 +1,8 @@
 import { existsSync } from 'node:fs';
+import { centralEuropeanTime } from '../util/calendar.ts';
+import { DAY_MS } from '../util/time.ts';
+import { gzipSync } from 'node:zlib';
+import { tempFiles } from '../tables/testing/temp-files.ts';
 import { describe, expect, it } from 'vitest';
 import { localTimeAt } from '../time/local-time.ts';
 import { mean } from '../util/statistics.ts';
@@ -53,6 +57,28 @@ function residualsOf(samples: Sample[]) {
   const hours = samples.map(({ date }, i) => residuals[i]! - dayMean.get(date)!);
   return { residuals, days, hours };
 }
+
+describe('fit of a generated PUN file', () => {
+  const fileWith = tempFiles();
+
+  it('recovers daily and hourly square waves added to the mean prices', async () => {
+    const rows = ['utc,pun_eur_mwh,nord_eur_mwh'];
+    for (let utcMs = FIT_START; utcMs < FIT_END; utcMs += HOUR_MS) {
+      const { month, weekday, hour, offsetMs } = centralEuropeanTime(utcMs);
+      const base = MEAN_EUR_PER_MWH[month - 1]![weekday >= 6 ? 'weekend' : 'workday'][hour]!;
+      const price =
+        base + 12 * (-1) ** Math.floor((utcMs + offsetMs) / DAY_MS) + 5 * (-1) ** (utcMs / HOUR_MS);
+      rows.push(`${new Date(utcMs).toISOString().slice(0, 16)}Z,${price},0`);
+    }
+    const prices = await loadWholesaleFile(fileWith(gzipSync(rows.join('\n'))));
+    const { residuals, days, hours } = residualsOf(samplesOf(priceSeries(prices).at));
+    expect(new Set(residuals)).toEqual(new Set([-17, -7, 7, 17]));
+    expect(deviation(days)).toBeCloseTo(12, 2);
+    expect(deviation(hours)).toBeCloseTo(5, 2);
+    expect(autocorrelation(days, 1)).toBeCloseTo(-1, 3);
+    expect(autocorrelation(hours, 1)).toBeCloseTo(-1, 3);
+  });
+});
 
 describe.skipIf(!existsSync(PUN_FILE))('fit of the synthetic year (skipped without the PUN file)', () => {
   it('is what the file gives', async () => {
