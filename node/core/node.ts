@@ -61,7 +61,7 @@ export interface CoreOptions {
 export interface Core {
   readonly chain: Chain;
   readonly mempool: Mempool;
-  readonly sync: Pick<Sync, 'peerCount' | 'statusOf'>;
+  readonly sync: Pick<Sync, 'peerCount'>;
   step(event: CoreEvent, now: Now): Effect[];
   /** Market clock of the next block. */
   clockMs(): number;

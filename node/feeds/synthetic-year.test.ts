@@ -1,12 +1,11 @@
 import { existsSync } from 'node:fs';
-import { centralEuropeanTime } from '../util/calendar.ts';
-import { DAY_MS } from '../util/time.ts';
 import { gzipSync } from 'node:zlib';
-import { tempFiles } from '../tables/testing/temp-files.ts';
 import { describe, expect, it } from 'vitest';
+import { tempFiles } from '../tables/testing/temp-files.ts';
 import { localTimeAt } from '../time/local-time.ts';
+import { centralEuropeanTime } from '../util/calendar.ts';
 import { mean } from '../util/statistics.ts';
-import { HOUR_MS } from '../util/time.ts';
+import { DAY_MS, HOUR_MS } from '../util/time.ts';
 import { createSyntheticYear, MEAN_EUR_PER_MWH, RESIDUAL } from './synthetic-year.ts';
 import { loadWholesaleFile } from './wholesale/load.ts';
 import { priceSeries } from './wholesale/series.ts';

@@ -75,7 +75,7 @@ describe('a PVGIS file of identical days before the March equinox', () => {
     expect(result).toMatchObject({
       n: 48,
       roofs: ['centro'],
-      naive: { persistence: { MAE: expect.closeTo(PERSISTENCE_MAE, 4) } },
+      naive: { previousHour: { MAE: expect.closeTo(PERSISTENCE_MAE, 4) } },
     });
   });
 });

@@ -1,7 +1,6 @@
 /** Offline proof verification, with the checks of `wattmesh proof verify`. */
 
 import { genesisRoot } from '../consensus/genesis.ts';
-import { usageError } from '../util/usage-error.ts';
 import { requireCertificate } from '../proofs/certificate-file.ts';
 import { invalidProof, requireProof } from '../proofs/verify.ts';
 import { genesisFromJson } from '../protocol/genesis-file.ts';
@@ -9,6 +8,7 @@ import { jsonOf } from '../rpc/codec.ts';
 import { proofTextOf } from '../rpc/proof-text.ts';
 import { fromHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
+import { usageError } from '../util/usage-error.ts';
 import type { RpcMethods } from './rpc-types.ts';
 
 export interface VerifyOptions {

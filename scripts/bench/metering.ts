@@ -1,6 +1,5 @@
 /** Readings by MQTT: how many one gateway takes, and how long one needs from its meter to a subscriber of the node. */
 import { spawn } from 'node:child_process';
-import { openStore } from '../../node/metering/mqtt/testing/helpers.ts';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
@@ -14,7 +13,7 @@ import { startBroker } from '../../node/metering/mqtt/broker.ts';
 import { brokerPassword } from '../../node/metering/mqtt/credentials.ts';
 import { createGateway } from '../../node/metering/mqtt/gateway.ts';
 import { createMeterPublisher } from '../../node/metering/mqtt/publisher.ts';
-import { CHILD_SECRET, silentLog, sourceOf } from '../../node/metering/mqtt/testing/helpers.ts';
+import { CHILD_SECRET, openStore, silentLog, sourceOf } from '../../node/metering/mqtt/testing/helpers.ts';
 import { createRpcClient } from '../../node/rpc/client.ts';
 import type { RpcHandlers } from '../../node/rpc/schema/methods.ts';
 import { createRpcServer } from '../../node/rpc/server.ts';

@@ -5,11 +5,10 @@
  * share, by demand and by temperature.
  */
 import { NOBODY } from '../../protocol/accounts.ts';
-import { clamp } from '../../protocol/units.ts';
 import { PREDICTION_STEPS, type PredictionParams } from '../../protocol/prediction-params.ts';
 import type { FactorName, Prediction, PredictionInputs } from '../../protocol/receipts.ts';
 import { FACTOR_NAMES } from '../../protocol/receipts.ts';
-import { BPS_ONE } from '../../protocol/units.ts';
+import { BPS_ONE, clamp } from '../../protocol/units.ts';
 import { centralEuropeanTime } from '../../util/calendar.ts';
 import {
   bandFactorBps,

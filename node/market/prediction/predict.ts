@@ -1,11 +1,10 @@
 /** The chain's own price prediction: after a settled step, for the community and every active member. */
 
 import { PREDICTION_STEPS } from '../../protocol/prediction-params.ts';
-import { clamp } from '../../protocol/units.ts';
 import { type Prediction, PredictionInputs } from '../../protocol/receipts.ts';
 import type { PriceRow } from '../../protocol/state.ts';
 import { STEP_RING } from '../../protocol/types.ts';
-import { BPS_ONE } from '../../protocol/units.ts';
+import { BPS_ONE, clamp } from '../../protocol/units.ts';
 import type { BlockContext } from '../context.ts';
 import { lowerMedian, MIN_REPORTS } from '../observations.ts';
 import { stepPrices } from '../tariff.ts';

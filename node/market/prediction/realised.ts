@@ -1,6 +1,5 @@
 /** What buying members paid per kWh in a step, over all tiers: fees and surcharges in, bonuses off. */
-import { floorDiv } from '../../protocol/units.ts';
-import { clamp } from '../../protocol/units.ts';
+import { clamp, floorDiv } from '../../protocol/units.ts';
 import { MAX_PRICE_MICRO_EUR_PER_KWH } from './factors.ts';
 
 export interface Purchases {

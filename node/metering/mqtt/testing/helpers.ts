@@ -1,6 +1,5 @@
-import { loadVerifier } from '../../../crypto/ed25519.ts';
 import { join } from 'node:path';
-import { signerFromSeed } from '../../../crypto/ed25519.ts';
+import { loadVerifier, signerFromSeed } from '../../../crypto/ed25519.ts';
 import type { Signer } from '../../../protocol/signing.ts';
 import { createGateway, type Gateway, type GatewayOptions } from '../gateway.ts';
 import type { Arrival } from '../intake.ts';

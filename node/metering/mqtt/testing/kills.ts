@@ -1,6 +1,7 @@
 /** Kills what stands between a meter and its stored readings, again and again, and counts what became of them. */
-import { REFUSED, STORED } from '../reading.ts';
+
 import { setTimeout as pause } from 'node:timers/promises';
+import { REFUSED, STORED } from '../reading.ts';
 import { openStore } from './helpers.ts';
 
 export type Target = 'broker' | 'node' | 'simulator';
