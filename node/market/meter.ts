@@ -1,7 +1,8 @@
 /** A member's energies in a step: read from its meter or substituted, and compared with its agreed position. */
 import type { Account, Position, ReadingEntry } from '../protocol/state.ts';
 import { USAGE_SLOTS } from '../protocol/types.ts';
-import { rulesOfStep } from '../protocol/versions.ts';
+import { floorDiv, valueNanoEur } from '../protocol/units.ts';
+import { rulesOfStep, type VersionRules } from '../protocol/versions.ts';
 import type { BlockContext } from './context.ts';
 import { meterLimitWh } from './limits.ts';
 import type { Metering } from './policies/interface.ts';
@@ -32,7 +33,7 @@ export interface MeteredMember extends Metered {
   soldWh: number;
   /** Cost of `boughtWh`, paid at clearing. */
   paidNanoEur: bigint;
-  /** Deviation from the agreed position; one of the two is 0, except in a catch-up. */
+  /** Deviation from the agreed position; with an exact reading, one of the two is 0. */
   shortWh: number;
   longWh: number;
 }
@@ -45,9 +46,14 @@ export function meterMember(
 ): MeteredMember {
   const { member, position } = given;
   const { boughtWh, soldWh } = position;
-  const metered = meter(context, given, reading);
+  const rules = rulesOfStep(context.state, given.step);
+  const metered = meter(context, given, reading, rules);
   const paidNanoEur = position.paidNanoEur - position.returnedNanoEur;
-  return Object.assign(metered, { member, boughtWh, soldWh, paidNanoEur }, deviation(metered, position));
+  return Object.assign(
+    metered,
+    { member, boughtWh, soldWh, paidNanoEur },
+    deviation(metered, position, rules),
+  );
 }
 
 /**
@@ -57,7 +63,12 @@ export function meterMember(
 function deviation(
   { importWh, exportWh, metering }: Metered,
   { boughtWh, soldWh }: { boughtWh: number; soldWh: number },
+  rules: VersionRules,
 ): { shortWh: number; longWh: number } {
+  // The flow may be from any step of the gap: an agreement must not cover night imports with noon surplus.
+  if (rules.settlesGapsSeparately && metering !== 'exact') {
+    return { shortWh: importWh + soldWh, longWh: exportWh + boughtWh };
+  }
   const shortWh = importWh - boughtWh;
   const spareWh = exportWh - soldWh;
   if (metering === 'catch-up') {
@@ -79,10 +90,11 @@ function meter(
     position: { boughtWh: number; soldWh: number };
   },
   reading: { importRegisterWh: number; exportRegisterWh: number } | undefined,
+  rules: VersionRules,
 ): Metered {
   const { step, member } = given;
   const account = { ...context.ledger.account(member) };
-  const prices = pricesSince(account, given);
+  const prices = pricesSince(account, given, rules);
   if (
     reading === undefined ||
     reading.importRegisterWh < account.importRegisterWh ||
@@ -90,15 +102,18 @@ function meter(
   ) {
     const roomWh = Number.MAX_SAFE_INTEGER - account.substitutedWh;
     const importWh = Math.min(largestImportWh(context, step, member), roomWh);
+    // Energy that purchases from members covered would have been sold, so it is refunded at no more than that.
+    const lowestRefund =
+      given.position.boughtWh > given.position.soldWh
+        ? Math.min(prices.refundMicroEurPerKwh, given.prices.sellMicroEurPerKwh)
+        : prices.refundMicroEurPerKwh;
     context.ledger.change(member, {
       substitutedWh: account.substitutedWh + importWh,
       worstBuyMicroEurPerKwh: prices.buyMicroEurPerKwh,
       worstSellMicroEurPerKwh: prices.sellMicroEurPerKwh,
-      // What purchases from members have covered would have been sold: more than that it never comes back at.
-      worstRefundMicroEurPerKwh:
-        given.position.boughtWh > given.position.soldWh
-          ? Math.min(prices.refundMicroEurPerKwh, given.prices.sellMicroEurPerKwh)
-          : prices.refundMicroEurPerKwh,
+      worstRefundMicroEurPerKwh: rules.settlesGapsSeparately
+        ? meanSubstitutionPrice(account, importWh, given.prices)
+        : lowestRefund,
     });
     const now = { ...given.prices, refundMicroEurPerKwh: 0 };
     return { importWh, exportWh: 0, correctedWh: 0, metering: 'substituted', prices: now };
@@ -107,8 +122,7 @@ function meter(
   const importWh = reading.importRegisterWh - account.importRegisterWh;
   const exportWh = reading.exportRegisterWh - account.exportRegisterWh;
   const isFinal =
-    rulesOfStep(context.state, step).trueUpExpires &&
-    context.clockMs >= trueUpEndMs(context.genesis, account.nextMeteredStep);
+    rules.trueUpExpires && context.clockMs >= trueUpEndMs(context.genesis, account.nextMeteredStep);
   // What exceeds the limit waits for the next reading: a trade of 32 bits must hold it.
   const limitWh = meterLimitWh(context.state.memberCount());
   const correctedWh = isFinal ? 0 : Math.min(account.substitutedWh, limitWh);
@@ -119,21 +133,50 @@ function meter(
     substitutedWh: isFinal ? 0 : account.substitutedWh - correctedWh,
     nextMeteredStep: step + 1,
   });
+  if (rules.settlesGapsSeparately) {
+    // A chain outage substitutes nobody, so nothing else would record prices for the catch-up.
+    context.ledger.change(member, {
+      worstBuyMicroEurPerKwh: given.prices.buyMicroEurPerKwh,
+      worstSellMicroEurPerKwh: given.prices.sellMicroEurPerKwh,
+    });
+  }
   return { importWh, exportWh, correctedWh, metering: isExact ? 'exact' : 'catch-up', prices };
 }
 
-/** Of this step and those since the last reading: the dearest to buy at, the cheapest to sell at and to be refunded. */
+/** Mean price paid for the open substitutions and a further one, rounded down. */
+function meanSubstitutionPrice(
+  account: Readonly<Account>,
+  importWh: number,
+  prices: AggregatorPrices,
+): number {
+  const { substitutedWh, worstRefundMicroEurPerKwh: mean } = account;
+  if (importWh === 0) return mean;
+  const paid = valueNanoEur(substitutedWh, mean) + valueNanoEur(importWh, prices.buyMicroEurPerKwh);
+  return Number(floorDiv(paid, BigInt(substitutedWh + importWh)));
+}
+
+/** The prices of an account that was never settled are placeholders. */
+function isNew(account: Readonly<Account>): boolean {
+  const { importRegisterWh, exportRegisterWh, worstBuyMicroEurPerKwh, worstSellMicroEurPerKwh } = account;
+  return [importRegisterWh, exportRegisterWh, worstBuyMicroEurPerKwh, worstSellMicroEurPerKwh].every(
+    (value) => value === 0,
+  );
+}
+
+/** Of this step and those since the last reading: the dearest to buy at, the cheapest to sell at, and the refund price. */
 function pricesSince(
   account: Readonly<Account>,
   { step, prices }: { step: number; prices: AggregatorPrices },
+  { settlesGapsSeparately }: VersionRules,
 ): MemberPrices {
   const { buyMicroEurPerKwh, sellMicroEurPerKwh } = prices;
   // An older substitution may still wait to be refunded: its price goes on.
-  const refundMicroEurPerKwh =
+  const lowestRefund =
     account.substitutedWh === 0
       ? buyMicroEurPerKwh
       : Math.min(buyMicroEurPerKwh, account.worstRefundMicroEurPerKwh);
-  if (account.nextMeteredStep === step)
+  const refundMicroEurPerKwh = settlesGapsSeparately ? account.worstRefundMicroEurPerKwh : lowestRefund;
+  if (account.nextMeteredStep === step || (settlesGapsSeparately && isNew(account)))
     return { buyMicroEurPerKwh, sellMicroEurPerKwh, refundMicroEurPerKwh };
   return {
     buyMicroEurPerKwh: Math.max(buyMicroEurPerKwh, account.worstBuyMicroEurPerKwh),

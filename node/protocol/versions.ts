@@ -16,6 +16,11 @@ export interface VersionRules {
   readonly settlesOnDelivery: boolean;
   /** A reading no longer corrects substitutions after `trueUpMs`. */
   readonly trueUpExpires: boolean;
+  /**
+   * Without an exact reading, agreed and metered energy settle separately, substitutions are refunded at cost, and a
+   * gap's price range starts at the last reading.
+   */
+  readonly settlesGapsSeparately: boolean;
   /** Expelled members keep their contracts and are still settled. */
   readonly billsExpelled: boolean;
 }
@@ -26,6 +31,7 @@ const VERSIONS: Readonly<Record<number, VersionRules>> = {
     schedulesUpgrades: false,
     settlesOnDelivery: false,
     trueUpExpires: true,
+    settlesGapsSeparately: false,
     billsExpelled: true,
   },
   6: {
@@ -33,6 +39,7 @@ const VERSIONS: Readonly<Record<number, VersionRules>> = {
     schedulesUpgrades: true,
     settlesOnDelivery: true,
     trueUpExpires: false,
+    settlesGapsSeparately: true,
     billsExpelled: false,
   },
 };

@@ -52,7 +52,7 @@ export function participantOf(metered: MeteredMember, pool: PoolPrices): Partici
   return { metered, isExact, netImportWh, netExportWh, sharing, penaltyNanoEur: 0n };
 }
 
-/** Nets the deviations of members with an exact reading, and sets everyone's charges on energy from members. */
+/** Nets the deviations of members with an exact reading, and sets their charges on energy from members. */
 export function net(participants: readonly Participant[], terms: SharingTerms, pool: PoolPrices): void {
   const exact = participants.filter(({ isExact }) => isExact);
   const netted = allocate(
@@ -79,11 +79,8 @@ export function net(participants: readonly Participant[], terms: SharingTerms, p
     sharing.nettedSoldWh = netted.soldWh[i]!;
     sharing.sharedWh = shared.boughtWh[i]! + shared.soldWh[i]!;
   }
-  for (const { metered, sharing, isExact, netImportWh } of participants) {
-    // Without an exact reading all purchases count: withholding it must not save the charges.
-    const chargedWh = isExact
-      ? Math.max(0, netImportWh - (metered.shortWh - sharing.nettedBoughtWh))
-      : metered.boughtWh;
+  for (const { metered, sharing, netImportWh } of exact) {
+    const chargedWh = Math.max(0, netImportWh - (metered.shortWh - sharing.nettedBoughtWh));
     sharing.chargesNanoEur = valueNanoEur(chargedWh, pool.chargesMicroEurPerKwh);
   }
 }

@@ -85,11 +85,23 @@ function countSavings({ participants, deliveries, prices, savings }: Settlement)
   }
 }
 
+/** Mean price that a short member paid to the pool and the aggregator, rounded up. */
+function buyBackPrice({ metered: { shortWh }, sharing }: Participant): number {
+  const saved = valueNanoEur(sharing.nettedBoughtWh, sharing.buyMicroEurPerKwh - sharing.poolMicroEurPerKwh);
+  return sharing.buyMicroEurPerKwh - Number(saved / BigInt(shortWh));
+}
+
+/** Mean price that a long member got from the pool and the aggregator, rounded down. */
+function resalePrice({ metered: { longWh }, sharing }: Participant): number {
+  const gained = valueNanoEur(sharing.nettedSoldWh, sharing.poolMicroEurPerKwh - sharing.sellMicroEurPerKwh);
+  return sharing.sellMicroEurPerKwh + Number(gained / BigInt(longWh));
+}
+
 /**
  * A member whose total saving is negative recovers its loss on undelivered energy from the other party of that
  * agreement, out of that party's saving. The fund pays nothing, or two members could stage a loss and collect it.
  */
-function relieveLosses({ context, deliveries, prices, savings }: Settlement): void {
+function relieveLosses({ context, deliveries, savings }: Settlement): void {
   const relieve = (claimant: Participant, payer: Participant, lossNanoEur: bigint): void => {
     const [to, from] = [claimant.metered.member, payer.metered.member];
     const amount = payable(lossNanoEur, -savings[to]!, savings[from]!);
@@ -102,16 +114,16 @@ function relieveLosses({ context, deliveries, prices, savings }: Settlement): vo
   for (const { agreement, seller, buyer, exportedWh, importedWh } of deliveries) {
     if (!seller.isExact || !buyer.isExact) continue;
     const { energyWh, sellerMicroEurPerKwh, buyerMicroEurPerKwh } = agreement;
-    relieve(
-      seller,
-      buyer,
-      valueNanoEur(energyWh - exportedWh, prices.buyMicroEurPerKwh - sellerMicroEurPerKwh),
-    );
-    relieve(
-      buyer,
-      seller,
-      valueNanoEur(energyWh - importedWh, buyerMicroEurPerKwh - prices.sellMicroEurPerKwh),
-    );
+    if (seller.metered.shortWh > 0) {
+      relieve(
+        seller,
+        buyer,
+        valueNanoEur(energyWh - exportedWh, buyBackPrice(seller) - sellerMicroEurPerKwh),
+      );
+    }
+    if (buyer.metered.longWh > 0) {
+      relieve(buyer, seller, valueNanoEur(energyWh - importedWh, buyerMicroEurPerKwh - resalePrice(buyer)));
+    }
   }
 }
 
