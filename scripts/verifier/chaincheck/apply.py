@@ -1,8 +1,9 @@
 """Transactions by kind: windows, observations and readings, and the table of all kinds (section 9 of the protocol)."""
 from __future__ import annotations
 
-from . import decrees, trading
+from . import decrees, trading, upgrades
 from .bodies import NO_KEY
+from .cleared_steps import cleared_step
 from .containers import Value
 from .errors import Broken, require
 from .genesis import MAX_PRICE, MAX_TEMPERATURE, connection_wh, meter_limit_wh
@@ -69,7 +70,9 @@ def apply_reading(run: Run, body: Value, given: Value) -> None:
     """Kind 12."""
     ledger, account = run.ledger, body.account
     is_feeder = account == OPERATOR and ledger.genesis.feederKey != NO_KEY
-    if not is_feeder:
+    record = cleared_step(ledger, body.step)
+    is_still_billed = ledger.is_member(account) and record is not None and account not in record.departed
+    if not is_feeder and not is_still_billed:
         trading.check_active(ledger, account)
     require(body.sequence == 0, "TX_OVER_QUOTA", f"sequence {body.sequence}")
     readings = ledger.book(body.step).readings
@@ -98,12 +101,16 @@ APPLY = {
     "reading": apply_reading,
     "evidence": decrees.apply_evidence,
     "appeal": decrees.apply_appeal,
+    "upgrade": upgrades.apply_upgrade,
 }
 
 
 def apply_transaction(run: Run, body: Value) -> None:
     """Checks and applies one transaction whose signatures are in order. Raises `Broken`."""
     kind, ledger = kind_of(body), run.ledger
+    if kind == "upgrade" and ledger.extension is None:
+        upgrades.apply_upgrade_file(run, body, body.payload[1])
+        return
     opened, closed = window_ms(ledger, kind, body.step)
     if not opened <= run.clock_ms < closed:
         raise Broken("TX_WINDOW_CLOSED", f"{kind} of step {body.step} at {run.clock_ms} ms: {opened} to {closed}")

@@ -10,7 +10,7 @@ from .headers import FLOOR_TARGET, signing_message
 from .ledger import Ledger
 from .schema import OPERATOR, Header, Transaction, TransactionBody, kind_of
 
-REGULATOR_KINDS = ("admit", "suspend", "expel", "policy", "rotateKey")
+REGULATOR_KINDS = ("admit", "suspend", "expel", "policy", "rotateKey", "upgrade")
 NO_KEY = bytes(32)
 
 

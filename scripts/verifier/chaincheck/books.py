@@ -37,6 +37,16 @@ class Books:
         self._move(FUND, trade.seller, trade.sellerBonusNanoEur)
         self._move(FUND, trade.buyer, trade.buyerBonusNanoEur)
 
+    def _pay_sharing(self, step: int, lines: list[Value]) -> None:
+        netted = sum(line.sharing.nettedBoughtWh - line.sharing.nettedSoldWh for line in lines)
+        require(netted == 0, "BOOKS_ENERGY", f"step {step}: netted purchases and sales differ by {netted} Wh")
+        for line in lines:
+            member, sharing = line.member, line.sharing
+            self._move(member, AGGREGATOR, (sharing.nettedBoughtWh - sharing.nettedSoldWh) * sharing.poolMicroEurPerKwh)
+            self._move(member, OPERATOR, sharing.chargesNanoEur)
+            self._move(FUND, member, sharing.bonusNanoEur + sharing.incentiveNanoEur + sharing.refundNanoEur)
+            self.balances[member] += sharing.reliefNanoEur - sharing.reliefPaidNanoEur
+
     def _follow_policies(self, actions: list[Value], step: int | None) -> None:
         while actions and (step is None or actions[0].fromStep <= step):
             from_step = actions.pop(0).fromStep
@@ -59,6 +69,7 @@ class Books:
             of_step = [line for line in lines if line.step == step]
             bought, sold = (sum(getattr(line, name) for line in of_step) for name in ("boughtWh", "soldWh"))
             require(bought == sold, "BOOKS_ENERGY", f"step {step}: {bought} Wh bought, {sold} Wh sold")
+            self._pay_sharing(step, [line for line in of_step if line.sharing is not None])
             for line in of_step:
                 _check_line(line, flows[line.member])
 
@@ -122,5 +133,7 @@ def _check_line(line: Value, flow: list[int]) -> None:
     traded = [line.boughtWh, line.soldWh]
     require(traded == flow[:2], "BOOKS_LINE", f"{where}: bought and sold {traded} Wh, trades say {flow[:2]}")
     needed = line.importWh - line.exportWh - line.correctedWh - (line.boughtWh - line.soldWh)
+    if line.sharing is not None:
+        needed -= line.sharing.nettedBoughtWh - line.sharing.nettedSoldWh
     grid = flow[2] - flow[3]
     require(needed == grid, "BOOKS_LINE", f"{where}: {needed} Wh from the grid by the line, {grid} by its trades")

@@ -3,8 +3,9 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from .auction import Market, Row, ranked
+from .auction import Market, Outcome, Row, ranked
 from .auction_rules import RULES
+from .cleared_steps import record_clearing, unmatched_offers, valid_contracts
 from .containers import Value
 from .decrees import take_effect
 from .errors import require
@@ -13,7 +14,9 @@ from .prices import aggregator_prices, ceil_div, scaled, zone_leg
 from .schema import FUND, OPERATOR
 from .schema_receipts import AUCTION, P2P, TARGETS, ClearingReceipt, Trade, ZonePrice
 from .schema_state import Position
+from .sharing_terms import charges_of, terms_of
 from .trading import ASK, BID, REVEALED, contract_worsts, order_worst
+from .versions import has_sharing
 
 LEAST_REPORTS = 3
 THIN_RULE = 255
@@ -114,7 +117,8 @@ def pay_deals(run: Run, step: int, deals: list[Deal]) -> list[Value]:
     """Section 10.3: pays each deal in order and gives its trades."""
     ledger = run.ledger
     most = aggregator_prices(ledger.params, ledger.policy, step, ledger.book(step).wholesaleMicroEurPerKwh).buy
-    promised = [promised_bonuses(ledger, deal, most) for deal in deals]
+    on_delivery = has_sharing(ledger.extension, step)
+    promised = [(0, 0) if on_delivery else promised_bonuses(ledger, deal, most) for deal in deals]
     due, fund = sum(map(sum, promised)), ledger.balance(FUND)
     trades = []
     for sequence, (deal, bonuses) in enumerate(zip(deals, promised)):
@@ -166,11 +170,11 @@ def release_worst_cases(ledger: Ledger, step: int) -> None:
         ledger.reserve(entry.account, -order_worst(entry))
 
 
-def deals_of(ledger: Ledger, step: int, market: Market) -> tuple[list[Deal], dict[int, int], int]:
-    """The deals of contracts and auction, the auction's zone prices, and the rule for the receipt."""
+def deals_of(ledger: Ledger, step: int, market: Market) -> tuple[list[Deal], Outcome, int]:
+    """The deals of contracts and auction, the auction's outcome, and the rule for the receipt."""
     deals = [
         Deal(P2P, c.seller, c.buyer, c.energyWh, c.priceMicroEurPerKwh, c.feeMicroEurPerKwh, 0)
-        for c in ledger.book(step).contracts
+        for c in valid_contracts(ledger, step)
     ]
     rule, shown = rule_of(ledger.params, market)
     outcome = RULES[rule](market)
@@ -178,7 +182,7 @@ def deals_of(ledger: Ledger, step: int, market: Market) -> tuple[list[Deal], dic
         rest = fill.buyer_price - fill.seller_price - fill.fee
         parties = fill.seller.account, fill.buyer.account
         deals.append(Deal(AUCTION, *parties, fill.energy, fill.seller_price, fill.fee, rest))
-    return deals, outcome.zone_prices, shown
+    return deals, outcome, shown
 
 
 def clear_step(run: Run, step: int) -> None:
@@ -195,8 +199,13 @@ def clear_step(run: Run, step: int) -> None:
     rows = rows_of(ledger, step)
     zones = max(member.neighbourhood for member in ledger.members) + 1
     legs = tuple(zone_leg(ledger.policy, zone, price) for zone in range(zones))
-    market = Market(rows, legs, *aggregator_prices(ledger.params, ledger.policy, step, price))
-    deals, zone_prices, rule = deals_of(ledger, step, market)
+    prices = aggregator_prices(ledger.params, ledger.policy, step, price)
+    is_shared = has_sharing(ledger.extension, step)
+    charges = charges_of(terms_of(ledger.genesis, ledger.policy), prices) if is_shared else 0
+    market = Market(rows, legs, prices.buy - charges, prices.sell)
+    deals, outcome, rule = deals_of(ledger, step, market)
+    if is_shared:
+        record_clearing(ledger, step, deals, unmatched_offers(market, outcome.fills))
     trades = pay_deals(run, step, deals)
     run.made.trades += trades
     ledger.set_book(step, trades=len(trades), positions=positions_of(trades))
@@ -204,10 +213,10 @@ def clear_step(run: Run, step: int) -> None:
         ClearingReceipt(
             step=step, wholesaleMicroEurPerKwh=price, observedMicroEurPerKwh=observed, temperatureCentiC=temperature,
             staleFlags=stale, tradedWh=sum(trade.energyWh for trade in trades), orders=len(rows),
-            contracts=len(ledger.book(step).contracts), rule=rule, unrevealed=unrevealed,
+            contracts=len(valid_contracts(ledger, step)), rule=rule, unrevealed=unrevealed,
             zonePrices=tuple(
                 ZonePrice(zone=zone, priceMicroEurPerKwh=zone_price)
-                for zone, zone_price in sorted(zone_prices.items())
+                for zone, zone_price in sorted(outcome.zone_prices.items())
             ),
         )
     )

@@ -11,6 +11,7 @@ from .ledger import Ledger, Run
 from .schema import NOBODY, ZONES, TransactionBody
 from .schema_state import Account, Offence, PendingChange, PendingPolicy, Registration
 from .trading import check_active
+from .versions import has_sharing
 
 WAITING_STEPS = 96
 MAX_WAITING = 64
@@ -156,6 +157,8 @@ def apply_policy(run: Run, body: Value, given: Value) -> None:
     """Kind 4."""
     ledger = run.ledger
     start_decree(ledger, body)
+    is_known = given.policy.tariff.sharing is None or has_sharing(ledger.extension, given.fromStep)
+    require(is_known, "TX_VERSION", f"sharing terms for step {given.fromStep}, which has version 5")
     earliest = ledger.market.nextToClear + ledger.params.timeLockSteps
     require(given.fromStep >= earliest, "POLICY_TIME_LOCK", f"from step {given.fromStep}, earliest {earliest}")
     check_room(ledger)

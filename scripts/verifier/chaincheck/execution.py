@@ -4,17 +4,20 @@ from __future__ import annotations
 from .apply import apply_transaction
 from .bodies import check_shape, check_signatures
 from .chain_file import Line
+from .cleared_steps import advance_settlement, cleared_step
 from .clearing import clear_step
 from .containers import Value
 from .decrees import take_effect
-from .errors import Broken
+from .errors import Broken, require
 from .ledger import Ledger, Made, Run
 from .schema import MAX_ENTRIES, MINERS, TRANSACTIONS
 from .schema_receipts import Receipts, StepRange
 from .schema_state import OPEN_STEPS, State
 from .settlement import settle_step
+from .sharing_settlement import settle_shared_step
 from .stated import root_hint
 from .trading import REVEALED
+from .versions import state_version
 
 PHASES = 4
 REVEAL_AUTHORS = 3
@@ -64,13 +67,17 @@ def settle_next(run: Run, is_first: bool) -> bool:
     end = run_end(run, step, ledger.market.nextToClear)
     if end > step:
         run.made.emptyRanges.append(StepRange(first=step, end=end))
-        ledger.set_market(nextToSettle=end)
+        advance_settlement(ledger, end)
         return True
     members = len(ledger.members)
     if not is_first and not has_room(run.made, 3 * members, members):
         return False
-    settle_step(run, step)
-    ledger.set_market(nextToSettle=step + 1)
+    record = cleared_step(ledger, step)
+    if record is None:
+        settle_step(run, step)
+    else:
+        settle_shared_step(run, record)
+    advance_settlement(ledger, step + 1)
     return True
 
 
@@ -151,6 +158,8 @@ def execute(ledger: Ledger, line: Line, clock_ms: int) -> Value:
             apply_transaction(run, transaction.body)
         except Broken as broken:
             raise broken.at(f"transaction {i}") from None
+    version = state_version(ledger.extension)
+    require(body.version == version, "BLOCK_VERSION", f"version {body.version}, but the state has {version}")
     made = run.made.value()
     root = Receipts.root(made)
     hint = "" if root == body.receiptsRoot else root_hint(made, line.receipts, body.receiptsRoot)

@@ -41,8 +41,9 @@ def listed(factors: tuple[int, ...], index: int) -> int:
 
 def member_paid(entry: "Settled") -> tuple[int, int]:
     """What a member paid for the step, nanoEUR, and bought, Wh."""
-    position = entry.position
+    position, sharing = entry.position, entry.sharing
+    pool = 0 if sharing is None else sharing.nettedBoughtWh * sharing.poolMicroEurPerKwh + sharing.chargesNanoEur
     return (
-        position.paidNanoEur - position.returnedNanoEur + entry.grid_paid,
+        position.paidNanoEur - position.returnedNanoEur + entry.grid_paid + pool,
         position.boughtWh + entry.need,
     )

@@ -7,10 +7,12 @@ from .errors import Broken, require
 from .headers import FLOOR_TARGET, Link, link_of
 from .prices import gross_price
 from .schema import (
-    MINERS, NOBODY, PROTOCOL_VERSION, TRANSACTIONS, Genesis, Header, HeaderBody,
+    BASE_VERSION, MINERS, NOBODY, SHARING_VERSION, TRANSACTIONS, Genesis, Header, HeaderBody,
 )
 from .schema_receipts import Receipts
 from .schema_state import OPEN_STEPS, ROWS, TARGETS, Account, Balance, MarketScalars, PredictionState, State
+from .sharing_terms import check_sharing_terms
+from .versions import initial_extension
 
 DAY_MS = 86_400_000
 MAX_PRICE = 10_000_000
@@ -52,6 +54,8 @@ def check_policy(policy: Value) -> None:
         and tariff.vatBps <= 10_000
     )
     require(holds, "POLICY_RANGE", "a number of the policy is out of its range")
+    if tariff.sharing is not None:
+        check_sharing_terms(tariff.sharing)
     for band in tariff.bands:
         fits = 1 <= band.weekdays <= 127 and band.fromMinute < band.untilMinute <= 1440
         gross = gross_price(tariff, band.energyMicroEurPerKwh)
@@ -114,6 +118,8 @@ def check_keys(genesis: Value) -> None:
 def check_genesis(genesis: Value, development: bool = True) -> None:
     """Checks the rules of a genesis. Raises `Broken`."""
     params, members, count = genesis.params, genesis.members, len(genesis.members)
+    is_base = genesis.version is None and genesis.policy.tariff.sharing is None
+    require(is_base or genesis.version == SHARING_VERSION, "GENESIS_VERSION", "unknown version, or sharing without one")
     named = [miner.member for miner in genesis.miners]
     require(len(named) >= (1 if development else 10), "GENESIS_MINERS", f"{len(named)} miners")
     require(len(set(named)) == len(named), "GENESIS_MINERS", "a miner is listed twice")
@@ -156,6 +162,7 @@ def genesis_state(genesis: Value) -> Value:
         miners=genesis.miners,
         policy=genesis.policy,
         prediction=PredictionState(errorsBps=(params.prediction.startErrorBps,) * TARGETS),
+        extension=None if genesis.version is None else initial_extension(0),
     )
 
 
@@ -165,7 +172,7 @@ WORST = ("worstBuyMicroEurPerKwh", "worstSellMicroEurPerKwh", "worstRefundMicroE
 def genesis_block(genesis: Value, nonce: bytes) -> tuple[Value, Link]:
     """Header of block 0 and its link. Raises `Broken` where the nonce does not meet the target."""
     body = HeaderBody(
-        version=PROTOCOL_VERSION,
+        version=genesis.version or BASE_VERSION,
         parent=Genesis.root(genesis),
         timestampMs=genesis.timeMs,
         target=FLOOR_TARGET,

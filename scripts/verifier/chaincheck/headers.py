@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from . import ed25519
 from .containers import Value
 from .errors import Broken, require
-from .schema import NOBODY, PROTOCOL_VERSION, Header
+from .schema import BASE_VERSION, NOBODY, SHARING_VERSION, Header
 
 FLOOR_TARGET = (1 << 244) - 1
 CLOCK_BLOCKS = 5
@@ -21,12 +21,13 @@ class Link:
     timestamp_ms: int
     target: int
     author: int
+    version: int = BASE_VERSION
 
 
 def link_of(header: Value) -> Link:
     """The link of a header."""
     body = header.body
-    return Link(Header.root(header), body.height, body.timestampMs, body.target, body.author)
+    return Link(Header.root(header), body.height, body.timestampMs, body.target, body.author, body.version)
 
 
 def min_spacing_ms(spacing_ms: int) -> int:
@@ -75,7 +76,7 @@ def check_author_spacing(params: Value, miners: int, header: Value, path: list[L
 def check_header(genesis: Value, genesis_root: bytes, signed: Value, path: list[Link]) -> Link:
     """Checks a header on its ancestors, block 0 first. Raises `Broken`; gives the header's link."""
     params, body, parent = genesis.params, signed.header.body, path[-1]
-    require(body.version == PROTOCOL_VERSION, "BLOCK_VERSION", f"version {body.version}")
+    require(parent.version <= body.version <= SHARING_VERSION, "BLOCK_VERSION", f"version {body.version}")
     require(body.parent == parent.id, "BLOCK_PARENT", f"parent {body.parent.hex()} instead of {parent.id.hex()}")
     require(body.height == parent.height + 1, "BLOCK_HEIGHT", f"height {body.height}")
     target = next_target(params.spacingMs, parent, path[-2] if len(path) > 1 else None)

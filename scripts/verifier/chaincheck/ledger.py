@@ -46,6 +46,7 @@ class Ledger:
         self.market = state.market
         self.policy = state.policy
         self.prediction = state.prediction
+        self.extension = state.extension
         self.members: list[Value] = list(state.members)
         self.accounts: list[Value] = list(state.accounts)
         self.reservedNanoEur: list[int] = list(state.reservedNanoEur)
@@ -62,7 +63,7 @@ class Ledger:
         lists = {name: tuple(getattr(self, name)) for name in LISTS}
         return State(
             genesisRoot=self.genesis_root, market=self.market, policy=self.policy, miners=self.genesis.miners,
-            prediction=self.prediction, **lists,
+            prediction=self.prediction, extension=self.extension, **lists,
         )
 
     def set_market(self, **changes: Any) -> None:

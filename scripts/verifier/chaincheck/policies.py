@@ -167,4 +167,9 @@ def judge(run: Run, step: int, entries: list["Settled"]) -> None:
     objective = OBJECTIVES[run.ledger.policy.objective]
     for member in members:
         objective(known, member)
+        sharing = member.entry.sharing
+        if sharing is not None and sharing.deliveredWh == 0:
+            member.rewards -= {TRADED_WITH_MEMBER, SHARED_SURPLUS, KEPT_AGREEMENT}
+        if sharing is not None and sharing.avoidableWh == 0:
+            member.penalties.discard(BOUGHT_FROM_AGGREGATOR)
         apply_verdict(run, member)

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from .clearing import LEAST_REPORTS, lower_median
+from .cleared_steps import cleared_step
 from .containers import Value
 from .figures import MOST_PRICE, banded, error_bps, listed, member_paid, paid_price, ratio
 from .genesis import MAX_PRICE
@@ -135,7 +136,9 @@ def settled_row(run: Run, step: int, entries: list["Settled"]) -> tuple[Value, i
     price = paid_price(paid, bought)
     if price is None:
         price = book.wholesaleMicroEurPerKwh
-    buy = aggregator_prices(ledger.params, ledger.policy, step, book.wholesaleMicroEurPerKwh).buy
+    record = cleared_step(ledger, step)
+    policy = ledger.policy if record is None else record.policy
+    buy = aggregator_prices(ledger.params, policy, step, book.wholesaleMicroEurPerKwh).buy
     row = PriceRow(
         stepPlus1=step + 1, observedMicroEurPerKwh=book.observedMicroEurPerKwh,
         temperatureCentiC=book.temperatureCentiC, priceMicroEurPerKwh=price,

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 from .containers import Container, Union
+from .extensible import Extensible
 from .ssz import Boolean, ByteList, Bytes, List, Uint
 
 UINT8, UINT16, UINT32 = Uint(1), Uint(2), Uint(4)
@@ -11,7 +12,7 @@ INT32 = Uint(4, shift=1 << 31)
 BOOLEAN = Boolean()
 BYTES32, BYTES64 = Bytes(32), Bytes(64)
 
-PROTOCOL_VERSION = 5
+BASE_VERSION, SHARING_VERSION = 5, 6
 NOBODY = 0xFFFFFFFF
 AGGREGATOR, OPERATOR, FUND, TREASURY = 0xFFFFFFF0, 0xFFFFFFF1, 0xFFFFFFF2, 0xFFFFFFF3
 MAX_MEMBERS = 65536
@@ -39,6 +40,11 @@ Tariff = Container(
     "Tariff", bands=List(TariffBand, 16), networkMicroEurPerKwh=UINT32, leviesMicroEurPerKwh=UINT32, vatBps=UINT16,
     feedInMicroEurPerKwh=UINT32, sharedMicroEurPerKwh=UINT32,
 )
+SharingTerms = Container(
+    "SharingTerms", key=UINT8, sharesBps=List(UINT16, MAX_ENTRIES), networkMicroEurPerKwh=UINT32,
+    leviesMicroEurPerKwh=UINT32, vatBps=UINT16, lossProtection=BOOLEAN, fundReserveNanoEur=UINT64,
+)
+Tariff = Extensible(Tariff, "sharing", SharingTerms)
 Policy = Container(
     "Policy", objective=UINT8, aggregatorFeeBps=UINT16, networkFeeBps=UINT16, minerFeeShareBps=UINT16,
     bonusTiers=List(Tier, 8), penaltyTiers=List(Tier, 8), zoneFeeMicroEurPerKwh=List(UINT32, ZONES), tariff=Tariff,
@@ -71,7 +77,9 @@ Genesis = Container(
     regulatorThreshold=UINT8, regulators=List(BYTES32, 16), oracles=List(BYTES32, 16), feederKey=BYTES32,
     grantNanoEur=UINT64,
 )
+Genesis = Extensible(Genesis, "version", UINT32)
 
+Upgrade = Container("Upgrade", version=UINT32, fromStep=UINT32)
 Order = Container("Order", side=UINT8, energyWh=UINT32, limitMicroEurPerKwh=INT32)
 KINDS = {
     "register": Container("Register", member=Member),
@@ -94,6 +102,7 @@ KINDS = {
     ),
     "evidence": Container("Evidence", first=SignedHeader, second=SignedHeader),
     "appeal": Container("Appeal", action=BYTES32, evidence=BYTES32),
+    "upgrade": Upgrade,
 }
 KIND_NAMES = tuple(KINDS)
 TransactionBody = Container(

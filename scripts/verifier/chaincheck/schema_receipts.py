@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 from .containers import Container
+from .extensible import Extensible, ExtensibleList
 from .schema import BYTES32, INT32, MAX_ENTRIES, UINT8, UINT16, UINT32, UINT53, UINT64
 from .ssz import List
 
@@ -24,6 +25,13 @@ SettlementLine = Container(
     correctedWh=UINT53, flags=UINT8, p2pSteps=UINT32, gridSteps=UINT32, bonusBps=UINT16, penaltyBps=UINT16,
     reasons=UINT32,
 )
+Sharing = Container(
+    "Sharing", metering=UINT8, nettedBoughtWh=UINT32, nettedSoldWh=UINT32, sharedWh=UINT32, deliveredWh=UINT32,
+    avoidableWh=UINT32, poolMicroEurPerKwh=INT32, buyMicroEurPerKwh=INT32, sellMicroEurPerKwh=INT32,
+    correctionMicroEurPerKwh=INT32, chargesNanoEur=UINT64, bonusNanoEur=UINT64, incentiveNanoEur=UINT64,
+    reliefNanoEur=UINT64, reliefPaidNanoEur=UINT64, refundNanoEur=UINT64,
+)
+SettlementLine = Extensible(SettlementLine, "sharing", Sharing)
 FeederCheck = Container(
     "FeederCheck", step=UINT32, feederImportWh=UINT53, feederExportWh=UINT53, membersImportWh=UINT53,
     membersExportWh=UINT53, substituted=UINT32, isOutside=UINT8,
@@ -51,7 +59,7 @@ RegulatorAction = Container(
 StepRange = Container("StepRange", first=UINT32, end=UINT32)
 Receipts = Container(
     "Receipts", trades=List(Trade, MAX_ENTRIES), clearings=List(ClearingReceipt, 8),
-    settlements=List(SettlementLine, MAX_ENTRIES), predictions=List(Prediction, MAX_ENTRIES),
+    settlements=ExtensibleList(SettlementLine, MAX_ENTRIES), predictions=List(Prediction, MAX_ENTRIES),
     feederChecks=List(FeederCheck, 8), actions=List(RegulatorAction, 16384), emptyRanges=List(StepRange, 8),
     predictionInputs=List(PredictionInputs, 8),
 )

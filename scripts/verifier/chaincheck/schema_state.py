@@ -2,8 +2,10 @@
 from __future__ import annotations
 
 from .containers import Container
+from .extensible import Extensible
 from .schema import (
     BYTES32, INT32, MAX_ENTRIES, MAX_MEMBERS, MEMBERS, MINERS, UINT8, UINT16, UINT32, UINT53, UINT64, Member, Policy,
+    Upgrade,
 )
 from .schema_receipts import TARGETS, PriceRow
 from .ssz import List, Vector
@@ -64,3 +66,17 @@ State = Container(
     policy=Policy, registrations=List(Registration, 64), pendingPolicies=List(PendingPolicy, 64),
     pendingChanges=List(PendingChange, 64), prediction=PredictionState, offences=List(Offence, 8192),
 )
+VersionSchedule = Container("VersionSchedule", activated=List(Upgrade, 64), pending=List(Upgrade, 1))
+Agreement = Container(
+    "Agreement", seller=UINT32, buyer=UINT32, energyWh=UINT32, sellerMicroEurPerKwh=INT32, buyerMicroEurPerKwh=INT32
+)
+Offer = Container("Offer", seller=UINT32, energyWh=UINT32)
+ClearedStep = Container(
+    "ClearedStep", step=UINT32, policy=Policy, departed=List(UINT32, MAX_ENTRIES),
+    agreements=List(Agreement, MAX_ENTRIES), offers=List(Offer, MAX_ENTRIES),
+)
+StateExtension = Container(
+    "StateExtension", schedule=VersionSchedule, clearedSteps=List(ClearedStep, OPEN_STEPS),
+    savings=List(Balance, MAX_MEMBERS),
+)
+State = Extensible(State, "extension", StateExtension)

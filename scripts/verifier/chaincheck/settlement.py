@@ -12,6 +12,7 @@ from .prices import HOUR_MS, Prices, aggregator_prices, calendar_ms, penalised_p
 from .schema import AGGREGATOR, FUND, OPERATOR
 from .schema_receipts import GRID_BUY, GRID_SELL, FeederCheck, SettlementLine, Trade
 from .schema_state import USAGE_PER_MEMBER, Position, StepBook
+from .versions import has_sharing
 
 WEEK_MS = 7 * DAY_MS
 SUBSTITUTED, EXACT, CATCH_UP = "substituted", "exact", "catch-up"
@@ -34,6 +35,7 @@ class Settled:
     refund: int = 0
     prices: Prices = Prices(0, 0)
     reasons: int = 0
+    sharing: Value | None = None
 
 
 def hour_index(ledger: Ledger, step: int) -> int:
@@ -70,7 +72,11 @@ def substitute(ledger: Ledger, entry: Settled, step: int, since: Prices) -> None
     entry.meter = SUBSTITUTED
     entry.imported = min(usual_import(ledger, entry.member, step), MOST_REGISTER - account.substitutedWh)
     refund = entry.refund
-    if entry.position.boughtWh > entry.position.soldWh:
+    if has_sharing(ledger.extension, step):
+        if entry.imported > 0:
+            paid = account.substitutedWh * refund + entry.imported * entry.prices.buy
+            refund = paid // (account.substitutedWh + entry.imported)
+    elif entry.position.boughtWh > entry.position.soldWh:
         refund = min(refund, entry.prices.sell)
     ledger.set_account(
         entry.member, substitutedWh=account.substitutedWh + entry.imported, worstBuyMicroEurPerKwh=since.buy,
@@ -86,7 +92,7 @@ def take_reading(run: Run, entry: Settled, step: int, reading: Value) -> None:
     entry.imported = reading.importRegisterWh - account.importRegisterWh
     entry.exported = reading.exportRegisterWh - account.exportRegisterWh
     late = ledger.start_ms(account.nextMeteredStep) + params.stepMs + params.trueUpMs
-    is_late = run.clock_ms >= late
+    is_late = run.clock_ms >= late and not has_sharing(ledger.extension, step)
     entry.corrected = 0 if is_late else min(account.substitutedWh, meter_limit_wh(len(ledger.members)))
     ledger.set_account(
         entry.member, substitutedWh=0 if is_late else account.substitutedWh - entry.corrected,
@@ -101,8 +107,15 @@ def read_meter(run: Run, entry: Settled, step: int, now: Prices) -> None:
     account = ledger.accounts[entry.member]
     worst = account.worstRefundMicroEurPerKwh
     entry.refund = now.buy if account.substitutedWh == 0 else min(now.buy, worst)
+    is_shared = has_sharing(ledger.extension, step)
+    if is_shared:
+        entry.refund = worst
+    is_new = is_shared and not (
+        account.importRegisterWh or account.exportRegisterWh
+        or account.worstBuyMicroEurPerKwh or account.worstSellMicroEurPerKwh
+    )
     since = now
-    if account.nextMeteredStep != step:
+    if account.nextMeteredStep != step and not is_new:
         since = Prices(
             max(now.buy, account.worstBuyMicroEurPerKwh), min(now.sell, account.worstSellMicroEurPerKwh)
         )
@@ -116,6 +129,8 @@ def read_meter(run: Run, entry: Settled, step: int, now: Prices) -> None:
         substitute(ledger, entry, step, since)
         return
     take_reading(run, entry, step, reading)
+    if is_shared:
+        ledger.set_account(entry.member, worstBuyMicroEurPerKwh=now.buy, worstSellMicroEurPerKwh=now.sell)
     entry.prices = since
     if entry.meter == EXACT:
         write_usage(ledger, entry, step)
@@ -135,7 +150,6 @@ class Till:
         ledger = self.run.ledger
         seller, buyer = (AGGREGATOR, member) if kind == GRID_BUY else (member, AGGREGATOR)
         ledger.pay(buyer, seller, energy * price)
-        ledger.pay(buyer, FUND, penalty)
         self.run.made.trades.append(
             Trade(
                 step=self.step, sequence=self.sequence, kind=kind, seller=seller, buyer=buyer, energyWh=energy,
@@ -145,25 +159,39 @@ class Till:
         self.sequence += 1
 
 
-def settle_member(run: Run, till: Till, entry: Settled, now: Prices) -> None:
-    """Points 1 to 5 for one member."""
-    ledger, position = run.ledger, entry.position
-    read_meter(run, entry, till.step, now)
+def measure(run: Run, entry: Settled, step: int, now: Prices) -> None:
+    """Points 1 to 3, and the deviation of point 4."""
+    position = entry.position
+    read_meter(run, entry, step, now)
     bought, sold = position.boughtWh, position.soldWh
+    if entry.meter != EXACT and has_sharing(run.ledger.extension, step):
+        entry.need, entry.spare = entry.imported + sold, entry.exported + bought
+        return
     entry.need = max(0, entry.imported - bought) + max(0, sold - entry.exported)
     entry.spare = max(0, entry.exported - sold) + max(0, bought - entry.imported)
     if entry.meter != CATCH_UP:
         both = min(entry.need, entry.spare)
         entry.need -= both
         entry.spare -= both
-    prices = entry.prices
-    if entry.spare > 0:
-        till.trade(GRID_SELL, entry.member, (entry.spare, prices.sell))
-    if entry.need > 0:
-        penalised = penalised_price(prices.buy, ledger.accounts[entry.member].penaltyBps)
-        penalty = entry.need * (penalised - prices.buy)
-        till.trade(GRID_BUY, entry.member, (entry.need, prices.buy), penalty)
-        entry.grid_paid = entry.need * prices.buy + penalty
+
+
+def settle_member(run: Run, till: Till, entry: Settled, now: Prices) -> None:
+    """Points 1 to 5 for one member."""
+    measure(run, entry, till.step, now)
+    penalised = penalised_price(entry.prices.buy, run.ledger.accounts[entry.member].penaltyBps)
+    penalty = entry.need * (penalised - entry.prices.buy)
+    run.ledger.pay(entry.member, FUND, penalty)
+    trade_with_grid(till, entry, (entry.need, entry.spare), penalty)
+
+
+def trade_with_grid(till: Till, entry: Settled, energies: tuple[int, int], penalty: int) -> None:
+    """The trades of points 4 and 5; `energies` is Wh bought and sold. The penalty is already paid."""
+    (bought, sold), prices = energies, entry.prices
+    if sold > 0:
+        till.trade(GRID_SELL, entry.member, (sold, prices.sell))
+    if bought > 0:
+        till.trade(GRID_BUY, entry.member, (bought, prices.buy), penalty)
+        entry.grid_paid = bought * prices.buy + penalty
     if entry.corrected > 0:
         till.trade(GRID_SELL, entry.member, (entry.corrected, entry.refund))
 
@@ -201,7 +229,7 @@ def line_of(ledger: Ledger, step: int, entry: Settled) -> Value:
         step=step, member=entry.member, importWh=entry.imported, exportWh=entry.exported,
         boughtWh=entry.position.boughtWh, soldWh=entry.position.soldWh, correctedWh=entry.corrected,
         flags=int(entry.meter == SUBSTITUTED), p2pSteps=account.p2pSteps, gridSteps=account.gridSteps,
-        bonusBps=account.bonusBps, penaltyBps=account.penaltyBps, reasons=entry.reasons,
+        bonusBps=account.bonusBps, penaltyBps=account.penaltyBps, reasons=entry.reasons, sharing=entry.sharing,
     )
 
 
@@ -218,6 +246,12 @@ def settle_step(run: Run, step: int) -> None:
         entry = Settled(member, positions.get(member) or Position(account=member))
         settle_member(run, till, entry, now)
         entries.append(entry)
+    finish_step(run, step, entries)
+
+
+def finish_step(run: Run, step: int, entries: list[Settled]) -> None:
+    """Points 6 to 9."""
+    ledger = run.ledger
     check_feeder(run, step, entries)
     judge(run, step, entries)
     run.made.settlements += [line_of(ledger, step, entry) for entry in entries]

@@ -11,7 +11,7 @@ from .ssz import Malformed
 
 def difference(ours: Any, theirs: Any, name: str = "") -> str:
     """Path of the first field in which two values differ."""
-    if isinstance(ours, Value):
+    if isinstance(ours, Value) and isinstance(theirs, Value):
         for field in ours.fields:
             if getattr(ours, field) != getattr(theirs, field):
                 return difference(getattr(ours, field), getattr(theirs, field), f"{name}.{field}".lstrip("."))

@@ -17,6 +17,7 @@ from .ledger import Ledger
 from .proofs import check_proofs, trees_of
 from .schema import AGGREGATOR, TRANSACTIONS
 from .stated import check_receipts
+from .upgrades import check_supported
 
 
 @dataclass
@@ -87,11 +88,12 @@ class Verifier:
     def take(self, line: Line) -> None:
         """Verifies one block and counts it."""
         where, signed = f"block {line.height}", line.block.signedHeader
+        clock_ms = market_clock_ms([entry.timestamp_ms for entry in self.path[-5:]])
         with located(f"{where}, header"):
+            check_supported(self.ledger, clock_ms)
             link = check_header(self.genesis, self.ledger.genesis_root, signed, self.path)
         with located(f"{where}, body"):
             self._check_body(line)
-            clock_ms = market_clock_ms([entry.timestamp_ms for entry in self.path[-5:]])
             receipts = execute(self.ledger, line, clock_ms)
         with located(f"{where}, receipts"):
             if line.receipts is not None:
