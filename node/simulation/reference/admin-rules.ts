@@ -2,12 +2,12 @@
 import { NOBODY } from '../../protocol/accounts.ts';
 import { payloadOf } from '../../protocol/codec.ts';
 import type { PendingChange } from '../../protocol/state.ts';
-import { type Policy, TransactionBody } from '../../protocol/types.ts';
+import { type Policy, type SharingTerms, TransactionBody } from '../../protocol/types.ts';
 import { equalBytes } from '../../util/bytes.ts';
 import { waitingOf } from './joining-rules.ts';
 import { isAcceptable } from './keys.ts';
 import { grossPrice } from './prices.ts';
-import { type Progress, type ReferenceState, withAction, withMember } from './state.ts';
+import { type Progress, type ReferenceState, versionOfStep, withAction, withMember } from './state.ts';
 import { type Check, orderTiming } from './timing.ts';
 
 const EXPULSION = 0;
@@ -130,6 +130,18 @@ export function applyRotate(progress: Progress, body: TransactionBody): Progress
   return withPending(progress, body, { kind: KEY_CHANGE, member, key });
 }
 
+function areTermsInRange(terms: SharingTerms): boolean {
+  const totalBps = terms.sharesBps.reduce((sum, share) => sum + share, 0);
+  return (
+    terms.key <= 2 &&
+    totalBps <= 10_000 &&
+    (totalBps > 0 || terms.key === 0) &&
+    terms.networkMicroEurPerKwh <= MOST_PART &&
+    terms.leviesMicroEurPerKwh <= MOST_PART &&
+    terms.vatBps <= 10_000
+  );
+}
+
 function isPolicyInRange(policy: Policy): boolean {
   const { tariff } = policy;
   const shares = [policy.aggregatorFeeBps, policy.networkFeeBps, policy.minerFeeShareBps, tariff.vatBps];
@@ -155,7 +167,8 @@ function isPolicyInRange(policy: Policy): boolean {
     shares.every((share) => share <= 10_000) &&
     tiers.every((tier) => tier.factorBps >= 10_000) &&
     parts.every((part) => part <= MOST_PART) &&
-    bandsHold
+    bandsHold &&
+    (tariff.sharing === undefined || areTermsInRange(tariff.sharing))
   );
 }
 
@@ -164,6 +177,7 @@ export function policyChecks({ state, genesis }: Progress, body: TransactionBody
   return [
     ['POLICY_TIME_LOCK', fromStep < state.nextToClear + genesis.params.timeLockSteps],
     fullCheck(state),
+    ['TX_VERSION', policy.tariff.sharing !== undefined && versionOfStep(state, fromStep) === 5],
     ['POLICY_RANGE', !isPolicyInRange(policy)],
   ];
 }

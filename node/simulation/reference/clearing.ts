@@ -1,11 +1,13 @@
 /** Gate closure of a step in the reference model: docs/protocol.md, section 10. */
+
 import { FUND, NETWORK_OPERATOR } from '../../protocol/accounts.ts';
 import type { Trade } from '../../protocol/receipts.ts';
+import type { ClearedStep } from '../../protocol/state.ts';
 import { type Match, matchBook, type Row } from './matching.ts';
 import { balanceNanoEur, pay } from './money.ts';
-import { least, quotientDown, quotientUp, sumOf } from './numbers.ts';
+import { greatest, least, quotientDown, quotientUp, sumOf } from './numbers.ts';
 import { applyPending } from './pending.ts';
-import { feeBetween, legFee, stepPrices } from './prices.ts';
+import { feeBetween, legFee, sharingCharges, stepPrices } from './prices.ts';
 import {
   bookOf,
   contractReserves,
@@ -13,7 +15,9 @@ import {
   type Progress,
   type ReferenceOrder,
   type ReferenceState,
+  versionOfStep,
   withBook,
+  withExtension,
   withReserve,
   worstCaseNanoEur,
 } from './state.ts';
@@ -136,8 +140,16 @@ function releaseReserves(before: ReferenceState, step: number): ReferenceState {
   return state;
 }
 
+function departedOf({ members }: ReferenceState): number[] {
+  return members.flatMap(({ status }, member) => (status === 0 ? [] : [member]));
+}
+
 function contractTrades(state: ReferenceState, step: number): MemberTrade[] {
-  return bookOf(state, step).contracts.map((contract) => ({
+  const departed = versionOfStep(state, step) === 5 ? [] : departedOf(state);
+  const binding = bookOf(state, step).contracts.filter(
+    ({ seller, buyer }) => !departed.includes(seller) && !departed.includes(buyer),
+  );
+  return binding.map((contract) => ({
     kind: 0,
     seller: contract.seller,
     buyer: contract.buyer,
@@ -177,7 +189,11 @@ function promised(
 function settleTrades(progress: Progress, step: number, trades: readonly MemberTrade[]): Progress {
   const { wholesaleMicroEurPerKwh } = bookOf(progress.state, step);
   const { buy } = stepPrices(progress, step, wholesaleMicroEurPerKwh);
-  const promises = trades.map((trade) => promised(progress.state, trade, buy));
+  const promises = trades.map((trade) =>
+    versionOfStep(progress.state, step) === 5
+      ? promised(progress.state, trade, buy)
+      : { seller: 0n, buyer: 0n },
+  );
   const due = sumOf(promises.flatMap(({ seller, buyer }) => [seller, buyer]));
   const fund = balanceNanoEur(progress.state, FUND);
   const paid = (bonus: bigint) => (due > fund ? quotientDown(bonus * fund, due) : bonus);
@@ -238,6 +254,52 @@ function positionsOf(trades: readonly MemberTrade[], receipts: readonly Trade[])
   }));
 }
 
+/** Unfilled energy, by seller, of asks that undercut the aggregator in every zone. */
+function offersOf(
+  rows: readonly Row[],
+  matches: readonly Match[],
+  { fees, grid }: ReturnType<typeof auctionTerms>,
+): ClearedStep['offers'] {
+  const cheap = rows.filter(
+    (row) => row.side === 1 && row.limitMicroEurPerKwh + fees[row.zone]! + greatest(...fees) < grid.buy,
+  );
+  const unfilledWh = (row: Row) =>
+    row.energyWh - sumOf(matches.filter(({ ask }) => ask.rank === row.rank).map(({ energyWh }) => energyWh));
+  return [...new Set(cheap.map(({ account }) => account))].flatMap((seller) => {
+    const energyWh = Number(sumOf(cheap.filter(({ account }) => account === seller).map(unfilledWh)));
+    return energyWh > 0 ? [{ seller, energyWh }] : [];
+  });
+}
+
+/** Records what settlement needs under version 6; section 16.4. */
+function withClearedStep(
+  state: ReferenceState,
+  step: number,
+  trades: readonly MemberTrade[],
+  offers: ClearedStep['offers'],
+): ReferenceState {
+  if (versionOfStep(state, step) === 5) return state;
+  const agreements = trades.map(({ seller, buyer, energyWh, sellerPrice, networkFee, rest }) => ({
+    seller,
+    buyer,
+    energyWh: Number(energyWh),
+    sellerMicroEurPerKwh: Number(sellerPrice),
+    buyerMicroEurPerKwh: Number(sellerPrice + networkFee + rest),
+  }));
+  const cleared = { step, policy: state.policy, departed: departedOf(state), agreements, offers };
+  return withExtension(state, { clearedSteps: [...state.extension!.clearedSteps, cleared] });
+}
+
+function auctionTerms(progress: Progress, step: number, reference: bigint) {
+  const { state } = progress;
+  const zones = 1 + Math.max(...state.members.map((member) => member.neighbourhood));
+  const prices = stepPrices(progress, step, reference);
+  return {
+    fees: Array.from({ length: zones }, (_, zone) => legFee(state, zone, reference)),
+    grid: { ...prices, buy: prices.buy - sharingCharges(state.policy, prices) },
+  };
+}
+
 /** Clears one step; docs/protocol.md, section 10. */
 export function clearStep(begun: Progress, step: number): Progress {
   const progress = applyPending(begun, step);
@@ -253,11 +315,7 @@ export function clearStep(begun: Progress, step: number): Progress {
   const { state: forfeited, unrevealed } = forfeitDeposits({ ...progress, state: noted }, step);
   const state = releaseReserves(forfeited, step);
   const rows = openRows(state, step);
-  const zones = 1 + Math.max(...state.members.map((member) => member.neighbourhood));
-  const terms = {
-    fees: Array.from({ length: zones }, (_, zone) => legFee(state, zone, reference)),
-    grid: stepPrices({ ...progress, state }, step, reference),
-  };
+  const terms = auctionTerms({ ...progress, state }, step, reference);
   const { matches, zonePrices, rule } = matchBook(rows, terms, progress.genesis.params);
   const trades = [...contractTrades(state, step), ...auctionTrades(state, matches, reference)];
   const traded = settleTrades({ ...progress, state }, step, trades);
@@ -272,7 +330,7 @@ export function clearStep(begun: Progress, step: number): Progress {
     staleFlags: observed.staleFlags,
     tradedWh: Number(sumOf(trades.map((trade) => trade.energyWh))),
     orders: rows.length,
-    contracts: book.contracts.length,
+    contracts: trades.length - matches.length,
     rule,
     unrevealed,
     zonePrices: zonePrices.flatMap((price, zone) =>
@@ -281,7 +339,7 @@ export function clearStep(begun: Progress, step: number): Progress {
   };
   return {
     ...traded,
-    state: withBook(traded.state, book),
+    state: withClearedStep(withBook(traded.state, book), step, trades, offersOf(rows, matches, terms)),
     receipts: { ...traded.receipts, clearings: [...traded.receipts.clearings, clearing] },
   };
 }

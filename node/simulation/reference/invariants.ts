@@ -21,6 +21,11 @@ function accountsOf(state: ReferenceState): number[] {
   return [...state.members.keys(), ...SYSTEM_ACCOUNTS];
 }
 
+/** Energy received in netting less energy given. */
+function nettedWh({ sharing }: SettlementLine): bigint {
+  return sharing === undefined ? 0n : BigInt(sharing.nettedBoughtWh - sharing.nettedSoldWh);
+}
+
 /** Owners of the sealed orders that a block's clearings found hidden, once per order. */
 function unrevealed({ parent, receipts }: ReferenceResult): number[] {
   return receipts.clearings.flatMap(({ step }) =>
@@ -30,7 +35,7 @@ function unrevealed({ parent, receipts }: ReferenceResult): number[] {
   );
 }
 
-/** What trades and lost deposits of a block change in the balances by account, the author's share left aside. */
+/** What trades, sharing and lost deposits of a block change in the balances by account, the author's share left aside. */
 function changesByReceipts(result: ReferenceResult, depositNanoEur: bigint): ReadonlyMap<number, bigint> {
   const changes = new Map<number, bigint>();
   const add = (who: number, amount: bigint) => void changes.set(who, (changes.get(who) ?? 0n) + amount);
@@ -40,6 +45,19 @@ function changesByReceipts(result: ReferenceResult, depositNanoEur: bigint): Rea
     add(trade.buyer, trade.buyerBonusNanoEur - value - trade.feeNanoEur - trade.penaltyNanoEur);
     add(NETWORK_OPERATOR, trade.feeNanoEur);
     add(FUND, trade.penaltyNanoEur - trade.sellerBonusNanoEur - trade.buyerBonusNanoEur);
+  }
+  for (const line of result.receipts.settlements) {
+    const { member, sharing } = line;
+    if (sharing === undefined) continue;
+    // Pool and relief payments cancel between members, so they have no counterpart here.
+    const pooled = nettedWh(line) * BigInt(sharing.poolMicroEurPerKwh);
+    const fromFund = sharing.bonusNanoEur + sharing.incentiveNanoEur + sharing.refundNanoEur;
+    add(
+      member,
+      fromFund + sharing.reliefNanoEur - sharing.reliefPaidNanoEur - pooled - sharing.chargesNanoEur,
+    );
+    add(NETWORK_OPERATOR, sharing.chargesNanoEur);
+    add(FUND, -fromFund);
   }
   for (const owner of unrevealed(result)) {
     add(FUND, depositNanoEur);
@@ -116,7 +134,7 @@ function brokenMoney(genesis: Genesis, result: ReferenceResult): string[] {
 }
 
 /** Energy that a member took from others less what it gave, over some trades. */
-function takenWh(trades: readonly Trade[], member: number): bigint {
+export function takenWh(trades: readonly Trade[], member: number): bigint {
   return sumOf(
     trades.map((trade) => {
       const energyWh = BigInt(trade.energyWh);
@@ -143,7 +161,7 @@ function brokenTrades({ trades }: Receipts): string[] {
 function brokenLine(receipts: Receipts, line: SettlementLine): string[] {
   const grid = receipts.trades.filter((trade) => trade.step === line.step && trade.kind >= GRID_BUY);
   const metered = BigInt(line.importWh) - BigInt(line.exportWh) - BigInt(line.correctedWh);
-  const agreed = BigInt(line.boughtWh) - BigInt(line.soldWh);
+  const agreed = BigInt(line.boughtWh) - BigInt(line.soldWh) + nettedWh(line);
   const traded = takenWh(grid, line.member);
   if (metered - agreed === traded) return [];
   return [
@@ -198,6 +216,8 @@ function brokenEnergy(result: ReferenceResult): string[] {
     const boughtWh = sumOf(lines.map((line) => BigInt(line.boughtWh)));
     const soldWh = sumOf(lines.map((line) => BigInt(line.soldWh)));
     if (boughtWh !== soldWh) broken.push(`step ${step}: ${boughtWh} Wh bought, ${soldWh} Wh sold`);
+    const poolWh = sumOf(lines.map(nettedWh));
+    if (poolWh !== 0n) broken.push(`step ${step}: netted energy sums to ${poolWh} Wh, not 0`);
   }
   return broken;
 }

@@ -1,12 +1,18 @@
 /** What a member's meter says of a step in the reference model: docs/protocol.md, section 11. */
 import { USAGE_SLOTS } from '../../protocol/types.ts';
-import { greatest, least } from './numbers.ts';
+import { greatest, least, quotientDown } from './numbers.ts';
 import type { StepPrices } from './prices.ts';
-import type { Progress, ReferenceAccount, ReferenceReading, ReferenceState } from './state.ts';
+import {
+  type Progress,
+  type ReferenceAccount,
+  type ReferenceReading,
+  type ReferenceState,
+  versionOfStep,
+} from './state.ts';
 import { connectionWh, meterLimitWh, startMs } from './timing.ts';
 
 const HOUR_MS = 3_600_000n;
-const DAY_MS = 24n * HOUR_MS;
+export const DAY_MS = 24n * HOUR_MS;
 const WEEK_MS = 7n * DAY_MS;
 const GREATEST_UINT53 = 2n ** 53n - 1n;
 
@@ -44,10 +50,19 @@ function usageOf(state: ReferenceState, member: number, week: number, hour: numb
 }
 
 /** Prices at which energy since the first step without a reading settles: never the owner's gain. */
-function pricesSince(account: ReferenceAccount, step: number, now: StepPrices): SettlingPrices {
-  const nothingSubstituted = account.substitutedWh === 0n;
-  const refund = nothingSubstituted ? now.buy : least(now.buy, account.worstRefundMicroEurPerKwh);
-  if (account.nextMeteredStep === step) return { ...now, refund };
+function pricesSince(state: ReferenceState, member: number, step: number, now: StepPrices): SettlingPrices {
+  const account = state.accounts[member]!;
+  const isVersion6 = versionOfStep(state, step) === 6;
+  const stored = account.worstRefundMicroEurPerKwh;
+  const cheapest = account.substitutedWh === 0n ? now.buy : least(now.buy, stored);
+  const refund = isVersion6 ? stored : cheapest;
+  const isUnused = [
+    account.importRegisterWh,
+    account.exportRegisterWh,
+    account.worstBuyMicroEurPerKwh,
+    account.worstSellMicroEurPerKwh,
+  ].every((value) => value === 0n);
+  if (account.nextMeteredStep === step || (isVersion6 && isUnused)) return { ...now, refund };
   return {
     buy: greatest(now.buy, account.worstBuyMicroEurPerKwh),
     sell: least(now.sell, account.worstSellMicroEurPerKwh),
@@ -64,7 +79,10 @@ function substituted(
   const { hour } = calendar(progress, step);
   const usualWh = greatest(...[0, 1, 2, 3].map((week) => usageOf(progress.state, member, week, hour)));
   const importWh = least(usualWh, GREATEST_UINT53 - account.substitutedWh);
-  const worst = pricesSince(account, step, now);
+  const worst = pricesSince(progress.state, member, step, now);
+  const cheapest = isBuyer ? least(worst.refund, now.sell) : worst.refund;
+  const paidNanoEur = account.substitutedWh * worst.refund + importWh * now.buy;
+  const mean = importWh === 0n ? worst.refund : quotientDown(paidNanoEur, account.substitutedWh + importWh);
   return {
     importWh,
     exportWh: 0n,
@@ -75,7 +93,7 @@ function substituted(
       substitutedWh: account.substitutedWh + importWh,
       worstBuyMicroEurPerKwh: worst.buy,
       worstSellMicroEurPerKwh: worst.sell,
-      worstRefundMicroEurPerKwh: isBuyer ? least(worst.refund, now.sell) : worst.refund,
+      worstRefundMicroEurPerKwh: versionOfStep(progress.state, step) === 5 ? cheapest : mean,
     },
   };
 }
@@ -104,7 +122,8 @@ export function readMeter(
   const { genesis, state, clockMs } = progress;
   const firstUnmetered = account.nextMeteredStep;
   const trueUpEndMs = startMs(genesis, firstUnmetered) + genesis.params.stepMs + genesis.params.trueUpMs;
-  const isLate = clockMs >= trueUpEndMs;
+  const isVersion5 = versionOfStep(state, step) === 5;
+  const isLate = isVersion5 && clockMs >= trueUpEndMs;
   const correctedWh = isLate ? 0n : least(account.substitutedWh, meterLimitWh(state.members.length));
   const { importRegisterWh, exportRegisterWh } = reading;
   return {
@@ -112,12 +131,13 @@ export function readMeter(
     exportWh: exportRegisterWh - account.exportRegisterWh,
     correctedWh,
     metering: firstUnmetered === step ? 'exact' : 'catch-up',
-    prices: pricesSince(account, step, now),
+    prices: pricesSince(state, member, step, now),
     change: {
       importRegisterWh,
       exportRegisterWh,
       substitutedWh: isLate ? 0n : account.substitutedWh - correctedWh,
       nextMeteredStep: step + 1,
+      ...(isVersion5 ? {} : { worstBuyMicroEurPerKwh: now.buy, worstSellMicroEurPerKwh: now.sell }),
     },
   };
 }

@@ -16,7 +16,7 @@ import type { ChainRules } from '../../consensus/header.ts';
 import { linkHeader, marketClockMs } from '../../consensus/header-chain.ts';
 import { fakeNode, mineBlock, mineHeader } from '../../consensus/testing/helpers.ts';
 import { installHasher } from '../../crypto/hasher.ts';
-import { createTestGenesis, testVerifier } from '../../market/testing/helpers.ts';
+import { ask, bid, createTestGenesis, reading, testVerifier } from '../../market/testing/helpers.ts';
 import { compareTransactions, createBody, kindOf } from '../../protocol/codec.ts';
 import { Receipts } from '../../protocol/receipts.ts';
 import { State } from '../../protocol/state.ts';
@@ -28,10 +28,10 @@ import {
   TRANSACTION_KINDS,
   type Transaction,
 } from '../../protocol/types.ts';
-import { toHex } from '../../util/bytes.ts';
+import { equalBytes, toHex } from '../../util/bytes.ts';
 import { createRng, type Rng } from '../../util/rng.ts';
+import { checkBills, checkResale, longOutages, NO_BILLS } from './billing.ts';
 import {
-  type ReferenceResult,
   type ReferenceState,
   ReferenceViolation,
   referenceBlock,
@@ -43,9 +43,12 @@ import { duePhases } from './phases.ts';
 import { referenceStateRoot, stateValue } from './roots.ts';
 import { noteRevealAuthor } from './sealed-rules.ts';
 import type { Progress } from './state.ts';
+import { note, noteReceipts, noteStates, noteVersion6, seen } from './testing/coverage.ts';
 import { randomGenesis, randomTimestamps, withAuthorities } from './testing/genesis.ts';
 import { signedTransaction } from './testing/signing.ts';
-import { randomTraffic } from './testing/traffic.ts';
+import { randomTraffic, unsigned } from './testing/traffic.ts';
+import { randomGenesisV6, randomTrafficV6 } from './testing/version-6.ts';
+import { startMs } from './timing.ts';
 import { applied, brokenRules } from './transactions.ts';
 
 const IS_FULL = process.env.WATTMESH_MODEL === 'full';
@@ -53,74 +56,10 @@ const IS_FULL = process.env.WATTMESH_MODEL === 'full';
 const SEEDS = IS_FULL
   ? Array.from({ length: 40 }, (_, i) => i + 1)
   : [1, 2, 4, 6, 7, 8, 9, 18, 19, 20, 21, 22];
+const SEEDS_V6 = Array.from({ length: IS_FULL ? 40 : 6 }, (_, i) => i + 101);
 const BLOCKS = 240;
 
 beforeAll(() => installHasher());
-
-/** What happened over all seeds, so that a comparison of nothing is seen. */
-const seen = new Map<string, number>();
-function note(what: string, times = 1): void {
-  if (times > 0) seen.set(what, (seen.get(what) ?? 0) + times);
-}
-
-function notePredictions({ predictions, predictionInputs }: Receipts): void {
-  for (const { member, pricesMicroEurPerKwh, factorsBps } of predictions) {
-    note(member === 0xffff_ffff ? 'community prediction' : 'household prediction');
-    if (pricesMicroEurPerKwh.some((price) => price < 0)) note('negative prediction');
-    if (member !== 0xffff_ffff && factorsBps[6] !== 10_000) note('own factor');
-  }
-  for (const {
-    reportedTargets,
-    recentShareBps,
-    levelMicroEurPerKwh,
-    newestStep,
-    issuedStep,
-  } of predictionInputs) {
-    if (reportedTargets > 0) note('reported target');
-    if (recentShareBps !== 0) note('recent share');
-    if (levelMicroEurPerKwh !== 0) note('level');
-    if (newestStep > issuedStep) note('observed since');
-  }
-  const errors = predictionInputs.at(-1)?.errorsBps;
-  if (errors !== undefined && new Set(errors).size > 1) note('measured errors');
-}
-
-function noteReceipts(receipts: Receipts): void {
-  notePredictions(receipts);
-  for (const trade of receipts.trades) {
-    note(`trade of kind ${trade.kind}`);
-    if (trade.feeNanoEur > 0n) note('trade across zones');
-    if (trade.sellerBonusNanoEur + trade.buyerBonusNanoEur > 0n) note('bonus');
-    if (trade.penaltyNanoEur > 0n) note(trade.kind === 1 ? 'rest for the fund' : 'penalty');
-    if (trade.priceMicroEurPerKwh < 0) note('negative price');
-  }
-  for (const clearing of receipts.clearings) {
-    note(clearing.staleFlags === 0 ? 'observed' : 'stale');
-    note(`${clearing.tradedWh > 0 ? 'trade' : 'no trade'} under rule ${clearing.rule}`);
-    note('unrevealed', clearing.unrevealed);
-    if (clearing.wholesaleMicroEurPerKwh !== clearing.observedMicroEurPerKwh) note('forecast reference');
-  }
-  for (const action of receipts.actions) note(`action of kind ${action.kind}`);
-  for (const check of receipts.feederChecks) note(check.isOutside === 1 ? 'feeder outside' : 'feeder inside');
-  for (const line of receipts.settlements) {
-    if (line.flags === 1 && line.importWh > 0) note('substituted');
-    if (line.correctedWh > 0) note('corrected');
-    for (let bit = 0; 2 ** bit <= line.reasons; bit++) {
-      if (Math.floor(line.reasons / 2 ** bit) % 2 === 1) note(`reason ${bit}`);
-    }
-  }
-  note('outage', receipts.emptyRanges.length);
-  if (receipts.clearings.length + receipts.settlements.length > 0) note('phase');
-}
-
-function noteStates({ receipts, parent, state }: ReferenceResult): void {
-  if (receipts.settlements.length > 0) note(`objective ${state.policy.objective}`);
-  for (const line of receipts.settlements) {
-    if (line.member >= 14) note('late member');
-    const before = parent.accounts[line.member]!.substitutedWh;
-    if (line.flags === 0 && line.correctedWh === 0 && before > 0n) note('true-up over');
-  }
-}
 
 /** The rules that the reference model finds broken; none when it accepts. */
 function verdict(run: () => unknown): readonly string[] {
@@ -194,6 +133,10 @@ function compareBlock(block: Block, candidates: readonly Transaction[], rng: Rng
   const result = referenceBlock(rules.genesis, block.reference, { ...block, transactions });
   expect(result.receipts).toEqual(execution.receipts);
   expect(toHex(result.receiptsRoot)).toBe(toHex(execution.receiptsRoot));
+  if (!equalBytes(result.stateRoot, execution.stateRoot)) {
+    // Shows which field differs.
+    expect(stateValue(result.state)).toEqual(State.deserialize(execution.state.serialize()));
+  }
   expect(toHex(result.stateRoot)).toBe(toHex(execution.stateRoot));
   expect(referenceInvariants(rules.genesis, result)).toEqual([]);
   const progress = refused.length > 0 ? progressOf(block, transactions) : [];
@@ -210,16 +153,19 @@ function compareBlock(block: Block, candidates: readonly Transaction[], rng: Rng
   note('transaction', transactions.length);
   noteReceipts(result.receipts);
   noteStates(result);
-  return { node: execution.state, reference: result.state };
+  noteVersion6(result);
+  note('long outage', longOutages(rules.genesis.params, block.reference, result.receipts));
+  return { node: execution.state, reference: result.state, transactions, receipts: execution.receipts };
 }
 
-function compareChain(seed: number): void {
+function compareChain(seed: number, protocol: 5 | 6 | 'upgrade'): void {
   const rng = createRng(BigInt(seed));
-  const genesis = randomGenesis(rng);
+  const genesis = protocol === 6 ? randomGenesisV6(rng) : randomGenesis(rng);
   expect(checkGenesis(genesis, { development: true })).toBeNull();
   const rules = { genesis, genesisRoot: genesisRoot(genesis), verifier: testVerifier };
   const timestamps = randomTimestamps(rng, genesis, BLOCKS);
-  const traffic = randomTraffic(rng, genesis);
+  const traffic = protocol === 5 ? randomTraffic(rng, genesis) : randomTrafficV6(rng, genesis, BLOCKS / 4);
+  let bills = NO_BILLS;
   let tip = fakeNode(null, { timestampMs: timestamps[0]! });
   let node = createGenesisState(genesis);
   let reference = referenceGenesis(genesis);
@@ -235,9 +181,13 @@ function compareChain(seed: number): void {
       expect(toHex(State.hashTreeRoot(stateValue(after.reference)))).toBe(toHex(after.node.root()));
       expect(toHex(State.serialize(stateValue(after.reference)))).toBe(toHex(after.node.serialize()));
     }
+    const billed = checkBills(bills, after.transactions, after.receipts);
+    expect([...billed.broken, ...checkResale(reference, after.receipts)]).toEqual([]);
+    bills = billed.bills;
     ({ node, reference } = after);
     tip = fakeNode(tip, { timestampMs: timestamps[height]! });
   }
+  expect(reference.extension === null).toBe(protocol === 5);
 }
 
 /** A member says that an author signed two blocks on one parent. */
@@ -248,9 +198,42 @@ function accusationOf(first: SignedHeader, second: SignedHeader, clockMs: number
 }
 
 describe('the reference model and the node', () => {
-  it.each(SEEDS)(`agree on every block of seed %i`, (seed) => compareChain(seed));
+  it.each(SEEDS)(`agree on every block of seed %i`, (seed) => compareChain(seed, 5));
+  it.each(SEEDS_V6)('agree under version 6: seed %i', (seed) => compareChain(seed, 6));
+  it.each(SEEDS_V6)('agree across an upgrade: seed %i', (seed) => compareChain(seed + 100, 'upgrade'));
 
-  const mined = [31, 32, 33, 34].map((seed) => ({ seed, sealedOrders: seed % 2 === 0 }));
+  it.each([0, 1, 2, 3, 4])('agree on delivered and undelivered sales under objective %i', (objective) => {
+    const base = createTestGenesis({ version: 6, members: 3, miners: 1 });
+    const genesis = { ...base, policy: { ...base.policy, objective } };
+    const rules = { genesis, genesisRoot: genesisRoot(genesis), verifier: testVerifier };
+    const asks = [1, 2].map((account) => ask({ step: 0, account, energyWh: 500, limit: 80_000 }));
+    const orders = [bid({ step: 0, account: 0, energyWh: 1000, limit: 130_000 }), ...asks];
+    const readings = [reading(0, 0, 1000), reading(0, 1, 0, 1200), reading(0, 2, 0)];
+    const receipts = Receipts.defaultValue();
+    let last = { node: createGenesisState(genesis), reference: referenceGenesis(genesis), receipts };
+    for (const [i, bodies] of [orders, [], readings, []].entries()) {
+      const block = { ...last, rules, clockMs: startMs(genesis, i - 1), height: i + 1, author: 0 };
+      last = compareBlock(block, bodies.map(unsigned), createRng(1n));
+    }
+    expect(last.receipts.settlements.map(({ sharing }) => sharing?.deliveredWh)).toEqual([500, 500, 0]);
+  });
+
+  it('stop at the activation time of the earliest possible version 7', () => {
+    const genesis = createTestGenesis({ version: 6 });
+    const rules = { genesis, genesisRoot: genesisRoot(genesis), verifier: testVerifier };
+    const opensMs = (step: number) => startMs(genesis, step) - genesis.params.orderWindowMs;
+    const payload = { version: 7, fromStep: 2 + genesis.params.timeLockSteps };
+    const decree = unsigned(createBody({ kind: 'upgrade', step: 0, account: 0, sequence: 0, payload }));
+    const states = { node: createGenesisState(genesis), reference: referenceGenesis(genesis) };
+    const first = { rules, ...states, clockMs: opensMs(0), height: 1, author: 0 };
+    const { node, reference } = compareBlock(first, [decree], createRng(1n));
+    const due = { ...first, node, reference, height: 2, clockMs: opensMs(payload.fromStep - 1) };
+    compareBlock({ ...due, clockMs: due.clockMs - 1 }, [], createRng(1n));
+    expect(nodeVerdict(due, [])).toBe('PROTOCOL_UNSUPPORTED');
+    expectRefused(due, [], 'PROTOCOL_UNSUPPORTED');
+  });
+
+  const mined = [31, 32, 33, 34, 35].map((seed) => ({ seed, sealedOrders: seed % 2 === 0 }));
   it.each(mined)(
     'agree on mined and signed blocks: $seed, sealed $sealedOrders',
     ({ seed, sealedOrders }) => {
@@ -260,7 +243,8 @@ describe('the reference model and the node', () => {
       let state = createGenesisState(genesis);
       let parent = linkHeader(null, createGenesisBlock(genesis, state).signedHeader);
       let reference = referenceGenesis(genesis);
-      const traffic = randomTraffic(createRng(BigInt(seed)), genesis, 15);
+      const rng = createRng(BigInt(seed));
+      const traffic = seed === 35 ? randomTrafficV6(rng, genesis, 5) : randomTraffic(rng, genesis, 15);
       const timestamps = [genesis.timeMs];
       expect(toHex(referenceStateRoot(reference))).toBe(toHex(parent.signed.header.body.stateRoot));
       let last: SignedHeader | null = null;
@@ -296,9 +280,9 @@ describe('the reference model and the node', () => {
       ...['community prediction', 'household prediction', 'negative prediction', 'own factor', 'level'],
       ...['reported target', 'recent share', 'observed since', 'measured errors', 'forecast reference'],
       ...['feeder inside', 'feeder outside', 'late member', 'true-up over'],
-      ...[...numbered('trade of kind', 4), ...numbered('action of kind', 12), ...reasons],
+      ...[...numbered('trade of kind', 4), ...numbered('action of kind', 14), ...reasons],
       ...[...numbered('trade under rule', 4), 'trade under rule 255', ...numbered('objective', 5)],
-      ...TRANSACTION_KINDS.filter((kind) => kind !== 'upgrade').map((kind) => `mined ${kind}`),
+      ...TRANSACTION_KINDS.map((kind) => `mined ${kind}`),
       ...['TX_WINDOW_CLOSED', 'TX_STEP_TOO_FAR', 'TX_UNKNOWN_ACCOUNT', 'TX_EXPELLED', 'TX_OVER_QUOTA'],
       ...['TX_DUPLICATE', 'TX_SUSPENDED', 'ORDER_SIDE', 'ORDER_BOTH_SIDES', 'ORDER_NOT_SEALED'],
       ...['ORDER_ENERGY', 'ORDER_CREDIT', 'CANCEL_SEQUENCE', 'ORDER_NOT_OPEN', 'OBSERVATION_RANGE'],
@@ -308,6 +292,13 @@ describe('the reference model and the node', () => {
       ...['REGISTER_ACCOUNT', 'REGISTER_KEY', 'REGISTER_MEMBER', 'REGISTER_FULL', 'ADMIT_MINER'],
       ...['ADMIT_UNKNOWN', 'ADMIN_SEQUENCE', 'ADMIN_SEQUENCE_AHEAD', 'SUSPEND_LONG', 'SANCTION_EVIDENCE'],
       ...['ROTATE_MINER', 'POLICY_TIME_LOCK', 'POLICY_RANGE'],
+      ...['TX_VERSION', 'UPGRADE_FILE', 'UPGRADE_VERSION', 'UPGRADE_TIME_LOCK', 'upgrade cancelled'],
+      ...[...numbered('netting by key', 3), 'netting by key default', 'fully netted step', 'long outage'],
+      ...[...numbered('delivery under objective', 5), 'chargesNanoEur', 'reliefNanoEur'],
+      ...['bonusNanoEur', 'incentiveNanoEur', 'refundNanoEur'],
+      ...['penalty, loss protection true', 'penalty, loss protection false'],
+      ...['departed', 'contract of a departed member', 'reading after expulsion'],
+      ...['policy changed since clearing', 'version 5 step in a version 6 block'],
     ];
     expect(expected.filter((what) => !seen.has(what))).toEqual([]);
   });

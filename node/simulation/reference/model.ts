@@ -2,6 +2,7 @@
  * A second, deliberately simple execution of blocks after docs/protocol.md. It shares types, encodings and ids with
  * the node and none of its rules, so that a defect of one shows as a difference of roots.
  */
+
 import { encode, kindOf } from '../../protocol/codec.ts';
 import { Receipts } from '../../protocol/receipts.ts';
 import { Genesis, STEP_RING, Transaction, type TransactionBody } from '../../protocol/types.ts';
@@ -11,6 +12,7 @@ import { referenceStateRoot } from './roots.ts';
 import { noteRevealAuthor } from './sealed-rules.ts';
 import { emptyBook, newAccount, type Progress, type ReferenceResult, type ReferenceState } from './state.ts';
 import { applied, brokenRules } from './transactions.ts';
+import { isDue, newExtension } from './upgrade-rules.ts';
 import { ReferenceViolation } from './violation.ts';
 
 export { referenceInvariants } from './invariants.ts';
@@ -57,6 +59,7 @@ export function referenceGenesis(genesis: Genesis): ReferenceState {
     forecasts: [],
     priceErrorsBps: Array.from({ length: 24 }, () => BigInt(genesis.params.prediction.startErrorBps)),
     referenceForecast: null,
+    extension: genesis.version === 6 ? newExtension(0) : null,
   };
 }
 
@@ -132,7 +135,11 @@ export function referenceBlock(
     emptyRanges: [],
     predictionInputs: [],
   };
-  const phased = duePhases({ genesis, clockMs, height, author, state: parent, receipts: nothing });
+  const begun = { genesis, clockMs, height, author, state: parent, receipts: nothing };
+  if (parent.extension?.pending.some((upgrade) => isDue(begun, upgrade))) {
+    throw new ReferenceViolation(['PROTOCOL_UNSUPPORTED'], 'the block');
+  }
+  const phased = duePhases(begun);
   const { state, receipts } = applyAll(noteRevealAuthor(phased), transactions);
   const tooLong = brokenBounds(receipts);
   if (tooLong.length > 0) throw new Error(`reference: ${tooLong.join(', ')}`);

@@ -15,6 +15,8 @@ export interface Audited {
   /** The deviation from that, with the aggregator. */
   readonly gridBoughtWh: bigint;
   readonly gridSoldWh: bigint;
+  /** Present in steps of version 6. */
+  readonly sharing?: { readonly deliveredWh: number; readonly avoidableWh: number };
 }
 
 /** Bits of a settlement line. */
@@ -52,6 +54,8 @@ type Objective = (line: Audited, account: ReferenceAccount, step: AuditedStep) =
 
 const abs = (value: bigint): bigint => (value < 0n ? -value : value);
 const agreedWh = (line: Audited): bigint => line.soldWh - line.boughtWh;
+const hasDelivered = ({ sharing }: Audited): boolean => sharing === undefined || sharing.deliveredWh > 0;
+const wasAvoidable = ({ sharing }: Audited): boolean => sharing === undefined || sharing.avoidableWh > 0;
 const reasonsWhere = (conditions: readonly (readonly [Reason, boolean])[]): Reason[] =>
   conditions.flatMap(([reason, holds]) => (holds ? [reason] : []));
 
@@ -87,8 +91,8 @@ function breach(line: Audited, { brokenSteps }: ReferenceAccount) {
 const tradedWh = (line: Audited): bigint => line.boughtWh + line.soldWh;
 
 const maximiseP2p: Objective = (line, { brokenSteps }) => ({
-  rewards: reasonsWhere([['TRADED_WITH_MEMBER', tradedWh(line) > 0n]]),
-  penalties: reasonsWhere([['BOUGHT_FROM_AGGREGATOR', line.gridBoughtWh > 0n]]),
+  rewards: reasonsWhere([['TRADED_WITH_MEMBER', tradedWh(line) > 0n && hasDelivered(line)]]),
+  penalties: reasonsWhere([['BOUGHT_FROM_AGGREGATOR', line.gridBoughtWh > 0n && wasAvoidable(line)]]),
   suspension: null,
   brokenSteps,
 });
@@ -105,7 +109,7 @@ const maximiseRenewables: Objective = (line, account, step) => {
   return {
     rewards: reasonsWhere([
       ['USED_SURPLUS', isExact && isSurplus && line.importWh > line.exportWh],
-      ['SHARED_SURPLUS', isExact && isSurplus && shared],
+      ['SHARED_SURPLUS', isExact && isSurplus && shared && hasDelivered(line)],
       ['SUPPLIED_SHORTAGE', isExact && isShort && line.exportWh > line.importWh],
     ]),
     penalties: reasonsWhere([
@@ -130,7 +134,7 @@ const maximiseCommunityProfit: Objective = (line, account, step) => {
   const earns = line.metering === 'exact' && penalties.length === 0;
   return {
     rewards: reasonsWhere([
-      ['KEPT_AGREEMENT', earns && agreed > 0n],
+      ['KEPT_AGREEMENT', earns && agreed > 0n && hasDelivered(line)],
       ['SUPPLIED_DEAR_STEP', earns && dearShortage && line.exportWh > line.importWh],
     ]),
     penalties,

@@ -2,7 +2,7 @@
 import { clearStep } from './clearing.ts';
 import { applyPending } from './pending.ts';
 import { settleStep } from './settlement.ts';
-import { bookOf, isHidden, type Progress } from './state.ts';
+import { bookOf, isHidden, type Progress, type ReferenceState, withExtension } from './state.ts';
 import { startMs } from './timing.ts';
 
 const MOST_PHASES = 4;
@@ -56,6 +56,12 @@ function clearPhase(progress: Progress): Progress | null {
   return { ...done, state: { ...done.state, nextToClear: first + 1 } };
 }
 
+function withNextToSettle(state: ReferenceState, nextToSettle: number): ReferenceState {
+  if (state.extension === null) return { ...state, nextToSettle };
+  const clearedSteps = state.extension.clearedSteps.filter(({ step }) => step >= nextToSettle);
+  return withExtension({ ...state, nextToSettle }, { clearedSteps });
+}
+
 /** Null: no room. */
 function settlePhase(progress: Progress): Progress | null {
   const first = progress.state.nextToSettle;
@@ -64,12 +70,12 @@ function settlePhase(progress: Progress): Progress | null {
   if (end === first) {
     if (!hasRoom(progress, { trades: 3 * members, settlements: members })) return null;
     const done = settleStep(progress, first);
-    return { ...done, state: { ...done.state, nextToSettle: first + 1 } };
+    return { ...done, state: withNextToSettle(done.state, first + 1) };
   }
   const { receipts, state } = progress;
   return {
     ...progress,
-    state: { ...state, nextToSettle: end },
+    state: withNextToSettle(state, end),
     receipts: { ...receipts, emptyRanges: [...receipts.emptyRanges, { first, end }] },
   };
 }

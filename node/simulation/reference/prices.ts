@@ -1,5 +1,6 @@
 /** Prices of the aggregator and of the network in the reference model: docs/protocol.md, sections 10 and 11. */
-import { greatest, quotientDown, quotientUp } from './numbers.ts';
+import type { Policy } from '../../protocol/types.ts';
+import { greatest, least, quotientDown, quotientUp } from './numbers.ts';
 import type { Progress, ReferenceState } from './state.ts';
 
 const ONE_BPS = 10_000n;
@@ -43,8 +44,12 @@ function localTime(utcMs: number): { weekday: number; minute: number } {
 }
 
 /** What the aggregator asks and pays in a step, microEUR/kWh, under the policy of `progress.state`. */
-export function stepPrices(progress: Progress, step: number, reference: bigint): StepPrices {
-  const { policy } = progress.state;
+export function stepPrices(
+  progress: Progress,
+  step: number,
+  reference: bigint,
+  policy = progress.state.policy,
+): StepPrices {
   const { tariff } = policy;
   if (tariff.bands.length === 0) {
     const magnitude = reference < 0n ? -reference : reference;
@@ -88,4 +93,9 @@ export function feeBetween(state: ReferenceState, from: number, to: number, pric
 /** What a purchase from the aggregator costs under a penalty factor. */
 export function penalisedPrice(price: bigint, penaltyBps: bigint): bigint {
   return price > 0n ? quotientUp(price * penaltyBps, ONE_BPS) : price;
+}
+
+/** Charges per kWh of shared energy: `c` of section 16.3. */
+export function sharingCharges({ tariff }: Policy, { buy, sell }: StepPrices): bigint {
+  return tariff.sharing === undefined ? 0n : least(buy - sell, grossPrice(tariff.sharing, 0));
 }

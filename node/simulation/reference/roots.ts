@@ -8,10 +8,17 @@ import {
   type PredictionState,
   PriceRow,
   State,
+  StateExtension,
   StepBook,
 } from '../../protocol/state.ts';
 import { Bytes32, MAX_MEMBERS, STEP_RING } from '../../protocol/types.ts';
-import type { ReferenceAccount, ReferenceBook, ReferenceRow, ReferenceState } from './state.ts';
+import type {
+  ReferenceAccount,
+  ReferenceBook,
+  ReferenceExtension,
+  ReferenceRow,
+  ReferenceState,
+} from './state.ts';
 
 const { fields } = State;
 
@@ -32,6 +39,8 @@ const FieldRoots = new ContainerType({
   pendingChanges: Bytes32,
   prediction: Bytes32,
   offences: Bytes32,
+  // In version 5 this leaf is zero padding.
+  extension: Bytes32,
 });
 const AccountRoots = new ListCompositeType(Bytes32, MAX_MEMBERS);
 const RowRoots = new ListCompositeType(Bytes32, MAX_PRICE_ROWS);
@@ -163,6 +172,17 @@ function predictionValue(state: ReferenceState): ValueOf<typeof PredictionState>
   };
 }
 
+function extensionValue(extension: ReferenceExtension): ValueOf<typeof StateExtension> {
+  return {
+    schedule: { activated: [...extension.activated], pending: [...extension.pending] },
+    clearedSteps: [...extension.clearedSteps],
+    savings: extension.savingsNanoEur.map((saving) => ({
+      creditNanoEur: saving > 0n ? saving : 0n,
+      debitNanoEur: saving < 0n ? -saving : 0n,
+    })),
+  };
+}
+
 /** The plain value of the SSZ type `State`. */
 export function stateValue(state: ReferenceState): ValueOf<typeof State> {
   return {
@@ -181,6 +201,7 @@ export function stateValue(state: ReferenceState): ValueOf<typeof State> {
     pendingChanges: [...state.pendingChanges],
     prediction: predictionValue(state),
     offences: [...state.offences],
+    ...(state.extension === null ? {} : { extension: extensionValue(state.extension) }),
   };
 }
 
@@ -212,6 +233,9 @@ const pendingChangesRoot = remembered((waiting: ReferenceState['pendingChanges']
 );
 const offencesRoot = remembered((offences: ReferenceState['offences']) =>
   fields.offences.hashTreeRoot([...offences]),
+);
+const extensionRoot = remembered((extension: ReferenceExtension) =>
+  StateExtension.hashTreeRoot(extensionValue(extension)),
 );
 const usageRoot = remembered((usageWh: ReferenceState['usageWh']) =>
   fields.usageWh.hashTreeRoot(usageWh.map(Number)),
@@ -271,5 +295,6 @@ export function referenceStateRoot(state: ReferenceState): Uint8Array {
     pendingChanges: pendingChangesRoot(state.pendingChanges),
     prediction: predictionRoot(state),
     offences: offencesRoot(state.offences),
+    extension: state.extension === null ? new Uint8Array(32) : extensionRoot(state.extension),
   });
 }

@@ -1,12 +1,22 @@
-/** Settlement of a delivered step in the reference model: docs/protocol.md, section 11. */
+/** Settlement of a delivered step in the reference model: docs/protocol.md, sections 11, 16.5 and 16.6. */
+
 import { AGGREGATOR, FUND, NETWORK_OPERATOR } from '../../protocol/accounts.ts';
 import { type Metered, readMeter, rememberUsage } from './metering.ts';
 import { pay } from './money.ts';
 import { greatest, least, quotientDown, sumOf } from './numbers.ts';
-import { type Audited, audit } from './objectives.ts';
+import { audit } from './objectives.ts';
 import { predict } from './prediction.ts';
 import { penalisedPrice, type StepPrices, stepPrices } from './prices.ts';
-import { bookOf, emptyBook, type Progress, withAccount, withBook } from './state.ts';
+import { type MeteredLine, type SettledLine, shareStep } from './sharing.ts';
+import {
+  bookOf,
+  clearedStepOf,
+  emptyBook,
+  type Progress,
+  versionOfStep,
+  withAccount,
+  withBook,
+} from './state.ts';
 
 const GRID_BUY = 2;
 const GRID_SELL = 3;
@@ -16,23 +26,15 @@ interface GridTrade {
   readonly member: number;
   readonly energyWh: bigint;
   readonly price: bigint;
-  /** Per kWh, to the fund. */
-  readonly surcharge: bigint;
-}
-
-/** A member's settled step. */
-interface Settled extends Audited {
-  readonly correctedWh: bigint;
-  readonly paidNanoEur: bigint;
+  /** Already paid; the trade only records it. */
+  readonly penaltyNanoEur: bigint;
 }
 
 function tradeWithAggregator(progress: Progress, step: number, trade: GridTrade): Progress {
-  const { kind, member, energyWh, price } = trade;
+  const { kind, member, energyWh, price, penaltyNanoEur } = trade;
   const book = bookOf(progress.state, step);
   const [seller, buyer] = kind === GRID_BUY ? [AGGREGATOR, member] : [member, AGGREGATOR];
-  const penaltyNanoEur = energyWh * trade.surcharge;
   const paid = pay(progress.state, buyer, seller, energyWh * price);
-  const fined = pay(paid, buyer, FUND, penaltyNanoEur);
   const receipt = {
     step,
     sequence: book.trades,
@@ -49,31 +51,21 @@ function tradeWithAggregator(progress: Progress, step: number, trade: GridTrade)
   };
   return {
     ...progress,
-    state: withBook(fined, { ...book, trades: book.trades + 1 }),
+    state: withBook(paid, { ...book, trades: book.trades + 1 }),
     receipts: { ...progress.receipts, trades: [...progress.receipts.trades, receipt] },
   };
 }
 
 /** What the member delivered beside its agreements, and what earlier substitutions took too much. */
-function gridTrades(
-  progress: Progress,
-  member: number,
-  { prices, correctedWh }: Metered,
-  grid: { gridBoughtWh: bigint; gridSoldWh: bigint },
-): GridTrade[] {
-  const trades: GridTrade[] = [];
-  if (grid.gridSoldWh > 0n) {
-    trades.push({ kind: GRID_SELL, member, energyWh: grid.gridSoldWh, price: prices.sell, surcharge: 0n });
-  }
-  if (grid.gridBoughtWh > 0n) {
-    const { penaltyBps } = progress.state.accounts[member]!;
-    const surcharge = penalisedPrice(prices.buy, penaltyBps) - prices.buy;
-    trades.push({ kind: GRID_BUY, member, energyWh: grid.gridBoughtWh, price: prices.buy, surcharge });
-  }
-  if (correctedWh > 0n) {
-    trades.push({ kind: GRID_SELL, member, energyWh: correctedWh, price: prices.refund, surcharge: 0n });
-  }
-  return trades;
+function gridTrades(line: SettledLine): GridTrade[] {
+  const { member, prices, correctedWh, penaltyNanoEur, sharing } = line;
+  const soldWh = line.gridSoldWh - BigInt(sharing?.nettedSoldWh ?? 0);
+  const boughtWh = line.gridBoughtWh - BigInt(sharing?.nettedBoughtWh ?? 0);
+  return [
+    { kind: GRID_SELL, member, energyWh: soldWh, price: prices.sell, penaltyNanoEur: 0n },
+    { kind: GRID_BUY, member, energyWh: boughtWh, price: prices.buy, penaltyNanoEur },
+    { kind: GRID_SELL, member, energyWh: correctedWh, price: prices.refund, penaltyNanoEur: 0n },
+  ].filter(({ energyWh }) => energyWh > 0n);
 }
 
 /** Import beyond purchases, and sales beyond export, come from the aggregator; the opposites go to it. */
@@ -85,11 +77,11 @@ function gridEnergies({ importWh, exportWh, metering }: Metered, boughtWh: bigin
   return { gridBoughtWh: needWh - cancelledWh, gridSoldWh: spareWh - cancelledWh };
 }
 
-function settleMember(
+function meterMember(
   begun: Progress,
   step: number,
   given: { member: number; now: StepPrices },
-): { progress: Progress; settled: Settled } {
+): { progress: Progress; line: MeteredLine } {
   const { member, now } = given;
   const book = bookOf(begun.state, step);
   const reading = book.readings.find((entry) => entry.account === member);
@@ -97,35 +89,44 @@ function settleMember(
   const boughtWh = position?.boughtWh ?? 0n;
   const soldWh = position?.soldWh ?? 0n;
   const metered = readMeter(begun, step, { member, reading, now, isBuyer: boughtWh > soldWh });
-  const { importWh, exportWh, correctedWh, metering } = metered;
+  const { importWh, metering } = metered;
   let { state } = begun;
   if (metering === 'exact') state = rememberUsage(begun, step, member, importWh);
   state = withAccount(state, member, metered.change);
-  const grid = gridEnergies(metered, boughtWh, soldWh);
-  let progress = { ...begun, state };
-  let paidNanoEur = position?.paidNanoEur ?? 0n;
-  for (const trade of gridTrades(progress, member, metered, grid)) {
-    progress = tradeWithAggregator(progress, step, trade);
-    if (trade.kind === GRID_BUY) paidNanoEur += trade.energyWh * (trade.price + trade.surcharge);
-  }
-  return {
-    progress,
-    settled: {
-      member,
-      metering,
-      importWh,
-      exportWh,
-      boughtWh,
-      soldWh,
-      ...grid,
-      correctedWh,
-      paidNanoEur,
-    },
-  };
+  const grid =
+    metering === 'exact' || versionOfStep(state, step) === 5
+      ? gridEnergies(metered, boughtWh, soldWh)
+      : { gridBoughtWh: importWh + soldWh, gridSoldWh: metered.exportWh + boughtWh };
+  return { progress: { ...begun, state }, line: { member, boughtWh, soldWh, ...metered, ...grid } };
+}
+
+/** Version 5 penalises every purchase from the aggregator. */
+function payPenalties(progress: Progress, metered: readonly MeteredLine[]) {
+  let { state } = progress;
+  const lines = metered.map((line): SettledLine => {
+    const { member, prices, gridBoughtWh } = line;
+    const surcharge = penalisedPrice(prices.buy, state.accounts[member]!.penaltyBps) - prices.buy;
+    state = pay(state, member, FUND, gridBoughtWh * surcharge);
+    return { ...line, penaltyNanoEur: gridBoughtWh * surcharge };
+  });
+  return { state, lines };
+}
+
+/** A member's purchases and their cost, for the price prediction. */
+function purchasesOf({ state }: Progress, step: number, line: SettledLine) {
+  const { member, importWh, boughtWh, gridBoughtWh, prices, sharing } = line;
+  const position = bookOf(state, step).positions.find(({ account }) => account === member);
+  const nettedWh = BigInt(sharing?.nettedBoughtWh ?? 0);
+  const paidNanoEur = sumOf([
+    position?.paidNanoEur ?? 0n,
+    (gridBoughtWh - nettedWh) * prices.buy + line.penaltyNanoEur,
+    sharing === undefined ? 0n : nettedWh * BigInt(sharing.poolMicroEurPerKwh) + sharing.chargesNanoEur,
+  ]);
+  return { member, importWh, paidNanoEur, purchasedWh: boughtWh + gridBoughtWh };
 }
 
 /** The feeder's registers beside the sum of the members', where the step has its reading. */
-function checkFeeder(progress: Progress, step: number, settled: readonly Settled[]): Progress {
+function checkFeeder(progress: Progress, step: number, settled: readonly SettledLine[]): Progress {
   const { state, receipts } = progress;
   const reading = bookOf(state, step).readings.find((entry) => entry.account === NETWORK_OPERATOR);
   if (reading === undefined) return progress;
@@ -162,7 +163,7 @@ function checkFeeder(progress: Progress, step: number, settled: readonly Settled
   };
 }
 
-function lineOf({ state }: Progress, step: number, settled: Settled, reasons: number) {
+function lineOf({ state }: Progress, step: number, settled: SettledLine, reasons: number) {
   const account = state.accounts[settled.member]!;
   return {
     step,
@@ -178,33 +179,34 @@ function lineOf({ state }: Progress, step: number, settled: Settled, reasons: nu
     bonusBps: Number(account.bonusBps),
     penaltyBps: Number(account.penaltyBps),
     reasons,
+    ...(settled.sharing === undefined ? {} : { sharing: settled.sharing }),
   };
 }
 
 /** Settles one step for every member that was there; docs/protocol.md, section 11. */
 export function settleStep(begun: Progress, step: number): Progress {
   const reference = bookOf(begun.state, step).wholesaleMicroEurPerKwh;
-  const now = stepPrices(begun, step, reference);
-  const all: Settled[] = [];
+  const cleared = clearedStepOf(begun.state, step);
+  const now = stepPrices(begun, step, reference, cleared?.policy);
+  const metered: MeteredLine[] = [];
   let progress = begun;
   for (const member of begun.state.members.keys()) {
-    if (begun.state.accounts[member]!.nextMeteredStep > step) continue;
-    const { progress: after, settled } = settleMember(progress, step, { member, now });
+    if (begun.state.accounts[member]!.nextMeteredStep > step || cleared?.departed.includes(member)) continue;
+    const { progress: after, line } = meterMember(progress, step, { member, now });
     progress = after;
-    all.push(settled);
+    metered.push(line);
   }
+  const { state, lines: all } =
+    cleared === undefined ? payPenalties(progress, metered) : shareStep(progress, metered, cleared, now);
+  progress = { ...progress, state };
+  for (const trade of all.flatMap(gridTrades)) progress = tradeWithAggregator(progress, step, trade);
   progress = checkFeeder(progress, step, all);
   const audited = audit(progress, reference, all);
   progress = audited.progress;
   const lines = all.map((settled, i) => lineOf(progress, step, settled, audited.reasons[i]!));
   const { receipts } = progress;
   const lined = { ...progress, receipts: { ...receipts, settlements: [...receipts.settlements, ...lines] } };
-  const households = all.map(({ member, importWh, boughtWh, gridBoughtWh, paidNanoEur }) => ({
-    member,
-    importWh,
-    paidNanoEur,
-    purchasedWh: boughtWh + gridBoughtWh,
-  }));
+  const households = all.map((line) => purchasesOf(begun, step, line));
   const predicted = predict(lined, step, { households, asked: now.buy, reference });
   return { ...predicted, state: withBook(predicted.state, emptyBook(step)) };
 }

@@ -1,7 +1,13 @@
 /** The reference model's state as plain values; energy, prices and money are bigints. */
 import type { Receipts, RegulatorAction } from '../../protocol/receipts.ts';
-import type { Offence, PendingChange, PendingPolicy, Registration } from '../../protocol/state.ts';
-import type { Genesis, Member, Miner, Policy } from '../../protocol/types.ts';
+import type {
+  ClearedStep,
+  Offence,
+  PendingChange,
+  PendingPolicy,
+  Registration,
+} from '../../protocol/state.ts';
+import type { Genesis, Member, Miner, Policy, Upgrade } from '../../protocol/types.ts';
 
 export interface Purse {
   readonly creditNanoEur: bigint;
@@ -105,6 +111,14 @@ export interface ReferenceForecast {
   readonly prices: readonly bigint[];
 }
 
+/** What version 6 adds to the state. */
+export interface ReferenceExtension {
+  readonly activated: readonly Upgrade[];
+  readonly pending: readonly Upgrade[];
+  readonly clearedSteps: readonly ClearedStep[];
+  readonly savingsNanoEur: readonly bigint[];
+}
+
 /** What the protocol calls the state. Plain data: a block makes a new one and leaves its parent's as it is. */
 export interface ReferenceState {
   readonly genesisRoot: Uint8Array;
@@ -137,6 +151,8 @@ export interface ReferenceState {
   readonly forecasts: readonly (ReferenceForecast | null)[];
   readonly priceErrorsBps: readonly bigint[];
   readonly referenceForecast: ReferenceForecast | null;
+  /** Null in version 5. */
+  readonly extension: ReferenceExtension | null;
 }
 
 /** How far a block's execution has come. */
@@ -188,6 +204,20 @@ export function bookOf(state: ReferenceState, step: number): ReferenceBook {
 export function withBook(state: ReferenceState, book: ReferenceBook): ReferenceState {
   const slot = book.step % state.books.length;
   return { ...state, books: state.books.map((old, i) => (i === slot ? book : old)) };
+}
+
+export function versionOfStep({ extension }: ReferenceState, step: number): number {
+  return extension?.activated.filter(({ fromStep }) => fromStep <= step).at(-1)?.version ?? 5;
+}
+
+/** Exists for steps of version 6 between clearing and settlement. */
+export function clearedStepOf({ extension }: ReferenceState, step: number): ClearedStep | undefined {
+  return extension?.clearedSteps.find((cleared) => cleared.step === step);
+}
+
+/** For states of version 6 only. */
+export function withExtension(state: ReferenceState, change: Partial<ReferenceExtension>): ReferenceState {
+  return { ...state, extension: { ...state.extension!, ...change } };
 }
 
 /** The account of a member that joins when this step is the next to clear. */
@@ -270,6 +300,8 @@ const ACTIONS = [
   'appeal',
   'equivocation',
   'suspended-by-policy',
+  'upgrade',
+  'upgrade-in-force',
 ] as const;
 
 /** Receipt of something that changes rights; without a transaction its id is zero. */

@@ -1,4 +1,5 @@
 /** Rules of transactions in the reference model: docs/protocol.md, section 9.2. */
+
 import { NETWORK_OPERATOR } from '../../protocol/accounts.ts';
 import { kindOf, payloadOf } from '../../protocol/codec.ts';
 import type { TransactionBody } from '../../protocol/types.ts';
@@ -8,8 +9,16 @@ import { admitChecks, applyAdmit, applyRegister, registerChecks } from './joinin
 import { greatest, least, sumOf } from './numbers.ts';
 import { applyCancel, cancelChecks, entryOf, orderChecks, withOrder } from './order-rules.ts';
 import { applyReveal, applySealed, revealChecks, sealedChecks } from './sealed-rules.ts';
-import { bookOf, type Progress, type ReferenceBook, type ReferenceState, withBook } from './state.ts';
+import {
+  bookOf,
+  clearedStepOf,
+  type Progress,
+  type ReferenceBook,
+  type ReferenceState,
+  withBook,
+} from './state.ts';
 import { type Check, connectionWh, meterLimitWh, orderTiming, readingTiming } from './timing.ts';
+import { applyUpgrade, upgradeChecks } from './upgrade-rules.ts';
 
 const MAX_PRICE = 10_000_000;
 const MAX_TEMPERATURE = 10_000;
@@ -62,8 +71,10 @@ function meterChecks({ state, genesis }: Progress, body: TransactionBody): Check
   const importWh = BigInt(importRegisterWh) - settled.importRegisterWh;
   const exportWh = BigInt(exportRegisterWh) - settled.exportRegisterWh;
   const carriedWh = connectionWh(genesis, member.connectionW) * BigInt(step + 1 - settled.nextMeteredStep);
+  const cleared = clearedStepOf(state, step);
+  const isStillBilled = cleared !== undefined && !cleared.departed.includes(account);
   return [
-    ['TX_EXPELLED', member.status !== 0],
+    ['TX_EXPELLED', member.status !== 0 && !isStillBilled],
     ['READING_BACKWARDS', step < settled.nextMeteredStep],
     ...moveChecks(importWh, exportWh, least(carriedWh, meterLimitWh(state.members.length))),
   ];
@@ -93,7 +104,7 @@ function checksOf(progress: Progress, body: TransactionBody): Check[] {
     case 'policy':
       return [...admin.adminChecks(progress, body), ...admin.policyChecks(progress, body)];
     case 'upgrade':
-      throw new Error('the reference model implements protocol 5 only');
+      return upgradeChecks(progress, body);
     case 'rotateKey':
       return [...admin.adminChecks(progress, body), ...admin.rotateChecks(progress, body)];
     case 'observation':
@@ -188,6 +199,8 @@ export function applied(progress: Progress, body: TransactionBody): Progress {
       return admin.withNextAdminSequence(admin.applyPolicy(progress, body));
     case 'rotateKey':
       return admin.withNextAdminSequence(admin.applyRotate(progress, body));
+    case 'upgrade':
+      return applyUpgrade(progress, body);
     case 'evidence':
       return admin.applyEvidence(progress, body);
     case 'appeal':

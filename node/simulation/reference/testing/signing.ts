@@ -33,6 +33,7 @@ function keysOf(genesis: Genesis, state: ReferenceState, body: TransactionBody):
     case 'suspend':
     case 'expel':
     case 'policy':
+    case 'upgrade':
     case 'rotateKey':
       return genesis.regulators.slice(-genesis.regulatorThreshold);
     default:

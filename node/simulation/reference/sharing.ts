@@ -1,0 +1,176 @@
+/** Payments of version 6 in the reference model: docs/protocol.md, section 16.6, points 1 to 6. */
+import { AGGREGATOR, FUND, NETWORK_OPERATOR } from '../../protocol/accounts.ts';
+import type { Sharing } from '../../protocol/receipts.ts';
+import type { ClearedStep } from '../../protocol/state.ts';
+import type { SharingTerms } from '../../protocol/types.ts';
+import { DAY_MS, type Metered } from './metering.ts';
+import { balanceNanoEur, pay } from './money.ts';
+import { deliveryOf, inWh, isExact, type Netted, netStep } from './netting.ts';
+import { greatest, least, quotientDown, quotientUp, sumOf } from './numbers.ts';
+import type { Audited } from './objectives.ts';
+import { penalisedPrice, type StepPrices, sharingCharges } from './prices.ts';
+import { type Progress, type ReferenceState, withExtension } from './state.ts';
+
+const ONE_BPS = 10_000n;
+
+export type MeteredLine = Omit<Audited, 'sharing'> & Metered;
+
+export interface SettledLine extends MeteredLine {
+  readonly penaltyNanoEur: bigint;
+  readonly sharing?: Sharing;
+}
+
+interface Line extends MeteredLine, Netted {
+  penaltyNanoEur: bigint;
+  readonly sharing: Sharing;
+}
+
+/** Working copy of one settlement, which each point changes in place. */
+interface Sheet {
+  state: ReferenceState;
+  readonly savings: bigint[];
+  readonly lines: readonly Line[];
+  readonly cleared: ClearedStep;
+  readonly terms: SharingTerms;
+  readonly prices: StepPrices & { readonly charges: bigint; readonly pool: bigint };
+}
+
+/** A payment that counts towards the savings of the members involved. */
+function transfer(sheet: Sheet, from: number, to: number, amountNanoEur: bigint): bigint {
+  sheet.state = pay(sheet.state, from, to, amountNanoEur);
+  if (from !== FUND) sheet.savings[from]! -= amountNanoEur;
+  if (to !== FUND) sheet.savings[to]! += amountNanoEur;
+  return amountNanoEur;
+}
+
+/** Points 1 and 2. */
+function payPool(sheet: Sheet, line: Line): void {
+  const { buy, sell, charges, pool } = sheet.prices;
+  const { member } = line;
+  const gridBoughtWh = line.gridBoughtWh - line.nettedBoughtWh;
+  const gridSoldWh = line.gridSoldWh - line.nettedSoldWh;
+  const pooled = (line.nettedBoughtWh - line.nettedSoldWh) * pool;
+  const charged = greatest(0n, inWh(line) - gridBoughtWh) * charges;
+  sheet.state = pay(pay(sheet.state, member, AGGREGATOR, pooled), member, NETWORK_OPERATOR, charged);
+  line.sharing.chargesNanoEur = charged;
+  if (!isExact(line)) return;
+  const cost = (energyWh: bigint) => energyWh * (energyWh > 0n ? buy : sell);
+  let saving = cost(line.importWh - line.exportWh) - cost(gridBoughtWh - gridSoldWh) - pooled - charged;
+  for (const agreement of sheet.cleared.agreements) {
+    const energyWh = BigInt(agreement.energyWh);
+    if (agreement.seller === member) saving += energyWh * BigInt(agreement.sellerMicroEurPerKwh);
+    if (agreement.buyer === member) saving -= energyWh * BigInt(agreement.buyerMicroEurPerKwh);
+  }
+  sheet.savings[member]! += saving;
+}
+
+function payRelief(sheet: Sheet): void {
+  const { savings, prices } = sheet;
+  const relieve = (claimant: Line, payer: Line, claim: bigint): void => {
+    const amount = greatest(0n, least(claim, -savings[claimant.member]!, savings[payer.member]!));
+    transfer(sheet, payer.member, claimant.member, amount);
+    claimant.sharing.reliefNanoEur += amount;
+    payer.sharing.reliefPaidNanoEur += amount;
+  };
+  for (const agreement of sheet.cleared.agreements) {
+    const { seller, buyer, energyWh, exportedWh, importedWh } = deliveryOf(sheet.lines, agreement);
+    if (!isExact(seller) || !isExact(buyer)) continue;
+    const [needWh, spareWh] = [seller.gridBoughtWh, buyer.gridSoldWh];
+    if (needWh > 0n) {
+      const paid = seller.nettedBoughtWh * prices.pool + (needWh - seller.nettedBoughtWh) * prices.buy;
+      const loss = quotientUp(paid, needWh) - BigInt(agreement.sellerMicroEurPerKwh);
+      relieve(seller, buyer, (energyWh - exportedWh) * loss);
+    }
+    if (spareWh > 0n) {
+      const earned = buyer.nettedSoldWh * prices.pool + (spareWh - buyer.nettedSoldWh) * prices.sell;
+      const loss = BigInt(agreement.buyerMicroEurPerKwh) - quotientDown(earned, spareWh);
+      relieve(buyer, seller, (energyWh - importedWh) * loss);
+    }
+  }
+}
+
+function payPenalty(sheet: Sheet, line: Line): void {
+  const { member } = line;
+  const { buy } = sheet.prices;
+  const buyers = sheet.cleared.agreements.filter(({ seller }) => seller === member).map(({ buyer }) => buyer);
+  const factorBps = greatest(...[member, ...buyers].map((who) => sheet.state.accounts[who]!.penaltyBps));
+  const full = line.avoidableWh * (penalisedPrice(buy, factorBps) - buy);
+  const amount = sheet.terms.lossProtection ? least(full, greatest(0n, sheet.savings[member]!)) : full;
+  line.penaltyNanoEur = transfer(sheet, member, FUND, amount);
+}
+
+function payRewards(sheet: Sheet): void {
+  const rate = BigInt(sheet.cleared.policy.tariff.sharedMicroEurPerKwh);
+  const promises = sheet.lines.map((line) => {
+    const value = greatest(0n, line.deliveredWh * sheet.prices.pool);
+    const { bonusBps } = sheet.state.accounts[line.member]!;
+    return inWh(line) > 0n
+      ? { line, bonus: value - quotientUp(value * ONE_BPS, bonusBps), incentive: line.sharedWh * rate }
+      : { line, bonus: quotientDown(value * (bonusBps - ONE_BPS), ONE_BPS), incentive: 0n };
+  });
+  const due = sumOf(promises.map(({ bonus, incentive }) => bonus + incentive));
+  const fund = balanceNanoEur(sheet.state, FUND);
+  const funded = (amount: bigint) => (due > fund ? quotientDown(amount * fund, due) : amount);
+  for (const { line, bonus, incentive } of promises) {
+    line.sharing.bonusNanoEur = transfer(sheet, FUND, line.member, funded(bonus));
+    line.sharing.incentiveNanoEur = transfer(sheet, FUND, line.member, funded(incentive));
+  }
+}
+
+function payRefund(sheet: Sheet): void {
+  const surplus = greatest(0n, balanceNanoEur(sheet.state, FUND) - sheet.terms.fundReserveNanoEur);
+  for (const { member, sharing } of sheet.lines) {
+    sharing.refundNanoEur = transfer(sheet, FUND, member, surplus / BigInt(sheet.lines.length));
+  }
+}
+
+function unpaidLine(line: MeteredLine, netted: Netted, pool: bigint): Line {
+  const sharing = {
+    metering: ['exact', 'substituted', 'catch-up'].indexOf(line.metering),
+    nettedBoughtWh: Number(netted.nettedBoughtWh),
+    nettedSoldWh: Number(netted.nettedSoldWh),
+    sharedWh: Number(netted.sharedWh),
+    deliveredWh: Number(netted.deliveredWh),
+    avoidableWh: Number(netted.avoidableWh),
+    poolMicroEurPerKwh: Number(pool),
+    buyMicroEurPerKwh: Number(line.prices.buy),
+    sellMicroEurPerKwh: Number(line.prices.sell),
+    correctionMicroEurPerKwh: line.correctedWh > 0n ? Number(line.prices.refund) : 0,
+    chargesNanoEur: 0n,
+    bonusNanoEur: 0n,
+    incentiveNanoEur: 0n,
+    reliefNanoEur: 0n,
+    reliefPaidNanoEur: 0n,
+    refundNanoEur: 0n,
+  };
+  return { ...line, ...netted, penaltyNanoEur: 0n, sharing };
+}
+
+/** Nets a step and makes all its payments except those for trades with the aggregator. */
+export function shareStep(
+  { genesis, state }: Progress,
+  metered: readonly MeteredLine[],
+  cleared: ClearedStep,
+  now: StepPrices,
+): { state: ReferenceState; lines: readonly SettledLine[] } {
+  const terms = cleared.policy.tariff.sharing ?? {
+    key: 0,
+    sharesBps: [],
+    networkMicroEurPerKwh: 0,
+    leviesMicroEurPerKwh: 0,
+    vatBps: 0,
+    lossProtection: true,
+    fundReserveNanoEur: genesis.grantNanoEur,
+  };
+  const charges = sharingCharges(cleared.policy, now);
+  const pool = quotientDown(now.buy - charges + now.sell, 2n);
+  const lines = netStep(metered, cleared, terms).map((netted, i) => unpaidLine(metered[i]!, netted, pool));
+  const savings = state.members.map((_, member) => state.extension!.savingsNanoEur[member] ?? 0n);
+  const sheet: Sheet = { state, savings, lines, cleared, terms, prices: { ...now, charges, pool } };
+  for (const line of lines) payPool(sheet, line);
+  if (terms.lossProtection) payRelief(sheet);
+  for (const line of lines) payPenalty(sheet, line);
+  payRewards(sheet);
+  if ((BigInt(cleared.step + 1) * BigInt(genesis.params.stepNominalMs)) % DAY_MS === 0n) payRefund(sheet);
+  return { state: withExtension(sheet.state, { savingsNanoEur: savings }), lines };
+}

@@ -1,0 +1,64 @@
+/** Random sharing terms and upgrade transactions for chains that start at, or move to, version 6. */
+import { compareTransactions, createBody, kindOf, payloadOf } from '../../../protocol/codec.ts';
+import type { Genesis, TransactionBody } from '../../../protocol/types.ts';
+import type { Rng } from '../../../util/rng.ts';
+import { withRandomSharing } from '../../engine/sharing-terms.ts';
+import { startMs } from '../timing.ts';
+import { chance, pick, randomGenesis } from './genesis.ts';
+import { type Before, randomTraffic, type Traffic, unsigned } from './traffic.ts';
+
+export function randomGenesisV6(rng: Rng): Genesis {
+  const genesis = randomGenesis(rng);
+  return { ...genesis, version: 6, policy: withRandomSharing(rng, genesis.policy, genesis.members.length) };
+}
+
+const INVALID_TERMS = [
+  { key: 3 },
+  { key: 1, sharesBps: [0] },
+  { sharesBps: [10_000, 1] },
+  { networkMicroEurPerKwh: 10_000_001 },
+  { leviesMicroEurPerKwh: 10_000_001 },
+  { vatBps: 10_001 },
+];
+
+function withTerms(rng: Rng, body: TransactionBody, members: number): TransactionBody {
+  const { policy: plain, fromStep } = payloadOf(body, 'policy');
+  const policy = withRandomSharing(rng, plain, members);
+  const { sharing } = policy.tariff;
+  if (sharing !== undefined && chance(rng, 20)) Object.assign(sharing, pick(rng, INVALID_TERMS));
+  return createBody({ ...body, kind: 'policy', payload: { policy, fromStep } });
+}
+
+/** An upgrade file on version 5, a decree on version 6; both near the limits of their rules. */
+function upgradeBody(rng: Rng, genesis: Genesis, { clockMs, state }: Before): TransactionBody {
+  const { orderWindowMs, stepMs, timeLockSteps } = genesis.params;
+  const lastOpen = Math.max(0, Math.floor((clockMs + orderWindowMs - startMs(genesis, 0)) / stepMs));
+  if (state.extension === null) {
+    const fromStep = Math.max(0, lastOpen + pick(rng, [-5, 0, 1, 1, 2]));
+    const payload = { version: pick(rng, [5, 6, 6, 6, 7]), fromStep };
+    const flaw = pick(rng, [{}, {}, {}, { step: fromStep + 1 }, { account: 1 }, { sequence: 1 }]);
+    return createBody({ kind: 'upgrade', step: fromStep, account: 0, sequence: 0, ...flaw, payload });
+  }
+  // Version 7 is scheduled too early to be valid or too late to stop the chain.
+  const payload = pick(rng, [
+    { version: 6, fromStep: 0 },
+    { version: 7, fromStep: lastOpen + 1 + timeLockSteps },
+    { version: pick(rng, [6, 7, 7, 8]), fromStep: lastOpen + 100_000 },
+  ]);
+  return createBody({ kind: 'upgrade', step: lastOpen, account: 0, sequence: state.adminSequence, payload });
+}
+
+/** Random traffic with sharing terms in its policies, and with upgrades from `fromHeight` on. */
+export function randomTrafficV6(rng: Rng, genesis: Genesis, fromHeight: number): Traffic {
+  const traffic = randomTraffic(rng, genesis, 3);
+  return (before) => {
+    const { members, extension } = before.state;
+    const bodies = traffic(before).map(({ body }) =>
+      kindOf(body) === 'policy' ? withTerms(rng, body, members.length) : body,
+    );
+    if (before.height >= fromHeight && chance(rng, extension === null ? 100 : 10)) {
+      bodies.push(upgradeBody(rng, genesis, before));
+    }
+    return bodies.map(unsigned).sort(compareTransactions);
+  };
+}

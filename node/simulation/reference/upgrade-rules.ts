@@ -1,0 +1,60 @@
+/** Protocol upgrades in the reference model: docs/protocol.md, section 16.2. */
+import { NOBODY } from '../../protocol/accounts.ts';
+import { payloadOf } from '../../protocol/codec.ts';
+import { TransactionBody, type Upgrade } from '../../protocol/types.ts';
+import { adminChecks, withNextAdminSequence } from './admin-rules.ts';
+import { type Progress, type ReferenceExtension, withAction, withExtension } from './state.ts';
+import { type Check, startMs } from './timing.ts';
+
+export function newExtension(fromStep: number): ReferenceExtension {
+  return { activated: [{ version: 6, fromStep }], pending: [], clearedSteps: [], savingsNanoEur: [] };
+}
+
+type Clock = Pick<Progress, 'genesis' | 'clockMs'>;
+
+function hasOpened({ genesis, clockMs }: Clock, step: number): boolean {
+  return startMs(genesis, step) - genesis.params.orderWindowMs <= clockMs;
+}
+
+/** Whether the market clock has reached the activation time. */
+export function isDue(clock: Clock, upgrade: Pick<Upgrade, 'fromStep'>): boolean {
+  return hasOpened(clock, upgrade.fromStep - 1);
+}
+
+function firstUnopenedStep(progress: Progress): number {
+  let step = 0;
+  while (hasOpened(progress, step)) step++;
+  return step;
+}
+
+export function upgradeChecks(progress: Progress, body: TransactionBody): Check[] {
+  const upgrade = payloadOf(body, 'upgrade');
+  const { version, fromStep } = upgrade;
+  const { extension } = progress.state;
+  if (extension === null) {
+    return [
+      ['UPGRADE_FILE', body.step !== fromStep || body.account !== 0 || body.sequence !== 0],
+      ['UPGRADE_VERSION', version !== 6],
+      ['TX_WINDOW_CLOSED', !isDue(progress, upgrade)],
+    ];
+  }
+  const cancels = version === 6 && fromStep === 0 && extension.pending.length > 0;
+  const earliest = firstUnopenedStep(progress) + 1 + progress.genesis.params.timeLockSteps;
+  return [
+    ...adminChecks(progress, body),
+    ['UPGRADE_VERSION', !cancels && version !== 7],
+    ['UPGRADE_TIME_LOCK', !cancels && fromStep < earliest],
+  ];
+}
+
+export function applyUpgrade(progress: Progress, body: TransactionBody): Progress {
+  const { version, fromStep } = payloadOf(body, 'upgrade');
+  const action = { member: NOBODY, untilStep: version, transaction: TransactionBody.hashTreeRoot(body) };
+  if (progress.state.extension === null) {
+    const first = Math.max(fromStep, firstUnopenedStep(progress));
+    const state = { ...progress.state, extension: newExtension(first) };
+    return withAction({ ...progress, state }, 'upgrade-in-force', { ...action, fromStep: first });
+  }
+  const state = withExtension(progress.state, { pending: version === 6 ? [] : [{ version, fromStep }] });
+  return withNextAdminSequence(withAction({ ...progress, state }, 'upgrade', { ...action, fromStep }));
+}
