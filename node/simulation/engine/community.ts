@@ -2,16 +2,19 @@
 import { createGenesisBlock, createGenesisState, genesisRoot } from '../../consensus/genesis.ts';
 import type { Core } from '../../core/node.ts';
 import { commitmentOf } from '../../market/rules/sealed.ts';
+import { upgradeFileBody } from '../../market/upgrade.ts';
 import { deliveryStartMs, openSteps, readingWindow, stepAt } from '../../market/windows.ts';
 import { NETWORK_OPERATOR } from '../../protocol/accounts.ts';
 import { createBody, payloadOf } from '../../protocol/codec.ts';
 import type { GenesisDocument } from '../../protocol/genesis-file.ts';
-import { findPreset } from '../../protocol/presets/presets.ts';
 import { type Signer, transactionMessage } from '../../protocol/signing.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
-import type { Genesis, Member, Params, Policy, Transaction, TransactionBody } from '../../protocol/types.ts';
+import type { Genesis, Member, Transaction, TransactionBody } from '../../protocol/types.ts';
+import { stateVersion, stepVersion, versionField } from '../../protocol/versions.ts';
 import { bytesFromBigint, equalBytes } from '../../util/bytes.ts';
 import { createRng, deriveSeed, type Rng } from '../../util/rng.ts';
+import { PRESET, type RulesOptions, rulesOf } from './community-rules.ts';
+import { withRandomSharing } from './sharing-terms.ts';
 
 export interface SimCommunity {
   document: GenesisDocument;
@@ -22,21 +25,12 @@ export interface SimCommunity {
    * observations; and what the community's seed adds to that.
    */
   traffic(node: number, core: Core): Transaction[];
+  /** The signed upgrade to version 6. */
+  upgradeFile(fromStep: number): Transaction;
 }
 
 type KeyPair = SimCommunity['members'][number];
 
-/** What the seed of a community decides about its market. */
-interface Rules {
-  readonly params: Partial<Params>;
-  readonly policy: Policy;
-  readonly hasFeeder: boolean;
-  /** Households join, and the regulator acts now and then. */
-  readonly isRegulated: boolean;
-}
-
-const PRESET = findPreset('demo', 5)!;
-const PLAIN: Rules = { params: {}, policy: PRESET.policy, hasFeeder: false, isRegulated: false };
 /** Households that ask to join a regulated community. */
 const NEWCOMERS = 2;
 
@@ -44,15 +38,14 @@ const NEWCOMERS = 2;
  * Communities with windows of their own also draw their rules from the seed: clearing rule, thin markets, objective,
  * tariff, sealed orders, feeder, regulator. Others keep those of the demo.
  */
-export function createSimCommunity(given: {
-  seed: bigint;
-  members: number;
-  miners: number;
-  params?: Partial<Params>;
-  signerFromSeed: (seed: Uint8Array) => Signer;
-}): SimCommunity {
+export function createSimCommunity(
+  given: RulesOptions & {
+    miners: number;
+    signerFromSeed: (seed: Uint8Array) => Signer;
+  },
+): SimCommunity {
   const { seed, signerFromSeed } = given;
-  const rules = given.params === undefined ? PLAIN : drawRules(seed, given.params);
+  const rules = rulesOf(given);
   const keyOf = (label: string) => signerFromSeed(bytesFromBigint(deriveSeed(seed, label), 32));
   const pairOf = (i: number) => ({ account: keyOf(`account ${i}`), meter: keyOf(`meter ${i}`) });
   const members = Array.from({ length: given.members }, (_, i) => pairOf(i));
@@ -71,6 +64,7 @@ export function createSimCommunity(given: {
     oracles: oracles.map((oracle) => oracle.publicKey),
     feederKey: rules.hasFeeder ? feeder.publicKey : new Uint8Array(32),
     grantNanoEur: PRESET.grantNanoEur,
+    ...versionField(given.version ?? 5),
   };
   const { signedHeader } = createGenesisBlock(genesis, createGenesisState(genesis));
   const root = genesisRoot(genesis);
@@ -87,13 +81,14 @@ export function createSimCommunity(given: {
   });
   const traded = (agent: SimMember, { account, meter }: KeyPair, core: Core) => [
     ...agent.orders(core).map((body) => sign(body, account)),
-    ...agent.readings(core).map((body) => sign(body, meter)),
+    ...agent.readings(core, rules.outageOneIn).map((body) => sign(body, meter)),
   ];
 
   return {
     document: { genesis, nonce: signedHeader.header.nonce },
     members,
     oracles,
+    upgradeFile: (fromStep) => sign(upgradeFileBody({ version: 6, fromStep }), regulator),
     traffic(node, core) {
       const agent = agents[node];
       if (agent === undefined) return [];
@@ -105,6 +100,9 @@ export function createSimCommunity(given: {
         for (const body of agent.contracts(core)) {
           out.push(sign(body, pair.account, members[payloadOf(body, 'contract').buyer]!.account));
         }
+      } else if (stateVersion(state) === 6) {
+        // Accepted for the steps before the expulsion.
+        out.push(...agent.readings(core).map((body) => sign(body, pair.meter)));
       }
       const oracle = oracles[node];
       if (oracle !== undefined) out.push(...agent.observations(core).map((body) => sign(body, oracle)));
@@ -142,37 +140,6 @@ function household({ account, meter }: KeyPair, i: number): Member {
   };
 }
 
-function drawRules(seed: bigint, given: Partial<Params>): Rules {
-  const rng = createRng(deriveSeed(seed, 'rules of the market'));
-  const oneIn = (n: number) => rng.below(n) === 0;
-  const isSealed = oneIn(4);
-  const spacingMs = given.spacingMs ?? PRESET.params.spacingMs;
-  const bands = [
-    { weekdays: 31, fromMinute: 480, untilMinute: 1140, energyMicroEurPerKwh: 150_000 },
-    { weekdays: 127, fromMinute: 0, untilMinute: 480, energyMicroEurPerKwh: 90_000 },
-  ];
-  const tariff = {
-    bands,
-    networkMicroEurPerKwh: 9000,
-    leviesMicroEurPerKwh: 4000,
-    vatBps: 1000,
-    feedInMicroEurPerKwh: 80_000,
-    sharedMicroEurPerKwh: 5000,
-  };
-  const objective = oneIn(2) ? PRESET.policy.objective : rng.below(5);
-  return {
-    params: {
-      clearingRule: oneIn(2) ? PRESET.params.clearingRule : rng.below(4),
-      thinMarketMembers: oneIn(4) ? 2 + rng.below(2) : 0,
-      sealedOrders: isSealed,
-      ...(isSealed ? { revealWindowMs: 6 * spacingMs, depositNanoEur: 1_000_000n } : {}),
-    },
-    policy: { ...PRESET.policy, objective, ...(oneIn(3) ? { tariff } : {}) },
-    hasFeeder: oneIn(3),
-    isRegulated: oneIn(3),
-  };
-}
-
 type SimMember = ReturnType<typeof createSimMember>;
 
 /** 0 buys, 1 sells: mostly in turns, so that contracts find both sides. */
@@ -181,8 +148,7 @@ const sideOf = (account: number, step: number) => (account + step) % 2;
 /** A member with random needs: enough variety to exercise every market rule, no strategy. */
 function createSimMember(account: number, given: { rng: Rng; root: Uint8Array; firstStep?: number }) {
   const { rng, root, firstStep = 0 } = given;
-  const until = { ordered: firstStep, agreed: firstStep, observed: 0, read: firstStep };
-  const registers = { importRegisterWh: 0, exportRegisterWh: 0 };
+  const until = { ordered: firstStep, agreed: firstStep, observed: 0 };
   let secrets: TransactionBody[] = [];
   let appealed = new Uint8Array(32);
   const genesisOf = (core: Core) => core.chain.rules.genesis;
@@ -250,18 +216,7 @@ function createSimMember(account: number, given: { rng: Rng; root: Uint8Array; f
         return createBody({ kind: 'observation', step, account, sequence: 0, payload });
       });
     },
-    readings(core: Core): TransactionBody[] {
-      const clockMs = core.clockMs();
-      const delivered = stepAt(genesisOf(core), clockMs);
-      const bodies: TransactionBody[] = [];
-      for (; until.read < delivered; until.read++) {
-        registers.importRegisterWh += rng.below(2000);
-        registers.exportRegisterWh += rng.below(2000);
-        if (clockMs >= readingWindow(genesisOf(core), until.read).untilMs) continue;
-        bodies.push(readingOf(until.read, account, registers));
-      }
-      return bodies;
-    },
+    readings: createSimMeter(account, rng, firstStep),
     /** Against an expulsion that waits, once. */
     appeals(core: Core, state: StateStore): TransactionBody[] {
       const mine = state.pendingChanges().find(({ kind, member }) => kind === 0 && member === account);
@@ -271,6 +226,26 @@ function createSimMember(account: number, given: { rng: Rng; root: Uint8Array; f
       const payload = { action: mine.transaction, evidence: new Uint8Array(32) };
       return [createBody({ kind: 'appeal', step, account, sequence: 0, payload })];
     },
+  };
+}
+
+/** Returns the readings due since the last call. The registers keep counting during an outage. */
+function createSimMeter(account: number, rng: Rng, firstStep: number) {
+  const registers = { importRegisterWh: 0, exportRegisterWh: 0 };
+  let step = firstStep;
+  let silentUntil = 0;
+  return (core: Core, outageOneIn?: number): TransactionBody[] => {
+    const { genesis } = core.chain.rules;
+    const clockMs = core.clockMs();
+    const bodies: TransactionBody[] = [];
+    for (; step < stepAt(genesis, clockMs); step++) {
+      registers.importRegisterWh += rng.below(2000);
+      registers.exportRegisterWh += rng.below(2000);
+      if (step < silentUntil || clockMs >= readingWindow(genesis, step).untilMs) continue;
+      bodies.push(readingOf(step, account, registers));
+      if (outageOneIn !== undefined && rng.below(outageOneIn) === 0) silentUntil = step + 2 + rng.below(10);
+    }
+    return bodies;
   };
 }
 
@@ -315,6 +290,29 @@ function createNewcomer(member: Member, given: { rng: Rng; root: Uint8Array }) {
   };
 }
 
+/** New prices and sharing terms; sometimes a distant version 7, or its cancellation. */
+function version6Decree(
+  rng: Rng,
+  state: StateStore,
+  slot: { step: number; account: number; sequence: number },
+  fromStep: number,
+): TransactionBody {
+  if (rng.below(4) === 0) {
+    const isPending = state.schedule().pending.length > 0;
+    const payload = isPending ? { version: 6, fromStep: 0 } : { version: 7, fromStep: fromStep + 1_000_000 };
+    return createBody({ kind: 'upgrade', ...slot, payload });
+  }
+  const before = state.policy();
+  const tariff = {
+    ...before.tariff,
+    leviesMicroEurPerKwh: rng.below(20_000),
+    sharedMicroEurPerKwh: rng.below(9000),
+  };
+  const repriced = { ...before, tariff, aggregatorFeeBps: rng.below(4000) };
+  const policy = withRandomSharing(rng, repriced, state.memberCount());
+  return createBody({ kind: 'policy', ...slot, payload: { policy, fromStep } });
+}
+
 /** What is nobody's own: the feeder's meter, and a regulator that acts now and then. */
 function createOffices({ genesis, seed, hasFeeder }: { genesis: Genesis; seed: bigint; hasFeeder: boolean }) {
   const rng = createRng(deriveSeed(seed, 'offices'));
@@ -330,6 +328,8 @@ function createOffices({ genesis, seed, hasFeeder }: { genesis: Genesis; seed: b
       return createBody({ kind: 'admit', ...slot, payload: { registration: registration.id, miner: false } });
     }
     const fromStep = nextToClear + genesis.params.timeLockSteps;
+    if (stepVersion(state, fromStep) === 6 && rng.below(2) === 0)
+      return version6Decree(rng, state, slot, fromStep + 1);
     switch (rng.below(4)) {
       case 0: {
         const policy = { ...genesis.policy, objective: rng.below(5), minerFeeShareBps: rng.below(10_001) };

@@ -1,5 +1,7 @@
 /** Types shared by the invariant checkers. */
+
 import type { Machine, Observer } from '../engine/world.ts';
+import type { Coverage } from './coverage.ts';
 
 export interface Violation {
   checker: string;
@@ -11,6 +13,7 @@ export interface Violation {
 
 export interface Checkers {
   readonly observer: Observer;
+  readonly coverage: Coverage;
   readonly violations: readonly Violation[];
   /** Virtual time at which honest miners first published their blocks, by id. */
   readonly publishedMs: ReadonlyMap<string, number>;

@@ -1,4 +1,5 @@
 /** What must hold in every run, watched after every event. */
+
 import { ancestorAt, type HeaderNode } from '../../consensus/header-chain.ts';
 import type { Chain } from '../../core/chain.ts';
 import type { Notice, PersistBatch } from '../../core/events.ts';
@@ -14,6 +15,7 @@ import type { Machine, World } from '../engine/world.ts';
 import type { Checkers, Violation } from './checker-types.ts';
 import { isAgainst } from './finality-checker.ts';
 import { createLedgerChecker, type LedgerChecker } from './ledger-checker.ts';
+import type { Plan } from './plan.ts';
 
 /** Violations kept: the first ones say what happened. */
 const MAX_VIOLATIONS = 20;
@@ -40,7 +42,10 @@ interface Watch {
   caps: [name: string, cap: number][] | null;
 }
 
-export function createCheckers(isHonest: (node: number) => boolean): Checkers {
+export function createCheckers(
+  isHonest: (node: number) => boolean,
+  upgrade: Plan['upgrade'] = null,
+): Checkers {
   const violations: Violation[] = [];
   const report = (checker: string, machine: Machine, detail: string): void => {
     if (violations.length >= MAX_VIOLATIONS) return;
@@ -61,10 +66,14 @@ export function createCheckers(isHonest: (node: number) => boolean): Checkers {
     caps: null,
   };
   let events = 0;
-  const ledger = createLedgerChecker(report);
+  const ledger = createLedgerChecker(
+    report,
+    upgrade && { ...upgrade, holders: upgrade.holders.filter(isHonest) },
+  );
   const honest = (machine: Machine) => watch.isHonest(machine.index);
   return {
     violations,
+    coverage: ledger.coverage,
     publishedMs: watch.publishedMs,
     report,
     blocksChecked: ledger.blocks,
@@ -79,7 +88,7 @@ export function createCheckers(isHonest: (node: number) => boolean): Checkers {
       },
       onNotice(machine, notice) {
         if (!honest(machine) || notice.type !== 'tip') return;
-        for (const { node, block } of notice.connected) ledger.check(machine, node, block);
+        for (const connected of notice.connected) ledger.check(machine, connected);
         checkStanding(watch, machine, ledger);
         checkFinal(watch, machine);
         checkTip(watch, machine, notice);

@@ -1,6 +1,8 @@
 /** From a seed to a plan: every feature is on in some seeds and off in others. */
-import { createRng, deriveSeed, type Rng } from '../../util/rng.ts';
-import { ADVERSARIES, type Fault, type Plan, toleratedMiners } from './plan.ts';
+
+import { withUpgrade } from './draw-upgrade.ts';
+import { ADVERSARIES, CRASH_MODES, type Fault, type Plan, toleratedMiners } from './plan.ts';
+import { createPlanRng, type PlanRng } from './plan-rng.ts';
 
 export interface DrawOptions {
   /** Default: drawn from 3 to 40. */
@@ -14,6 +16,8 @@ export interface DrawOptions {
   everything?: boolean | undefined;
   /** Default 'lesson'. */
   pace?: Pace | undefined;
+  /** Default: consecutive seeds take turns. */
+  protocol?: Protocol | undefined;
 }
 
 /**
@@ -49,34 +53,18 @@ const PILOT = {
   drawnPerFault: [10, 30, 100],
 } satisfies Tempo;
 
-interface PlanRng {
-  readonly rng: Rng;
-  chance(probability: number): boolean;
-  between(least: number, most: number): number;
-  pick<T>(values: readonly T[]): T;
-  /** Some of the numbers below n, in order. */
-  some(n: number, count: number): number[];
-}
-
-function createPlanRng(seed: bigint): PlanRng {
-  const rng = createRng(deriveSeed(seed, 'plan'));
-  const random: PlanRng = {
-    rng,
-    chance: (probability) => rng.next() < probability,
-    between: (least, most) => least + rng.next() * (most - least),
-    pick: (values) => values[rng.below(values.length)]!,
-    some(n, count) {
-      const left = Array.from({ length: n }, (_, i) => i);
-      const taken: number[] = [];
-      while (taken.length < count && left.length > 0) taken.push(...left.splice(rng.below(left.length), 1));
-      return taken.sort((a, b) => a - b);
-    },
-  };
-  return random;
-}
+const PROTOCOLS = ['6', 'upgrade', '5'] as const;
+export type Protocol = (typeof PROTOCOLS)[number];
 
 export function drawPlan(seed: bigint, options: DrawOptions = {}): Plan {
-  const random = createPlanRng(seed);
+  const protocol = options.protocol ?? PROTOCOLS[Number(seed % BigInt(PROTOCOLS.length))];
+  const plan = drawVersion5(seed, options);
+  if (protocol === 'upgrade') return withUpgrade(plan);
+  return protocol === '6' ? { ...plan, protocol: 6 } : plan;
+}
+
+function drawVersion5(seed: bigint, options: DrawOptions): Plan {
+  const random = createPlanRng(seed, 'plan');
   const { rng } = random;
   const everything = options.everything ?? false;
   const nodes = options.nodes ?? (random.chance(0.8) ? 3 + rng.below(10) : 3 + rng.below(38));
@@ -90,6 +78,8 @@ export function drawPlan(seed: bigint, options: DrawOptions = {}): Plan {
   const calm = !everything && random.chance(0.1);
   const plan: Omit<Plan, 'faults' | 'core'> = {
     version: 1,
+    protocol: 5,
+    upgrade: null,
     seed: String(seed),
     spacingMs,
     stepSpacings: tempo.stepSpacings,
@@ -225,14 +215,12 @@ type DrawFault = (
   given: { atMs: number; everyone: number[]; plan: Omit<Plan, 'faults' | 'core'> },
 ) => Fault;
 
-const CRASHES = ['prefix', 'subset', 'torn'] as const;
-
 const DRAW = {
   crash: (random, { atMs, everyone, plan }) => ({
     kind: 'crash',
     atMs,
     nodes: random.some(everyone.length, 1 + random.rng.below(Math.ceil(everyone.length / 3))),
-    mode: random.pick(CRASHES),
+    mode: random.pick(CRASH_MODES),
     downMs: Math.round(random.between(0, 20 * plan.spacingMs)),
     again: random.chance(0.3) ? 1 + random.rng.below(4) : 0,
   }),
@@ -240,7 +228,7 @@ const DRAW = {
     kind: 'crash',
     atMs,
     nodes: everyone,
-    mode: random.pick(CRASHES),
+    mode: random.pick(CRASH_MODES),
     downMs: Math.round(random.between(0, 10 * plan.spacingMs)),
     again: random.chance(0.3) ? 1 : 0,
   }),
@@ -331,7 +319,7 @@ const DRAW = {
 
 /** What a plan with everything has: each class that is counted. */
 const EVERY: readonly DrawFault[] = [
-  ...CRASHES.map(
+  ...CRASH_MODES.map(
     (mode): DrawFault =>
       (...given) => ({ ...DRAW.crash(...given), mode, again: 1 }),
   ),

@@ -53,23 +53,26 @@ interface FaultContext {
   readonly counts: FaultCounts;
   /** Faults end with the safety phase: what was to end later does not happen any more. */
   isOver: boolean;
+  isPartitioned: boolean;
 }
 
 export interface FaultPlayer {
   readonly counts: FaultCounts;
+  isPartitioned(): boolean;
   /** Ends every fault: links are good, disks have space, processes run; dead nodes stay dead. */
   end(): void;
 }
 
 /** Arranges the faults of the plan on a simulation that has not begun. */
 export function playFaults(simulation: Simulation, plan: Plan): FaultPlayer {
-  const context: FaultContext = { simulation, plan, counts: noFaults(), isOver: false };
+  const context: FaultContext = { simulation, plan, counts: noFaults(), isOver: false, isPartitioned: false };
   for (const name of standingClasses(plan)) context.counts[name]++;
   for (const fault of plan.faults) {
     simulation.at(fault.atMs, () => (context.isOver ? undefined : start(context, fault)));
   }
   return {
     counts: context.counts,
+    isPartitioned: () => context.isPartitioned && !context.isOver,
     end() {
       context.isOver = true;
       const { network, machines } = simulation;
@@ -162,9 +165,7 @@ function start(context: FaultContext, fault: Fault): void | Promise<void> {
         for (const node of fault.nodes) simulation.resume(node);
       });
     case 'cut':
-      network.cut(fault.from, fault.to);
-      if (fault.bothWays) network.cut(fault.to, fault.from);
-      return after(context, fault.forMs, () => network.heal());
+      return startCut(context, fault);
     case 'links':
       network.setConditions(fault.links);
       return after(context, fault.forMs, () => network.setConditions(plan.links));
@@ -210,6 +211,17 @@ function honestRate({ plan }: FaultContext, node: number): number {
 /** Hashes per second of a miner as the plan has it. */
 export function hashRate(plan: Plan, node: number): number {
   return (plan.hashShares[node] ?? 0) * (4096 / (plan.spacingMs / 1000));
+}
+
+function startCut(context: FaultContext, fault: Extract<Fault, { kind: 'cut' }>): void {
+  const { network } = context.simulation;
+  network.cut(fault.from, fault.to);
+  if (fault.bothWays) network.cut(fault.to, fault.from);
+  context.isPartitioned = true;
+  after(context, fault.forMs, () => {
+    context.isPartitioned = false;
+    network.heal();
+  });
 }
 
 function startCrash(context: FaultContext, fault: Extract<Fault, { kind: 'crash' }>): void {

@@ -1,8 +1,17 @@
 /** Every distinct block against the reference model of the market and independent rules of headers; once per block. */
+import type { Execution } from '../../consensus/apply-block.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import type { Block } from '../../protocol/types.ts';
 import { equalBytes } from '../../util/bytes.ts';
 import type { Machine, World } from '../engine/world.ts';
+import {
+  type Bills,
+  checkBills,
+  checkResale,
+  fullyNettedSteps,
+  longOutages,
+  NO_BILLS,
+} from '../reference/billing.ts';
 import {
   type ReferenceState,
   referenceBlock,
@@ -10,12 +19,22 @@ import {
   referenceGenesis,
   referenceInvariants,
 } from '../reference/model.ts';
+import { isDue } from '../reference/upgrade-rules.ts';
 import type { Checkers, Standing } from './checker-types.ts';
+import { type Coverage, noCoverage } from './coverage.ts';
 import { type Link, standingOf } from './finality-checker.ts';
+import type { Plan } from './plan.ts';
+
+interface Connected {
+  node: HeaderNode;
+  block: Block;
+  execution: Execution;
+}
 
 export interface LedgerChecker {
+  readonly coverage: Coverage;
   /** A block that an honest node connected; its parent was connected before. */
-  check(machine: Machine, node: HeaderNode, block: Block): void;
+  check(machine: Machine, connected: Connected): void;
   blocks(): number;
   /** What the branch of a block has settled by the specification; null: the block was not judged. */
   standing(idHex: string): Standing | null;
@@ -25,6 +44,7 @@ export interface LedgerChecker {
 
 interface Judged {
   state: ReferenceState | null;
+  bills: Bills;
   height: number;
   /** Timestamps of the newest blocks of the branch, this one last. */
   timestamps: number[];
@@ -36,12 +56,15 @@ const FLOOR = 2n ** 244n - 1n;
 /** Judged blocks remembered: deeper reorganisations are judged again from nothing. */
 const KEPT = 1500;
 
-export function createLedgerChecker(report: Checkers['report']): LedgerChecker {
+/** `upgrade` lists honest holders only. */
+export function createLedgerChecker(report: Checkers['report'], upgrade: Plan['upgrade']): LedgerChecker {
+  const coverage = noCoverage();
   const judged = new Map<string, Judged>();
   let count = 0;
 
   const genesis = ({ document }: World, idHex: string): Judged => ({
     state: referenceGenesis(document.genesis),
+    bills: NO_BILLS,
     height: 0,
     timestamps: [document.genesis.timeMs],
     target: FLOOR,
@@ -56,6 +79,7 @@ export function createLedgerChecker(report: Checkers['report']): LedgerChecker {
   });
 
   return {
+    coverage,
     blocks: () => count,
     standing: (idHex) => judged.get(idHex)?.link.standing ?? null,
     justified(idHex) {
@@ -65,7 +89,8 @@ export function createLedgerChecker(report: Checkers['report']): LedgerChecker {
       while (at.height > link.standing.justified) at = at.parent!;
       return at;
     },
-    check(machine, node, block) {
+    check(machine, connected) {
+      const { node } = connected;
       if (judged.has(node.idHex)) return;
       const { parent } = node;
       if (!judged.has(parent!.idHex) && parent!.height === 0)
@@ -73,18 +98,53 @@ export function createLedgerChecker(report: Checkers['report']): LedgerChecker {
       const before = judged.get(parent!.idHex);
       if (before === undefined) return;
       count++;
-      const next = judge(machine, { before, node, block }, report);
+      const given = { ...connected, before, coverage };
+      if (upgrade !== null) checkActivation(machine, given, upgrade, report);
+      const next = judge(machine, given, report);
       judged.set(node.idHex, next);
       if (judged.size > KEPT) judged.delete(judged.keys().next().value!);
     },
   };
 }
 
-function judge(
+interface Judging extends Connected {
+  before: Judged;
+  coverage: Coverage;
+}
+
+/** An honest miner that holds the upgrade file mines no version 5 block from the activation time on. */
+function checkActivation(
   machine: Machine,
-  given: { before: Judged; node: HeaderNode; block: Block },
+  { before, node, execution, coverage }: Judging,
+  upgrade: NonNullable<Plan['upgrade']>,
   report: Checkers['report'],
-): Judged {
+): void {
+  const at = { genesis: machine.world.document.genesis, clockMs: referenceClockMs(before.timestamps) };
+  if (before.state?.extension !== null || !isDue(at, upgrade)) return;
+  const [activated] = execution.state.schedule().activated;
+  if (activated !== undefined && activated.fromStep > upgrade.fromStep) coverage['late-activations']++;
+  if (activated === undefined && upgrade.holders.includes(node.author)) {
+    report('activation', machine, `block ${node.height}: its author holds the upgrade file and omits it`);
+  }
+}
+
+/** Checks the node's own receipts; returns the branch's totals after the block. */
+function checkBilling(
+  machine: Machine,
+  { before, node, block, execution: { receipts }, coverage }: Judging,
+  report: Checkers['report'],
+): Bills {
+  const { bills, broken } = checkBills(before.bills, block.transactions, receipts);
+  for (const detail of broken) report('billing', machine, `block ${node.height}: ${detail}`);
+  if (before.state === null) return bills;
+  for (const detail of checkResale(before.state, receipts))
+    report('resale', machine, `block ${node.height}: ${detail}`);
+  coverage['fully-netted-steps'] += fullyNettedSteps(before.state, receipts).length;
+  coverage['long-outages'] += longOutages(machine.world.document.genesis.params, before.state, receipts);
+  return bills;
+}
+
+function judge(machine: Machine, given: Judging, report: Checkers['report']): Judged {
   const { before, node, block } = given;
   const { genesis } = machine.world.document;
   const { body } = node.signed.header;
@@ -93,7 +153,8 @@ function judge(
   const { height, author, conflicts, target } = body;
   const standing = standingOf({ height, author, conflicts }, before.link, genesis.miners.length);
   const link = { idHex: node.idHex, height, author, conflicts, standing, parent: before.link };
-  const next: Judged = { state: null, height, timestamps, target, link };
+  const bills = checkBilling(machine, given, report);
+  const next: Judged = { state: null, bills, height, timestamps, target, link };
   if (before.state === null) return next;
   try {
     const clockMs = referenceClockMs(before.timestamps);
@@ -113,6 +174,9 @@ function judge(
     for (const broken of referenceInvariants(genesis, result)) {
       report('conservation', machine, `block ${node.height}: ${broken}`);
     }
+    const version = result.state.extension === null ? 5 : 6;
+    if (body.version !== version) report('header', machine, `block ${height}: its version is not ${version}`);
+    if (version === 6) given.coverage['version-6-blocks']++;
     next.state = result.state;
   } catch (error) {
     report('validity', machine, `block ${node.height}: ${(error as Error).message}`);

@@ -65,6 +65,7 @@ const SIMPLER: readonly ((plan: Plan) => Plan | null)[] = [
   (plan) => ({ ...plan, links: { ...plan.links, duplication: 0 } }),
   (plan) => ({ ...plan, links: { ...plan.links, reordering: 0 } }),
   (plan) => ({ ...plan, clocks: plan.clocks.map(() => ({ offsetMs: 0, driftPpm: 0 })) }),
+  (plan) => (plan.upgrade === null ? null : { ...plan, upgrade: null }),
   (plan) => (plan.tinyLimits ? { ...plan, tinyLimits: false } : null),
   (plan) => (plan.realWork ? { ...plan, realWork: false } : null),
   (plan) => (plan.realKeys ? { ...plan, realKeys: false } : null),
@@ -95,6 +96,7 @@ function withoutLast(plan: Plan): Plan {
     hashShares: plan.hashShares.slice(0, last),
     clocks: plan.clocks.slice(0, last),
     adversaries: plan.adversaries.filter(({ node }) => stays(node)),
+    upgrade: plan.upgrade && { ...plan.upgrade, holders: plan.upgrade.holders.filter(stays) },
     core: plan.core.filter(stays),
     faults: plan.faults.flatMap(keep),
   };

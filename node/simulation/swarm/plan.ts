@@ -15,7 +15,7 @@ const Links = z.strictObject({
 });
 
 const at = { atMs: ms };
-const CRASH_MODES = ['prefix', 'subset', 'torn'] as const;
+export const CRASH_MODES = ['prefix', 'subset', 'torn'] as const;
 
 export const Fault = z.discriminatedUnion('kind', [
   /** Power loss; the node starts again after a while, and may crash again while it does. */
@@ -49,6 +49,9 @@ export const Fault = z.discriminatedUnion('kind', [
 ]);
 export type Fault = z.infer<typeof Fault>;
 
+/** With odd seeds this node prunes blocks as early as it may. */
+export const PRUNING_NODE = 1;
+
 export const ADVERSARIES = [
   'withhold',
   'selfish',
@@ -65,6 +68,13 @@ export type AdversaryKind = (typeof ADVERSARIES)[number];
 
 export const Plan = z.strictObject({
   version: z.literal(1),
+  /** Protocol version of the genesis. */
+  protocol: z.literal([5, 6]).default(5),
+  /** An upgrade to version 6, and the miners that hold its file. */
+  upgrade: z
+    .strictObject({ fromStep: z.int().min(0).max(0xffff_ffff), holders: z.array(node) })
+    .nullable()
+    .default(null),
   /** What is still drawn while the run goes on follows from it: delays, block times, needs of members. */
   seed: z.string().regex(/^\d{1,20}$/),
   spacingMs: z.int().min(1000).max(10_000),

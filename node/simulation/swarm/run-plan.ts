@@ -1,26 +1,29 @@
 /** Runs a plan: a safety phase in which anything may fail, then a liveness phase in which a core of nodes must agree. */
+
 import type { CoreLimits } from '../../core/limits.ts';
 import { loadVerifier, signerFromSeed } from '../../crypto/ed25519.ts';
 import type { Verifier } from '../../protocol/signing.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
-import { createSimCommunity } from '../engine/community.ts';
+import { createSimCommunity, type SimCommunity } from '../engine/community.ts';
 import { rememberingVerifier, simulatedSigner, simulatedVerifier } from '../engine/keys.ts';
 import { drawLinks } from '../engine/network.ts';
 import { createSimulation, type Simulation } from '../engine/simulation.ts';
 import { claimedWork, realWork } from '../engine/work.ts';
-import type { SimNodeOptions } from '../engine/world.ts';
+import type { Observer, SimNodeOptions } from '../engine/world.ts';
 import { createAdversary } from './adversaries.ts';
 import type { Checkers, Violation } from './checker-types.ts';
 import { createCheckers } from './checkers.ts';
-import { type FaultCounts, hashRate, noFaults, playFaults } from './faults.ts';
+import { type Coverage, countActivations } from './coverage.ts';
+import { type FaultCounts, type FaultPlayer, hashRate, noFaults, playFaults } from './faults.ts';
 import { checkLiveness } from './liveness.ts';
-import type { Plan } from './plan.ts';
+import { type Plan, PRUNING_NODE } from './plan.ts';
 
 export interface RunResult {
   seed: string;
   /** Virtual hours summed over the nodes. */
   nodeHours: number;
   faults: FaultCounts;
+  coverage: Coverage;
   violations: readonly Violation[];
   /** Distinct blocks that the reference model executed. */
   blocks: number;
@@ -48,7 +51,7 @@ let sodium: Verifier | null = null;
 export async function runPlan(plan: Plan): Promise<RunResult> {
   const run: Run = { simulation: null, counts: noFaults(), transactions: 0, healingSpacings: null };
   const bad = new Set(plan.adversaries.map(({ node }) => node));
-  const checkers = createCheckers((node) => node < plan.nodes && !bad.has(node));
+  const checkers = createCheckers((node) => node < plan.nodes && !bad.has(node), plan.upgrade);
   const violations: Violation[] = [];
   try {
     await play(plan, checkers, run);
@@ -61,6 +64,7 @@ export async function runPlan(plan: Plan): Promise<RunResult> {
     seed: plan.seed,
     nodeHours: ((run.simulation?.nowMs() ?? 0) * machines.length) / 3_600_000,
     faults: run.counts,
+    coverage: checkers.coverage,
     violations: [...checkers.violations, ...violations],
     healingSpacings: run.healingSpacings,
     blocks: checkers.blocksChecked(),
@@ -90,6 +94,8 @@ async function play(plan: Plan, checkers: Checkers, run: Run): Promise<void> {
     members: plan.nodes,
     miners: plan.miners,
     params: marketParams(plan),
+    version: plan.protocol,
+    upgrades: plan.upgrade !== null,
     signerFromSeed: plan.realKeys ? signerFromSeed : simulatedSigner,
   });
   if (plan.realKeys) sodium ??= loadVerifier().verifier;
@@ -110,20 +116,38 @@ async function play(plan: Plan, checkers: Checkers, run: Run): Promise<void> {
       run.transactions += made.length;
       return made;
     },
-    observer: checkers.observer,
+    observer: observerOf(plan, community, checkers, () => player.isPartitioned()),
   });
   run.simulation = simulation;
   for (const machine of simulation.machines) machine.diskMs = plan.diskMs;
   for (const fault of plan.faults) if (fault.kind === 'flip') checkers.damage(fault.node);
-  const player = playFaults(simulation, plan);
+  const player: FaultPlayer = playFaults(simulation, plan);
   run.counts = player.counts;
   await simulation.run(plan.safetyMs);
   player.end();
   run.healingSpacings = await checkLiveness(simulation, plan, checkers);
 }
 
-/** In every second run one node lets go of blocks as soon as it may. */
-const PRUNING_NODE = 1;
+/** On an upgrading chain, also gives the holders their file at every start, as the daemon does. */
+function observerOf(
+  { upgrade }: Plan,
+  community: SimCommunity,
+  checkers: Checkers,
+  isPartitioned: () => boolean,
+): Observer {
+  if (upgrade === null) return checkers.observer;
+  const transaction = community.upgradeFile(upgrade.fromStep);
+  const observer = countActivations(checkers.observer, checkers.coverage, isPartitioned);
+  return {
+    ...observer,
+    onBoot(machine, loaded) {
+      observer.onBoot?.(machine, loaded);
+      if (upgrade.holders.includes(machine.index))
+        machine.deliver({ type: 'upgradeFile', requestId: 0, transaction });
+    },
+  };
+}
+
 const KEPT_BLOCKS = 1;
 
 /** Short enough that every run sees many steps whole. */
@@ -140,11 +164,7 @@ function marketParams({ spacingMs, stepSpacings, finalityDepth, authorSpacing }:
   };
 }
 
-function nodesOf(
-  plan: Plan,
-  community: ReturnType<typeof createSimCommunity>,
-  twins: readonly number[],
-): SimNodeOptions[] {
+function nodesOf(plan: Plan, community: SimCommunity, twins: readonly number[]): SimNodeOptions[] {
   const kinds = new Map(plan.adversaries.map(({ node, kind }) => [node, kind]));
   const nodeAt = (member: number, clock: number): SimNodeOptions => {
     const kind = kinds.get(member);

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { installHasher } from '../../crypto/hasher.ts';
+import { SITUATIONS } from './coverage.ts';
 import { drawPlan } from './draw-plan.ts';
 import { FAULT_CLASSES, noFaults, plannedClasses } from './faults.ts';
 import { minimise } from './minimise.ts';
@@ -40,6 +41,20 @@ describe('a plan', () => {
     expect(isFair({ ...plan, adversaries: [], core: [], faults: [] })).toBe(false);
   });
 
+  it('without protocol fields is a version 5 plan', () => {
+    const plan = drawPlan(1n, { protocol: '5' });
+    const { protocol: _, upgrade: __, ...stored } = plan;
+    expect(Plan.parse(stored)).toEqual({ ...plan, protocol: 5, upgrade: null });
+  });
+
+  it('gives the upgrade file to some miners only', () => {
+    for (let seed = 1n; seed <= 50n; seed++) {
+      const { upgrade, miners } = drawPlan(seed, { protocol: 'upgrade' });
+      expect(upgrade!.holders.length).toBeGreaterThan(0);
+      expect(upgrade!.holders.length).toBeLessThan(miners);
+    }
+  });
+
   it('lets fewer miners lie than two quorums share', () => {
     expect([1, 2, 3, 4, 6, 7, 9, 10, 40].map(toleratedMiners)).toEqual([0, 1, 2, 1, 3, 2, 4, 3, 13]);
   });
@@ -72,6 +87,7 @@ describe('the swarm', () => {
     expect(report.blocks).toBeGreaterThan(500);
     expect(report.nodeHours).toBeGreaterThan(10);
     expect(FAULT_CLASSES.filter((name) => report.faults[name] > 0).length).toBeGreaterThan(18);
+    expect(SITUATIONS.filter((name) => report.coverage[name] === 0)).toEqual([]);
   });
 
   it('leaves the same trace for the same plan, on every version of Node, and another for another', async () => {

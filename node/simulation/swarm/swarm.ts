@@ -2,6 +2,7 @@
 
 import { upperRankQuantile } from '../../util/statistics.ts';
 import type { Violation } from './checker-types.ts';
+import { type Coverage, noCoverage, SITUATIONS } from './coverage.ts';
 import { type DrawOptions, drawPlan } from './draw-plan.ts';
 import { FAULT_CLASSES, type FaultClass, type FaultCounts, noFaults, plannedClasses } from './faults.ts';
 import type { Plan } from './plan.ts';
@@ -31,6 +32,7 @@ export interface SwarmReport {
   transactions: number;
   deepestReorganisation: number;
   faults: FaultCounts;
+  coverage: Coverage;
   /** Classes that never came to pass. */
   missing: FaultClass[];
   /** Those of them that a plan had: a defect of the simulation. */
@@ -52,6 +54,7 @@ export async function runSwarm(options: SwarmOptions): Promise<SwarmReport> {
     transactions: 0,
     deepestReorganisation: 0,
     faults: noFaults(),
+    coverage: noCoverage(),
     missing: [],
     overdue: [],
     healingSpacings: null,
@@ -73,6 +76,7 @@ export async function runSwarm(options: SwarmOptions): Promise<SwarmReport> {
     report.deepestReorganisation = Math.max(report.deepestReorganisation, result.deepestReorganisation);
     if (result.healingSpacings !== null) healings.push(result.healingSpacings);
     for (const name of FAULT_CLASSES) report.faults[name] += result.faults[name];
+    for (const name of SITUATIONS) report.coverage[name] += result.coverage[name];
     for (const name of plannedClasses(plan)) planned[name]++;
     report.violations.push(...violations.map((violation) => ({ seed: plan.seed, ...violation })));
     options.onSeed?.({ plan, nodeHours: result.nodeHours, violations });

@@ -2,7 +2,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { installHasher } from '../../../crypto/hasher.ts';
 import type { Violation } from '../../../simulation/swarm/checker-types.ts';
-import { drawPlan, type Pace } from '../../../simulation/swarm/draw-plan.ts';
+import { drawPlan, type Pace, type Protocol } from '../../../simulation/swarm/draw-plan.ts';
 import { minimise } from '../../../simulation/swarm/minimise.ts';
 import { keepPlan, readPlan } from '../../../simulation/swarm/plan-file.ts';
 import { type RunResult, runPlan } from '../../../simulation/swarm/run-plan.ts';
@@ -17,6 +17,7 @@ export interface SwarmArguments {
   nodes: number | undefined;
   everything: boolean;
   pace: Pace;
+  protocol: Protocol | undefined;
   execute: 'shared' | 'all';
   keep: string;
   json: boolean;
@@ -51,6 +52,7 @@ export async function swarm(args: SwarmArguments): Promise<void> {
       nodes: args.nodes,
       everything: args.everything,
       pace: args.pace,
+      protocol: args.protocol,
       repeatOneIn: args.execute === 'all' ? 1 : 8,
       signal,
       cpuMs,
@@ -100,6 +102,7 @@ function violationLine({ checker, atMs, node, detail }: Violation): string {
 
 function reportLines(report: SwarmReport): string[] {
   const { healingSpacings: healing } = report;
+  const reached = Object.entries(report.coverage).map(([name, count]) => `${name} ${count}`);
   const happened = Object.entries(report.faults).filter(([, count]) => count > 0);
   return [
     `${report.seeds} seeds, ${report.nodeHours} node-hours, ${report.nodeHoursPerCpuMinute} per CPU minute`,
@@ -110,6 +113,7 @@ function reportLines(report: SwarmReport): string[] {
       : [
           `convergence after healing: p50 ${healing.p50}, p99 ${healing.p99}, max ${healing.max} block intervals`,
         ]),
+    `protocol 6: ${reached.join(', ')}`,
     `faults: ${happened.map(([name, count]) => `${name} ${count}`).join(', ')}`,
     ...(report.missing.length > 0 ? [`never triggered: ${report.missing.join(', ')}`] : []),
   ];
@@ -120,6 +124,7 @@ export interface ReplayArguments {
   nodes: number | undefined;
   everything: boolean;
   pace: Pace;
+  protocol: Protocol | undefined;
   minimise: boolean;
   json: boolean;
 }
@@ -127,7 +132,12 @@ export interface ReplayArguments {
 export async function replay(args: ReplayArguments): Promise<void> {
   await installHasher();
   const plan = /^\d{1,18}$/.test(args.plan)
-    ? drawPlan(BigInt(args.plan), { nodes: args.nodes, everything: args.everything, pace: args.pace })
+    ? drawPlan(BigInt(args.plan), {
+        nodes: args.nodes,
+        everything: args.everything,
+        pace: args.pace,
+        protocol: args.protocol,
+      })
     : readPlan(args.plan);
   const result = await runPlan(plan);
   if (args.json) printJson(result);

@@ -25,6 +25,12 @@ export function checkNodes(nodes: number | undefined): number | undefined {
   });
 }
 
+const PROTOCOL = {
+  type: 'string',
+  choices: ['5', '6', 'upgrade'],
+  describe: 'Protocol version of the chains, or an upgrade from 5 to 6 (default: seeds take turns)',
+} as const;
+
 const PACE = {
   choices: ['lesson', 'pilot'] as const,
   default: 'lesson' as const,
@@ -50,6 +56,7 @@ export function swarmCommand(y: Argv): Argv {
             'Use 5 s blocks, every fault class in each seed and rotating adversary types; node setup is unchanged',
         })
         .option('pace', PACE)
+        .option('protocol', PROTOCOL)
         .option('execute', {
           choices: ['shared', 'all'] as const,
           default: 'shared' as const,
@@ -89,6 +96,7 @@ export function replayCommand(y: Argv): Argv {
           describe: 'Same value as in the original swarm run',
         })
         .option('pace', { ...PACE, describe: 'Same value as in the original swarm run' })
+        .option('protocol', { ...PROTOCOL, describe: 'Same value as in the original swarm run' })
         .option('minimise', {
           type: 'boolean',
           default: false,

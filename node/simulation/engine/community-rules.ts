@@ -1,0 +1,82 @@
+/** Market rules of a simulated community, drawn from its seed. */
+import { findPreset } from '../../protocol/presets/presets.ts';
+import type { Params, Policy } from '../../protocol/types.ts';
+import { createRng, deriveSeed } from '../../util/rng.ts';
+import { withRandomSharing } from './sharing-terms.ts';
+
+/** What the seed of a community decides about its market. */
+interface Rules {
+  readonly params: Partial<Params>;
+  readonly policy: Policy;
+  readonly hasFeeder: boolean;
+  /** Households join, and the regulator acts now and then. */
+  readonly isRegulated: boolean;
+  /** A meter fails for several steps after one reading in so many; absent: never. */
+  readonly outageOneIn?: number;
+}
+
+export const PRESET = findPreset('demo', 5)!;
+const PLAIN: Rules = { params: {}, policy: PRESET.policy, hasFeeder: false, isRegulated: false };
+
+export interface RulesOptions {
+  seed: bigint;
+  members: number;
+  params?: Partial<Params>;
+  /** Protocol version of the genesis; default 5. */
+  version?: 5 | 6;
+  /** The chain will move from version 5 to 6. */
+  upgrades?: boolean;
+}
+
+/** Version 6 draws from its own random stream, so version 5 communities keep their traces. */
+export function rulesOf({ seed, members, params, version, upgrades }: RulesOptions): Rules {
+  if (params === undefined) return PLAIN;
+  const rules = drawRules(seed, params);
+  if (version !== 6 && !upgrades) return rules;
+  const rng = createRng(deriveSeed(seed, 'rules of version 6'));
+  const tiers = [1, 3].map((threshold) => ({ threshold, factorBps: 10_001 + rng.below(3000) }));
+  const policy = { ...rules.policy, bonusTiers: tiers, penaltyTiers: tiers };
+  return {
+    ...rules,
+    // Low tiers, short days and a short true-up period let a brief run reach penalties, refunds and long outages.
+    params: {
+      ...rules.params,
+      stepNominalMs: PRESET.params.stepNominalMs * [1, 6, 12][rng.below(3)]!,
+      trueUpMs: 2 * (params.stepMs ?? PRESET.params.stepMs),
+    },
+    policy: version === 6 ? withRandomSharing(rng, policy, members) : policy,
+    isRegulated: rules.isRegulated || rng.below(2) === 0,
+    outageOneIn: 12 * members,
+  };
+}
+
+function drawRules(seed: bigint, given: Partial<Params>): Rules {
+  const rng = createRng(deriveSeed(seed, 'rules of the market'));
+  const oneIn = (n: number) => rng.below(n) === 0;
+  const isSealed = oneIn(4);
+  const spacingMs = given.spacingMs ?? PRESET.params.spacingMs;
+  const bands = [
+    { weekdays: 31, fromMinute: 480, untilMinute: 1140, energyMicroEurPerKwh: 150_000 },
+    { weekdays: 127, fromMinute: 0, untilMinute: 480, energyMicroEurPerKwh: 90_000 },
+  ];
+  const tariff = {
+    bands,
+    networkMicroEurPerKwh: 9000,
+    leviesMicroEurPerKwh: 4000,
+    vatBps: 1000,
+    feedInMicroEurPerKwh: 80_000,
+    sharedMicroEurPerKwh: 5000,
+  };
+  const objective = oneIn(2) ? PRESET.policy.objective : rng.below(5);
+  return {
+    params: {
+      clearingRule: oneIn(2) ? PRESET.params.clearingRule : rng.below(4),
+      thinMarketMembers: oneIn(4) ? 2 + rng.below(2) : 0,
+      sealedOrders: isSealed,
+      ...(isSealed ? { revealWindowMs: 6 * spacingMs, depositNanoEur: 1_000_000n } : {}),
+    },
+    policy: { ...PRESET.policy, objective, ...(oneIn(3) ? { tariff } : {}) },
+    hasFeeder: oneIn(3),
+    isRegulated: oneIn(3),
+  };
+}

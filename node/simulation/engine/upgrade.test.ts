@@ -1,0 +1,149 @@
+/** Light, snapshot and pruned nodes across an upgrade. None of them holds the upgrade file. */
+import { beforeAll, expect, it } from 'vitest';
+import { createLightCore } from '../../core/light/node.ts';
+import { installHasher } from '../../crypto/hasher.ts';
+import { SILENT } from '../../host/testing/node.ts';
+import { State } from '../../protocol/state.ts';
+import { createLightServer } from '../../services/light/light-server.ts';
+import { createRng } from '../../util/rng.ts';
+import { createSimCommunity } from './community.ts';
+import { simulatedSigner, simulatedVerifier } from './keys.ts';
+import { GOOD_LINKS } from './network.ts';
+import { createSimulation, type Simulation } from './simulation.ts';
+import { claimedWork } from './work.ts';
+import { wallMs } from './world.ts';
+
+const NODES = [0, 1, 2, 3, 4];
+const [HOLDER, PRUNED, FULL, JOINER] = [0, 1, 2, 4];
+const MEMBER = 2;
+
+beforeAll(() => installHasher());
+
+async function start(fromStep: number) {
+  const community = createSimCommunity({ seed: 5n, members: 4, miners: 4, signerFromSeed: simulatedSigner });
+  const simulation = await createSimulation({
+    seed: 5n,
+    document: community.document,
+    verifier: simulatedVerifier,
+    nodes: NODES.map((node) => ({
+      miner: node === JOINER ? null : { member: node, signer: community.members[node]!.account },
+      hashesPerSecond: node === JOINER ? 0 : 512,
+      keepBlocks: node === PRUNED ? 1 : null,
+      fromSnapshot: node === JOINER,
+    })),
+    links: NODES.map((node) => NODES.filter((other) => other !== node)),
+    conditions: GOOD_LINKS,
+    work: claimedWork,
+    repeatOneIn: 1,
+    traffic: community.traffic,
+  });
+  simulation.crash(JOINER);
+  simulation.machines[HOLDER]!.deliver({
+    type: 'upgradeFile',
+    requestId: 0,
+    transaction: community.upgradeFile(fromStep),
+  });
+  const chain = (node: number) => simulation.machines[node]!.core!.chain;
+  const versionAt = (node: number, height = chain(node).tip().height) =>
+    chain(node).mainChainAt(height)!.signed.header.body.version;
+  const until = async (isReached: () => boolean) => {
+    for (let seconds = 0; seconds < 1000 && !isReached(); seconds++) await simulation.run(1000);
+    expect(isReached()).toBe(true);
+  };
+  return { simulation, chain, versionAt, until };
+}
+
+/** A light node of `MEMBER`; `follow` lets it query the holder until both have the same tip. */
+function attachLight({ world, machines }: Simulation) {
+  const { members } = world.rules.genesis;
+  const machine = machines[HOLDER]!;
+  const light = createLightCore({
+    rules: world.rules,
+    genesis: world.beginning.block,
+    genesisState: world.beginning.state,
+    members: { members, root: State.fields.members.hashTreeRoot(members) },
+    headers: [],
+    finalHeight: 0,
+    accountKey: members[MEMBER]!.key,
+    rng: createRng(1n),
+  });
+  let monoMs = 0;
+  const step = (event: Parameters<typeof light.step>[0]) => {
+    monoMs += 1000;
+    const effects = light.step(event, { wallMs: wallMs(machine), monoMs });
+    expect(effects.filter(({ type }) => type === 'penalise')).toEqual([]);
+    return effects.find((effect) => effect.type === 'askFull');
+  };
+  let asked = step({ type: 'peerUp', peer: 'holder' });
+  return async function follow() {
+    const core = machine.core!;
+    const submit = () => Promise.reject(new Error('the light node submits nothing'));
+    const server = createLightServer({ core, store: machine.store!, log: SILENT, submit });
+    for (let round = 0; round < 20 && light.chain.tip().idHex !== core.chain.tip().idHex; round++) {
+      asked ??= step({ type: 'wake' });
+      if (asked === undefined) continue;
+      const answer = server.answer({ ...asked, from: 'light' });
+      server.onTip();
+      asked = step({ type: 'answer', requestId: asked.requestId, bytes: await answer });
+    }
+    server.stop();
+    expect(light.chain.tip().idHex).toBe(core.chain.tip().idHex);
+    const proven = light.chain.execution(light.chain.tip());
+    expect(proven.state.account(MEMBER)).toEqual(
+      core.chain.execution(core.chain.tip()).state.account(MEMBER),
+    );
+    return proven;
+  };
+}
+
+it('a light node follows an activation, its reversal and a later activation', async () => {
+  const { simulation, chain, versionAt, until } = await start(4);
+  const follow = attachLight(simulation);
+  await until(() => chain(HOLDER).tip().height >= 8);
+  expect((await follow()).state.schedule().activated).toEqual([]);
+
+  simulation.network.cut([HOLDER], NODES.slice(1));
+  simulation.network.cut(NODES.slice(1), [HOLDER]);
+  await until(() => versionAt(HOLDER) === 6);
+  const [first] = (await follow()).state.schedule().activated;
+
+  simulation.setHashRate(HOLDER, 0);
+  await simulation.run(30_000);
+  simulation.network.heal();
+  await until(() => versionAt(HOLDER) === 5);
+  expect((await follow()).state.schedule().activated).toEqual([]);
+
+  simulation.setHashRate(HOLDER, 512);
+  const ownLine = () => chain(HOLDER).execution(chain(HOLDER).tip()).receipts.settlements[MEMBER];
+  await until(() => ownLine()?.sharing !== undefined);
+  const { state, receipts } = await follow();
+  expect(state.schedule().activated[0]!.fromStep).toBeGreaterThan(first!.fromStep);
+  expect(receipts.settlements).toContainEqual(ownLine());
+});
+
+it('nodes join from snapshots of both versions, and restart after pruning the activation', async () => {
+  const { simulation, chain, versionAt, until } = await start(17);
+  const rejoin = async (node: number) => {
+    await simulation.restart(node);
+    const height = chain(FULL).tip().height + 8;
+    await until(
+      () => chain(node).tip().height > height && chain(node).tip().idHex === chain(FULL).tip().idHex,
+    );
+    expect(chain(node).baseHeight()).toBeGreaterThan(0);
+    return { base: versionAt(node, chain(node).baseHeight()), tip: versionAt(node) };
+  };
+  const wipeJoiner = () => {
+    simulation.crash(JOINER);
+    simulation.machines[JOINER]!.disk.restore(new Map());
+  };
+  await until(() => versionAt(FULL) === 6 && chain(FULL).final().height > 64);
+  wipeJoiner();
+  expect(await rejoin(JOINER)).toEqual({ base: 5, tip: 6 });
+
+  wipeJoiner();
+  await until(() => versionAt(PRUNED, chain(PRUNED).baseHeight()) === 6);
+  expect(await rejoin(JOINER)).toEqual({ base: 6, tip: 6 });
+  simulation.crash(PRUNED, 'torn');
+  expect(await rejoin(PRUNED)).toEqual({ base: 6, tip: 6 });
+  expect(simulation.machines.flatMap(({ bans }) => bans)).toEqual([]);
+});
