@@ -1,9 +1,12 @@
 /** Runs one bundle over seeds in a process of its own, until something is found. */
+
 import { spawn } from 'node:child_process';
+import type { Protocol } from '../../node/simulation/swarm/draw-plan.ts';
 import type { SeedResult } from './interface.ts';
 
 export interface HuntOptions {
   readonly bundle: string;
+  readonly protocol: Protocol;
   readonly first: number;
   readonly last: number;
   /** 0: as the seed draws them. */
@@ -17,7 +20,7 @@ export interface HuntOptions {
 /** One result per seed that was begun. A process that dies or hangs is a finding of the seed it was at. */
 export function hunt(options: HuntOptions): Promise<SeedResult[]> {
   const { bundle, first, last, nodes, all, limitMs } = options;
-  const args = [bundle, String(first), String(last), String(nodes), all ? 'all' : 'first'];
+  const args = [bundle, String(first), String(last), String(nodes), all ? 'all' : 'first', options.protocol];
   const child = spawn(process.execPath, ['--max-semi-space-size=64', ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
   });

@@ -1,4 +1,5 @@
 /** What the search for planted bugs shares. */
+import type { Protocol } from '../../node/simulation/swarm/draw-plan.ts';
 
 export type MutantClass = 'consensus' | 'market' | 'storage' | 'sync';
 
@@ -6,6 +7,8 @@ export type MutantClass = 'consensus' | 'market' | 'storage' | 'sync';
 export interface Mutant {
   readonly name: string;
   readonly class: MutantClass;
+  /** The chains on which it is hunted; default '5'. */
+  readonly protocol?: Protocol;
   /** Path from the root of the project. */
   readonly file: string;
   /** Occurs exactly once in the file. */

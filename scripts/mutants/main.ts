@@ -1,7 +1,9 @@
 /** Plants one bug after the other and says which checker found it, and by which seed. */
+
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuildOptions } from 'esbuild';
+import type { Protocol } from '../../node/simulation/swarm/draw-plan.ts';
 import { hunt } from './hunt.ts';
 import type { Mutant, MutantResult, SeedResult } from './interface.ts';
 import { MUTANTS } from './mutants.ts';
@@ -36,13 +38,16 @@ export async function main(options: MutantsOptions): Promise<number> {
   }
   mkdirSync(options.outdir, { recursive: true });
   const results: MutantResult[] = [];
+  const seedsUsed = new Map<Protocol, number>();
   for (const mutant of chosen) {
-    const result = await huntMutant(options, mutant);
+    const { protocol = '5' } = mutant;
+    const result = await huntMutant(options, mutant, protocol);
+    seedsUsed.set(protocol, Math.max(seedsUsed.get(protocol) ?? 0, result.seeds));
     results.push(result);
     if (!options.json) options.write(row(result));
   }
   const used = Math.max(0, ...results.map(({ seeds }) => seeds));
-  const baseline = await runBaseline(options, used);
+  const baseline = await runBaseline(options, seedsUsed);
   const wrong = baseline.filter(({ violations }) => violations.length > 0);
   if (options.json) {
     const sound = { seeds: used, violations: wrong };
@@ -61,11 +66,15 @@ export function exitCode(
   return results.every(({ caughtBySeed }) => caughtBySeed !== null) && wrong.length === 0 ? 0 : 1;
 }
 
-async function huntMutant(options: MutantsOptions, mutant: Mutant): Promise<MutantResult> {
+async function huntMutant(
+  options: MutantsOptions,
+  mutant: Mutant,
+  protocol: Protocol,
+): Promise<MutantResult> {
   const { seeds, nodes } = options;
   const bundle = join(options.outdir, `${mutant.name}.mjs`);
   await bundleRunner({ ...options, outfile: bundle }, mutant);
-  const found = await hunt({ bundle, first: 1, last: seeds, nodes, all: false, limitMs: LIMIT_MS });
+  const found = await hunt({ bundle, protocol, first: 1, last: seeds, nodes, all: false, limitMs: LIMIT_MS });
   const last = found.at(-1);
   const violation = last?.violations[0];
   return {
@@ -80,11 +89,27 @@ async function huntMutant(options: MutantsOptions, mutant: Mutant): Promise<Muta
 }
 
 /** A violation that shows without a planted bug says nothing about the bug. */
-async function runBaseline(options: MutantsOptions, used: number): Promise<SeedResult[]> {
-  if (used === 0) return [];
+async function runBaseline(
+  options: MutantsOptions,
+  seedsUsed: ReadonlyMap<Protocol, number>,
+): Promise<SeedResult[]> {
   const bundle = join(options.outdir, 'baseline.mjs');
   await bundleRunner({ ...options, outfile: bundle }, null);
-  return hunt({ bundle, first: 1, last: used, nodes: options.nodes, all: true, limitMs: LIMIT_MS });
+  const results: SeedResult[] = [];
+  for (const [protocol, last] of seedsUsed) {
+    results.push(
+      ...(await hunt({
+        bundle,
+        protocol,
+        first: 1,
+        last,
+        nodes: options.nodes,
+        all: true,
+        limitMs: LIMIT_MS,
+      })),
+    );
+  }
+  return results;
 }
 
 function row({ name, caughtBySeed, checker, cpuSeconds, seeds }: MutantResult): string {

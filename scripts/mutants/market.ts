@@ -101,14 +101,14 @@ const SETTLEMENT: readonly Entry[] = [
   },
   {
     name: 'substitution-not-corrected',
-    file: 'node/market/settle.ts',
+    file: 'node/market/meter.ts',
     find: 'isFinal ? 0 : account.substitutedWh - correctedWh',
     replace: 'account.substitutedWh',
     why: 'what a substituted reading settled is credited again and again',
   },
   {
     name: 'reading-counted-twice',
-    file: 'node/market/settle.ts',
+    file: 'node/market/meter.ts',
     find: 'importRegisterWh: reading.importRegisterWh,\n    exportRegisterWh',
     replace: 'importRegisterWh: account.importRegisterWh,\n    exportRegisterWh',
     why: 'the import register stays behind, so that its energy is settled again',
@@ -116,7 +116,7 @@ const SETTLEMENT: readonly Entry[] = [
   {
     name: 'penalty-not-paid',
     file: 'node/market/settle.ts',
-    find: 'ledger.transfer(member, FUND, penaltyNanoEur);',
+    find: 'ledger.transfer(metered.member, FUND, penalty);',
     replace: '',
     why: 'the surcharge stands in the receipt only',
   },
@@ -137,13 +137,13 @@ const SETTLEMENT: readonly Entry[] = [
   {
     name: 'balanced-counts-as-grid',
     file: 'node/market/policies/maximise-p2p.ts',
-    find: 'audited.gridBoughtWh > 0 ?',
-    replace: 'audited.gridBoughtWh + audited.gridSoldWh > 0 ?',
+    find: 'penalisedWh > 0 ?',
+    replace: 'penalisedWh + audited.gridSoldWh > 0 ?',
     why: 'who sells to the aggregator is counted as a buyer',
   },
   {
     name: 'usage-forgets-a-week',
-    file: 'node/market/settle.ts',
+    file: 'node/market/meter.ts',
     find: 'firstDay && firstInHour ? 0 : before',
     replace: 'firstInHour ? 0 : before',
     why: 'the largest import of an hour is the last one',

@@ -1,8 +1,10 @@
 /** All planted bugs. */
+
 import { CONSENSUS } from './consensus.ts';
 import type { Mutant } from './interface.ts';
 import { MARKET } from './market.ts';
 import { STORAGE } from './storage.ts';
 import { SYNC } from './sync.ts';
+import { VERSION_6 } from './version-6.ts';
 
-export const MUTANTS: readonly Mutant[] = [...CONSENSUS, ...MARKET, ...STORAGE, ...SYNC];
+export const MUTANTS: readonly Mutant[] = [...CONSENSUS, ...MARKET, ...STORAGE, ...SYNC, ...VERSION_6];

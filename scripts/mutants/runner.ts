@@ -1,25 +1,25 @@
 /** The program that a planted bug is bundled into: runs seeds one after the other, one line of JSON each. */
 import { installHasher } from '../../node/crypto/hasher.ts';
-import { drawPlan } from '../../node/simulation/swarm/draw-plan.ts';
+import { drawPlan, type Protocol } from '../../node/simulation/swarm/draw-plan.ts';
 import { runPlan } from '../../node/simulation/swarm/run-plan.ts';
 import type { SeedResult } from './interface.ts';
 
-/** Arguments: first seed, last seed, nodes (0: as drawn), and 'all' to go on after a violation. */
-async function main([first, last, nodes, mode]: string[]): Promise<void> {
+/** Arguments: first seed, last seed, nodes (0: as drawn), 'all' to go on after a violation, and the protocol. */
+async function main([first, last, nodes, mode, protocol]: string[]): Promise<void> {
   await installHasher();
   for (let seed = Number(first); seed <= Number(last); seed++) {
-    const result = await runSeed(seed, Number(nodes));
+    const result = await runSeed(seed, Number(nodes), protocol as Protocol);
     process.stdout.write(`${JSON.stringify(result)}\n`);
     if (mode !== 'all' && result.violations.length > 0) return;
   }
 }
 
-async function runSeed(seed: number, nodes: number): Promise<SeedResult> {
+async function runSeed(seed: number, nodes: number, protocol: Protocol): Promise<SeedResult> {
   const before = process.cpuUsage();
   const found = new Map<string, string>();
   let traceHash = '';
   try {
-    const plan = drawPlan(BigInt(seed), nodes === 0 ? {} : { nodes });
+    const plan = drawPlan(BigInt(seed), nodes === 0 ? { protocol } : { nodes, protocol });
     const result = await runPlan(plan);
     traceHash = result.traceHash;
     for (const { checker, detail } of result.violations) if (!found.has(checker)) found.set(checker, detail);
