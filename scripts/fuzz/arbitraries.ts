@@ -20,6 +20,8 @@ export function arbitraryOf(shape: Shape): fc.Arbitrary<unknown> {
       return fc.record(Object.fromEntries(kind.fields.map(([name, field]) => [name, arbitraryOf(field)])), {
         noNullPrototype: true,
       });
+    case 'extensible':
+      return fc.oneof(arbitraryOf(kind.base), arbitraryOf(kind.extended));
     case 'list':
       return fc.array(arbitraryOf(kind.element), { maxLength: Math.min(kind.limit, MAX_ELEMENTS) });
     case 'vector':

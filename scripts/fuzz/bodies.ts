@@ -1,6 +1,12 @@
 /** Builds transactions out of the decisions of an input: near the rules' edges, of every kind, signed or not. */
 import type { ChainRules } from '../../node/consensus/header.ts';
-import { accountSigner, meterSigner, oracleSigner } from '../../node/market/testing/helpers.ts';
+import {
+  accountSigner,
+  meterSigner,
+  oracleSigner,
+  regulatorSigner,
+  TEST_POLICY,
+} from '../../node/market/testing/helpers.ts';
 import { deliveryStartMs, readingWindow, stepAt } from '../../node/market/windows.ts';
 import { createBody, kindOf } from '../../node/protocol/codec.ts';
 import { type Signer, transactionMessage } from '../../node/protocol/signing.ts';
@@ -31,6 +37,22 @@ const PRICES = [0, 1, -1, 100_000, 150_000, 4_000_000, 2 ** 31 - 1, -(2 ** 31), 
 
 function int32(reader: Reader): number {
   return reader.bool() ? reader.pick(PRICES) : reader.uint32() | 0;
+}
+
+function sharingPolicy(reader: Reader): Payloads['policy'] {
+  const sharing = {
+    key: reader.below(4),
+    sharesBps: Array.from({ length: reader.below(5) }, () => reader.pick([0, 1, 2500, 10_000])),
+    networkMicroEurPerKwh: reader.edge32([0, 5000, 10_000_000]),
+    leviesMicroEurPerKwh: reader.pick([0, 10_000_000]),
+    vatBps: reader.pick([0, 2200, 10_000, 10_001]),
+    lossProtection: reader.bool(),
+    fundReserveNanoEur: reader.pick([0n, 2n ** 64n - 1n]),
+  };
+  return {
+    policy: { ...TEST_POLICY, tariff: { ...TEST_POLICY.tariff, sharing } },
+    fromStep: reader.below(10),
+  };
 }
 
 function payloadOf(reader: Reader, kind: TransactionKind, sequence: number): Payloads[TransactionKind] {
@@ -80,10 +102,16 @@ function payloadOf(reader: Reader, kind: TransactionKind, sequence: number): Pay
       return { first: SignedHeader.defaultValue(), second: SignedHeader.defaultValue() };
     case 'appeal':
       return { action: bytes32(), evidence: bytes32() };
+    case 'policy':
+      return sharingPolicy(reader);
+    case 'upgrade':
+      return { version: reader.edge32([6, 7]), fromStep: reader.edge32([0, 2, 4, 8, 12]) };
     default:
       return { orderSequence: 0 };
   }
 }
+
+const isDecree = (kind: TransactionKind): boolean => kind === 'policy' || kind === 'upgrade';
 
 /** A body for a step that is, was or will be open at the clock. */
 export function bodyFrom(reader: Reader, rules: ChainRules, clockMs: number): TransactionBody {
@@ -95,11 +123,11 @@ export function bodyFrom(reader: Reader, rules: ChainRules, clockMs: number): Tr
   const sequence =
     kind === 'order' || kind === 'cancel' ? reader.below(5) : reader.oneIn(8) ? reader.below(65_536) : 0;
   // What has no simple payload is sent as the kind beside it.
-  const sent = kind === 'register' || kind === 'policy' ? 'cancel' : kind;
+  const sent = kind === 'register' ? 'cancel' : kind;
   return createBody({
     kind: sent,
     step,
-    account,
+    account: isDecree(kind) ? account % 2 : account,
     sequence,
     payload: payloadOf(reader, sent, sequence) as never,
   });
@@ -110,7 +138,8 @@ const signers = new Map<string, Signer>();
 
 function signature(rules: ChainRules, body: TransactionBody): Uint8Array {
   const kind = kindOf(body);
-  const make = kind === 'reading' ? meterSigner : kind === 'observation' ? oracleSigner : accountSigner;
+  const other = isDecree(kind) ? regulatorSigner : accountSigner;
+  const make = kind === 'reading' ? meterSigner : kind === 'observation' ? oracleSigner : other;
   const signer = getOrInsert(signers, `${make.name} ${body.account % 64}`, () => make(body.account % 64));
   return signer.sign(transactionMessage(rules.genesisRoot, body));
 }

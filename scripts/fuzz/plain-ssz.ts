@@ -6,6 +6,9 @@
 /** What the library's type objects say of their shape. */
 export interface Shape {
   fields?: Readonly<Record<string, Shape>>;
+  /** The two layouts of a container with an optional last field (docs/protocol.md, section 16.1). */
+  base?: Shape;
+  extended?: Shape;
   elementType?: Shape;
   types?: readonly Shape[];
   lengthBytes?: number;
@@ -22,6 +25,7 @@ const UINT53_MAX = 2n ** 53n - 1n;
 
 export type Kind =
   | { kind: 'container'; fields: readonly [name: string, shape: Shape][] }
+  | { kind: 'extensible'; base: Shape; extended: Shape }
   | { kind: 'list'; element: Shape; limit: number }
   | { kind: 'vector'; element: Shape; length: number }
   | { kind: 'union'; options: readonly Shape[] }
@@ -33,6 +37,8 @@ export type Kind =
 /** Which of SSZ's types an object of the library is. */
 function kindOfShape(shape: Shape): Kind {
   const name = shape.constructor.name;
+  if (shape.extended !== undefined)
+    return { kind: 'extensible', base: shape.base!, extended: shape.extended };
   if (shape.fields !== undefined) return { kind: 'container', fields: Object.entries(shape.fields) };
   if (shape.types !== undefined) return { kind: 'union', options: shape.types };
   if (shape.elementType !== undefined) {
@@ -100,12 +106,13 @@ function computeSize(kind: Kind): number | null {
 /** Whether encodings of the type begin with offsets or have some after their fixed part. */
 export function hasOffsets(shape: Shape): boolean {
   const kind = kindOf(shape);
+  if (kind.kind === 'extensible') return hasOffsets(kind.base);
   if (kind.kind === 'container') return fixedSize(shape) === null;
   return (kind.kind === 'list' || kind.kind === 'vector') && fixedSize(kind.element) === null;
 }
 
 /** Why bytes are not canonical. */
-export type Flaw = 'length' | 'limit' | 'offset' | 'selector' | 'boolean' | 'range';
+export type Flaw = 'length' | 'limit' | 'offset' | 'selector' | 'boolean' | 'range' | 'marker';
 
 /** What keeps the bytes from being the canonical encoding of a value of the type; null: they are. */
 export function flawIn(shape: Shape, bytes: Uint8Array): Flaw | null {
@@ -131,9 +138,29 @@ export function flawIn(shape: Shape, bytes: Uint8Array): Flaw | null {
     }
     case 'vector':
       return flawInElements(kind.element, bytes, (count) => count === kind.length);
+    case 'extensible':
+      // No bytes fit both layouts: they differ in length or in the first offset.
+      return flawIn(kind.extended, bytes) === null ? null : flawIn(kind.base, bytes);
     case 'list':
-      return flawInElements(kind.element, bytes, (count) => count <= kind.limit);
+      return flawInList(kind.element, bytes, (count) => count <= kind.limit);
   }
+}
+
+const MARKER_BYTES = 16;
+
+/** A list of extensible fixed-size elements has a marker and offsets if, and only if, one of them is extended. */
+function flawInList(element: Shape, bytes: Uint8Array, isCount: (count: number) => boolean): Flaw | null {
+  const kind = kindOf(element);
+  if (kind.kind !== 'extensible' || fixedSize(kind.base) === null)
+    return flawInElements(element, bytes, isCount);
+  const isMarked =
+    bytes.length > MARKER_BYTES && bytes.subarray(0, MARKER_BYTES).every((byte) => byte === 0xff);
+  if (!isMarked) return flawInElements(kind.base, bytes, isCount);
+  const list = bytes.subarray(MARKER_BYTES);
+  const flaw = flawInElements(element, list, isCount);
+  if (flaw !== null) return flaw;
+  const count = offsetAt(list, 0) / 4;
+  return list.length === count * (4 + fixedSize(kind.base)!) ? 'marker' : null;
 }
 
 function littleEndian(bytes: Uint8Array): bigint {

@@ -1,7 +1,9 @@
 /** Encodings of valid values: what the mutator of the SSZ targets begins from. */
+import { ByteListType, ContainerType } from '@chainsafe/ssz';
 import { announce, BlockAnnouncement } from '../../node/protocol/announcement.ts';
 import { encode } from '../../node/protocol/codec.ts';
-import { Receipts } from '../../node/protocol/receipts.ts';
+import { DEFAULT_SHARING } from '../../node/protocol/presets/seed-policy.ts';
+import { Receipts, SettlementLine } from '../../node/protocol/receipts.ts';
 import { State } from '../../node/protocol/state.ts';
 import { Block, Genesis, SignedHeader, Transaction } from '../../node/protocol/types.ts';
 import {
@@ -14,6 +16,7 @@ import {
   Status,
   TransactionBatch,
 } from '../../node/protocol/wire.ts';
+import { concatBytes } from '../../node/util/bytes.ts';
 import type { World } from './world.ts';
 
 /** A transaction of each kind that is on the trunk. */
@@ -70,5 +73,42 @@ export function samplesOf(world: World): Readonly<Record<string, readonly Uint8A
       .map(({ execution }) => encode(Receipts, execution.receipts)),
     genesis: [encode(Genesis, { ...world.rules.genesis, members: world.rules.genesis.members.slice(0, 2) })],
     state: [State.serialize(State.defaultValue()), trunk[39]!.execution.state.serialize()],
+  };
+}
+
+/** The same community with both optional fields of version 6. */
+export function genesisV6(genesis: Genesis): Genesis {
+  const sharing = { ...DEFAULT_SHARING, key: 2, sharesBps: [6000, 4000] };
+  return {
+    ...genesis,
+    version: 6,
+    policy: { ...genesis.policy, tariff: { ...genesis.policy.tariff, sharing } },
+  };
+}
+
+/** Not canonical: receipts whose list has the marker although its one line is of version 5. */
+function needlessMarker(line: SettlementLine): Uint8Array {
+  const raw = new ContainerType({ ...Receipts.fields, settlements: new ByteListType(256) });
+  const settlements = concatBytes(
+    new Uint8Array(16).fill(0xff),
+    Uint8Array.of(4, 0, 0, 0),
+    SettlementLine.serialize(line),
+  );
+  return raw.serialize({ ...Receipts.defaultValue(), settlements });
+}
+
+/** Samples of the types that version 6 extends, from the upgraded trunk. */
+export function version6Samples({ trunk, rules }: World): Readonly<Record<string, readonly Uint8Array[]>> {
+  const lines = trunk.flatMap(({ execution }) => execution.receipts.settlements);
+  const [base, extended] = [lines[0]!, lines.at(-1)!];
+  const lists = [[extended], [base, extended], [base, base]];
+  return {
+    transaction: [encode(Transaction, trunk[0]!.block.transactions.at(-1)!)],
+    receipts: [
+      ...lists.map((settlements) => encode(Receipts, { ...Receipts.defaultValue(), settlements })),
+      needlessMarker(base),
+    ],
+    genesis: [encode(Genesis, genesisV6({ ...rules.genesis, members: rules.genesis.members.slice(0, 2) }))],
+    state: [trunk[0]!, trunk.at(-1)!].map(({ execution }) => execution.state.serialize()),
   };
 }

@@ -1,4 +1,5 @@
 /** A small community with a chain on which members trade: what the targets begin from. The same at every start. */
+
 import { createGenesisBlock } from '../../node/consensus/genesis.ts';
 import { type ChainRules, earliestTimestampMs } from '../../node/consensus/header.ts';
 import { type HeaderNode, marketClockMs } from '../../node/consensus/header-chain.ts';
@@ -8,12 +9,15 @@ import { loadVerifier } from '../../node/crypto/ed25519.ts';
 import { installHasher } from '../../node/crypto/hasher.ts';
 import { emptyReceipts } from '../../node/market/context.ts';
 import { ask, bid, observation, reading } from '../../node/market/testing/helpers.ts';
+import { upgradeFileBody } from '../../node/market/upgrade.ts';
 import { openSteps } from '../../node/market/windows.ts';
 import { loadBatchHasher } from '../../node/miner/native-hash.ts';
 import { createSearcher } from '../../node/miner/search.ts';
 import { slotKey } from '../../node/protocol/codec.ts';
 import { type Block, HeaderBody, type Transaction, type TransactionBody } from '../../node/protocol/types.ts';
 import { bytesFromBigint } from '../../node/util/bytes.ts';
+import { getOrInsert } from '../../node/util/maps.ts';
+import type { OpenTarget } from './interface.ts';
 
 export type Mined = ReturnType<typeof mineBlock>;
 
@@ -35,11 +39,23 @@ const HEIGHT = 40;
 const MEMBERS = 12;
 const ORACLES = 3;
 
-let made: Promise<World> | null = null;
+const made = new Map<number, Promise<World>>();
 
-export function theWorld(): Promise<World> {
-  made ??= makeWorld();
-  return made;
+/** The trunk of version 6 upgrades in its first block; its step 0 still has version 5. */
+export function theWorld(version: 5 | 6 = 5): Promise<World> {
+  return getOrInsert(made, version, () => makeWorld(version));
+}
+
+/** Runs every input on both trunks. Outcomes on version 6 have the prefix `v6-`. */
+export async function onBothVersions(open: (world: World) => OpenTarget): Promise<OpenTarget> {
+  const [base, upgraded] = [open(await theWorld(5)), open(await theWorld(6))];
+  return {
+    seeds: base.seeds,
+    async run(input) {
+      const outcomes = (await upgraded.run(input)).split(' ').map((outcome) => `v6-${outcome}`);
+      return [await base.run(input), ...outcomes].join(' ');
+    },
+  };
 }
 
 /** What members, meters and oracles say of the steps that are open at a clock. */
@@ -62,7 +78,7 @@ function bodiesAt(rules: ChainRules, clockMs: number): TransactionBody[] {
   return bodies;
 }
 
-async function makeWorld(): Promise<World> {
+async function makeWorld(version: number): Promise<World> {
   await installHasher();
   const { hashInto } = await loadBatchHasher();
   const searcher = createSearcher(hashInto);
@@ -82,6 +98,8 @@ async function makeWorld(): Promise<World> {
         signed.set(slotKey(body), known);
         return known;
       });
+    if (version === 6 && i === 0)
+      candidates.push(signTransaction(rules, upgradeFileBody({ version, fromStep: 1 })));
     const timestampMs = Math.max(
       parent.timestampMs + rules.genesis.params.spacingMs,
       earliestTimestampMs(parent, rules.genesis.params.spacingMs),

@@ -6,6 +6,7 @@ import { createTestGenesis, TEST_POLICY } from '../../node/market/testing/helper
 import { connectionLimitWh } from '../../node/market/windows.ts';
 import { createBody } from '../../node/protocol/codec.ts';
 import type { Genesis, Tariff, TransactionBody } from '../../node/protocol/types.ts';
+import { withRandomSharing } from '../../node/simulation/engine/sharing-terms.ts';
 import type { Rng } from '../../node/util/rng.ts';
 
 /** An integer in [low, high]. */
@@ -49,7 +50,13 @@ const MOST_MEMBERS = 30;
 const BASE = createTestGenesis({ members: MOST_MEMBERS, miners: 1, oracles: 1 });
 
 /** A community under random rules: 2 to 6 members, now and then up to 30. */
-export function drawGenesis(rng: Rng): Genesis {
+export function drawGenesis(rng: Rng, version: 5 | 6): Genesis {
+  const genesis = drawVersion5(rng);
+  if (version === 5) return genesis;
+  return { ...genesis, version, policy: withRandomSharing(rng, genesis.policy, genesis.members.length) };
+}
+
+function drawVersion5(rng: Rng): Genesis {
   const zones = between(rng, 1, 4);
   const count = chance(rng, 0.03) ? between(rng, 10, MOST_MEMBERS) : between(rng, 2, 6);
   const connectionW = between(rng, 500, 12_000);

@@ -1,6 +1,6 @@
 /** Accounts kept by receipts alone, beside those of the ledger: what one gains another pays, to the nanoEUR and the Wh. */
 import { AGGREGATOR, FUND, NETWORK_OPERATOR, TREASURY } from '../../node/protocol/accounts.ts';
-import type { Receipts, Trade } from '../../node/protocol/receipts.ts';
+import type { Receipts, SettlementLine, Trade } from '../../node/protocol/receipts.ts';
 import type { StateStore } from '../../node/protocol/state-store.ts';
 import { BPS_ONE, valueNanoEur } from '../../node/protocol/units.ts';
 
@@ -54,6 +54,18 @@ function book(
   add(terms.author, mined);
 }
 
+/** Moves the money of a version 6 line. Pool and relief payments must cancel between members. */
+function bookSharing(deltas: Map<number, bigint>, { member, sharing }: SettlementLine): void {
+  if (sharing === undefined) return;
+  const add = (account: number, nanoEur: bigint) =>
+    deltas.set(account, (deltas.get(account) ?? 0n) + nanoEur);
+  const pooled = valueNanoEur(sharing.nettedBoughtWh - sharing.nettedSoldWh, sharing.poolMicroEurPerKwh);
+  const fromFund = sharing.bonusNanoEur + sharing.incentiveNanoEur + sharing.refundNanoEur;
+  add(member, fromFund + sharing.reliefNanoEur - sharing.reliefPaidNanoEur - pooled - sharing.chargesNanoEur);
+  add(NETWORK_OPERATOR, sharing.chargesNanoEur);
+  add(FUND, -fromFund);
+}
+
 /** Wh that members sold each other and nobody bought, and metered Wh that no trade settles. */
 function energyErrorWh({ trades, settlements }: Receipts, agreed: Map<number, number>): number {
   let error = 0;
@@ -66,16 +78,21 @@ function energyErrorWh({ trades, settlements }: Receipts, agreed: Map<number, nu
     const key = `${step}/${kind === 2 ? buyer : seller}`;
     grid.set(key, (grid.get(key) ?? 0) + (kind === 2 ? energyWh : -energyWh));
   }
-  const perStep = new Map<number, { boughtWh: number; soldWh: number }>();
+  const perStep = new Map<number, { boughtWh: number; soldWh: number; nettedWh: number }>();
   for (const line of settlements) {
-    const { step, member, importWh, exportWh, correctedWh, boughtWh, soldWh } = line;
-    const sums = perStep.get(step) ?? { boughtWh: 0, soldWh: 0 };
-    perStep.set(step, { boughtWh: sums.boughtWh + boughtWh, soldWh: sums.soldWh + soldWh });
-    const bought = boughtWh - soldWh + (grid.get(`${step}/${member}`) ?? 0);
+    const { step, member, importWh, exportWh, correctedWh, boughtWh, soldWh, sharing } = line;
+    const nettedWh = sharing === undefined ? 0 : sharing.nettedBoughtWh - sharing.nettedSoldWh;
+    const sums = perStep.get(step) ?? { boughtWh: 0, soldWh: 0, nettedWh: 0 };
+    perStep.set(step, {
+      boughtWh: sums.boughtWh + boughtWh,
+      soldWh: sums.soldWh + soldWh,
+      nettedWh: sums.nettedWh + nettedWh,
+    });
+    const bought = boughtWh - soldWh + nettedWh + (grid.get(`${step}/${member}`) ?? 0);
     error += Math.abs(importWh - exportWh - correctedWh - bought);
   }
-  for (const [step, { boughtWh, soldWh }] of perStep) {
-    error += Math.abs(boughtWh - soldWh) + Math.abs(boughtWh - (agreed.get(step) ?? 0));
+  for (const [step, { boughtWh, soldWh, nettedWh }] of perStep) {
+    error += Math.abs(nettedWh) + Math.abs(boughtWh - soldWh) + Math.abs(boughtWh - (agreed.get(step) ?? 0));
     agreed.delete(step);
   }
   return error;
@@ -90,6 +107,7 @@ export function createLedgerCheck(state: StateStore, author: number): LedgerChec
     take(receipts, after) {
       const deltas = new Map<number, bigint>();
       for (const trade of receipts.trades) book(deltas, trade, { author, minerShareBps });
+      for (const line of receipts.settlements) bookSharing(deltas, line);
       const now = balances(after);
       let total = 0n;
       for (const [account, balance] of now) {

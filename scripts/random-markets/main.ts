@@ -16,7 +16,7 @@ export interface RandomMarketsOptions {
 
 function chunkOf(options: RandomMarketsOptions, seed: number): Chunk {
   const { out, markets } = options;
-  const path = out === '' ? null : join(out, `chunk-${seed}-${markets}.json`);
+  const path = out === '' ? null : join(out, `chunk-v6-${seed}-${markets}.json`);
   if (path !== null && existsSync(path)) return JSON.parse(readFileSync(path, 'utf8')) as Chunk;
   const chunk = runChunk(String(seed), markets, () => performance.now());
   if (path !== null) {

@@ -19,6 +19,7 @@ describe('a chunk of random markets', () => {
     expect(chunk).toMatchObject({ seed: '7', markets: 120, worlds: 2 });
     expect(chunk.trades).toBeGreaterThan(300);
     expect(chunk.tradedWh).toBeGreaterThan(5000);
+    expect(chunk.nettedWh).toBeGreaterThan(5000);
     for (const counts of Object.values(chunk.auctions)) {
       expect(counts.books).toBe(120);
       expect(counts.trades).toBeGreaterThan(50);
@@ -86,7 +87,7 @@ describe('what is drawn', () => {
   it('lies within connections and tariffs', () => {
     const rng = createRng(5n);
     for (let i = 0; i < 50; i++) {
-      const genesis = drawGenesis(rng);
+      const genesis = drawGenesis(rng, 6);
       const bodies = drawStep(rng, genesis, 3);
       expect([...shuffled(rng, bodies)].sort(compareBodies)).toEqual([...bodies].sort(compareBodies));
       const { rows, gridBuy, gridSell } = drawBook(rng);

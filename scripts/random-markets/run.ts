@@ -14,6 +14,7 @@ export interface Chunk {
   worlds: number;
   trades: number;
   tradedWh: number;
+  nettedWh: number;
   refused: number;
   errorWh: number;
   /** Decimal. */
@@ -53,6 +54,7 @@ export function runChunk(seed: string, markets: number, nowMs: () => number = ()
     worlds: 0,
     trades: 0,
     tradedWh: 0,
+    nettedWh: 0,
     refused: 0,
     errorWh: 0,
     arrivals: 0,
@@ -63,6 +65,7 @@ export function runChunk(seed: string, markets: number, nowMs: () => number = ()
     const rng = createRng(deriveSeed(BigInt(seed), `random markets ${sums.worlds}`));
     const world = runWorld(rng, Math.min(WORLD_MARKETS, markets - sums.markets), {
       shuffle: sums.worlds % SHUFFLED_OF === 0,
+      version: sums.worlds % 3 === 1 ? 5 : 6,
     });
     for (let i = 0; i < world.markets; i++) runAuctions(rng, auctions);
     sums.worlds++;
@@ -70,6 +73,7 @@ export function runChunk(seed: string, markets: number, nowMs: () => number = ()
       'markets',
       'trades',
       'tradedWh',
+      'nettedWh',
       'refused',
       'errorWh',
       'arrivals',
@@ -91,6 +95,7 @@ export function totalOf(chunks: readonly Chunk[]): Chunk {
     worlds: 0,
     trades: 0,
     tradedWh: 0,
+    nettedWh: 0,
     refused: 0,
     errorWh: 0,
     arrivals: 0,

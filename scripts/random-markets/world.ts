@@ -21,6 +21,7 @@ export interface WorldResult {
   markets: number;
   trades: number;
   tradedWh: number;
+  nettedWh: number;
   refused: number;
   /** Sums of absolute errors. */
   errorNanoEur: bigint;
@@ -58,7 +59,11 @@ function essence({ trades, settlements, clearings }: Receipts): string {
   const rows = trades.map(({ sequence: _, marketTimeMs: __, ...trade }) =>
     Object.values(trade).map(String).join(' '),
   );
-  const lines = settlements.map((line) => Object.values(line).map(String).join(' '));
+  const lines = settlements.map(({ sharing, ...line }) =>
+    Object.values({ ...line, ...sharing })
+      .map(String)
+      .join(' '),
+  );
   const heads = clearings.map(({ zonePrices, ...rest }) =>
     [
       ...Object.values(rest),
@@ -92,8 +97,12 @@ function isSameShuffled(
 }
 
 /** Runs a world of `markets` steps. Throws where the code's own invariants break. */
-export function runWorld(rng: Rng, markets: number, options: { shuffle: boolean }): WorldResult {
-  const genesis = drawGenesis(rng);
+export function runWorld(
+  rng: Rng,
+  markets: number,
+  options: { shuffle: boolean; version: 5 | 6 },
+): WorldResult {
+  const genesis = drawGenesis(rng, options.version);
   const straight = createChain(genesis);
   const mixed = options.shuffle ? createChain(genesis) : null;
   const check = createLedgerCheck(straight.state, AUTHOR);
@@ -102,7 +111,7 @@ export function runWorld(rng: Rng, markets: number, options: { shuffle: boolean 
     exportWh: genesis.members.map(() => 0),
   };
   const arrivals = mixed === null ? 0 : markets;
-  const result = { markets, trades: 0, tradedWh: 0, refused: 0, arrivals, arrivalDiffers: 0 };
+  const result = { markets, trades: 0, tradedWh: 0, nettedWh: 0, refused: 0, arrivals, arrivalDiffers: 0 };
   for (let step = -1; step < markets + AFTER; step++) {
     const clockMs = deliveryStartMs(genesis, step);
     const delivered = step - 1;
@@ -115,6 +124,7 @@ export function runWorld(rng: Rng, markets: number, options: { shuffle: boolean 
     result.refused += bodies.length - block.included.length;
     result.trades += block.receipts.trades.length;
     for (const { tradedWh } of block.receipts.clearings) result.tradedWh += tradedWh;
+    for (const { sharing } of block.receipts.settlements) result.nettedWh += sharing?.nettedBoughtWh ?? 0;
     if (mixed !== null && !isSameShuffled(rng, { straight, mixed, clockMs }, block)) result.arrivalDiffers++;
   }
   const { nanoEur, wh } = check.errors();

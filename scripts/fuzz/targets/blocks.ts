@@ -1,4 +1,5 @@
 /** The block validator: valid blocks with changes, mined and signed so that they reach the rule in question. */
+
 import { buildBody } from '../../../node/consensus/apply-block.ts';
 import { type ChainRules, earliestTimestampMs, targetAfter } from '../../../node/consensus/header.ts';
 import { type HeaderNode, marketClockMs } from '../../../node/consensus/header-chain.ts';
@@ -6,11 +7,12 @@ import { signHeader } from '../../../node/consensus/testing/helpers.ts';
 import { type Chain, createChain } from '../../../node/core/chain.ts';
 import { decode, encode, transactionsRoot } from '../../../node/protocol/codec.ts';
 import { Block, type HeaderBody, type Transaction } from '../../../node/protocol/types.ts';
+import { stateVersion } from '../../../node/protocol/versions.ts';
 import { equalBytes } from '../../../node/util/bytes.ts';
 import { transactionFrom } from '../bodies.ts';
 import { type OpenTarget, promise, type Target } from '../interface.ts';
 import { createReader, type Reader, randomInputs } from '../reader.ts';
-import { theWorld, type World } from '../world.ts';
+import { onBothVersions, type World } from '../world.ts';
 import { checkState } from './transactions.ts';
 
 const START_HEIGHT = 20;
@@ -22,7 +24,7 @@ function changeHeader(reader: Reader, body: HeaderBody, parent: HeaderNode): boo
   const root = () => reader.bytes(32);
   switch (reader.below(16)) {
     case 1:
-      body.version = reader.edge32([1]);
+      body.version = reader.edge32([1, 5, 6, 7]);
       break;
     case 2:
       body.height = reader.edge32([parent.height, parent.height + 1, parent.height + 2]);
@@ -100,6 +102,7 @@ function blockFrom(reader: Reader, world: World, on: { parent: HeaderNode; chain
   const timestampMs = Math.max(earliestTimestampMs(parent, spacingMs), parent.timestampMs + spacingMs);
   const body: HeaderBody = {
     ...parent.signed.header.body,
+    version: stateVersion(built.execution.state),
     height: parent.height + 1,
     parent: parent.id,
     timestampMs,
@@ -168,8 +171,7 @@ function feed(chain: Chain, made: Made, nowMs: number): string {
   return first.violation.code.toLowerCase();
 }
 
-async function openBlocks(): Promise<OpenTarget> {
-  const world = await theWorld();
+function openBlocks(world: World): OpenTarget {
   const start = world.startAt(START_HEIGHT);
   const nowMs = world.trunk[START_HEIGHT - 1]!.node.timestampMs + 4 * world.rules.genesis.params.spacingMs;
   return {
@@ -198,7 +200,16 @@ export const blockTargets: readonly Target[] = [
       'addHeader, addBody and advance on changed blocks with true work: honest ones are taken, no other moves the tip',
     maxBytes: 1024,
     briefRuns: 120,
-    mustReach: ['tip', 'block_body', 'block_work', 'block_signature', 'block_author', 'block_state_root'],
-    open: openBlocks,
+    mustReach: [
+      'tip',
+      'block_body',
+      'block_work',
+      'block_signature',
+      'block_author',
+      'block_state_root',
+      'v6-tip',
+      'v6-block_state_root',
+    ],
+    open: () => onBothVersions(openBlocks),
   },
 ];

@@ -1,4 +1,5 @@
 /** Files that people and other programs may have changed: each is read or refused by a named error. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,6 +22,7 @@ import { equalBytes } from '../../../node/util/bytes.ts';
 import { WattmeshError } from '../../../node/util/errors.ts';
 import { createLineReader, formatLogLine, parseLogLine } from '../../../testnet/launcher/log-lines.ts';
 import { bytesOfTexts, type OpenTarget, promise, type Target, textOf } from '../interface.ts';
+import { genesisV6 } from '../samples.ts';
 import { theWorld } from '../world.ts';
 
 const JSON_WORDS = [
@@ -141,6 +143,7 @@ async function openGenesis(): Promise<OpenTarget> {
   return {
     seeds: bytesOfTexts([
       text,
+      textFor(genesisV6(small)),
       JSON.stringify(JSON.parse(text)),
       text.replace(/(00)"\s*}\s*$/, '"}'),
       ...without,

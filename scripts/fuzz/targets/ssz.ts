@@ -22,7 +22,7 @@ import { equalBytes } from '../../../node/util/bytes.ts';
 import { arbitraryOf, propertyOf } from '../arbitraries.ts';
 import { type OpenTarget, promise, type Target } from '../interface.ts';
 import { type Flaw, flawIn, hasOffsets, type Shape } from '../plain-ssz.ts';
-import { samplesOf } from '../samples.ts';
+import { samplesOf, version6Samples } from '../samples.ts';
 import { theWorld } from '../world.ts';
 
 /** Largest input of a mutated message: beyond it nothing new happens. */
@@ -65,7 +65,7 @@ function decodedOutcome(input: Uint8Array): `decoded-${string}` {
 async function openType(name: string, type: AnyType): Promise<OpenTarget> {
   const decoder = decoderOf(type);
   return {
-    seeds: samplesOf(await theWorld())[name]!,
+    seeds: [...samplesOf(await theWorld())[name]!, ...(version6Samples(await theWorld(6))[name] ?? [])],
     run: (input) => checkDecoder(type, decoder, input),
     property: propertyOf(arbitraryOf(type as unknown as Shape), (value) => {
       const bytes = decoder.encode(value);
@@ -117,7 +117,12 @@ export const sszTargets: readonly Target[] = [
       about: `decode(${type.typeName}) accepts exactly the canonical bytes, as a second reading of SSZ has it`,
       maxBytes: Math.min(maxBytes, MAX_ANSWER_BYTES),
       briefRuns,
-      mustReach: ['decoded', 'length', ...(hasOffsets(type as unknown as Shape) ? ['offset'] : [])],
+      mustReach: [
+        'decoded',
+        'length',
+        ...(hasOffsets(type as unknown as Shape) ? ['offset'] : []),
+        ...(name === 'receipts' ? ['marker'] : []),
+      ],
       open: () => openType(name, type as unknown as AnyType),
     }),
   ),

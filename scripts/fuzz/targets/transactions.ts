@@ -1,4 +1,5 @@
 /** The transaction validator: the door of the mempool, then the rules of the market on a live state. */
+
 import {
   buildBody,
   type Execution,
@@ -11,6 +12,7 @@ import { marketClockMs } from '../../../node/consensus/header-chain.ts';
 import { DEFAULT_LIMITS } from '../../../node/core/limits.ts';
 import { createMempool, type Mempool } from '../../../node/core/mempool.ts';
 import { totalBalanceNanoEur } from '../../../node/market/ledger.ts';
+import { checkSupported } from '../../../node/market/upgrade.ts';
 import { decode, encode, slotKey, transactionId } from '../../../node/protocol/codec.ts';
 import type { StateStore } from '../../../node/protocol/state-store.ts';
 import { Transaction } from '../../../node/protocol/types.ts';
@@ -18,7 +20,7 @@ import { equalBytes, toHex } from '../../../node/util/bytes.ts';
 import { edgesAfter, transactionFrom } from '../bodies.ts';
 import { type OpenTarget, promise, type Target } from '../interface.ts';
 import { createReader, type Reader, randomInputs } from '../reader.ts';
-import { theWorld } from '../world.ts';
+import { onBothVersions, type World } from '../world.ts';
 
 const MAX_TRANSACTIONS = 16;
 const ROOTS = ['transactionsRoot', 'receiptsRoot', 'stateRoot', 'minersRoot'] as const;
@@ -84,8 +86,7 @@ function checkBuilt(
   };
 }
 
-async function openTransactions(): Promise<OpenTarget> {
-  const world = await theWorld();
+function openTransactions(world: World): OpenTarget {
   // Three places of the chain: before the first gate, in the middle, at the end.
   const places = [3, 20, 40].map((height) => world.trunk[height - 1]!);
   const trusting: ChainRules = { ...world.rules, verifier: { verify: () => true } };
@@ -108,6 +109,7 @@ async function openTransactions(): Promise<OpenTarget> {
       codes.push(...first.refused, `included-${Math.min(4, first.included)}`);
       let { state } = first.execution;
       for (const edgeMs of edgesAfter(rules, clockMs)) {
+        if (checkSupported(rules.genesis, state, edgeMs) !== null) break;
         // What waits may pass or fail by then; the market goes on.
         const later = buildBody(
           rules,
@@ -118,6 +120,8 @@ async function openTransactions(): Promise<OpenTarget> {
         state = later.execution.state;
         checkState(state);
         for (const { kind } of later.execution.receipts.trades) codes.push(`trade-${kind}`);
+        if (later.execution.receipts.settlements.some(({ sharing }) => sharing?.nettedBoughtWh))
+          codes.push('netted');
       }
       return [...new Set(codes)].join(' ').toLowerCase();
     },
@@ -142,7 +146,10 @@ export const transactionTargets: readonly Target[] = [
       'reading_implausible',
       'trade-1',
       'trade-2',
+      'tx_version',
+      'v6-added',
+      'v6-netted',
     ],
-    open: openTransactions,
+    open: () => onBothVersions(openTransactions),
   },
 ];
