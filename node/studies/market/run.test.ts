@@ -126,7 +126,9 @@ describe('a study of the market alone', () => {
 
   it('costs fewer members more than the grid alone when orders are hedged and nothing is netted', async () => {
     const worse = async (sizing: 'hedged' | 'point') => {
-      const { steps } = await study({ sizing, protocol: 5 });
+      // A planning battery would absorb the forecast errors.
+      const battery = { ...NODE_BATTERY, dispatcher: 'greedy' } as const;
+      const { steps } = await study({ sizing, battery, protocol: 5 });
       return memberBills(steps.map(communityStepOf)).filter(
         (bill) => bill.costNanoEur > bill.gridOnlyNanoEur,
       );

@@ -196,7 +196,7 @@ describe('report', () => {
       /<script|https?:|src=|@import|url\((?!#)/,
     );
     expect(page.match(/<figure>/g)).toHaveLength(17 + compareFigures(document).length);
-    expect(page).toContain('mid-market-rate + maximise-p2p: the community saved');
+    expect(page).toContain('mid-market-rate + maximise-p2p: members saved');
     expect(page).toContain('Market studies do not mine');
     expect(page).not.toContain('figures are unavailable');
     rmSync(join(folder, 'compare.json'));
