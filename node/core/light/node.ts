@@ -56,7 +56,7 @@ export function createLightCore(options: LightCoreOptions): LightCore {
     chain: lightChain(machine),
     mempool,
     facts: (idHex) => machine.blocks.get(idHex)?.facts ?? undefined,
-    sync: { peerCount: () => peers.size, statusOf: () => null },
+    sync: { peerCount: () => peers.size },
     clockMs: () => clockMs(machine),
     mining: () => false,
     repairsLeft: () => 0,
