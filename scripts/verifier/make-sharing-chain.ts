@@ -7,6 +7,7 @@
  * --upgrade starts at protocol 5. The clearing rule is the seed modulo 4.
  */
 import { writeFileSync } from 'node:fs';
+import { parseArgs } from 'node:util';
 import { CHAIN_FILE } from '../../node/cli/commands/export/chain.ts';
 import { marketClockMs } from '../../node/consensus/header-chain.ts';
 import { createTestChain, mineBlock, signTransaction } from '../../node/consensus/testing/helpers.ts';
@@ -17,13 +18,12 @@ import { genesisToJson } from '../../node/protocol/genesis-file.ts';
 import { Receipts } from '../../node/protocol/receipts.ts';
 import { Block } from '../../node/protocol/types.ts';
 import { toHex } from '../../node/util/bytes.ts';
-import { readArguments } from '../arguments.mjs';
 import { communityOf, createTraffic, NEWCOMER } from './sharing-scenario.ts';
 
 const BLOCKS = 44;
 const OUTAGE = { height: 34, steps: 70 };
 
-const { values } = readArguments(import.meta.url, {
+const { values } = parseArgs({
   options: {
     seed: { type: 'string', default: '0' },
     upgrade: { type: 'boolean', default: false },
