@@ -1,7 +1,7 @@
 /** Opens the folder of the readings, whatever state it is in. */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { openGuardedDb } from '../../storage/level-open.ts';
 import type { StoreFolders } from '../../storage/level-recovery.ts';
 import type { Db } from '../../storage/level-walk.ts';
@@ -40,16 +40,6 @@ export function readingsError(error: unknown, dir: string): WattmeshError {
     details: { dir },
     cause: error,
   });
-}
-
-/** The lock and the recovery folders beside `dir`. Deleting the readings must delete these copies too. */
-export function readingsSiblings(dir: string): string[] {
-  const [parent, base] = [dirname(dir), basename(dir)];
-  return (existsSync(parent) ? readdirSync(parent) : [])
-    .filter(
-      (name) => name.startsWith(base) && /^\.(lock|rebuilt|damaged(-\d+)?)$/.test(name.slice(base.length)),
-    )
-    .map((name) => join(parent, name));
 }
 
 function unusedAsidePath(dir: string, nowMs: number): string {

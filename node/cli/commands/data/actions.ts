@@ -2,7 +2,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type DataFolder, dataFolder } from '../../../config/data-folder.ts';
-import { readingsSiblings } from '../../../metering/mqtt/open-readings.ts';
+import { deleteReadings } from '../../../metering/mqtt/delete-readings.ts';
 import { tableLines } from '../../../reports/terminal/table.ts';
 import {
   exportHousehold,
@@ -63,8 +63,8 @@ export function deleteData(
       `add --yes to confirm${args.what === 'everything' ? '; back up the keys first: wattmesh data backup' : ''}`,
     );
   }
-  const siblings = args.what === 'readings' ? readingsSiblings(path) : [];
-  for (const target of [...siblings, path]) rmSync(target, { recursive: true, force: true });
+  if (args.what !== 'log') deleteReadings(folder.readings);
+  rmSync(path, { recursive: true, force: true });
   printResult(args.json, { deleted: path }, () => [`Deleted ${path}. On-chain data is not affected.`]);
 }
 

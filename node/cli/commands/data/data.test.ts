@@ -5,6 +5,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -107,6 +108,33 @@ it('exports from a damaged readings folder, and deletes the copy that its recove
   await (await openStore(at('node'), ['m1'])).close();
   await data('node', 'delete', 'readings', '--yes');
   expect(readdirSync(at('node')).sort()).toEqual(['genesis.json', 'keys.json', 'node.json']);
+});
+
+it.each(['readings', 'everything'])(
+  'deletes %s behind a linked readings folder, but no other files',
+  async (what) => {
+    mkdirSync(at('disk/meter'), { recursive: true });
+    symlinkSync(at('disk/meter'), at('node/readings'));
+    const store = await openStore(at('node'), ['m1']);
+    await store.add(readingOf(1), ARRIVAL);
+    await store.close();
+    rmSync(at('disk/meter/CURRENT'));
+    await (await openStore(at('node'), ['m1'])).close();
+    expect(readdirSync(at('disk'))).toHaveLength(2);
+    writeFileSync(at('disk/meter/notes.txt'), 'mine');
+    expect(await data('node', 'delete', what, '--yes')).toMatchObject({ code: 0 });
+    expect(readdirSync(at('disk'), { recursive: true })).toEqual(['meter', join('meter', 'notes.txt')]);
+    expect(existsSync(at('node/readings'))).toBe(false);
+  },
+);
+
+it('does not claim to delete readings on a disk that is not mounted', async () => {
+  symlinkSync(at('disk/meter'), at('node/readings'));
+  expect(await data('node', 'delete', 'readings', '--yes')).toMatchObject({
+    code: 4,
+    err: expect.stringContaining('mount'),
+  });
+  expect(readdirSync(at('node'))).toContain('readings');
 });
 
 it('backs up and restores settings that were saved as UTF-16', async () => {
