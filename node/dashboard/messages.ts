@@ -101,7 +101,8 @@ export const messages = {
     estimated: (readings: string) =>
       `The saving is an estimate: it includes ${many(readings, 'substituted or catch-up reading')}.`,
     day: 'Energy over the day',
-    dayCaption: 'Energy per settled step. Negative values are grid export or battery charging.',
+    dayCaption:
+      'Energy per settled step; a catch-up reading counts in the step of its arrival. Negative values are grid export or battery charging.',
     homesSimulated: 'Load, PV and battery come from the simulated homes.',
     homesUnknown: 'Load, PV and battery are not recorded on the chain.',
     notYet: 'No settled steps to show yet.',
