@@ -147,14 +147,14 @@ describe('protocol 6', () => {
 });
 
 it.each([
-  [5, V5],
-  [6, {}],
-])('counts the loss from a missing reading under protocol %i', async (_version, given) => {
+  [5, V5, ['aggregator-purchase -60', 'correction 10']],
+  [6, {}, ['aggregator-sale 10', 'aggregator-purchase -30', 'aggregator-purchase -60', 'correction 30']],
+])('counts the loss from a missing reading under protocol %i', async (_version, given, rest) => {
   const steps = [{ flowsWh: [0, 1000] }, { flowsWh, bodies: [sale(1)], silent: [1] }, { flowsWh: [0, 1000] }];
   const buyer = await bill(plannedChain(steps, { ...given, params: { stepNominalMs: 1_800_000 } }), 1);
-  // 3 kWh cost 90 ct alone. The contract's kWh was bought at 20 and refunded at 10.
+  // 3 kWh cost 90 ct alone. The contract's kWh was bought at 20 and returned at 10.
   expect(buyer).toMatchObject({
-    items: ['aggregator-purchase -30', 'contract-purchase -20', 'aggregator-purchase -60', 'correction 10'],
+    items: ['aggregator-purchase -30', 'contract-purchase -20', ...rest],
     outcome: { standAloneNanoEur: ct(90), savingNanoEur: ct(-10), sharedWh: 0, estimatedReadings: 2 },
   });
   expect(statementLines(buyer).join('\n')).toMatch(/worse off.*the saving is an estimate/s);
