@@ -54,7 +54,7 @@ describe('what lies behind the meters', () => {
   const line = { step: 0, height: 1, importWh: 500, exportWh: 0, boughtWh: 500, soldWh: 0, bonusBps: 10_000 };
   const data = {
     blocks: [{ height: 1, marketClockMs: 0 }],
-    settlements: ['p-0000', 'p-0001'].map((member) => ({ ...line, member })),
+    settlements: ['p-0000', 'p-0001'].map((member) => ({ ...line, member, correctedWh: 0 })),
     clearings: [{ step: 0, wholesaleMicroEurPerKwh: 110_000 }],
     trades: [],
     orders: [],
@@ -92,6 +92,15 @@ describe('bonuses due', () => {
       trades: [{ ...trade, ...terms }],
     } as unknown as ChainData;
   }
+
+  it('follow from delivered energy at the pool price under protocol 6', () => {
+    const data = chain(clockMs);
+    const sharing = { deliveredWh: 400, sharedWh: 400, poolMicroEurPerKwh: 150_000 };
+    const line = { step, height: 9, member: 'p-0000', importWh: 0, exportWh: 400, bonusBps: 15_000, sharing };
+    data.blocks.push({ ...data.blocks[0]!, height: 9, marketClockMs: readingWindow(genesis, step).untilMs });
+    data.settlements.push(line as ChainData['settlements'][number]);
+    expect(bonusesDueOf(data, genesis).get(step)).toBe((400n * 150_000n * 2n) / 100n);
+  });
 
   it('follow from the factors at the clearing, not from later ones', () => {
     expect(readingWindow(genesis, 0).untilMs).toBeLessThanOrEqual(clockMs);

@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { parse } from 'csv-parse/sync';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { writeDataFolders } from '../../../../testnet/setup/folders.ts';
 import { nodeFolder, readManifest } from '../../../community/folder.ts';
@@ -111,9 +112,12 @@ describe('the books of a simulation', () => {
           .map((line) => line.split(','));
       expect(rows('prosumer_stats.csv')).toHaveLength(12 * STEPS);
       // What lay behind the meters: this run knows it.
-      const [titles] = files['prosumer_stats.csv']!.split('\n');
-      expect(titles!.endsWith('pv_generation_wh,load_wh,battery_level_wh')).toBe(true);
-      for (const row of rows('prosumer_stats.csv')) expect(row.join(',')).toMatch(/,\d+,\d+,\d+$/);
+      const stats = parse<Record<string, string>>(files['prosumer_stats.csv']!, { columns: true });
+      for (const row of stats) {
+        expect([row.pv_generation_wh, row.load_wh, row.battery_level_wh].join()).toMatch(/^\d+,\d+,\d+$/);
+      }
+      const saved = stats.reduce((sum, row) => sum + BigInt(row.saving_nano_eur!), 0n);
+      expect(summary.outcome).toMatchObject({ basis: 'own-home', savingsNanoEur: String(saved) });
       expect(rows('blockchain_stats.csv')).toHaveLength(STEPS);
       const hashes = [...files['blockchain_stats.csv']!.matchAll(/\b[0-9a-f]{64}\b/g)].map(([hash]) => hash);
       expect(hashes).toHaveLength(STEPS);
