@@ -10,6 +10,9 @@ import { type Daemon, startDaemon } from '../../testing/daemon.ts';
 export interface Program {
   /** Working directory of every command. */
   readonly folder: string;
+  /** Gives other processes the same clock. */
+  readonly env: NodeJS.ProcessEnv;
+  nowMs(): number;
   /** Runs a command line (split at spaces) that must succeed; returns stdout. */
   run(command: string): Promise<string>;
   json(command: string): Promise<unknown>;
@@ -36,6 +39,7 @@ export function clockOption(nowMs: number): string {
 
 /** `checkout` must be built. */
 export function createProgram(checkout: string, folder: string, nowMs: number): Program {
+  const offsetMs = nowMs - Date.now();
   const env = {
     ...process.env,
     NO_COLOR: '1',
@@ -49,6 +53,8 @@ export function createProgram(checkout: string, folder: string, nowMs: number): 
     return (await promisify(execFile)(process.execPath, argv, options)).stdout;
   };
   return {
+    nowMs: () => Date.now() + offsetMs,
+    env,
     folder,
     run,
     json: async (command) => JSON.parse(await run(`${command} --json`)),
