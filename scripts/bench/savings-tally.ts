@@ -1,6 +1,6 @@
 /** Members' savings and the delivery of their trades, from receipts and the homes' load and PV. */
 import type { DeliveredStep } from '../../node/agent/interface.ts';
-import { type Battery, greedyBattery } from '../../node/household/battery.ts';
+import type { StandAloneHomes } from '../../node/analytics/kpi/stand-alone.ts';
 import {
   netFlowCostNanoEur,
   sharedEnergyWh,
@@ -24,12 +24,12 @@ export const sumBy = <T>(items: readonly T[], value: (item: T) => number): numbe
 
 export type Tally = ReturnType<typeof createTally>;
 
-export function createTally(batteries: readonly Battery[], durationMs: number) {
+export function createTally(count: number, standAlone: StandAloneHomes) {
   /** Savings in cash: against the battery serving its own home only, and against the metered flows. */
-  const members = batteries.map(() => ({
+  const members = Array.from({ length: count }, () => ({
     savedNanoEur: 0n,
     meteredNanoEur: 0n,
-    aloneWh: 0,
+
     storageNanoEur: 0,
   }));
   const totals = { resoldWh: 0, soldWh: 0, exportedWh: 0, sharedWh: 0, agreedWh: 0, tradingSteps: 0 };
@@ -38,23 +38,16 @@ export function createTally(batteries: readonly Battery[], durationMs: number) {
     for (const line of lines) {
       const member = members[line.member]!;
       const { loadWh, pvWh, storedWh } = flows[line.member]!;
-      const alone = greedyBattery({
-        netLoadWh: loadWh - pvWh,
-        storedWh: member.aloneWh,
-        durationMs,
-        ...batteries[line.member]!,
-      });
+      const alone = standAlone(line.member, { loadWh, pvWh });
       const cost = trades
         .filter(({ seller, buyer }) => seller === line.member || buyer === line.member)
         .reduce(
           (sum, trade) => sum + tradeCostNanoEur(trade, line.member),
           line.sharing ? sharingCostNanoEur(line.sharing) : 0n,
         );
-      member.aloneWh = alone.storedWh;
       // The charge beyond the stand-alone battery's, at the latest feed-in price.
       member.storageNanoEur = (storedWh - alone.storedWh) * prices.sellMicroEurPerKwh;
-      member.savedNanoEur +=
-        netFlowCostNanoEur({ importWh: alone.gridImportWh, exportWh: alone.gridExportWh }, prices) - cost;
+      member.savedNanoEur += netFlowCostNanoEur({ importWh: alone.netWh, exportWh: 0 }, prices) - cost;
       member.meteredNanoEur += netFlowCostNanoEur(line, prices) - cost;
       exportedWh += Math.min(line.soldWh, Math.max(0, line.exportWh - line.importWh));
     }

@@ -1,5 +1,6 @@
 /** Whether members save money: one day of the full simulation and 30 days of the market alone, per preset and seed. */
 
+import { createStandAloneHomes } from '../../node/analytics/kpi/stand-alone.ts';
 import { createGenesisState } from '../../node/consensus/genesis.ts';
 import { installHasher } from '../../node/crypto/hasher.ts';
 import { ASK, BID } from '../../node/market/clearing/interface.ts';
@@ -12,7 +13,7 @@ import { createHouseholdRun } from '../../node/simulation/engine/household-run.t
 import { floorHashesPerSecond } from '../../node/studies/community/run.ts';
 import { communityOf } from '../../node/studies/community/simulated-community.ts';
 import { genesisUnder, knowledgeOf, pricingOf, studyCommunity } from '../../node/studies/market/community.ts';
-import { NODE_BATTERY, studyBatteryOf } from '../../node/studies/market/planner.ts';
+import { NODE_BATTERY } from '../../node/studies/market/planner.ts';
 import { runStudy } from '../../node/studies/market/run.ts';
 import { flowOf, runBlocks } from '../../node/studies/market/runner.ts';
 import { assert } from '../../node/util/errors.ts';
@@ -21,9 +22,8 @@ import { createTally, sumBy, type Tally } from './savings-tally.ts';
 
 const DAYS = 30;
 
-function tallyFor({ members, params }: Genesis, battery = NODE_BATTERY): Tally {
-  const batteries = members.map(({ batteryWh }) => studyBatteryOf(battery, batteryWh, params.stepNominalMs));
-  return createTally(batteries, params.stepNominalMs);
+function tallyFor(genesis: Genesis, battery = NODE_BATTERY): Tally {
+  return createTally(genesis.members.length, createStandAloneHomes(genesis, battery));
 }
 
 /** The community, network and seeds of `simulate run`. */

@@ -3,7 +3,6 @@
  * a message that is lost costs the agent a lesson, and no energy.
  */
 import * as z from 'zod';
-import type { BatteryCommand } from '../../household/battery.ts';
 import { readingTopic } from './reading.ts';
 
 /** Cumulative counters of a home since its meter was built. */
@@ -19,7 +18,7 @@ export interface HomeFigures {
 }
 
 /** The message on the battery topic; null: plain self-consumption. */
-export type BatteryBounds = BatteryCommand;
+export type BatteryBounds = NonNullable<z.infer<typeof Bounds>>;
 
 const MAX_BYTES = 512;
 const wh = z.int().min(0);

@@ -2,11 +2,11 @@
 import { contractTermsOf } from '../../agent/bargaining.ts';
 import type { ChainNews, Home, MarketView } from '../../agent/interface.ts';
 import type { ContractTerms } from '../../agent/negotiation/messages.ts';
-import { isBetweenMembers } from '../../analytics/kpi/settled-step.ts';
 import type { Notice } from '../../core/events.ts';
 import type { Core } from '../../core/node.ts';
 import { forecastReference, lowerMedian, MIN_REPORTS } from '../../market/observations.ts';
 import { openSteps } from '../../market/windows.ts';
+import { AGGREGATOR } from '../../protocol/accounts.ts';
 import { kindOf } from '../../protocol/codec.ts';
 import type { Receipts } from '../../protocol/receipts.ts';
 import type { StateStore } from '../../protocol/state-interface.ts';
@@ -75,7 +75,7 @@ export function clearedNews({ clearings, trades }: Receipts): (account: number) 
   const steps = clearings.map(({ step, zonePrices }) => {
     const agreed = new Map<number, number>();
     for (const trade of trades) {
-      if (trade.step !== step || !isBetweenMembers(trade)) continue;
+      if (trade.step !== step || trade.buyer === AGGREGATOR || trade.seller === AGGREGATOR) continue;
       agreed.set(trade.buyer, (agreed.get(trade.buyer) ?? 0) + trade.energyWh);
       agreed.set(trade.seller, (agreed.get(trade.seller) ?? 0) - trade.energyWh);
     }
