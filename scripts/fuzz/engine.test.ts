@@ -37,7 +37,7 @@ describe('the engine', () => {
   it.each([
     ['throw', 'broken', /TypeError/],
     ['reject', 'broken', /RangeError: planted/],
-    ['change', 'broken', /bytes were changed/],
+    ['change', 'broken', /input was mutated/],
   ] as const)(
     'finds a fault that can %s, at every seed, and makes it two bytes',
     async (fault, kind, message) => {
