@@ -9,7 +9,7 @@ import {
 } from '../../node/market/sharing/savings.ts';
 import type { AggregatorPrices } from '../../node/market/tariff.ts';
 import { AGGREGATOR } from '../../node/protocol/accounts.ts';
-import type { SettlementLine, Trade } from '../../node/protocol/receipts.ts';
+import { METERINGS, type SettlementLine, type Trade } from '../../node/protocol/receipts.ts';
 
 export interface TalliedStep {
   readonly prices: AggregatorPrices;
@@ -57,7 +57,7 @@ export function createTally(count: number, standAlone: StandAloneHomes) {
     const aggregatorWh = (side: 'seller' | 'buyer') =>
       sumBy(trades, (trade) => (trade[side] === AGGREGATOR ? trade.energyWh : 0));
     const soldWh = sumBy(lines, (line) => line.soldWh);
-    if (lines.every(({ flags }) => flags === 0))
+    if (lines.every(({ flags, sharing }) => (sharing ? METERINGS[sharing.metering] === 'exact' : flags === 0)))
       totals.resoldWh += Math.min(aggregatorWh('seller'), aggregatorWh('buyer'));
     totals.soldWh += soldWh;
     totals.exportedWh += exportedWh;

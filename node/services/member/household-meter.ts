@@ -56,6 +56,9 @@ export function buildHousehold(
   );
 }
 
+/** A slow block can move the market clock past several steps, whose trades the battery must still deliver. */
+const MAX_CLOCK_JUMP_STEPS = 3;
+
 export interface Meter {
   /** Reads the household's meter for every step that the market clock has left behind. */
   onTip(core: Core): TransactionBody[];
@@ -98,16 +101,18 @@ export function createMeter(given: {
       unsent = null;
       if (delivered <= readUntil) return bodies;
       // After an outage the house lives through the gap by itself; its registers hold what nobody read.
-      const step = delivered - 1;
-      guide = readUntil === step ? agent.guide(step) : null;
-      const startMs = calendarMs(genesis, step);
-      const delivery = household.deliver({ startMs, durationMs: genesis.params.stepNominalMs });
-      readUntil = delivered;
-      file.save({ step, snapshot: household.snapshot() });
-      agent.step({ type: 'delivered', delivered: { step, ...delivery } });
-      const { loadWh, pvWh, storedWh } = delivery;
-      file.noteDelivery?.({ step, loadWh, pvWh, storedWh });
-      bodies.push(reading(step, delivery));
+      const first = delivered - readUntil <= MAX_CLOCK_JUMP_STEPS ? readUntil : delivered - 1;
+      for (let step = first; step < delivered; step++) {
+        guide = readUntil === step ? agent.guide(step) : null;
+        const startMs = calendarMs(genesis, step);
+        const delivery = household.deliver({ startMs, durationMs: genesis.params.stepNominalMs });
+        readUntil = step + 1;
+        file.save({ step, snapshot: household.snapshot() });
+        agent.step({ type: 'delivered', delivered: { step, ...delivery } });
+        const { loadWh, pvWh, storedWh } = delivery;
+        file.noteDelivery?.({ step, loadWh, pvWh, storedWh });
+        if (readUntil === delivered) bodies.push(reading(step, delivery));
+      }
       return bodies;
     },
   };
