@@ -32,6 +32,12 @@ describe('a battery plan', () => {
     expect(floorAt(305_000)).toBe(0);
   });
 
+  it('does not import to keep charge for a step that the sun is expected to cover', () => {
+    const later = { loadWh: 1000, prices: band(400_000, 80_000) };
+    expect(planOf({ loadWh: 300 }, later).bounds.floorWh).toBe(1000);
+    expect(planOf({ loadWh: 300 }, { ...later, pvWh: 1000 }).bounds.floorWh).toBe(0);
+  });
+
   it('sells spare energy within its power, above the feed-in price', () => {
     expect(planOf({}, {}).ask(1000).energyWh).toBe(1000);
     const { energyWh, limitMicroEurPerKwh } = planOf({ loadWh: 200 }, {}).ask(5000);

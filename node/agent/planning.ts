@@ -145,9 +145,15 @@ export function planBattery(options: PlanOptions, day: readonly StepForecast[]):
     );
   };
   const [ask, bid] = [priceAt(prices, ASK_POSITION), priceAt(prices, BID_POSITION)];
+  const keptAbove = prices.buyMicroEurPerKwh - wear + CAUTION_MICRO_EUR_PER_KWH;
+  let floorWh = levelWh(curve, keptAbove);
+  // Importing in order to keep the charge is a purchase, and is judged like one.
+  if (floorWh > 0 && options.isTrading) {
+    floorWh = Math.min(floorWh, levelWh(curveOf(options, day, buying(options.confidence)), keptAbove));
+  }
   return {
     bounds: {
-      floorWh: levelWh(curve, prices.buyMicroEurPerKwh - wear + CAUTION_MICRO_EUR_PER_KWH),
+      floorWh,
       capWh: Math.max(
         reserveWh,
         levelWh(curve, prices.sellMicroEurPerKwh / efficiency - CAUTION_MICRO_EUR_PER_KWH),

@@ -57,7 +57,9 @@ export function createTally(count: number, standAlone: StandAloneHomes) {
     const aggregatorWh = (side: 'seller' | 'buyer') =>
       sumBy(trades, (trade) => (trade[side] === AGGREGATOR ? trade.energyWh : 0));
     const soldWh = sumBy(lines, (line) => line.soldWh);
-    if (lines.every(({ flags, sharing }) => (sharing ? METERINGS[sharing.metering] === 'exact' : flags === 0)))
+    if (
+      lines.every(({ flags, sharing }) => (sharing ? METERINGS[sharing.metering] === 'exact' : flags === 0))
+    )
       totals.resoldWh += Math.min(aggregatorWh('seller'), aggregatorWh('buyer'));
     totals.soldWh += soldWh;
     totals.exportedWh += exportedWh;
