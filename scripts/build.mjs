@@ -114,7 +114,7 @@ function readStamp() {
 }
 
 /** Two builds at once, and programs that start meanwhile, never see half a file. */
-function writeAtomic(path, content) {
+export function writeAtomic(path, content) {
   const temporary = `${path}.${randomBytes(6).toString('hex')}.tmp`;
   try {
     mkdirSync(dirname(path), { recursive: true });

@@ -1,9 +1,7 @@
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
-import writeFileAtomic from 'write-file-atomic';
-import { bundleOptions, DIST, ROOT } from './build.mjs';
+import { bundleOptions, DIST, ROOT, writeAtomic } from './build.mjs';
 
 /** Bundles TypeScript modules (paths from the repository root) into dist/NAME.js and returns its path. */
 export async function bundleSource(name, paths, options = {}) {
@@ -17,9 +15,8 @@ export async function bundleSource(name, paths, options = {}) {
   });
   // The package ships dist/*.mjs, so this extension keeps development tools out of it.
   const outfile = join(DIST, `${name}.js`);
-  mkdirSync(DIST, { recursive: true });
   // A concurrent run must never load a partial bundle.
-  writeFileAtomic.sync(outfile, outputFiles[0].text);
+  writeAtomic(outfile, outputFiles[0].text);
   return outfile;
 }
 
