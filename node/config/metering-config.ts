@@ -103,13 +103,9 @@ export const MeterConfig = z
       description:
         'Maximum plausible power, W; faster register increases are faults. null: twice the connection capacity, at least 45 kW.',
     }),
-    importOffsetWh: z
-      .int()
-      .min(0)
-      .default(0)
-      .meta({
-        description: 'Offset added to the import register, Wh, such as the total of a replaced meter.',
-      }),
+    importOffsetWh: z.int().min(0).default(0).meta({
+      description: 'Offset added to the import register, Wh, such as the total of a replaced meter.',
+    }),
     exportOffsetWh: z
       .int()
       .min(0)

@@ -163,13 +163,10 @@ export const NodeConfig = z.strictObject({
       pricing: z.enum(['zero-intelligence', 'truthful', 'seed']).default('zero-intelligence').meta({
         description: 'Pricing strategy: between the tariffs, at true value, or as in the Prosumers project.',
       }),
-      battery: z
-        .enum(['look-ahead', 'greedy'])
-        .default('look-ahead')
-        .meta({
-          description:
-            'Battery strategy: day-ahead planning, or covering the current deficit or surplus first.',
-        }),
+      battery: z.enum(['look-ahead', 'greedy']).default('look-ahead').meta({
+        description:
+          'Battery strategy: day-ahead planning, or covering the current deficit or surplus first.',
+      }),
       batteryTrading: z.boolean().default(true).meta({
         description:
           'Whether a look-ahead battery sells to neighbours and charges from their surplus when that pays its owner.',

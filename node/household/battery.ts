@@ -72,11 +72,6 @@ export function chargeLossWh(takenWh: number, efficiencyBps: number): number {
   return Math.floor((takenWh * (BPS_ONE - efficiencyBps)) / BPS_ONE);
 }
 
-/** Most energy at the terminals that adds no more than `gainWh` >= 0 to the charge. */
-export function mostTakenWh(gainWh: number, efficiencyBps: number): number {
-  return Math.floor((gainWh * BPS_ONE) / efficiencyBps);
-}
-
 /** Limits of one interval, in the energy unit of the caller. */
 export interface BatteryLimits {
   /** Maximum energy through the terminals. */
