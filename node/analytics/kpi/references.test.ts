@@ -41,6 +41,7 @@ const settled: SettledStep = {
     trade({
       kind: TRADE_KINDS.indexOf('GRID_BUY'),
       seller: AGGREGATOR,
+      priceMicroEurPerKwh: 300,
       sellerBonusNanoEur: 0n,
       buyerBonusNanoEur: 0n,
     }),

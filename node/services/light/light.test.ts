@@ -96,6 +96,12 @@ function changed(bytes: Uint8Array, lie: Lie): Uint8Array {
 const ownIds = (light: LightCore, height: number) =>
   light.chain.block(light.chain.mainChainAt(height)!.idHex)!.transactions.map(transactionIdHex);
 
+/** The member's view as plain data: functions compare by identity. */
+function marketView(core: Parameters<typeof viewOf>[0]) {
+  const view = viewOf(core, MEMBER);
+  return { ...view, isNetted: [0, 1, 100].map((step) => view.isNetted(step)) };
+}
+
 describe('a light node', () => {
   it('stands where a full one stands, and sees of the market what its member sees there', async () => {
     const { light, penalties, effects } = await follow(openLight(), { a: null, b: null });
@@ -105,7 +111,7 @@ describe('a light node', () => {
     expect(light.chain.tip().idHex).toBe(tip.idHex);
     expect(light.chain.final().height).toBe(core.chain.final().height);
     expect(tip.height).toBeGreaterThan(20);
-    expect(viewOf(light, MEMBER)).toEqual(viewOf(core, MEMBER));
+    expect(marketView(light)).toEqual(marketView(core));
     const full = core.chain.execution(tip).state;
     const { state } = light.chain.execution(light.chain.tip());
     expect(state.account(MEMBER)).toEqual(full.account(MEMBER));
@@ -180,6 +186,6 @@ describe('a light node', () => {
     expect(again.chain.tip().idHex).toBe(tip.idHex);
     expect(again.chain.final().height).toBe(light.chain.final().height);
     await follow(again, { a: null });
-    expect(viewOf(again, MEMBER)).toEqual(viewOf(fixture.core, MEMBER));
+    expect(marketView(again)).toEqual(marketView(fixture.core));
   });
 });

@@ -220,7 +220,10 @@ async function studyOutputs(program: Program): Promise<Answers> {
   };
   const names: Names = {};
   for (const [folder, command] of Object.entries(studies)) {
-    names[folder] = fieldPaths(await program.json(`${command} --preset demo --steps 2 --out ${folder}`));
+    const paths = fieldPaths(await program.json(`${command} --preset demo --steps 2 --out ${folder}`));
+    // `emptyKpis` explains KPIs without a value in this run, so an entry may go as long as its KPI stays.
+    const kpis = paths.filter((path) => path.startsWith('.kpis.'));
+    names[folder] = [...paths, ...kpis.map((path) => path.replace('.kpis.', '.emptyKpis.'))];
     Object.assign(names, csvColumns(program, folder));
   }
   await program.run('report net');
