@@ -39,22 +39,13 @@ const PROCESSES = '**/*.e2e.test.ts';
 const LONG = '**/*.long.test.ts';
 /** Opens released data folders with real processes; part of `npm test`. */
 const COMPATIBILITY = 'testnet/compatibility/*.e2e.test.ts';
+/** Runs alone: it signs with the release fixture's keys, which only one process on a machine may hold. */
+const UPGRADE = 'testnet/compatibility/upgrade.long.test.ts';
 /** Half an hour of fault injection, for `npm run test:chaos`. */
 const CHAOS = '**/*.chaos.test.ts';
 
 /** The longest process tests start first. */
-const FIRST = [
-  'real-input',
-  'join',
-  'dashboard',
-  'demo',
-  'lessons',
-  'negotiation',
-  'chaos',
-  'repair',
-  'sealed',
-  'policy',
-];
+const FIRST = ['join', 'dashboard', 'demo', 'lessons', 'negotiation', 'chaos', 'repair', 'sealed', 'policy'];
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -68,7 +59,7 @@ class LongestFirst extends BaseSequencer {
 
 const WITH_PROCESSES = {
   // Testnets mostly wait.
-  maxWorkers: 4,
+  maxWorkers: 3,
   // Vitest wants a group for each number of workers.
   sequence: { groupOrder: 1 },
   // Where others use the machine, programs take long to start.
@@ -104,7 +95,19 @@ export default defineConfig({
           ...WITH_PROCESSES,
         },
       },
-      { extends: true, test: { name: 'long', include: [LONG], ...WITH_PROCESSES } },
+      {
+        extends: true,
+        test: {
+          name: 'long',
+          include: [LONG],
+          exclude: [...configDefaults.exclude, UPGRADE],
+          ...WITH_PROCESSES,
+        },
+      },
+      {
+        extends: true,
+        test: { name: 'upgrade', include: [UPGRADE], ...WITH_PROCESSES, sequence: { groupOrder: 3 } },
+      },
       { extends: true, test: { name: 'chaos', include: [CHAOS] } },
     ],
     coverage: { include: ['node/**/*.ts'], exclude: ['**/testing/**'], reporter: ['text-summary', 'html'] },

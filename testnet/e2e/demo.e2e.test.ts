@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { parse } from 'csv-parse/sync';
 import { afterAll, expect, it } from 'vitest';
 import { loadWholesaleFile } from '../../node/feeds/wholesale/load.ts';
 import { priceSeries } from '../../node/feeds/wholesale/series.ts';
@@ -68,8 +69,13 @@ it(
       1 + steps.length,
     ]);
     // What lay behind the meters: the homes are simulated, and tell it.
-    expect(titles).toMatch(/,pv_generation_wh,load_wh,battery_level_wh$/);
-    for (const row of rows.slice(-12 * 2)) expect(row).toMatch(/,\d+,\d+,\d+$/);
+    expect(titles).toContain(',pv_generation_wh,load_wh,battery_level_wh,');
+    const records = parse<Record<string, string>>(readFileSync(join(dir, 'prosumer_stats.csv')), {
+      columns: true,
+    });
+    for (const row of records.slice(-12 * 2)) {
+      expect([row.pv_generation_wh, row.load_wh, row.battery_level_wh].join()).toMatch(/^\d+,\d+,\d+$/);
+    }
     expect(lines('kpis.csv').join('\n')).toMatch(/^selfConsumptionShare,0\.\d+,share,$/m);
     expect(err).toContain('Expected wall time');
     expect(err).toMatch(/^Dashboard: http:\/\/127\.0\.0\.1:\d+$/m);

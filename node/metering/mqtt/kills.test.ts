@@ -28,7 +28,7 @@ async function buildPrograms(dir: string) {
     format: 'esm',
     external: ['classic-level'],
     banner: {
-      js: `import { createRequire } from 'node:module'; const require = createRequire(${JSON.stringify(`${MODULES}/x.js`)});`,
+      js: `import { createRequire as bannerRequire } from 'node:module'; const require = bannerRequire(${JSON.stringify(`${MODULES}/x.js`)});`,
     },
     logLevel: 'error',
   });
