@@ -13,7 +13,8 @@ let node: Daemon;
 
 beforeAll(async () => {
   await build();
-  await initNode({ preset: 'demo', dataDir, rpcPort: 0, p2pPort: 0, p2pHost: '127.0.0.1' });
+  // This seed's home has no battery, which could keep the bill empty for hours on a sunny day.
+  await initNode({ preset: 'demo', seed: 3, dataDir, rpcPort: 0, p2pPort: 0, p2pHost: '127.0.0.1' });
   node = await startDaemon(dataDir);
 }, LIMIT_MS);
 afterAll(async () => {

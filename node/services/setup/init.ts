@@ -18,6 +18,8 @@ export interface InitOptions {
   p2pHost: string;
   /** Where the home's meter sends its readings; left out: the node reads the simulated home itself. */
   metering?: { port: number };
+  /** Seed of the simulated home and its weather; random by default. Keys are always random. */
+  seed?: number;
 }
 
 const NAME = 'dev';
@@ -27,7 +29,7 @@ export async function initNode(options: InitOptions): Promise<{ dataDir: string;
   const preset = requirePreset(options.preset);
   const key = () => new Uint8Array(randomBytes(32));
   const seeds = { peer: key(), account: key(), meter: key(), oracle: key(), regulator: key() };
-  const seed = randomBytes(7).readUIntBE(0, 6);
+  const seed = options.seed ?? randomBytes(7).readUIntBE(0, 6);
   const [home] = drawHomes({ ...preset.community, prosumers: 1 }, BigInt(seed));
   const member = {
     key: publicKeyOf(seeds.account),
