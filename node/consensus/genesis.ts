@@ -87,11 +87,14 @@ function checkVersion(genesis: GenesisValue): Violation | null {
   if (!isKnownVersion(version)) {
     return violation('GENESIS_VERSION', `this release does not support protocol ${version}`);
   }
-  const isExtended = genesis.version !== undefined || genesis.policy.tariff.sharing !== undefined;
+  const isExtended =
+    genesis.version !== undefined ||
+    genesis.membersOnly !== undefined ||
+    genesis.policy.tariff.sharing !== undefined;
   return isExtended && !rulesOfVersion(version).hasExtensions
     ? violation(
         'GENESIS_VERSION',
-        `a genesis of protocol ${BASE_VERSION} has no version field or sharing terms`,
+        `a genesis of protocol ${BASE_VERSION} has no version, membersOnly or sharing terms`,
       )
     : null;
 }

@@ -15,7 +15,7 @@ import { assert } from '../util/errors.ts';
 type Fields = Record<string, Type<unknown>>;
 type Value = Record<string, unknown>;
 
-/** A container with an optional last field. Defaults, paths and views are those of `base`. */
+/** A container with optional last fields. Defaults, paths and views are those of `base`. */
 export type Extensible<F extends Fields, X extends Fields> = CompositeType<
   ValueOf<ContainerType<F>> & Partial<ValueOf<ContainerType<X>>>,
   CompositeView<ContainerType<F>>,
@@ -37,9 +37,14 @@ class ExtensibleContainer extends ContainerType<Fields> {
   constructor(fields: Fields, extension: Fields, options: { typeName: string }) {
     super(fields, options);
     this.base = new ContainerType(fields, options);
-    this.extended = new ContainerType({ ...fields, ...extension }, options);
-    this.maxSize = this.extended.maxSize;
     this.added = Object.keys(extension)[0]!;
+    const { [this.added]: first, ...later } = extension;
+    const next = { ...fields, [this.added]: first! };
+    this.extended =
+      Object.keys(later).length === 0
+        ? new ContainerType(next, options)
+        : new ExtensibleContainer(next, later, options);
+    this.maxSize = this.extended.maxSize;
     assert(this.extended.depth === this.depth, `${options.typeName} has no spare leaf`);
   }
 
@@ -95,7 +100,7 @@ class ExtensibleContainer extends ContainerType<Fields> {
   }
 }
 
-/** The one field of `extension` takes a padding leaf, so no other field's generalised index moves. */
+/** Fields of `extension` take padding leaves, so no generalised index moves. Each requires the ones before it. */
 export function extensible<F extends Fields, X extends Fields>(
   fields: F,
   extension: X,

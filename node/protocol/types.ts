@@ -238,8 +238,12 @@ export const Genesis = extensible(
     /** Visible grant of the treasury to the community fund. */
     grantNanoEur: Uint64,
   },
-  // The protocol version of block 0; absent in version 5.
-  { version: Uint32 },
+  {
+    /** The protocol version of block 0; absent in version 5. */
+    version: Uint32,
+    /** Peers must prove membership; absent: the network is open. */
+    membersOnly: new BooleanType(),
+  },
   { typeName: 'Genesis' },
 );
 
