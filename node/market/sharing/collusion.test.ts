@@ -16,7 +16,6 @@ it.each([1, -1])('a staged loss draws no relief for energy that the pool covered
   expect(balances[2]).toBe((BigInt(-sign) * EUR) / 5n);
 });
 
-// Loss protection is off where penalties arise: its cap is per account (docs/adr/0027-netting-after-metering.md).
 it.each([0, 1, 2])('trading back and forth gains nothing under key %i', (key) => {
   const four = (min: number, max: number) =>
     fc.array(fc.integer({ min, max }), { minLength: 4, maxLength: 4 });
@@ -27,14 +26,16 @@ it.each([0, 1, 2])('trading back and forth gains nothing under key %i', (key) =>
     energyWh: fc.integer({ min: 1, max: 6000 }),
     price: fc.integer({ min: -1_000_000, max: 1_000_000 }),
     hasPenalties: fc.boolean(),
+    lossProtection: fc.boolean(),
   });
-  const property = fc.property(cases, ({ drawn, sharesBps, sign, energyWh, price, hasPenalties }) => {
+  const property = fc.property(cases, (given) => {
+    const { drawn, sharesBps, sign, energyWh, price, hasPenalties, lossProtection } = given;
     const flowsWh = [...drawn.map((wh, member) => (member < 2 ? sign * Math.abs(wh) : wh)), 0];
     const tariff = flatTariff({
       key,
       sharesBps,
       networkMicroEurPerKwh: 12_345,
-      lossProtection: !hasPenalties,
+      lossProtection,
     });
     const tiers = [{ threshold: 0, factorBps: 11_000 }];
     const policy = {

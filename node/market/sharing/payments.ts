@@ -54,7 +54,7 @@ export function settleSharing(
   payPool(settlement);
   countSavings(settlement);
   if (terms.lossProtection) relieveLosses(settlement);
-  chargePenalties(settlement, terms.lossProtection);
+  chargePenalties(settlement);
   payRewards(settlement, tariff.sharedMicroEurPerKwh);
   if ((cleared.step + 1) % stepsPerDay(genesis) === 0) refundSurplus(settlement, terms.fundReserveNanoEur);
   state.setSavingsNanoEur(settlement.savings);
@@ -127,7 +127,8 @@ function relieveLosses({ context, deliveries, savings }: Settlement): void {
   }
 }
 
-function chargePenalties(settlement: Settlement, isCapped: boolean): void {
+/** Not capped at the saving: two members could move theirs back and forth and never pay. */
+function chargePenalties(settlement: Settlement): void {
   const { context, participants, deliveries, prices, savings } = settlement;
   const { ledger } = context;
   // A seller that is short buys on behalf of its buyers, so their factors apply too.
@@ -139,8 +140,7 @@ function chargePenalties(settlement: Settlement, isCapped: boolean): void {
   for (const participant of participants) {
     const { member } = participant.metered;
     const factorBps = Math.max(ledger.account(member).penaltyBps, buyersBps.get(member) ?? 0);
-    const due = penaltyNanoEur(participant.sharing.avoidableWh, prices, factorBps);
-    participant.penaltyNanoEur = isCapped ? payable(due, savings[member]!) : due;
+    participant.penaltyNanoEur = penaltyNanoEur(participant.sharing.avoidableWh, prices, factorBps);
     ledger.transfer(member, FUND, participant.penaltyNanoEur);
     savings[member]! -= participant.penaltyNanoEur;
   }

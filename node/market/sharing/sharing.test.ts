@@ -64,7 +64,7 @@ describe('rewards and penalties', () => {
     ['the offer was no cheaper', 0, 300_000, false, 0],
     ['the offer was exported anyway', -400, 250_000, false, 0],
     ['the seller had nothing to offer', 1, 250_000, false, 0],
-    ['a protected member has saved nothing', 0, 250_000, true, 0],
+    ['a protected member has saved nothing', 0, 250_000, true, 1.2],
   ])('penalty when %s', (_, sellerWh, limit, lossProtection, expected) => {
     const steps = [
       { flowsWh: [sellerWh, 1000], bodies: [ask({ step: 0, account: 0, energyWh: 400, limit })] },

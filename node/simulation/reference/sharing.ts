@@ -94,8 +94,7 @@ function payPenalty(sheet: Sheet, line: Line): void {
   const { buy } = sheet.prices;
   const buyers = sheet.cleared.agreements.filter(({ seller }) => seller === member).map(({ buyer }) => buyer);
   const factorBps = greatest(...[member, ...buyers].map((who) => sheet.state.accounts[who]!.penaltyBps));
-  const full = line.avoidableWh * (penalisedPrice(buy, factorBps) - buy);
-  const amount = sheet.terms.lossProtection ? least(full, greatest(0n, sheet.savings[member]!)) : full;
+  const amount = line.avoidableWh * (penalisedPrice(buy, factorBps) - buy);
   line.penaltyNanoEur = transfer(sheet, member, FUND, amount);
 }
 

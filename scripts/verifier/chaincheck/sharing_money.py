@@ -92,8 +92,6 @@ class Payments:
             factors[agreement.seller] = max(factors[agreement.seller], accounts[agreement.buyer].penaltyBps)
         for number, member in self.members.items():
             member.penalty = member.avoidable * (penalised_price(buy, factors[number]) - buy)
-            if self.terms.lossProtection:
-                member.penalty = min(member.penalty, max(0, self.savings[number]))
             self._transfer(number, FUND, member.penalty)
 
     def _pay_rewards(self) -> None:
