@@ -207,12 +207,19 @@ async function bundleReportViewer() {
   };
 }
 
+/** HiGHS loads its WebAssembly from the folder of the bundle that contains it. */
+function solverBinary() {
+  const content = readFileSync(join(ROOT, 'node_modules/highs/build/highs.wasm'));
+  return { files: [{ path: join(DIST, 'highs.wasm'), content }], inputs: [] };
+}
+
 /** Everything that the sources become, but for what starts it. */
 async function bundleAll() {
   const bundles = await Promise.all([
     ...Object.entries(PROGRAMS).map(bundle),
     bundleDashboard(),
     bundleReportViewer(),
+    solverBinary(),
   ]);
   const packages = bundles.flatMap(({ inputs }) => inputs.map(packageOf)).filter((folder) => folder !== null);
   const licences = licencesText(packages.map((folder) => join(ROOT, folder)));

@@ -28,7 +28,7 @@ const RECOVERY_HOURS = 168;
 export interface BatteryControlOptions {
   readonly genesis: Genesis;
   readonly account: number;
-  readonly battery: Battery;
+  readonly battery: Battery & { readonly initialWh?: number };
   readonly dispatcher: Dispatcher;
   /** Null: the battery serves its own home only. */
   readonly trading: { readonly reserveWh: number } | null;
@@ -84,7 +84,7 @@ export function createBatteryControl(options: BatteryControlOptions): BatteryCon
     isEnabled: trading !== null && dispatcher === 'look-ahead' && battery.capacityWh > 0,
     bookings: new Map(),
     compliance: { bid: monitor(), ask: monitor() },
-    storedWh: 0,
+    storedWh: battery.initialWh ?? 0,
     nextStep: 0,
     confidence: 0,
   };

@@ -13,6 +13,10 @@ export interface Home {
   readonly pvWp: number;
   readonly batteryWh: number;
   readonly batteryPowerW: number;
+  /** Defaults: those of household/battery.ts, and an empty battery. */
+  batteryEfficiencyBps?: number | undefined;
+  batteryWearMicroEurPerKwh?: number | undefined;
+  batteryInitialWh?: number | undefined;
   readonly connectionW: number;
 }
 

@@ -73,8 +73,9 @@ export function createProsumer(options: ProsumerOptions): Agent {
     battery: {
       capacityWh: home.batteryWh,
       powerW: home.batteryPowerW,
-      efficiencyBps: DEFAULT_EFFICIENCY_BPS,
-      wearMicroEurPerKwh: DEFAULT_WEAR_MICRO_EUR_PER_KWH,
+      efficiencyBps: home.batteryEfficiencyBps ?? DEFAULT_EFFICIENCY_BPS,
+      wearMicroEurPerKwh: home.batteryWearMicroEurPerKwh ?? DEFAULT_WEAR_MICRO_EUR_PER_KWH,
+      initialWh: home.batteryInitialWh ?? 0,
     },
     forecast: createHomeForecast({ genesis, home, outlook }),
   });

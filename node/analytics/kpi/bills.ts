@@ -33,11 +33,18 @@ function addMeteredValue(sum: ExactSum, line: MemberStep, step: CommunityStep): 
  * settlement does; the grid tariff is the step's, without bonus, penalty or network fee.
  */
 export function memberBills(steps: readonly CommunityStep[]): MemberBill[] {
+  const totals = createBillTotals();
+  for (const step of steps) totals.add(step);
+  return totals.result();
+}
+
+/** `memberBills`, one step at a time. */
+export function createBillTotals() {
   const sums = new Map<
     number,
     { costNanoEur: bigint; gridOnly: ExactSum; standAlone: ExactSum; withoutBattery: ExactSum }
   >();
-  for (const step of steps) {
+  const add = (step: CommunityStep): void => {
     for (const line of step.members) {
       const sum = getOrInsert(sums, line.member, () => ({
         costNanoEur: 0n,
@@ -51,17 +58,19 @@ export function memberBills(steps: readonly CommunityStep[]): MemberBill[] {
       else addGridValue(sum.standAlone, line.standAloneWh, step);
       addGridValue(sum.withoutBattery, line.loadWh - line.pvWh, step);
     }
-  }
-  return [...sums]
-    .sort(([a], [b]) => a - b)
-    .map(([member, { costNanoEur, gridOnly, standAlone, withoutBattery }]) => ({
-      member,
-      costNanoEur,
-      gridOnlyNanoEur: gridOnly.total(),
-      withoutBatteryNanoEur: withoutBattery.total(),
-      standAloneNanoEur: standAlone.total(),
-      savingsNanoEur: standAlone.total() - costNanoEur,
-    }));
+  };
+  const result = (): MemberBill[] =>
+    [...sums]
+      .sort(([a], [b]) => a - b)
+      .map(([member, { costNanoEur, gridOnly, standAlone, withoutBattery }]) => ({
+        member,
+        costNanoEur,
+        gridOnlyNanoEur: gridOnly.total(),
+        withoutBatteryNanoEur: withoutBattery.total(),
+        standAloneNanoEur: standAlone.total(),
+        savingsNanoEur: standAlone.total() - costNanoEur,
+      }));
+  return { add, result };
 }
 
 /** What the community pays as a whole: its members' bills less what its fund gained. */

@@ -3,6 +3,7 @@ import { checkCommunitySteps, createExactSum, sumWh } from './community-step.ts'
 import {
   conservationErrorWh,
   deviationRate,
+  energyTotals,
   localShare,
   ownUseWh,
   p2pShare,
@@ -45,8 +46,8 @@ describe('own use of PV', () => {
   it('credits the battery when its energy is used, less its losses', () => {
     expect(ownUseWh([noon])).toBe(600n);
     expect(ownUseWh([noon, night])).toBe(850n);
-    expect(selfConsumption([noon, night])).toBe(0.85);
-    expect(selfSufficiency([noon, night])).toBe(0.85);
+    expect(selfConsumption(energyTotals([noon, night]))).toBe(0.85);
+    expect(selfSufficiency(energyTotals([noon, night]))).toBe(0.85);
   });
 
   it('gives no credit for grid energy that passes through a battery', () => {
@@ -57,20 +58,20 @@ describe('own use of PV', () => {
 
   it('is undefined without PV or load', () => {
     const dark = [communityStep([{ member: 0, loadWh: 5 }])];
-    expect(selfConsumption(dark)).toBeNull();
-    expect(selfSufficiency(dark)).toBe(0);
+    expect(selfConsumption(energyTotals(dark))).toBeNull();
+    expect(selfSufficiency(energyTotals(dark))).toBe(0);
     const idle = [communityStep([{ member: 0, pvWh: 5 }])];
-    expect(selfConsumption(idle)).toBe(0);
-    expect(selfSufficiency(idle)).toBeNull();
-    expect(renewableShare(idle)).toBeNull();
-    expect(selfConsumption([])).toBeNull();
+    expect(selfConsumption(energyTotals(idle))).toBe(0);
+    expect(selfSufficiency(energyTotals(idle))).toBeNull();
+    expect(renewableShare(energyTotals(idle))).toBeNull();
+    expect(selfConsumption(energyTotals([]))).toBeNull();
   });
 
   it('adds the renewable share of the grid', () => {
     const steps = [communityStep([{ member: 0, loadWh: 1_000, pvWh: 250 }])];
-    expect(renewableShare(steps)).toBe(0.25);
-    expect(renewableShare(steps, 4_000)).toBeCloseTo(0.25 + 0.75 * 0.4, 12);
-    expect(renewableShare(steps, 10_000)).toBe(1);
+    expect(renewableShare(energyTotals(steps))).toBe(0.25);
+    expect(renewableShare(energyTotals(steps), 4_000)).toBeCloseTo(0.25 + 0.75 * 0.4, 12);
+    expect(renewableShare(energyTotals(steps), 10_000)).toBe(1);
   });
 });
 
@@ -82,22 +83,22 @@ describe('shares of what was bought', () => {
         { member: 1, boughtContractWh: 91_960, boughtGridWh: 1_060_600 },
       ]),
     ];
-    expect(p2pShare(steps)).toBeCloseTo(0.0798, 4);
-    expect(localShare(steps)).toBe(p2pShare(steps));
+    expect(p2pShare(energyTotals(steps))).toBeCloseTo(0.0798, 4);
+    expect(localShare(energyTotals(steps))).toBe(p2pShare(energyTotals(steps)));
   });
 
   it('tells contracts from the auction', () => {
     const steps = [
       communityStep([{ member: 0, boughtContractWh: 10, boughtAuctionWh: 30, boughtGridWh: 60 }]),
     ];
-    expect(p2pShare(steps)).toBe(0.1);
-    expect(localShare(steps)).toBe(0.4);
+    expect(p2pShare(energyTotals(steps))).toBe(0.1);
+    expect(localShare(energyTotals(steps))).toBe(0.4);
   });
 
   it('is undefined where nothing was bought', () => {
     const steps = [communityStep([{ member: 0, soldGridWh: 5 }])];
-    expect(p2pShare(steps)).toBeNull();
-    expect(localShare(steps)).toBeNull();
+    expect(p2pShare(energyTotals(steps))).toBeNull();
+    expect(localShare(energyTotals(steps))).toBeNull();
   });
 });
 
@@ -109,11 +110,11 @@ describe('deviation rate', () => {
         { member: 1, boughtContractWh: 60, boughtAuctionWh: 40, deviationWh: 5 },
       ]),
     ];
-    expect(deviationRate(steps)).toBe(0.1);
+    expect(deviationRate(energyTotals(steps))).toBe(0.1);
   });
 
   it('is undefined without contracts', () => {
-    expect(deviationRate([communityStep([{ member: 0, deviationWh: -15 }])])).toBeNull();
+    expect(deviationRate(energyTotals([communityStep([{ member: 0, deviationWh: -15 }])]))).toBeNull();
   });
 });
 

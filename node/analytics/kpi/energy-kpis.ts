@@ -22,20 +22,38 @@ export function ownUseWh(steps: readonly CommunityStep[]): bigint {
   return usedWh;
 }
 
+/** Sums over members and steps; those of consecutive periods add up. */
+export function energyTotals(steps: readonly CommunityStep[]) {
+  return {
+    loadWh: sumWh(steps, (line) => line.loadWh),
+    pvWh: sumWh(steps, (line) => line.pvWh),
+    importWh: sumWh(steps, (line) => line.importWh),
+    exportWh: sumWh(steps, (line) => line.exportWh),
+    dischargedWh: sumWh(steps, (line) => line.dischargedWh),
+    boughtContractWh: sumWh(steps, (line) => line.boughtContractWh),
+    boughtAuctionWh: sumWh(steps, (line) => line.boughtAuctionWh),
+    boughtGridWh: sumWh(steps, (line) => line.boughtGridWh),
+    soldGridWh: sumWh(steps, (line) => line.soldGridWh),
+    nettedWh: sumWh(steps, (line) => line.nettedBoughtWh),
+    deviatedWh: sumWh(steps, (line) => Math.abs(line.deviationWh)),
+    positionWh: sumWh(steps, (line) =>
+      Math.abs(line.soldContractWh + line.soldAuctionWh - line.boughtContractWh - line.boughtAuctionWh),
+    ),
+    ownUseWh: ownUseWh(steps),
+    conservationErrorWh: conservationErrorWh(steps),
+  };
+}
+
+type EnergyTotals = ReturnType<typeof energyTotals>;
+
 /** Own use / PV generated (Luthander et al. 2015); null without PV. */
-export function selfConsumption(steps: readonly CommunityStep[]): number | null {
-  return ratioOf(
-    ownUseWh(steps),
-    sumWh(steps, (line) => line.pvWh),
-  );
+export function selfConsumption(totals: EnergyTotals): number | null {
+  return ratioOf(totals.ownUseWh, totals.pvWh);
 }
 
 /** Own use / load (Luthander et al. 2015); 0 without PV, null without load. */
-export function selfSufficiency(steps: readonly CommunityStep[]): number | null {
-  return ratioOf(
-    ownUseWh(steps),
-    sumWh(steps, (line) => line.loadWh),
-  );
+export function selfSufficiency(totals: EnergyTotals): number | null {
+  return ratioOf(totals.ownUseWh, totals.loadWh);
 }
 
 /**
@@ -45,48 +63,27 @@ export function selfSufficiency(steps: readonly CommunityStep[]): number | null 
  *
  * @param gridRenewableBps renewable share of the grid's supply, 0..10 000
  */
-export function renewableShare(steps: readonly CommunityStep[], gridRenewableBps = 0): number | null {
-  const loadWh = sumWh(steps, (line) => line.loadWh);
-  const ownWh = ownUseWh(steps);
+export function renewableShare(totals: EnergyTotals, gridRenewableBps = 0): number | null {
+  const { loadWh, ownUseWh: ownWh } = totals;
   const scaled = ownWh * BigInt(BPS_ONE) + (loadWh - ownWh) * BigInt(gridRenewableBps);
   return ratioOf(scaled, loadWh * BigInt(BPS_ONE));
 }
 
-/** What was bought, by where it came from. */
-export function boughtWh(steps: readonly CommunityStep[]): {
-  contractWh: bigint;
-  auctionWh: bigint;
-  nettedWh: bigint;
-  gridWh: bigint;
-} {
-  return {
-    contractWh: sumWh(steps, (line) => line.boughtContractWh),
-    auctionWh: sumWh(steps, (line) => line.boughtAuctionWh),
-    nettedWh: sumWh(steps, (line) => line.nettedBoughtWh),
-    gridWh: sumWh(steps, (line) => line.boughtGridWh),
-  };
-}
+const localWh = (totals: EnergyTotals) => totals.boughtContractWh + totals.boughtAuctionWh + totals.nettedWh;
 
 /** Bilateral energy / all energy bought, every trade counted once (at its buyer); null where nothing was bought. */
-export function p2pShare(steps: readonly CommunityStep[]): number | null {
-  const { contractWh, auctionWh, nettedWh, gridWh } = boughtWh(steps);
-  return ratioOf(contractWh, contractWh + auctionWh + nettedWh + gridWh);
+export function p2pShare(totals: EnergyTotals): number | null {
+  return ratioOf(totals.boughtContractWh, localWh(totals) + totals.boughtGridWh);
 }
 
 /** (Bilateral + auction + netted) / all energy bought, every trade counted once; null where nothing was bought. */
-export function localShare(steps: readonly CommunityStep[]): number | null {
-  const { contractWh, auctionWh, nettedWh, gridWh } = boughtWh(steps);
-  return ratioOf(contractWh + auctionWh + nettedWh, contractWh + auctionWh + nettedWh + gridWh);
+export function localShare(totals: EnergyTotals): number | null {
+  return ratioOf(localWh(totals), localWh(totals) + totals.boughtGridWh);
 }
 
 /** Sum of |metered - contracted| / sum of |contracted net position|, over members and steps; null without contracts. */
-export function deviationRate(steps: readonly CommunityStep[]): number | null {
-  return ratioOf(
-    sumWh(steps, (line) => Math.abs(line.deviationWh)),
-    sumWh(steps, (line) =>
-      Math.abs(line.soldContractWh + line.soldAuctionWh - line.boughtContractWh - line.boughtAuctionWh),
-    ),
-  );
+export function deviationRate(totals: EnergyTotals): number | null {
+  return ratioOf(totals.deviatedWh, totals.positionWh);
 }
 
 /** Wh by which members' purchases from each other miss their sales, summed over steps and tiers; 0 in a sound market. */

@@ -1,6 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { equality, gini, jainIndex, minMaxRatio, qualityOfExperience, unitPrices } from './fairness-kpis.ts';
+import {
+  createUnitPrices,
+  equality,
+  gini,
+  jainIndex,
+  minMaxRatio,
+  qualityOfExperience,
+} from './fairness-kpis.ts';
 import { communityStep } from './testing/steps.ts';
 
 describe('gini', () => {
@@ -84,7 +91,9 @@ describe('prices among members', () => {
       communityStep([{ member: 1, soldContractWh: 30, boughtGridWh: 10, costNanoEur: -500_000n }]),
       communityStep([{ member: 1, boughtAuctionWh: 10, costNanoEur: 3_000_000n }]),
     ];
-    expect(unitPrices(steps)).toEqual({
+    const prices = createUnitPrices();
+    for (const step of steps) prices.add(step);
+    expect(prices.result()).toEqual({
       purchaseMicroEurPerKwh: [300_000, 200_000],
       saleMicroEurPerKwh: [2_000_000 / 30],
     });

@@ -72,18 +72,20 @@ export function minMaxRatio(prices: readonly number[]): number | null {
   return least < 0 || greatest === 0 ? null : least / greatest;
 }
 
+export interface UnitPrices {
+  purchaseMicroEurPerKwh: number[];
+  saleMicroEurPerKwh: number[];
+}
+
 /**
  * Average price per member and direction, microEUR/kWh, ascending by member: what it paid in the steps it bought in on
  * balance over what it bought net, and what it earned in the others over what it sold net. A step without a net trade
  * counts nowhere; members that never stood on a side do not appear there.
  */
-export function unitPrices(steps: readonly CommunityStep[]): {
-  purchaseMicroEurPerKwh: number[];
-  saleMicroEurPerKwh: number[];
-} {
+export function createUnitPrices() {
   const purchases = new Map<number, { nanoEur: bigint; wh: bigint }>();
   const sales = new Map<number, { nanoEur: bigint; wh: bigint }>();
-  for (const { members } of steps) {
+  const add = ({ members }: CommunityStep): void => {
     for (const line of members) {
       const boughtWh = line.boughtContractWh + line.boughtAuctionWh + line.nettedBoughtWh + line.boughtGridWh;
       const netWh = boughtWh - line.soldContractWh - line.soldAuctionWh - line.nettedSoldWh - line.soldGridWh;
@@ -92,8 +94,12 @@ export function unitPrices(steps: readonly CommunityStep[]): {
       const sum = side.get(line.member) ?? { nanoEur: 0n, wh: 0n };
       side.set(line.member, { nanoEur: sum.nanoEur + line.costNanoEur, wh: sum.wh + BigInt(netWh) });
     }
-  }
+  };
   const averages = (side: typeof purchases) =>
     [...side].sort(([a], [b]) => a - b).map(([, { nanoEur, wh }]) => Number(nanoEur) / Number(wh));
-  return { purchaseMicroEurPerKwh: averages(purchases), saleMicroEurPerKwh: averages(sales) };
+  const result = (): UnitPrices => ({
+    purchaseMicroEurPerKwh: averages(purchases),
+    saleMicroEurPerKwh: averages(sales),
+  });
+  return { add, result };
 }

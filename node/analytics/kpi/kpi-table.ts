@@ -3,34 +3,18 @@
 import { valueNanoEur } from '../../protocol/units.ts';
 import { assert } from '../../util/errors.ts';
 import type { MemberBill } from './bills.ts';
-import {
-  communityCostNanoEur,
-  memberBills,
-  participationWillingness,
-  savingsQuantileNanoEur,
-} from './bills.ts';
+import { participationWillingness, savingsQuantileNanoEur } from './bills.ts';
 import type { CommunityStep } from './community-step.ts';
-import { checkCommunitySteps, sumWh } from './community-step.ts';
 import {
-  boughtWh,
-  conservationErrorWh,
   deviationRate,
   localShare,
-  ownUseWh,
   p2pShare,
   renewableShare,
   selfConsumption,
   selfSufficiency,
 } from './energy-kpis.ts';
-import { equality, jainIndex, minMaxRatio, qualityOfExperience, unitPrices } from './fairness-kpis.ts';
-import {
-  loadLessPvWh,
-  netExchangeWh,
-  peakReduction,
-  peakToAverageRatio,
-  peakWh,
-  powerFlatness,
-} from './power-kpis.ts';
+import { equality, jainIndex, minMaxRatio, qualityOfExperience } from './fairness-kpis.ts';
+import { peakReduction, peakToAverageRatio, peakWh, powerFlatness } from './power-kpis.ts';
 import {
   type AuditOutcome,
   bonusCoverage,
@@ -39,7 +23,7 @@ import {
   priceErrors,
   tamperDetection,
 } from './quality-kpis.ts';
-import { sharingKpis } from './sharing-kpis.ts';
+import { createRunTotals, type RunTotals } from './run-totals.ts';
 import type { Summary } from './statistics.ts';
 import { summarise, summarisePairs } from './statistics.ts';
 import type { NegotiationEffort } from './welfare-kpis.ts';
@@ -169,17 +153,25 @@ export interface KpiReferences {
  * @throws {WattmeshError} code KPI_INPUT_INVALID where a step is not sound (`checkCommunitySteps`)
  */
 export function kpisOf(steps: readonly CommunityStep[], references: KpiReferences = {}): KpiTable {
-  checkCommunitySteps(steps);
-  const bills = memberBills(steps);
+  const totals = createRunTotals();
+  for (const step of steps) totals.add(step);
+  return kpisOfTotals(totals, references);
+}
+
+export function kpisOfTotals(totals: RunTotals, references: KpiReferences): KpiTable {
+  const bills = totals.bills();
   const table: KpiTable = {
-    ...energyRows(steps, references),
-    ...exchangeRows(steps, references),
-    ...moneyRows(steps, bills),
-    ...storedRows(steps, references),
-    ...fairnessRows(steps, bills),
-    ...referenceRows(steps, bills, references),
+    ...totals.sums,
+    steps: totals.exchangeWh.length,
+    members: bills.length,
+    tradingSteps: Number(totals.sums.tradingSteps),
+    ...energyRows(totals, references),
+    ...exchangeRows(totals, references),
+    ...moneyRows(totals, bills),
+    ...storedRows(totals, references),
+    ...fairnessRows(totals, bills),
+    ...referenceRows(totals, bills, references),
     ...qualityRows(references),
-    ...sharingKpis(steps),
     standAloneStoredWh:
       references.standAloneStoredWh === undefined ? null : BigInt(references.standAloneStoredWh),
   };
@@ -187,34 +179,20 @@ export function kpisOf(steps: readonly CommunityStep[], references: KpiReference
   return Object.fromEntries(KPI_KEYS.map((key) => [key, table[key]])) as KpiTable;
 }
 
-function energyRows(steps: readonly CommunityStep[], { gridRenewableBps }: KpiReferences) {
-  const bought = boughtWh(steps);
+function energyRows({ sums }: RunTotals, { gridRenewableBps }: KpiReferences) {
   return {
-    steps: steps.length,
-    members: new Set(steps.flatMap((step) => step.members.map((line) => line.member))).size,
-    loadWh: sumWh(steps, (line) => line.loadWh),
-    pvWh: sumWh(steps, (line) => line.pvWh),
-    importWh: sumWh(steps, (line) => line.importWh),
-    exportWh: sumWh(steps, (line) => line.exportWh),
-    ownUseWh: ownUseWh(steps),
-    dischargedWh: sumWh(steps, (line) => line.dischargedWh),
-    boughtContractWh: bought.contractWh,
-    boughtAuctionWh: bought.auctionWh,
-    boughtGridWh: bought.gridWh,
-    soldGridWh: sumWh(steps, (line) => line.soldGridWh),
-    conservationErrorWh: conservationErrorWh(steps),
-    selfConsumptionShare: selfConsumption(steps),
-    selfSufficiencyShare: selfSufficiency(steps),
-    renewableShare: renewableShare(steps, gridRenewableBps),
-    p2pShare: p2pShare(steps),
-    localShare: localShare(steps),
-    deviationRatio: deviationRate(steps),
+    selfConsumptionShare: selfConsumption(sums),
+    selfSufficiencyShare: selfSufficiency(sums),
+    renewableShare: renewableShare(sums, gridRenewableBps),
+    p2pShare: p2pShare(sums),
+    localShare: localShare(sums),
+    deviationRatio: deviationRate(sums),
   };
 }
 
-function exchangeRows(steps: readonly CommunityStep[], { exchangeWh }: KpiReferences) {
-  const seriesWh = netExchangeWh(steps);
-  const referenceWh = exchangeWh ?? loadLessPvWh(steps);
+function exchangeRows(totals: RunTotals, { exchangeWh }: KpiReferences) {
+  const seriesWh = totals.exchangeWh;
+  const referenceWh = exchangeWh ?? totals.netLoadWh;
   return {
     peakWh: BigInt(peakWh(seriesWh)),
     peakReductionShare: peakReduction(seriesWh, referenceWh),
@@ -223,22 +201,15 @@ function exchangeRows(steps: readonly CommunityStep[], { exchangeWh }: KpiRefere
   };
 }
 
-function moneyRows(steps: readonly CommunityStep[], bills: readonly MemberBill[]) {
+function moneyRows({ sums }: RunTotals, bills: readonly MemberBill[]) {
   const total = (amount: (bill: MemberBill) => bigint) => bills.reduce((sum, bill) => sum + amount(bill), 0n);
-  const fundOutNanoEur = steps.reduce(
-    (sum, { fundOutNanoEur: out, fundDeltaNanoEur: delta }) => sum + (out ?? (delta < 0n ? -delta : 0n)),
-    0n,
-  );
   const gridOnly = total((bill) => bill.gridOnlyNanoEur);
   return {
     membersCostNanoEur: total((bill) => bill.costNanoEur),
-    communityCostNanoEur: communityCostNanoEur(steps),
     gridOnlyCostNanoEur: gridOnly,
     withoutBatteryCostNanoEur: total((bill) => bill.withoutBatteryNanoEur),
-    communitySavingsNanoEur: gridOnly - communityCostNanoEur(steps),
-    networkFeesNanoEur: steps.reduce((sum, step) => sum + step.networkFeesNanoEur, 0n),
-    fundInNanoEur: steps.reduce((sum, step) => sum + step.fundDeltaNanoEur, fundOutNanoEur),
-    fundOutNanoEur,
+    communitySavingsNanoEur: gridOnly - sums.communityCostNanoEur,
+    fundInNanoEur: sums.fundDeltaNanoEur + sums.fundOutNanoEur,
     standAloneCostNanoEur: total((bill) => bill.standAloneNanoEur),
     membersSavingsNanoEur: total((bill) => bill.savingsNanoEur),
     membersWorseOff: bills.filter((bill) => bill.savingsNanoEur < 0n).length,
@@ -254,18 +225,16 @@ function moneyRows(steps: readonly CommunityStep[], bills: readonly MemberBill[]
 }
 
 /** What is left in the batteries brings at least what the aggregator pays, here its mean over the run, rounded down. */
-function storedRows(steps: readonly CommunityStep[], { storedWh }: KpiReferences) {
-  if (storedWh === undefined || steps.length === 0) return { storedWh: null, storedValueNanoEur: null };
-  const prices = steps.reduce((sum, step) => sum + step.gridSellMicroEurPerKwh, 0);
-  const value = valueNanoEur(storedWh, Math.floor(prices / steps.length));
+function storedRows({ sums, exchangeWh }: RunTotals, { storedWh }: KpiReferences) {
+  if (storedWh === undefined || exchangeWh.length === 0) return { storedWh: null, storedValueNanoEur: null };
+  const value = valueNanoEur(storedWh, Math.floor(Number(sums.sellMicroEurPerKwh) / exchangeWh.length));
   return { storedWh: BigInt(storedWh), storedValueNanoEur: value };
 }
 
-function fairnessRows(steps: readonly CommunityStep[], bills: readonly MemberBill[]) {
+function fairnessRows(totals: RunTotals, bills: readonly MemberBill[]) {
   const savings = bills.map((bill) => bill.savingsNanoEur);
-  const { purchaseMicroEurPerKwh: purchases, saleMicroEurPerKwh: sales } = unitPrices(steps);
-  const low = steps.reduce((least, step) => Math.min(least, step.gridSellMicroEurPerKwh), Infinity);
-  const high = steps.reduce((most, step) => Math.max(most, step.gridBuyMicroEurPerKwh), -Infinity);
+  const { purchaseMicroEurPerKwh: purchases, saleMicroEurPerKwh: sales } = totals.unitPrices();
+  const { low, high } = totals.priceRange;
   return {
     savingsEqualityShare: equality(savings),
     savingsJainShare: jainIndex(savings),
@@ -277,13 +246,13 @@ function fairnessRows(steps: readonly CommunityStep[], bills: readonly MemberBil
 }
 
 function referenceRows(
-  steps: readonly CommunityStep[],
+  { sums }: RunTotals,
   bills: readonly MemberBill[],
   { welfare, optimumCostNanoEur, regulation, negotiation }: KpiReferences,
 ) {
   const gridOnlyNanoEur = bills.reduce((sum, bill) => sum + bill.gridOnlyNanoEur, 0n);
-  const communityNanoEur = communityCostNanoEur(steps);
-  const effort = negotiation === undefined ? null : negotiationCost(negotiation, boughtWh(steps).contractWh);
+  const communityNanoEur = sums.communityCostNanoEur;
+  const effort = negotiation === undefined ? null : negotiationCost(negotiation, sums.boughtContractWh);
   return {
     welfareEfficiencyShare:
       welfare === undefined ? null : welfareEfficiency(welfare.welfareNanoEur, welfare.optimumNanoEur),

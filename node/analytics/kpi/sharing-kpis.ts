@@ -32,7 +32,6 @@ export function sharingKpis(steps: readonly CommunityStep[]) {
     // Version 5 does not record deliveries; the smaller side is an upper bound.
     sharedAgreedWh: total((step) => step.deliveredWh ?? smallerSumWh(step, saleCoveredWh, purchaseCoveredWh)),
     soldAheadExportedWh: sumWh(steps, saleCoveredWh),
-    nettedWh: sumWh(steps, (line) => line.nettedBoughtWh),
     resoldWh: total(resoldWh),
     tradingSteps: steps.filter(({ members }) => members.some((line) => soldAheadWh(line) > 0)).length,
   };

@@ -1,7 +1,15 @@
 /** The simulated baseline of every saving: the same homes with each battery serving its own home only. */
-import { DEFAULT_EFFICIENCY_BPS, greedyBattery } from '../../household/battery.ts';
+
+import {
+  type Battery,
+  DEFAULT_EFFICIENCY_BPS,
+  DEFAULT_WEAR_MICRO_EUR_PER_KWH,
+  greedyBattery,
+} from '../../household/battery.ts';
 import { batteryPowerW } from '../../protocol/households.ts';
 import type { Genesis } from '../../protocol/types.ts';
+import { BPS_ONE } from '../../protocol/units.ts';
+import { HOUR_MS } from '../../util/time.ts';
 
 /** One step of a home without a community. */
 export interface StandAloneFlow {
@@ -14,21 +22,40 @@ export interface StandAloneFlow {
 /** Advances a member's home by one step. */
 export type StandAloneHomes = (member: number, energy: { loadWh: number; pvWh: number }) => StandAloneFlow;
 
-/** Batteries start empty, store any surplus and cover any deficit. */
-export function createStandAloneHomes(
+export interface HomeBattery extends Battery {
+  readonly initialWh: number;
+}
+
+/** By member: the battery of its model, else an empty one of the registered size with the given defaults. */
+export function homeBatteries(
   { members, params }: Genesis,
-  battery = { efficiencyBps: DEFAULT_EFFICIENCY_BPS, isPowerLimited: true },
-): StandAloneHomes {
-  const charges = members.map(() => 0);
+  { efficiencyBps, isPowerLimited } = { efficiencyBps: DEFAULT_EFFICIENCY_BPS, isPowerLimited: true },
+  models: readonly ({ readonly battery?: HomeBattery | undefined } | undefined)[] = [],
+): HomeBattery[] {
+  return members.map(({ batteryWh: capacityWh }, member) => {
+    const fillingWh = Math.ceil((capacityWh * BPS_ONE) / efficiencyBps);
+    const powerW = isPowerLimited
+      ? batteryPowerW(capacityWh)
+      : Math.ceil((fillingWh * HOUR_MS) / params.stepNominalMs);
+    const wearMicroEurPerKwh = DEFAULT_WEAR_MICRO_EUR_PER_KWH;
+    return models[member]?.battery ?? { capacityWh, powerW, efficiencyBps, wearMicroEurPerKwh, initialWh: 0 };
+  });
+}
+
+/** Batteries store any surplus and cover any deficit. */
+export function createStandAloneHomes(...homes: Parameters<typeof homeBatteries>): StandAloneHomes {
+  const batteries = homeBatteries(...homes);
+  const durationMs = homes[0].params.stepNominalMs;
+  const charges = batteries.map(({ initialWh }) => initialWh);
   return (member, { loadWh, pvWh }) => {
-    const capacityWh = members[member]!.batteryWh;
+    const { capacityWh, powerW, efficiencyBps } = batteries[member]!;
     const { storedWh, gridImportWh, gridExportWh } = greedyBattery({
       netLoadWh: loadWh - pvWh,
       storedWh: charges[member]!,
       capacityWh,
-      powerW: battery.isPowerLimited ? batteryPowerW(capacityWh) : Number.POSITIVE_INFINITY,
-      durationMs: params.stepNominalMs,
-      efficiencyBps: battery.efficiencyBps,
+      powerW,
+      durationMs,
+      efficiencyBps,
     });
     charges[member] = storedWh;
     return { netWh: gridImportWh - gridExportWh, storedWh };
