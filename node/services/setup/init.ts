@@ -4,7 +4,7 @@ import { drawHomes } from '../../community/community.ts';
 import { requirePreset } from '../../community/configured.ts';
 import { publicKeyOf } from '../../community/keys.ts';
 import { NodeConfig } from '../../config/node-config.ts';
-import type { Genesis } from '../../protocol/types.ts';
+import type { Genesis, Params } from '../../protocol/types.ts';
 import { versionField } from '../../protocol/versions.ts';
 import { toHex } from '../../util/bytes.ts';
 import { genesisFileText, writeNodeFolder } from './node-folder.ts';
@@ -24,6 +24,13 @@ export interface InitOptions {
 
 const NAME = 'dev';
 
+/** A real-time preset follows today's calendar, with steps aligned to the clock. Others are unchanged. */
+function onRealCalendar(params: Params, timeMs: number): Params {
+  if (params.stepMs !== params.stepNominalMs) return params;
+  const calendarStartMs = Math.ceil((timeMs + params.firstStepDelayMs) / params.stepMs) * params.stepMs;
+  return { ...params, calendarStartMs, firstStepDelayMs: calendarStartMs - timeMs };
+}
+
 /** Writes the folder with fresh random keys; throws PRESET_UNKNOWN, DATA_FOLDER_IN_USE. */
 export async function initNode(options: InitOptions): Promise<{ dataDir: string; preset: string }> {
   const preset = requirePreset(options.preset);
@@ -39,11 +46,12 @@ export async function initNode(options: InitOptions): Promise<{ dataDir: string;
     suspendedUntilStep: 0,
     creditLimitNanoEur: preset.community.creditLimitNanoEur,
   };
+  const timeMs = Date.now();
   const genesis: Genesis = {
     name: new TextEncoder().encode(`${preset.name}-dev`),
-    timeMs: Date.now(),
+    timeMs,
     ...versionField(preset.protocol),
-    params: preset.params,
+    params: onRealCalendar(preset.params, timeMs),
     policy: preset.policy,
     members: [member],
     miners: [{ member: 0, key: member.key }],
