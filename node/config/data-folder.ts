@@ -32,6 +32,10 @@ export interface DataFolder {
   readonly weather: string;
   /** A miner's signed upgrade file. */
   readonly upgrade: string;
+  /** A founder's latest signed request. */
+  readonly request: string;
+  /** CSV of member ids and names, mode 0600. */
+  readonly register: string;
 }
 
 export function dataFolder(root: string): DataFolder {
@@ -52,5 +56,7 @@ export function dataFolder(root: string): DataFolder {
     readings: join(root, 'readings'),
     weather: join(root, 'weather'),
     upgrade: join(root, 'upgrade.json'),
+    request: join(root, 'founding-request.json'),
+    register: join(root, 'register.csv'),
   };
 }

@@ -152,8 +152,20 @@ export function originOf(origins: ReadonlyMap<string, Origin>, path: string): Or
  * Reads and checks the configuration. A variable that names no setting is none of ours: other programs may set it.
  * Throws CONFIG_MISSING, CONFIG_INVALID and CONFIG_KEY_UNKNOWN, each with the file and line, variable or flag.
  */
-export function readNodeConfig({ path, env, settings }: ConfigLayers): LayeredConfig {
-  const { value, lines } = readFile(path);
+export function readNodeConfig(layers: ConfigLayers): LayeredConfig {
+  return applyLayers(readFile(layers.path), layers);
+}
+
+/** A configuration with `--set` values applied. Throws CONFIG_INVALID and CONFIG_KEY_UNKNOWN. */
+export function withSettings(config: NodeConfig, settings: readonly string[]): NodeConfig {
+  const file = { value: structuredClone(config), lines: new Map() };
+  return applyLayers(file, { path: 'node.json', env: {}, settings }).config;
+}
+
+function applyLayers(
+  { value, lines }: ReturnType<typeof readFile>,
+  { path, env, settings }: ConfigLayers,
+): LayeredConfig {
   const origins = new Map<string, Origin>();
   for (const at of pathsOf(value)) origins.set(at, { layer: 'file', path, line: lineOf(lines, at) });
   for (const setting of SETTINGS.keys()) {

@@ -50,10 +50,7 @@ export function checkGenesis(genesis: GenesisValue, options: { development: bool
     return violation('GENESIS_MINERS', `${miners.length} miners; at least ${MIN_MINERS} outside development`);
   }
   if (miners.length === 0) return violation('GENESIS_MINERS', 'a chain needs a miner');
-  if (params.spacingMs < 2000 || params.spacingMs > 10_000) {
-    return violation('GENESIS_SPACING', `invalid spacing ${params.spacingMs} ms: expected 2000 to 10000 ms`);
-  }
-  const misfit = checkWindows(genesis);
+  const misfit = checkSpacing(genesis) ?? checkWindows(genesis);
   if (misfit) return misfit;
   const keys = [...members.flatMap((m) => [m.key, m.meterKey]), ...oracles, ...regulators];
   const hasFeeder = genesis.feederKey.some((byte) => byte !== 0);
@@ -80,6 +77,16 @@ export function checkGenesis(genesis: GenesisValue, options: { development: bool
     checkChoices(genesis) ??
     checkPrediction(genesis)
   );
+}
+
+/** An unknown version has no limit here: `checkVersion` refuses it. */
+function checkSpacing(genesis: GenesisValue): Violation | null {
+  const version = genesisVersion(genesis);
+  if (!isKnownVersion(version)) return null;
+  const { spacingMs } = genesis.params;
+  const { maxSpacingMs } = rulesOfVersion(version);
+  if (spacingMs >= 2000 && spacingMs <= maxSpacingMs) return null;
+  return violation('GENESIS_SPACING', `invalid spacing ${spacingMs} ms: expected 2000 to ${maxSpacingMs} ms`);
 }
 
 function checkVersion(genesis: GenesisValue): Violation | null {

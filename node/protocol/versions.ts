@@ -10,6 +10,8 @@ export const BASE_VERSION = 5;
 export interface VersionRules {
   /** Codec: `State.extension` is present and `Tariff.sharing` is allowed. */
   readonly hasExtensions: boolean;
+  /** The longest block spacing of a genesis. */
+  readonly maxSpacingMs: number;
   /** An upgrade is a gossiped decree that waits in the state; otherwise miners take it from a signed file. */
   readonly schedulesUpgrades: boolean;
   /** Steps settle under the terms recorded at clearing, with netting and rewards on delivery (`SettlementLine.sharing`). */
@@ -28,6 +30,7 @@ export interface VersionRules {
 const VERSIONS: Readonly<Record<number, VersionRules>> = {
   5: {
     hasExtensions: false,
+    maxSpacingMs: 10_000,
     schedulesUpgrades: false,
     settlesOnDelivery: false,
     trueUpExpires: true,
@@ -36,6 +39,7 @@ const VERSIONS: Readonly<Record<number, VersionRules>> = {
   },
   6: {
     hasExtensions: true,
+    maxSpacingMs: 60_000,
     schedulesUpgrades: true,
     settlesOnDelivery: true,
     trueUpExpires: false,

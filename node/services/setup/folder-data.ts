@@ -33,6 +33,8 @@ const CONTENT = [
   ['log', 'node log, including peer ids and addresses', 'until rotated'],
   ['chain', 'the chain, the same on every node', 'until deleted'],
   ['upgrade', 'the installed protocol upgrade file', 'until deleted'],
+  ['request', 'the signed founding request', 'until deleted'],
+  ['register', "members' names", 'until deleted'],
 ] as const satisfies readonly (readonly [keyof DataFolder, string, string])[];
 
 function bytesOf(path: string): number {
@@ -100,8 +102,10 @@ const Backup = z.strictObject({
   config: z.string(),
   keys: z.string(),
   upgrade: z.string().optional(),
+  register: z.string().optional(),
 });
 const SAVED = ['genesis', 'config', 'keys'] as const;
+const SAVED_IF_PRESENT = ['upgrade', 'register'] as const;
 
 export function folderContents(folder: DataFolder) {
   return CONTENT.map(([name, what, kept]) => ({
@@ -128,8 +132,10 @@ export async function exportHousehold(
 export function writeBackup(folder: DataFolder, path: string): { isEncrypted: boolean } {
   const [genesis, config, keys] = SAVED.map((name) => readTextFile(folder[name], MAX_BYTES.document));
   const isEncrypted = isKeystoreFile(folder.keys);
-  const upgrade = existsSync(folder.upgrade) ? readTextFile(folder.upgrade, MAX_BYTES.document) : undefined;
-  writeNew(path, { format: 'wattmesh-backup', version: 1, genesis, config, keys, upgrade });
+  const [upgrade, register] = SAVED_IF_PRESENT.map((name) =>
+    existsSync(folder[name]) ? readTextFile(folder[name], MAX_BYTES.document) : undefined,
+  );
+  writeNew(path, { format: 'wattmesh-backup', version: 1, genesis, config, keys, upgrade, register });
   return { isEncrypted };
 }
 
@@ -145,7 +151,10 @@ export function restoreBackup(folder: DataFolder, path: string): { isMiner: bool
   }
   mkdirSync(folder.root, { recursive: true, mode: 0o700 });
   const files = SAVED.map((name) => ({ path: folder[name], text: backup[name], mode: 0o600 }));
-  if (backup.upgrade !== undefined) files.push({ path: folder.upgrade, text: backup.upgrade, mode: 0o600 });
+  for (const name of SAVED_IF_PRESENT) {
+    const text = backup[name];
+    if (text !== undefined) files.push({ path: folder[name], text, mode: 0o600 });
+  }
   createFiles(files);
   const { config } = readNodeConfig({ path: folder.config, env: {}, settings: [] });
   return { isMiner: config.roles.includes('miner') };
