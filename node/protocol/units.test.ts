@@ -8,7 +8,7 @@ import {
   NOBODY,
   TREASURY,
 } from './accounts.ts';
-import { ceilDiv, floorDiv, scalePriceDown, scalePriceUp, valueNanoEur } from './units.ts';
+import { ceilDiv, floorDiv, scalePriceUp, valueNanoEur } from './units.ts';
 
 describe('units', () => {
   it('value energy exactly, the sign being the price’s', () => {
@@ -30,13 +30,10 @@ describe('units', () => {
     expect(ceilDiv(dividend, divisor)).toBe(ceiling);
   });
 
-  it('scale prices up for the payer and down for the payee, negative ones too', () => {
+  it('scale prices up for the payer, negative ones too', () => {
     expect(scalePriceUp(100_001, 10_500)).toBe(105_002);
-    expect(scalePriceDown(100_001, 10_500)).toBe(105_001);
     expect(scalePriceUp(-100_001, 10_500)).toBe(-105_001);
-    expect(scalePriceDown(-100_001, 10_500)).toBe(-105_002);
     expect(scalePriceUp(100_000, 10_000)).toBe(100_000);
-    expect(scalePriceDown(100_000, 10_000)).toBe(100_000);
   });
 });
 

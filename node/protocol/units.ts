@@ -27,11 +27,6 @@ export function scalePriceUp(priceMicroEurPerKwh: number, factorBps: number): nu
   return Math.ceil((priceMicroEurPerKwh * factorBps) / BPS_ONE);
 }
 
-/** `price x factorBps / 10 000`, towards minus infinity: for what somebody is paid. */
-export function scalePriceDown(priceMicroEurPerKwh: number, factorBps: number): number {
-  return Math.floor((priceMicroEurPerKwh * factorBps) / BPS_ONE);
-}
-
 export function clamp(value: number, low: number, high: number): number {
   return Math.min(Math.max(value, low), high);
 }

@@ -1,13 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { jsonOf, moneyFromJson, moneyToJson, numberToHex, targetToHex } from './codec.ts';
+import { jsonOf, moneyToJson, numberToHex, targetToHex } from './codec.ts';
 
 describe('values that JavaScript numbers cannot hold', () => {
   it('carries money beyond 2^53 exactly', () => {
     for (const value of [0n, -1n, 2n ** 53n + 1n, -(2n ** 63n)]) {
-      expect(moneyFromJson(moneyToJson(value))).toBe(value);
+      expect(BigInt(moneyToJson(value))).toBe(value);
     }
-    for (const text of ['', '1.5', '0x10', ' 1', '1e3'])
-      expect(() => moneyFromJson(text)).toThrow(SyntaxError);
   });
 
   it('writes work without and targets with leading zeros', () => {

@@ -6,12 +6,6 @@ export function moneyToJson(nanoEur: bigint): string {
   return nanoEur.toString();
 }
 
-/** Throws SyntaxError for anything but a decimal string. */
-export function moneyFromJson(text: string): bigint {
-  if (!/^-?[0-9]+$/.test(text)) throw new SyntaxError(`"${text}" is not a decimal integer`);
-  return BigInt(text);
-}
-
 /** Work and other unsigned numbers: lower-case hex without leading zeros. */
 export function numberToHex(value: bigint): string {
   return value.toString(16);

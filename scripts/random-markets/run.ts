@@ -28,6 +28,18 @@ export interface Chunk {
   seconds: number;
 }
 
+const ZERO_COUNTS = {
+  markets: 0,
+  trades: 0,
+  tradedWh: 0,
+  nettedWh: 0,
+  refused: 0,
+  errorWh: 0,
+  arrivals: 0,
+  arrivalDiffers: 0,
+};
+const COUNTS = Object.keys(ZERO_COUNTS) as (keyof typeof ZERO_COUNTS)[];
+
 /** Names of what must be 0 and is not. */
 function violationsOf(chunk: Omit<Chunk, 'violations' | 'seconds'>): string[] {
   const counts: [string, number | string][] = [
@@ -49,17 +61,7 @@ function violationsOf(chunk: Omit<Chunk, 'violations' | 'seconds'>): string[] {
 export function runChunk(seed: string, markets: number, nowMs: () => number = () => 0): Chunk {
   const startedMs = nowMs();
   const auctions = emptyCounts();
-  const sums = {
-    markets: 0,
-    worlds: 0,
-    trades: 0,
-    tradedWh: 0,
-    nettedWh: 0,
-    refused: 0,
-    errorWh: 0,
-    arrivals: 0,
-    arrivalDiffers: 0,
-  };
+  const sums = { ...ZERO_COUNTS, worlds: 0 };
   let errorNanoEur = 0n;
   while (sums.markets < markets) {
     const rng = createRng(deriveSeed(BigInt(seed), `random markets ${sums.worlds}`));
@@ -69,18 +71,7 @@ export function runChunk(seed: string, markets: number, nowMs: () => number = ()
     });
     for (let i = 0; i < world.markets; i++) runAuctions(rng, auctions);
     sums.worlds++;
-    for (const key of [
-      'markets',
-      'trades',
-      'tradedWh',
-      'nettedWh',
-      'refused',
-      'errorWh',
-      'arrivals',
-      'arrivalDiffers',
-    ] as const) {
-      sums[key] += world[key];
-    }
+    for (const key of COUNTS) sums[key] += world[key];
     errorNanoEur += world.errorNanoEur;
   }
   const chunk = { seed, ...sums, errorNanoEur: errorNanoEur.toString(), auctions };
@@ -90,21 +81,11 @@ export function runChunk(seed: string, markets: number, nowMs: () => number = ()
 /** The sum of chunks. */
 export function totalOf(chunks: readonly Chunk[]): Chunk {
   const auctions = emptyCounts();
-  const total = {
-    markets: 0,
-    worlds: 0,
-    trades: 0,
-    tradedWh: 0,
-    nettedWh: 0,
-    refused: 0,
-    errorWh: 0,
-    arrivals: 0,
-    arrivalDiffers: 0,
-  };
+  const total = { ...ZERO_COUNTS, worlds: 0 };
   let errorNanoEur = 0n;
   let seconds = 0;
   for (const chunk of chunks) {
-    for (const key of Object.keys(total) as (keyof typeof total)[]) total[key] += chunk[key];
+    for (const key of [...COUNTS, 'worlds'] as const) total[key] += chunk[key];
     errorNanoEur += BigInt(chunk.errorNanoEur);
     seconds += chunk.seconds;
     for (const [rule, counts] of Object.entries(chunk.auctions)) {

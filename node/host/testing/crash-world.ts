@@ -9,11 +9,11 @@ import { accountSigner } from '../../market/testing/helpers.ts';
 import type { Miner, MiningJob } from '../../miner/miner.ts';
 import { announce, BlockAnnouncement } from '../../protocol/announcement.ts';
 import { encode } from '../../protocol/codec.ts';
-import type { Verifier } from '../../protocol/signing.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import type { Block } from '../../protocol/types.ts';
 import { type ReadOptions, readChain } from '../../services/chain/open-chain.ts';
 import { createSimDisk } from '../../simulation/engine/disk.ts';
+import { rememberingVerifier } from '../../simulation/engine/keys.ts';
 import { decodeCommit } from '../../storage/commit.ts';
 import type { Store, StoreOp } from '../../storage/interface.ts';
 import { addressesKey, parseKey } from '../../storage/layout.ts';
@@ -173,18 +173,6 @@ async function mineOwn(recorder: Recorder, on: WorldBlock): Promise<WorldBlock> 
 async function finishSyncs({ syncs }: Recorder, underWay: number): Promise<void> {
   while (syncs.length > underWay) syncs.shift()!();
   await settle();
-}
-
-/** Signatures are checked once: what is tested here is the disk. */
-function rememberingVerifier(inner: Verifier): Verifier {
-  const good = new Set<string>();
-  return {
-    verify(publicKey, message, signature) {
-      const id = Buffer.concat([publicKey, message, signature]).toString('latin1');
-      if (!good.has(id) && inner.verify(publicKey, message, signature)) good.add(id);
-      return good.has(id);
-    },
-  };
 }
 
 /** A miner that works when the test says so. */
