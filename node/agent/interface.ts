@@ -14,9 +14,9 @@ export interface Home {
   readonly batteryWh: number;
   readonly batteryPowerW: number;
   /** Defaults: those of household/battery.ts, and an empty battery. */
-  batteryEfficiencyBps?: number | undefined;
-  batteryWearMicroEurPerKwh?: number | undefined;
-  batteryInitialWh?: number | undefined;
+  batteryEfficiencyBps?: number;
+  batteryWearMicroEurPerKwh?: number;
+  batteryInitialWh?: number;
   readonly connectionW: number;
 }
 
