@@ -8,6 +8,8 @@ import { invalidParams } from '../rpc/errors.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
 import { OBJECTIVE_NAMES } from '../rpc/schema/regulator.ts';
 import { genesisOf, type NodeAccess, tipState } from '../services/node-access.ts';
+import { localRow, localTermsOf } from '../tariffs/local-row.ts';
+import { isTimeZone } from '../time/time-zone.ts';
 
 type PolicyRow = Result<'regulator_getPolicy'>['pending'][number]['policy'];
 type Band = Tariff['bands'][number];
@@ -25,8 +27,8 @@ function bandOf({ weekdays, ...band }: PolicyRow['tariff']['bands'][number]): Ba
   return { weekdays: weekdays.reduce((bits, day) => bits | (1 << day), 0), ...band };
 }
 
-function tariffRow({ sharing, ...tariff }: Tariff): PolicyRow['tariff'] {
-  const row = { ...tariff, bands: tariff.bands.map(bandRow) };
+function tariffRow({ sharing, local, ...tariff }: Tariff): PolicyRow['tariff'] {
+  const row = { ...tariff, bands: tariff.bands.map(bandRow), ...(local && { local: localRow(local) }) };
   if (sharing === undefined) return row;
   const fundReserveNanoEur = String(sharing.fundReserveNanoEur);
   return { ...row, sharing: { ...sharing, key: SHARING_KEYS[sharing.key]!, fundReserveNanoEur } };
@@ -83,7 +85,12 @@ export function policyRow(policy: Policy): PolicyRow {
 /** The policy with what the change names; everything else stays. */
 export function changedPolicy(access: NodeAccess, policy: Policy, change: PolicyChange): Policy {
   const { objective, tariff, ...rest } = change;
-  const { bands, sharing, ...tariffRest } = tariff ?? {};
+  const { bands, local, ...others } = tariff ?? {};
+  // Local terms can only be encoded after sharing terms.
+  const { sharing = local && {}, ...tariffRest } = others;
+  if (local !== undefined && !isTimeZone(local.timeZone)) {
+    throw invalidParams('tariff.local.timeZone: expected an IANA name, such as Europe/Dublin');
+  }
   return {
     ...policy,
     ...defined(rest),
@@ -93,6 +100,7 @@ export function changedPolicy(access: NodeAccess, policy: Policy, change: Policy
       ...defined(tariffRest),
       ...(bands === undefined ? {} : { bands: bands.map(bandOf) }),
       ...(sharing === undefined ? {} : { sharing: changedSharing(access, policy.tariff, sharing) }),
+      ...(local === undefined ? {} : { local: localTermsOf(local) }),
     },
   };
 }

@@ -18,6 +18,7 @@ import { lastOpenStep, refusedAct } from './admin-transactions.ts';
 import { changedPolicy, policyAt } from './policy-json.ts';
 import { accountOf, asOf } from './queries.ts';
 import { foresee } from './submit.ts';
+import { tariffPayload } from './tariff-proposals.ts';
 
 type Act = Result<'regulator_propose'>;
 type Proposal = Params<'regulator_propose'>['action'];
@@ -129,6 +130,9 @@ function bodyOf(access: NodeAccess, proposal: Proposal): TransactionBody {
     }
     case 'cancelUpgrade':
       return createBody({ kind: 'upgrade', ...place, payload: cancellation(access) });
+    case 'tariff':
+    case 'calendar':
+      return createBody({ kind: 'policy', ...place, payload: tariffPayload(access, proposal, place.step) });
     case 'policy': {
       const state = tipState(access);
       const { timeLockSteps } = genesisOf(access).params;

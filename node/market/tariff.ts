@@ -1,4 +1,7 @@
 /** What the aggregator asks and pays per kWh in a step, by the community's tariff. */
+
+import type { LocalTerms } from '../protocol/local-terms.ts';
+import { asciiText, localClock } from '../protocol/locale.ts';
 import {
   type Genesis,
   type Policy,
@@ -7,8 +10,7 @@ import {
   type Tariff,
 } from '../protocol/types.ts';
 import { BPS_ONE, scalePriceUp, valueNanoEur } from '../protocol/units.ts';
-import { centralEuropeanTime } from '../util/calendar.ts';
-import { MINUTE_MS } from '../util/time.ts';
+import { DAY_MS, MINUTE_MS } from '../util/time.ts';
 import { calendarMs } from './windows.ts';
 
 export interface AggregatorPrices {
@@ -43,11 +45,14 @@ export function retailMicroEurPerKwh(tariff: Tariff, energyMicroEurPerKwh: numbe
   return scalePriceUp(net, BPS_ONE + tariff.vatBps);
 }
 
+const SUNDAY = 7;
+
 /** The energy price of the first band that holds an instant; the dearest band where none does. */
 function bandPrice(tariff: Tariff, utcMs: number): number {
-  const { weekday, msOfDay } = centralEuropeanTime(utcMs);
+  const { weekday, msOfDay, offsetMs } = localClock({ tariff })(utcMs);
+  const isHoliday = tariff.local?.calendar.holidays.includes(Math.floor((utcMs + offsetMs) / DAY_MS));
   const minute = Math.floor(msOfDay / MINUTE_MS);
-  const day = 1 << (weekday - 1);
+  const day = 1 << ((isHoliday ? SUNDAY : weekday) - 1);
   const band = tariff.bands.find(
     ({ weekdays, fromMinute, untilMinute }) =>
       (weekdays & day) !== 0 && minute >= fromMinute && minute < untilMinute,
@@ -65,10 +70,27 @@ export function stepPrices(
   if (tariff.bands.length === 0) {
     return aggregatorPrices(given.wholesaleMicroEurPerKwh, policy.aggregatorFeeBps);
   }
-  return {
-    buyMicroEurPerKwh: retailMicroEurPerKwh(tariff, bandPrice(tariff, calendarMs(genesis, given.step))),
-    sellMicroEurPerKwh: tariff.feedInMicroEurPerKwh,
-  };
+  const { local } = tariff;
+  const indexed = Math.floor((given.wholesaleMicroEurPerKwh * (local?.feedInIndexBps ?? 0)) / BPS_ONE);
+  const feedIn = tariff.feedInMicroEurPerKwh + indexed - (local?.feedInFeeMicroEurPerKwh ?? 0);
+  const buy = retailMicroEurPerKwh(tariff, energyPrice(genesis, tariff, given));
+  // An indexed purchase price can fall below the feed-in price, which would pay for round trips.
+  return { buyMicroEurPerKwh: buy, sellMicroEurPerKwh: Math.min(buy, feedIn) };
+}
+
+/** The price of a step before charges and VAT, for a tariff with bands. */
+function energyPrice(
+  genesis: Genesis,
+  tariff: Tariff,
+  given: { step: number; wholesaleMicroEurPerKwh: number },
+): number {
+  const indexed = scalePriceUp(given.wholesaleMicroEurPerKwh, tariff.local?.buyIndexBps ?? 0);
+  return bandPrice(tariff, calendarMs(genesis, given.step)) + indexed;
+}
+
+/** Whether either of the aggregator's prices depends on the reference price. */
+export function followsWholesale({ bands, local }: Tariff): boolean {
+  return bands.length === 0 || (local !== undefined && local.buyIndexBps + local.feedInIndexBps > 0);
 }
 
 /** Largest price of a tariff's part: 10 EUR/kWh. */
@@ -86,8 +108,32 @@ export function isSoundSharing(terms: SharingTerms): boolean {
   );
 }
 
+const MAX_INDEX_BPS = 2 * BPS_ONE;
+const MAX_OFFSET_MINUTES = 1440;
+/** 9999-12-31 */
+const MAX_DAY = 2_932_896;
+
+const isAscending = (values: readonly number[]): boolean =>
+  values.every((value, i) => i === 0 || values[i - 1]! < value);
+
+function isSoundLocal(local: LocalTerms): boolean {
+  const { timeZone, offsets, holidays, untilDay } = local.calendar;
+  return (
+    /^[A-Z]{3}$/.test(asciiText(local.currency)) &&
+    /^[A-Za-z0-9/_+:-]+$/.test(asciiText(timeZone)) &&
+    offsets.length > 0 &&
+    isAscending(offsets.map(({ fromMs }) => fromMs)) &&
+    offsets.every(({ offsetMinutes }) => Math.abs(offsetMinutes) <= MAX_OFFSET_MINUTES) &&
+    isAscending([...holidays, untilDay]) &&
+    untilDay <= MAX_DAY &&
+    Math.max(local.buyIndexBps, local.feedInIndexBps) <= MAX_INDEX_BPS &&
+    local.feedInFeeMicroEurPerKwh <= MAX_PART_MICRO_EUR_PER_KWH
+  );
+}
+
 /** Whether a tariff has sound bands, and none that pays for buying and selling back. */
 export function isSoundTariff(tariff: Tariff): boolean {
+  const isBuyIndexed = (tariff.local?.buyIndexBps ?? 0) > 0;
   const parts = [
     tariff.networkMicroEurPerKwh,
     tariff.leviesMicroEurPerKwh,
@@ -96,6 +142,7 @@ export function isSoundTariff(tariff: Tariff): boolean {
     ...tariff.bands.map((band) => band.energyMicroEurPerKwh),
   ];
   return (
+    (tariff.local === undefined || isSoundLocal(tariff.local)) &&
     parts.every((part) => part <= MAX_PART_MICRO_EUR_PER_KWH) &&
     tariff.vatBps <= BPS_ONE &&
     tariff.bands.every(
@@ -104,7 +151,7 @@ export function isSoundTariff(tariff: Tariff): boolean {
         weekdays < 128 &&
         fromMinute < untilMinute &&
         untilMinute <= 1440 &&
-        tariff.feedInMicroEurPerKwh <= retailMicroEurPerKwh(tariff, energyMicroEurPerKwh),
+        (isBuyIndexed || tariff.feedInMicroEurPerKwh <= retailMicroEurPerKwh(tariff, energyMicroEurPerKwh)),
     )
   );
 }

@@ -14,6 +14,7 @@ import {
   UnionType,
 } from '@chainsafe/ssz';
 import { extensible } from './extensible.ts';
+import { LocalTerms } from './local-terms.ts';
 import { PredictionParams } from './prediction-params.ts';
 import { Int32, Uint8, Uint16, Uint32, Uint53, Uint64, Uint256 } from './ssz-basic.ts';
 
@@ -104,7 +105,7 @@ export const Tier = new ContainerNodeStructType(
   { typeName: 'Tier' },
 );
 
-/** The retail price of energy in part of the week, local time of central Europe. */
+/** The retail price of energy in part of the week, in local time. */
 export const TariffBand = new ContainerNodeStructType(
   {
     /** Bit 0 Monday .. bit 6 Sunday. */
@@ -151,7 +152,7 @@ export const Tariff = extensible(
     /** Paid to the buyer of energy shared between members, from the fund. */
     sharedMicroEurPerKwh: Uint32,
   },
-  { sharing: SharingTerms },
+  { sharing: SharingTerms, local: LocalTerms },
   { typeName: 'Tariff' },
 );
 

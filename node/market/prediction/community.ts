@@ -5,11 +5,12 @@
  * share, by demand and by temperature.
  */
 import { NOBODY } from '../../protocol/accounts.ts';
+import { offsetMsOf } from '../../protocol/locale.ts';
 import { PREDICTION_STEPS, type PredictionParams } from '../../protocol/prediction-params.ts';
 import type { FactorName, Prediction, PredictionInputs } from '../../protocol/receipts.ts';
 import { FACTOR_NAMES } from '../../protocol/receipts.ts';
 import { BPS_ONE, clamp } from '../../protocol/units.ts';
-import { centralEuropeanTime } from '../../util/calendar.ts';
+import { centralEuropeanTime, utcTime } from '../../util/calendar.ts';
 import {
   bandFactorBps,
   listFactorBps,
@@ -33,8 +34,9 @@ function decayed(decayBps: number, times: number): number {
   return left;
 }
 
-function localTime({ calendarStartMs, stepNominalMs }: Calendar, step: number) {
-  return centralEuropeanTime(calendarStartMs + step * stepNominalMs);
+function localTime({ calendarStartMs, stepNominalMs, local }: Calendar, step: number) {
+  const utcMs = calendarStartMs + step * stepNominalMs;
+  return local === undefined ? centralEuropeanTime(utcMs) : utcTime(utcMs + offsetMsOf(local, utcMs));
 }
 
 /** The shape of prices that the genesis gives a step: by hour and month. */

@@ -12,7 +12,7 @@ import { errorBps, smoothed } from './accuracy.ts';
 import { communityPrediction, forecastReferences, householdPrediction, isShared } from './community.ts';
 import { householdFactors, MAX_FACTOR_BPS, MIN_FACTOR_BPS, productBps, scaled } from './factors.ts';
 import { addPurchases, type Purchases, realisedPrice } from './realised.ts';
-import { createWindow, ringLength, rowAt, type Series, usualOf, type Window } from './window.ts';
+import { calendarOf, createWindow, ringLength, rowAt, type Series, usualOf, type Window } from './window.ts';
 
 /** Largest demand that the window remembers; beyond any connection's sum. */
 const MAX_DEMAND_WH = 10_000_000_000;
@@ -52,7 +52,7 @@ export function predictPrices(context: BlockContext, settled: SettledPrices): vo
   const { params } = context.genesis;
   const community = communityPrediction(inputs, {
     params: params.prediction,
-    calendar: params,
+    calendar: calendarOf(params, context.genesis.policy),
     inputsRoot: PredictionInputs.hashTreeRoot(inputs),
   });
   context.state.setForecast(community.firstTargetStep, community.pricesMicroEurPerKwh);
@@ -116,7 +116,7 @@ function pastOf({ state, genesis }: BlockContext, settledStep: number): KnownPas
     (step) =>
       step > settledStep ? open(step, value) : (rowAt(rows, ring, step)?.[value] ?? null);
   return {
-    window: createWindow(params, params.prediction),
+    window: createWindow(calendarOf(params, state.policy()), params.prediction),
     observed: seen('observedMicroEurPerKwh'),
     temperature: seen('temperatureCentiC'),
     share: (step) => rowAt(rows, ring, step)?.shareBps || null,

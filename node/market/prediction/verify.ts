@@ -5,6 +5,7 @@ import type { Genesis } from '../../protocol/types.ts';
 import { equalBytes } from '../../util/bytes.ts';
 import { communityPrediction, householdPrediction } from './community.ts';
 import { householdFactors, OWN_FACTOR } from './factors.ts';
+import { calendarOf } from './window.ts';
 
 /** A field that another computation gives another value. */
 export interface PredictionDifference {
@@ -50,13 +51,14 @@ function compared(expected: Prediction, found: Prediction): PredictionDifference
  * live in the state; a household's confidences are compared among each other. Empty: all follows.
  */
 export function checkPredictions(
-  genesis: Pick<Genesis, 'params' | 'members'>,
+  genesis: Pick<Genesis, 'params' | 'members' | 'policy'>,
   issued: IssuedPredictions,
 ): PredictionDifference[] {
   const { params, members } = genesis;
   const { inputs, predictions, importWh } = issued;
   const inputsRoot = PredictionInputs.hashTreeRoot(inputs);
-  const community = communityPrediction(inputs, { params: params.prediction, calendar: params, inputsRoot });
+  const calendar = calendarOf(params, genesis.policy);
+  const community = communityPrediction(inputs, { params: params.prediction, calendar, inputsRoot });
   return predictions.flatMap((found) => {
     const { issuedStep, member } = found;
     const rootDiffers = equalBytes(found.inputsRoot, inputsRoot)

@@ -1,6 +1,10 @@
 /** The usual value of a time of day, out of a sliding window of past days with exponential weights. */
+
+import type { LocalCalendar } from '../../protocol/local-terms.ts';
+import { offsetMsOf } from '../../protocol/locale.ts';
 import type { PredictionParams } from '../../protocol/prediction-params.ts';
 import type { PriceRow } from '../../protocol/state.ts';
+import type { Params, Policy } from '../../protocol/types.ts';
 import { BPS_ONE } from '../../protocol/units.ts';
 import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import { scaled } from './factors.ts';
@@ -11,6 +15,12 @@ export type Series = (step: number) => number | null;
 export interface Calendar {
   readonly calendarStartMs: number;
   readonly stepNominalMs: number;
+  /** Absent: central European time. */
+  readonly local?: LocalCalendar | undefined;
+}
+
+export function calendarOf({ calendarStartMs, stepNominalMs }: Params, { tariff }: Policy): Calendar {
+  return { calendarStartMs, stepNominalMs, local: tariff.local?.calendar };
 }
 
 /** Weights of the window's days, newest first: of days of the same kind, and of the other kind. */
@@ -25,7 +35,7 @@ export function createWindow(
   calendar: Calendar,
   params: Pick<PredictionParams, 'windowDays' | 'dayDecayBps' | 'otherKindBps' | 'priorBps'>,
 ): Window {
-  const { calendarStartMs, stepNominalMs } = calendar;
+  const { calendarStartMs, stepNominalMs, local } = calendar;
   const sameKind: number[] = [];
   let weight = BPS_ONE;
   for (let day = 0; day < params.windowDays; day++) {
@@ -35,6 +45,7 @@ export function createWindow(
   return {
     calendarStartMs,
     stepNominalMs,
+    local,
     stepsPerDay: DAY_MS / stepNominalMs,
     priorBps: params.priorBps,
     sameKind,
@@ -42,9 +53,10 @@ export function createWindow(
   };
 }
 
-/** Saturday or Sunday, in central European time without summer time. */
-export function isWeekend({ calendarStartMs, stepNominalMs }: Calendar, step: number): boolean {
-  const day = Math.floor((calendarStartMs + step * stepNominalMs + HOUR_MS) / DAY_MS);
+/** Saturday or Sunday in local time; without a local calendar, in central European time without summer time. */
+export function isWeekend({ calendarStartMs, stepNominalMs, local }: Calendar, step: number): boolean {
+  const utcMs = calendarStartMs + step * stepNominalMs;
+  const day = Math.floor((utcMs + (local === undefined ? HOUR_MS : offsetMsOf(local, utcMs))) / DAY_MS);
   // 1970-01-01 was a Thursday.
   return (day + 3) % 7 >= 5;
 }

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { localRowSchema } from '../../tariffs/local-row.ts';
 import {
   accountName,
   accountParam,
@@ -19,6 +20,7 @@ import {
 } from './common.ts';
 import { method } from './method.ts';
 import { SAMPLE_AS_OF, SAMPLE_HASH, SAMPLE_ID, SAMPLE_POLICY } from './samples.ts';
+import { tariffProposals } from './tariff.ts';
 
 export const OBJECTIVE_NAMES = [
   'none',
@@ -80,7 +82,7 @@ function tariffFields() {
             .min(1)
             .max(WEEKDAYS)
             .describe('0 Monday .. 6 Sunday'),
-          fromMinute: uint(1440).describe('minute of the day, Central European local time'),
+          fromMinute: uint(1440).describe('minute of the day, local time'),
           untilMinute: uint(1440).describe('exclusive'),
           energyMicroEurPerKwh: uint32(),
         }),
@@ -93,6 +95,7 @@ function tariffFields() {
     feedInMicroEurPerKwh: uint32(),
     sharedMicroEurPerKwh: uint32().describe('paid from the fund to the buyer of energy shared by members'),
     sharing: sharingTerms().optional().describe('from protocol 6; absent: the defaults'),
+    local: localRowSchema().optional().describe('from protocol 6; absent: Europe/Rome and EUR'),
   };
 }
 
@@ -141,6 +144,7 @@ function proposal() {
     }),
     z.strictObject({ kind: kind('upgrade'), version: uint32(), fromStep: uint32().min(1) }),
     z.strictObject({ kind: kind('cancelUpgrade') }),
+    ...tariffProposals(),
     z.strictObject({ kind: kind('lift'), member: memberParam() }),
     z.strictObject({ kind: kind('expel'), member: memberParam(), evidence: evidenceParam() }),
     z.strictObject({

@@ -51,7 +51,7 @@ async function stored(
 
 /** Checks the predictions of one block from the records on disk; null: the block has no receipts there. */
 export async function verifyPredictions(
-  genesis: Pick<Genesis, 'params' | 'members'>,
+  genesis: Pick<Genesis, 'params' | 'members' | 'policy'>,
   store: ChainStore,
   node: HeaderNode,
 ): Promise<CheckedBlock | null> {
@@ -63,7 +63,7 @@ export async function verifyPredictions(
 
 /** The same for receipts that are at hand. */
 export function checkBlock(
-  genesis: Pick<Genesis, 'params' | 'members'>,
+  genesis: Pick<Genesis, 'params' | 'members' | 'policy'>,
   node: Pick<HeaderNode, 'height' | 'idHex' | 'signed'>,
   receipts: ReceiptsValue,
 ): CheckedBlock {

@@ -1,0 +1,41 @@
+/** A community's time zone and currency, from chain data alone. */
+import { type CivilTime, centralEuropeanTime, utcTime } from '../util/calendar.ts';
+import { COMMUNITY_TIME_ZONE, MINUTE_MS } from '../util/time.ts';
+import type { LocalCalendar } from './local-terms.ts';
+import type { Policy } from './types.ts';
+
+export interface Locale {
+  /** IANA name. */
+  readonly timeZone: string;
+  /** ISO 4217 code. */
+  readonly currency: string;
+}
+
+/** Applies where a tariff has no local terms, as in all of version 5. */
+export const DEFAULT_LOCALE: Locale = { timeZone: COMMUNITY_TIME_ZONE, currency: 'EUR' };
+
+export const asciiText = (bytes: Uint8Array): string => String.fromCharCode(...bytes);
+export const asciiBytes = (text: string): Uint8Array => Uint8Array.from(text, (char) => char.charCodeAt(0));
+
+export function localeOf({ tariff: { local } }: Pick<Policy, 'tariff'>): Locale {
+  if (local === undefined) return DEFAULT_LOCALE;
+  return { timeZone: asciiText(local.calendar.timeZone), currency: asciiText(local.currency) };
+}
+
+/** Civil time at a UTC instant; `offsetMs` is local minus UTC. */
+export type LocalClock = (utcMs: number) => CivilTime & { readonly offsetMs: number };
+
+export function localClock({ tariff: { local } }: Pick<Policy, 'tariff'>): LocalClock {
+  if (local === undefined) return centralEuropeanTime;
+  return (utcMs) => {
+    const offsetMs = offsetMsOf(local.calendar, utcMs);
+    return Object.assign(utcTime(utcMs + offsetMs), { offsetMs });
+  };
+}
+
+/** Local time minus UTC by the calendar's table. */
+export function offsetMsOf({ offsets }: LocalCalendar, utcMs: number): number {
+  let index = 0;
+  while (index + 1 < offsets.length && offsets[index + 1]!.fromMs <= utcMs) index++;
+  return offsets[index]!.offsetMinutes * MINUTE_MS;
+}

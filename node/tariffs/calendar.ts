@@ -1,0 +1,51 @@
+/** Builds the chain's calendar from the system's time-zone database, which consensus itself never reads. */
+import type { LocalCalendar } from '../protocol/local-terms.ts';
+import { asciiBytes } from '../protocol/locale.ts';
+import { offsetMsAt } from '../time/time-zone.ts';
+import { daysFromCivil, utcTime } from '../util/calendar.ts';
+import { assert } from '../util/errors.ts';
+import { DAY_MS, MINUTE_MS } from '../util/time.ts';
+import { parseHolidayRule } from './holidays.ts';
+
+const YEARS_AHEAD = 10;
+/** Shorter than the time between any two clock changes. */
+const PROBE_MS = 6 * DAY_MS;
+
+function offsetsOf(timeZone: string, fromMs: number, untilMs: number): LocalCalendar['offsets'] {
+  const minutesAt = (utcMs: number) => Math.round(offsetMsAt(utcMs, timeZone) / MINUTE_MS) || 0;
+  const offsets = [{ fromMs, offsetMinutes: minutesAt(fromMs) }];
+  for (let probeMs = fromMs; probeMs < untilMs; probeMs += PROBE_MS) {
+    let [beforeMs, afterMs] = [probeMs, probeMs + PROBE_MS];
+    const offsetMinutes = minutesAt(afterMs);
+    if (offsetMinutes === offsets.at(-1)!.offsetMinutes) continue;
+    while (afterMs - beforeMs > MINUTE_MS) {
+      const middleMs = Math.floor((beforeMs + afterMs) / 2 / MINUTE_MS) * MINUTE_MS;
+      if (minutesAt(middleMs) === offsetMinutes) afterMs = middleMs;
+      else beforeMs = middleMs;
+    }
+    offsets.push({ fromMs: afterMs, offsetMinutes });
+  }
+  return offsets;
+}
+
+/** Covers the year of `startMs`, the one before and the ten after. The rules must be valid. */
+export function buildCalendar(timeZone: string, startMs: number, rules: readonly string[]): LocalCalendar {
+  const { year } = utcTime(startMs);
+  const fromDay = Math.max(0, daysFromCivil(year - 1, 1, 1));
+  const untilDay = daysFromCivil(year + YEARS_AHEAD + 1, 1, 1);
+  const tests = rules.map((rule) => {
+    const test = parseHolidayRule(rule);
+    assert(test !== null, `${rule} is not a holiday rule`);
+    return test;
+  });
+  const days = Array.from({ length: untilDay - fromDay }, (_, i) => fromDay + i);
+  return {
+    timeZone: asciiBytes(timeZone),
+    offsets: offsetsOf(timeZone, fromDay * DAY_MS, untilDay * DAY_MS),
+    holidays: days.filter((day) => tests.some((test) => test(day))),
+    untilDay,
+  };
+}
+
+/** `YYYY-MM-DD` of a day since 1970-01-01. */
+export const dateOfDay = (day: number): string => new Date(day * DAY_MS).toISOString().slice(0, 10);

@@ -1,0 +1,48 @@
+/** A chain's tariff as labelled lines of text. */
+import type { LocalTerms } from '../protocol/local-terms.ts';
+import { asciiText, localeOf } from '../protocol/locale.ts';
+import type { Tariff } from '../protocol/types.ts';
+import { timeOfDay } from './bands.ts';
+import { dateOfDay } from './calendar.ts';
+
+type Line = [label: string, text: string];
+
+const DAYS = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'];
+const percent = (bps: number): string => `${(bps / 100).toFixed(2)} %`;
+const indexText = (bps = 0): string => (bps === 0 ? '' : ` + ${percent(bps)} of the wholesale price`);
+
+function calendarLine({ calendar: { timeZone, holidays, untilDay } }: LocalTerms): Line {
+  const lastDate = dateOfDay(Math.max(0, untilDay - 1));
+  return ['calendar', `${asciiText(timeZone)} until ${lastDate}, with ${holidays.length} holidays`];
+}
+
+export function describeTariff(tariff: Tariff): Line[] {
+  const { bands, local, sharing } = tariff;
+  const { currency } = localeOf({ tariff });
+  const perKwh = (micro: number) => `${(micro / 1e6).toFixed(micro % 100 === 0 ? 4 : 6)} ${currency}/kWh`;
+  const lines = bands.map(({ weekdays, fromMinute, untilMinute, energyMicroEurPerKwh }): Line => {
+    const days = DAYS.filter((_, day) => weekdays & (1 << day)).join(' ');
+    const price = perKwh(energyMicroEurPerKwh) + indexText(local?.buyIndexBps);
+    return ['tariff', `${days} ${timeOfDay(fromMinute)}-${timeOfDay(untilMinute)} ${price}`];
+  });
+  if (bands.length === 0) lines.push(['tariff', 'wholesale price plus margin']);
+  else {
+    const feedIn = tariff.feedInMicroEurPerKwh - (local?.feedInFeeMicroEurPerKwh ?? 0);
+    lines.push(
+      ['network charge', perKwh(tariff.networkMicroEurPerKwh)],
+      ['levies', perKwh(tariff.leviesMicroEurPerKwh)],
+      ['VAT', percent(tariff.vatBps)],
+      ['feed-in', perKwh(feedIn) + indexText(local?.feedInIndexBps)],
+      ['shared energy', perKwh(tariff.sharedMicroEurPerKwh)],
+    );
+  }
+  if (local !== undefined) lines.push(calendarLine(local));
+  if (sharing !== undefined) {
+    const { networkMicroEurPerKwh: network, leviesMicroEurPerKwh: levies, vatBps } = sharing;
+    lines.push([
+      'sharing charges',
+      `network ${perKwh(network)}, levies ${perKwh(levies)}, VAT ${percent(vatBps)}`,
+    ]);
+  }
+  return lines;
+}
