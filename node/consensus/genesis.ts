@@ -45,7 +45,7 @@ export function genesisRoot(genesis: GenesisValue): Uint8Array {
 
 /** The genesis rules. Null: it may start a chain. */
 export function checkGenesis(genesis: GenesisValue, options: { development: boolean }): Violation | null {
-  const { params, members, miners, oracles, regulators } = genesis;
+  const { members, miners, oracles, regulators } = genesis;
   if (!options.development && miners.length < MIN_MINERS) {
     return violation('GENESIS_MINERS', `${miners.length} miners; at least ${MIN_MINERS} outside development`);
   }
