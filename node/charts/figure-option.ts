@@ -51,16 +51,18 @@ function intervalOption(chart: IntervalChart): EChartsCoreOption {
   };
 }
 
-function heatMapOption({ x, y, names, values }: HeatMap): EChartsCoreOption {
+const MAX_LABELLED_COLUMNS = 16;
+
+function heatMapOption({ x, y, names, columns = names, values }: HeatMap): EChartsCoreOption {
   type Cell = { value: [column: number, row: number, amount: number] };
   const formatter = ({ value: [column, row, amount] }: Cell) =>
     tooltipHtml(numberText(amount), [
       [y, names[row]!],
-      [x, names[column]!],
+      [x, columns[column]!],
     ]);
   return {
     ...baseOption(THEME, { formatter }),
-    xAxis: xAxisOption({ name: x, categories: names }, THEME),
+    xAxis: xAxisOption({ name: x, categories: columns }, THEME),
     yAxis: { ...axisOption({ name: y, categories: names }, THEME), inverse: true },
     visualMap: {
       show: false,
@@ -71,7 +73,11 @@ function heatMapOption({ x, y, names, values }: HeatMap): EChartsCoreOption {
     series: {
       type: 'heatmap',
       data: values.flatMap((cells, row) => cells.map((amount, column) => [column, row, amount])),
-      label: { show: true, color: THEME.text, formatter: ({ value }: Cell) => numberText(value[2]) },
+      label: {
+        show: columns.length <= MAX_LABELLED_COLUMNS,
+        color: THEME.text,
+        formatter: ({ value }: Cell) => numberText(value[2]),
+      },
     },
   };
 }

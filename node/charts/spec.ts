@@ -57,12 +57,13 @@ export interface IntervalChart {
   readonly rows: readonly IntervalRow[];
 }
 
-/** A square matrix; `names` labels both its rows (y) and its columns (x). */
+/** A matrix; `names` labels its rows (y) and, by default, its columns (x). */
 export interface HeatMap {
   readonly kind: 'heat-map';
   readonly x: string;
   readonly y: string;
   readonly names: readonly string[];
+  readonly columns?: readonly string[];
   readonly values: readonly (readonly number[])[];
 }
 

@@ -47,7 +47,7 @@ export function chartTable(chart: ChartSpec): Table {
       return chart;
     case 'heat-map':
       return {
-        columns: [`${chart.y} / ${chart.x}`, ...chart.names],
+        columns: [`${chart.y} / ${chart.x}`, ...(chart.columns ?? chart.names)],
         rows: chart.values.map((row, i) => [chart.names[i]!, ...row.map(numberText)]),
       };
     case 'intervals': {

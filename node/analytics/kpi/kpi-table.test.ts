@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { compareKpis, KPI_KEYS, kpisOf, summariseKpis } from './kpi-table.ts';
+import { KPI_KEYS, kpisOf } from './kpi-table.ts';
 import { communityStep } from './testing/steps.ts';
 
 /** A sells 400 Wh to B by contract at 200 000 microEUR/kWh, B buys 600 Wh from the grid. */
@@ -148,23 +148,5 @@ describe('the table of KPIs', () => {
     expect(() => kpisOf([communityStep([{ member: 0, loadWh: -1 }])])).toThrow(
       expect.objectContaining({ code: 'KPI_INPUT_INVALID' }),
     );
-  });
-});
-
-describe('tables over seeds', () => {
-  const withLoad = (loadWh: number) => kpisOf([communityStep([{ member: 0, loadWh, pvWh: 10 }])]);
-
-  it('give a summary per key and leave out what is undefined', () => {
-    const summary = summariseKpis([withLoad(0), withLoad(10), withLoad(20)]);
-    expect(summary.loadWh).toMatchObject({ count: 3, mean: 10, standardDeviation: 10 });
-    expect(summary.selfSufficiencyShare).toMatchObject({ count: 2, mean: 0.75 });
-    expect(summary.welfareEfficiencyShare).toMatchObject({ count: 0, mean: null });
-  });
-
-  it('compare pair by pair, second less first', () => {
-    const difference = compareKpis([withLoad(0), withLoad(10)], [withLoad(7), withLoad(17)]);
-    expect(difference.loadWh).toMatchObject({ count: 2, mean: 7, ci95Low: 7, ci95High: 7 });
-    expect(difference.selfSufficiencyShare.count).toBe(1);
-    expect(() => compareKpis([withLoad(0)], [])).toThrow();
   });
 });

@@ -1,7 +1,6 @@
 /** Every KPI of a run in one table with stable keys. */
 
 import { valueNanoEur } from '../../protocol/units.ts';
-import { assert } from '../../util/errors.ts';
 import type { MemberBill } from './bills.ts';
 import { participationWillingness, savingsQuantileNanoEur } from './bills.ts';
 import type { CommunityStep } from './community-step.ts';
@@ -24,8 +23,6 @@ import {
   tamperDetection,
 } from './quality-kpis.ts';
 import { createRunTotals, type RunTotals } from './run-totals.ts';
-import type { Summary } from './statistics.ts';
-import { summarise, summarisePairs } from './statistics.ts';
 import type { NegotiationEffort } from './welfare-kpis.ts';
 import {
   negotiationCost,
@@ -281,32 +278,4 @@ function qualityRows({ bonuses, manipulation, priceForecasts, audit }: KpiRefere
     proofBytes: audit?.proofBytes ?? null,
     proofCheckMs: audit?.checkMs ?? null,
   };
-}
-
-/** Mean and confidence interval of every KPI over runs (one per seed); runs where it is null do not count. */
-export function summariseKpis(tables: readonly KpiTable[]): Record<KpiKey, Summary> {
-  const rows = KPI_KEYS.map((key) => {
-    const values = tables.map((table) => table[key]).filter((value) => value !== null);
-    return [key, summarise(values.map(Number))] as const;
-  });
-  return Object.fromEntries(rows) as Record<KpiKey, Summary>;
-}
-
-/**
- * Differences second - first of every KPI over runs paired by position (the same seed under two rules); pairs with a
- * null on either side do not count. Both lists are equally long.
- */
-export function compareKpis(
-  first: readonly KpiTable[],
-  second: readonly KpiTable[],
-): Record<KpiKey, Summary> {
-  assert(first.length === second.length, 'paired runs are equally many');
-  const rows = KPI_KEYS.map((key) => {
-    const pairs = first.flatMap((table, i) => {
-      const [a, b] = [table[key], second[i]![key]];
-      return a === null || b === null ? [] : [{ a: Number(a), b: Number(b) }];
-    });
-    return [key, summarisePairs(pairs)] as const;
-  });
-  return Object.fromEntries(rows) as Record<KpiKey, Summary>;
 }
