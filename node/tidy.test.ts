@@ -23,6 +23,7 @@ const MAY_IMPORT: Record<string, string> = {
   time: '',
   files: '',
   tables: 'files time',
+  profiles: 'tables time',
   charts: '',
   crypto: '',
   storage: 'files',
@@ -34,7 +35,7 @@ const MAY_IMPORT: Record<string, string> = {
   metrics: '',
   log: '',
   config: 'files time',
-  community: 'config crypto feeds files forecast household market time',
+  community: 'config crypto feeds files forecast household market profiles tables time',
   services:
     'agent community config consensus core crypto feeds files forecast household log market metering miner p2p rpc storage',
   api: 'agent analytics community config consensus core market metering p2p rpc services',

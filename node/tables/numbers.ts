@@ -3,7 +3,7 @@ import { type Cell, type Grid, TableError, textAt } from './table.ts';
 
 type DecimalMark = 'point' | 'comma';
 
-const MISSING = /^(?:|[-–—]+|#?n[/.]?[adev]\.?|nan|null|none|<na>|\\N)$/i;
+const MISSING = /^(?:|[-–—]+|#?n[/.]?[adev]\.?|nan|null|none|unavailable|unknown|<na>|\\N)$/i;
 const CURRENCY = /^([-+(]?) ?([€$£]|EUR) ?|(?<=\d) ?((?:c?€|[$£]|EUR|ct)(?:\/[kM]Wh)?)(?=\)?$)/i;
 const PATTERNS = {
   point: /^[-+]?(?:(?:\d+|[1-9]\d{0,2}(?:[, '’]\d{3})+)(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?$/i,

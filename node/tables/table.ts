@@ -24,7 +24,7 @@ export const MAX_ROWS = 1_048_576;
 export const MAX_CELLS = 8_000_000;
 
 /** A choice that the importer can offer when a file is ambiguous. */
-export type TableOption = 'timeZone' | 'dateOrder' | 'decimalMark' | 'sheet';
+export type TableOption = 'timeZone' | 'dateOrder' | 'decimalMark' | 'sheet' | 'column' | 'unit' | 'series';
 
 /** A fault in a file's content. Each importer adds the path, its error code and its name for `option`. */
 export class TableError extends Error {

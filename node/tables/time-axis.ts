@@ -18,6 +18,8 @@ export interface TimeOptions {
 interface TimeAxis {
   /** The zone in which local times were read; null if every timestamp has a UTC offset. */
   readonly timeZone: string | null;
+  /** What a row states: its whole period, or one end of it, in which case the length is inferred. */
+  readonly marks: 'period' | 'start' | 'end';
   /** Throws TableError for a time that does not exist. Exports leave such rows empty, so ask only for rows with values. */
   periodAt(rowIndex: number): { readonly startMs: number; readonly lengthMs: number };
 }
@@ -117,20 +119,25 @@ function statedLength(
   return lengthMs + offsetMsAt(startMs, timeZone) - offsetMsAt(startMs + HOUR_MS, timeZone);
 }
 
-function stampedPeriods(
-  cells: readonly TimeCell[],
-  order: DateOrder,
-  columns: TimeColumns,
-  timeZone: string,
-) {
+/** An end at a clock change is written in the new time or in the old. The reading that keeps more rows apart counts. */
+function toEndInstants(cells: readonly TimeCell[], walls: readonly number[], timeZone: string) {
+  const inNewTime = toInstants(cells, walls, timeZone);
+  const distinct = (instants: (number | null)[]) => new Set(instants.filter((ms) => ms !== null)).size;
+  if (distinct(inNewTime) === walls.length) return inNewTime;
+  const justBefore = walls.map((wallMs) => wallMs - 1);
+  const inOldTime = toInstants(cells, justBefore, timeZone).map((ms) => (ms === null ? null : ms + 1));
+  return distinct(inOldTime) > distinct(inNewTime) ? inOldTime : inNewTime;
+}
+
+function marksOf(cells: readonly TimeCell[], columns: TimeColumns): TimeAxis['marks'] {
+  if (cells[0]!.end !== undefined) return 'period';
   const times = cells.map(({ start }) => start.timeMs ?? 0);
-  const instants = toInstants(
-    cells,
-    cells.map(({ start }, i) => start.date![order] + times[i]!),
-    timeZone,
-  );
-  const marksEnd =
-    cells[0]!.end === undefined && (columns.marksEnd || (times.includes(DAY_MS) && !times.includes(0)));
+  return columns.marksEnd || (times.includes(DAY_MS) && !times.includes(0)) ? 'end' : 'start';
+}
+
+function stampedPeriods(cells: readonly TimeCell[], order: DateOrder, marksEnd: boolean, timeZone: string) {
+  const walls = cells.map(({ start }) => start.date![order] + (start.timeMs ?? 0));
+  const instants = (marksEnd ? toEndInstants : toInstants)(cells, walls, timeZone);
   // Ends are starts on a reversed time axis.
   const sign = marksEnd ? -1 : 1;
   const lengthAt = inferLengths(instants.filter((ms) => ms !== null).map((ms) => sign * ms));
@@ -178,8 +185,9 @@ export function readTimeAxis(
   const localRow = rows[cells.findIndex(({ start }) => start.offsetMs === undefined)];
   const timeZone =
     localRow === undefined ? 'UTC' : (given.timeZone ?? timeZoneOf(table, columns, localRow, usual.timeZone));
+  const marks = hasTimes ? marksOf(cells, columns) : 'period';
   const periods = hasTimes
-    ? stampedPeriods(cells, order, columns, timeZone)
+    ? stampedPeriods(cells, order, marks === 'end', timeZone)
     : numberedPeriods(
         rows,
         dates.map((date) => date[order]),
@@ -188,6 +196,7 @@ export function readTimeAxis(
       );
   return {
     timeZone: localRow === undefined ? null : timeZone,
+    marks,
     periodAt(i) {
       const { startMs, lengthMs } = periods[i]!;
       if (startMs !== null) return { startMs, lengthMs };

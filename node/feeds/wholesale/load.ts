@@ -16,6 +16,9 @@ const TABLE_OPTIONS: Readonly<Record<TableOption, keyof PriceReadOptions>> = {
   dateOrder: 'priceDateOrder',
   decimalMark: 'priceDecimalMark',
   sheet: 'priceSheet',
+  column: 'priceColumn',
+  unit: 'priceUnit',
+  series: 'priceZone',
 };
 
 const fileOptions = (path: string, { priceSheet }: PriceReadOptions) => ({

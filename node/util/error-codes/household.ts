@@ -34,6 +34,8 @@ export const HOUSEHOLD_ERRORS = {
   PRICE_FILE_MISSING: ['failure', 'The price file cannot be opened.'],
   PRICE_FILE_UNREADABLE: ['failure', 'The price file changed and can no longer be read.'],
   PRICE_STALE: ['failure', 'An earlier price applies because too few oracles report.'],
+  PROFILE_FILE_INVALID: ['failure', 'A meter export is invalid or ambiguous; use `inspect profile`.'],
+  PROFILE_FILE_MISSING: ['failure', 'A meter export cannot be opened.'],
   READING_REFUSED: ['rejected', "The chain's rules refuse the member's reading."],
   READING_SUBSTITUTED: ['rejected', 'Steps were billed with substitute values.'],
   SEALED_FILE: ['rejected', 'The sealed orders file is corrupt; unrevealed deposits are lost.'],

@@ -1,0 +1,225 @@
+/** Converts the values of a column to energy per interval. */
+import { TableError } from '../tables/table.ts';
+import { nearestRankQuantile } from '../util/statistics.ts';
+import { HOUR_MS, QUARTER_MS } from '../util/time.ts';
+import { namesRegister } from './headings.ts';
+import type { Column, ProfileFile } from './parse.ts';
+import { isIrregular, type RegisterReading, rebin, registerIntervals } from './registers.ts';
+import { type Channel, type Interval, isoTime, type Series, seriesOf } from './series.ts';
+import type { ProfileSource } from './source.ts';
+import { isPerKwp, isPower, PROFILE_UNITS, type ProfileUnit, scaleOf } from './units.ts';
+
+export interface Conversion extends Pick<ProfileSource, 'unit' | 'cumulative'> {
+  readonly channel: Channel;
+  readonly kwp: number | undefined;
+  notify(notice: string): void;
+}
+
+/** Values without a unit that are usually above this are more likely W or Wh than kWh. */
+const MAX_ASSUMED_KWH = 20;
+const MAX_INTERVAL_WH = 1e9;
+const SET_UNIT = `name the unit in the heading, or set one of ${PROFILE_UNITS.join(', ')}`;
+
+function valuesOf({ values }: Column): Float64Array {
+  if (values instanceof TableError) throw values;
+  return values;
+}
+
+function trendOf({ values }: Column) {
+  const known =
+    values instanceof TableError ? new Float64Array() : values.filter((value) => !Number.isNaN(value));
+  const changes = known.subarray(1).map((value, i) => value - known[i]!);
+  const rises = changes.filter((change) => change > 0);
+  return { known, rises, falls: changes.filter((change) => change < 0).length };
+}
+
+function risesLikeRegister(column: Column, unit: ProfileUnit = 'kWh'): boolean {
+  const { known, rises, falls } = trendOf(column);
+  if (isPower(unit) || rises.length === 0 || 4 * falls > rises.length) return false;
+  const level = nearestRankQuantile(known, 0.5);
+  if (level * scaleOf(unit) > 20_000 && level > 20 * nearestRankQuantile(rises, 0.5)) return true;
+  if (namesRegister(column.name)) return 8 * falls <= rises.length;
+  return rises.length >= 24 && 200 * falls < rises.length && level * scaleOf(unit) > 2000;
+}
+
+export function isCumulative(file: ProfileFile, column: Column, unit = column.unit): boolean {
+  // Layouts with fixed roles hold interval data.
+  if (isPower(unit) || file.layout.roles !== undefined) return false;
+  if (risesLikeRegister(column, unit)) return true;
+  const { rises, falls, known } = trendOf(column);
+  if (file.layout.states) return 2 * falls <= rises.length;
+  // A register that hardly moves, such as export in winter, is recognized by the ones beside it.
+  return (
+    falls === 0 &&
+    known.length > 1 &&
+    file.columns.some((other) => other.role !== 'other' && risesLikeRegister(other, other.unit))
+  );
+}
+
+function unitOf(
+  file: ProfileFile,
+  column: Column,
+  cumulative: boolean,
+  { unit, notify }: Conversion,
+): ProfileUnit {
+  if (unit !== undefined && column.unit !== undefined && unit !== column.unit) {
+    notify(`"${column.name}" is read in ${unit} as requested, although the file suggests ${column.unit}`);
+  }
+  const stated = unit ?? column.unit;
+  if (stated !== undefined) return stated;
+  if (column.unknownUnit !== undefined) {
+    throw new TableError(
+      file.headerLine,
+      `"${column.name}" has the unknown unit "${column.unknownUnit}"`,
+      SET_UNIT,
+      'unit',
+    );
+  }
+  const { known, rises } = trendOf(column);
+  const sizes = cumulative ? rises : known.map(Math.abs).filter((value) => value > 0);
+  const isLarge = sizes.length > 0 && nearestRankQuantile(sizes, 0.5) > MAX_ASSUMED_KWH;
+  const mayBePower =
+    !cumulative && (file.layout.states || /power|leistung|potenza|puissance/i.test(column.name));
+  if (isLarge || mayBePower || column.role === 'other') {
+    throw new TableError(file.headerLine, `the unit of "${column.name}" is unknown`, SET_UNIT, 'unit');
+  }
+  notify(`"${column.name}" names no unit and is read as kWh`);
+  return 'kWh';
+}
+
+/** The factor that makes the channel's energy positive. The other sign counts as zero. */
+function signOf(column: Column, { channel, notify }: Conversion): number {
+  const values = valuesOf(column);
+  const negative = values.findIndex((value) => value < 0);
+  if (negative < 0) return 1;
+  const line = column.timeline.line[negative]!;
+  if (channel === 'load' || (/^-9{3,}$/.test(String(values[negative])) && /^k/.test(column.unit ?? 'k'))) {
+    throw new TableError(
+      line,
+      `"${column.name}" has the negative value ${values[negative]}`,
+      'correct or empty the cell; read a net flow as import and export',
+    );
+  }
+  if (channel !== 'pv' && column.role !== 'export' && column.role !== 'pv') {
+    notify(
+      `"${column.name}" is read as a net flow: positive is import, negative (from line ${line}) is export`,
+    );
+    return channel === 'import' ? 1 : -1;
+  }
+  const sign = values.reduce((sum, value) => sum + (value || 0), 0) < 0 ? -1 : 1;
+  notify(
+    `"${column.name}" has negative values (from line ${line}); only the ${sign < 0 ? 'negative' : 'positive'} ones count as ${channel}`,
+  );
+  return sign;
+}
+
+function intervalEnergy(
+  file: ProfileFile,
+  column: Column,
+  power: boolean,
+  scale: number,
+  { notify }: Conversion,
+): Interval[] {
+  const { timeline } = column;
+  const values = valuesOf(column);
+  const isSampled =
+    power &&
+    timeline.stampMs === timeline.startMs &&
+    (file.layout.states || isIrregular([...timeline.startMs]));
+  const intervals: Interval[] = [];
+  let [previous, repeats] = [-1, 0];
+  for (const [i, value] of values.entries()) {
+    const startMs = timeline.startMs[i]!;
+    const nextMs = timeline.startMs[i + 1] ?? timeline.endMs[i]!;
+    const endMs =
+      isSampled && (file.layout.states || nextMs - startMs <= HOUR_MS) ? nextMs : timeline.endMs[i]!;
+    if (Number.isNaN(value) || endMs === startMs) continue;
+    const last = intervals.at(-1);
+    if (last?.startMs === startMs && last.endMs === endMs && values[previous] === value) {
+      repeats++;
+      continue;
+    }
+    if (last !== undefined && startMs < last.endMs) {
+      const problem = `"${column.name}" has a second, different reading for ${isoTime(startMs)}; the first is on line ${timeline.line[previous]}`;
+      throw new TableError(
+        timeline.line[i]!,
+        problem,
+        'remove one of the rows; if the clocks changed then, set the time zone',
+        'timeZone',
+      );
+    }
+    intervals.push({
+      startMs,
+      endMs,
+      wh: Math.max(0, value * scale * (power ? (endMs - startMs) / HOUR_MS : 1)),
+    });
+    previous = i;
+  }
+  if (repeats > 0) notify(`repeated rows counted once: ${repeats}`);
+  return isSampled ? rebin(intervals, QUARTER_MS) : intervals;
+}
+
+const registerReadings = (column: Column, scale: number): RegisterReading[] =>
+  Array.from(valuesOf(column), (value, i) => ({
+    atMs: column.timeline.stampMs[i]!,
+    wh: value * scale,
+  })).filter(({ wh }) => !Number.isNaN(wh));
+
+/** `sequels` are the same column in other files of the meter; a register runs on to the next of them. Throws TableError. */
+export function convert(
+  file: ProfileFile,
+  column: Column,
+  conversion: Conversion,
+  sequels: readonly Column[],
+): { series: Series; unit: ProfileUnit } {
+  const { kwp, notify } = conversion;
+  const values = valuesOf(column);
+  const cumulative =
+    conversion.cumulative ??
+    [column, ...sequels.slice(0, 2)].some((part) => isCumulative(file, part, conversion.unit));
+  const unit = unitOf(file, column, cumulative, conversion);
+  const refusal = (problem: string, remedy: string) =>
+    new TableError(file.headerLine, `"${column.name}" ${problem}`, remedy);
+  if (isPerKwp(unit) && kwp === undefined)
+    throw refusal(`is in ${unit}, but the plant has no size`, 'use it as "pv" and set "kwp"');
+  if (cumulative && isPower(unit))
+    throw refusal(`cannot be a cumulative register in ${unit}`, 'set the unit Wh, kWh or MWh');
+  const scale = scaleOf(unit) * (isPerKwp(unit) ? kwp! : 1);
+  const huge = values.findIndex(
+    (value) => Math.abs(value * scale) > MAX_INTERVAL_WH * (cumulative ? 1000 : 1),
+  );
+  if (huge >= 0) {
+    throw new TableError(
+      column.timeline.line[huge]!,
+      `${values[huge]} ${unit} is too large for a meter`,
+      'correct the cell, or set the unit',
+      'unit',
+    );
+  }
+  if (!cumulative) {
+    const intervals = intervalEnergy(
+      file,
+      column,
+      isPower(unit),
+      scale * signOf(column, conversion),
+      conversion,
+    );
+    if (intervals.length === 0) throw refusal('has no readings', 'export a period that has data');
+    return { series: seriesOf(intervals), unit };
+  }
+  if (conversion.cumulative === undefined) notify(`"${column.name}" is read as a cumulative register`);
+  const readings = registerReadings(column, scale);
+  const [next] = sequels
+    .filter(
+      (sequel) =>
+        sequel.values instanceof Float64Array &&
+        sequel.timeline.stampMs.at(-1)! > column.timeline.stampMs.at(-1)!,
+    )
+    .sort((a, b) => a.timeline.stampMs[0]! - b.timeline.stampMs[0]!);
+  const bridge = next && registerReadings(next, scale)[0];
+  if (bridge !== undefined && bridge.atMs > readings.at(-1)!.atMs) readings.push(bridge);
+  const { intervals, interpolated } = registerIntervals(readings, file.layout.states === true, notify);
+  if (intervals.length === 0)
+    throw refusal('has fewer than two usable register readings', 'export a longer period');
+  return { series: seriesOf(intervals, interpolated), unit };
+}

@@ -1,0 +1,136 @@
+/** What each portal's export leaves unsaid. Everything else is read as in any table. */
+import { type Grid, wordsOf } from '../../tables/table.ts';
+import type { DateOrder } from '../../tables/timestamps.ts';
+import type { RoleRules } from '../headings.ts';
+import type { ProfileUnit } from '../units.ts';
+import { datadisHours, edaColumns, periodColumnsToRows } from './reshape.ts';
+
+export interface Layout {
+  readonly name: string;
+  /** Rewrites the file as one header and a row per time. */
+  readonly reshape?: (grid: Grid) => Grid;
+  readonly timeZone?: string;
+  readonly dateOrder?: DateOrder;
+  readonly stamp?: 'end';
+  readonly unit?: ProfileUnit;
+  /** The first match with a heading or register name counts; other columns are not used. */
+  readonly roles?: RoleRules;
+  /** Finds the meter's number in a heading, a title or the file name. */
+  readonly meter?: RegExp;
+  /** All registers of one direction add up. */
+  readonly summed?: true;
+  /** Rows are state changes of one home's sensors: a value holds until the next row. */
+  readonly states?: true;
+}
+
+const AUSTRIA = { timeZone: 'Europe/Vienna', unit: 'kWh', meter: /AT\d{6}[\dA-Z]{20,27}/ } as const;
+const SPAIN = {
+  timeZone: 'Europe/Madrid',
+  unit: 'kWh',
+  stamp: 'end',
+  reshape: datadisHours,
+  roles: [
+    ['import', /^(?:ae k?wh|ae$|consumo)/],
+    ['export', /^as\b|vertid|excedent|^genera[ct]ion/],
+  ],
+} as const;
+
+/** `header` matches the words of one of the first rows. */
+const LAYOUTS: readonly (Layout & { readonly header: RegExp })[] = [
+  {
+    name: 'e-distribuzione',
+    header: /\bgiorno 0?0 00 0?0 15/,
+    timeZone: 'Europe/Rome',
+    unit: 'kWh',
+    meter: /IT\d{3}E\d{8}/,
+  },
+  {
+    name: 'Enedis',
+    header: /\bhorodate valeur\b/,
+    timeZone: 'Europe/Paris',
+    dateOrder: 'dmy',
+    stamp: 'end',
+    unit: 'W',
+    meter: /(?<!\d)\d{14}(?!\d)/,
+    roles: [
+      ['other', /reactive|tension/],
+      ['export', /\bprod|injection/],
+      ['import', /\bcons|soutirage/],
+      ['unnamed', /^valeur/],
+    ],
+  },
+  {
+    name: 'Fluvius',
+    header: /\bean\b.* regist(?:er|re) volume\b/,
+    timeZone: 'Europe/Brussels',
+    dateOrder: 'dmy',
+    summed: true,
+    roles: [
+      ['other', /reacti|capaciti|inducti/],
+      ['import', /afname|offtake|prelevement/],
+      ['export', /injecti/],
+    ],
+  },
+  { name: 'Datadis', header: /\bcups fecha hora consumo/, ...SPAIN },
+  { name: 'Spanish distributor', header: /\bcups fecha hora ae\b/, ...SPAIN },
+  {
+    name: 'Netz NÖ',
+    header: /^messzeitpunkt .*(?:verbrauch|einspeisung|gemessene menge)/,
+    ...AUSTRIA,
+    stamp: 'end',
+    roles: [
+      ['import', /^(?:gemessener )?verbrauch/],
+      ['export', /^(?:gemessene )?einspeisung|^gemessene menge/],
+    ],
+  },
+  {
+    name: 'Wiener Netze',
+    header: /^datum zeit von zeit bis .*(?:verbrauch|einspeiser) kwh/,
+    ...AUSTRIA,
+    roles: [
+      ['import', /\b(?:gesamt)?verbrauch kwh/],
+      ['export', /\beinspeis\w+ kwh/],
+    ],
+  },
+  {
+    name: 'EDA',
+    header: /^meter ?code .*(?:verbrauch|erzeugung)/,
+    ...AUSTRIA,
+    meter: /^\S+/,
+    reshape: edaColumns,
+    roles: [
+      ['other', /^(?:total|mm)\b/],
+      ['import', /gesamtverbrauch/],
+      ['export', /gesamte gemeinschaftliche erzeugung/],
+    ],
+  },
+  {
+    name: 'ESB HDF',
+    header: /\bmprn .*read value/,
+    timeZone: 'Europe/Dublin',
+    dateOrder: 'dmy',
+    stamp: 'end',
+  },
+  { name: 'Octopus', header: /^(?:consumption|export) kwh .*start end$/, timeZone: 'Europe/London' },
+  {
+    name: 'Home Assistant energy',
+    header: /^entity id type unit \d/,
+    reshape: periodColumnsToRows,
+    summed: true,
+    roles: [
+      ['other', /^\w+ \w+ (?:cost|compensation)\b/],
+      ['import', /^grid consumption\b/],
+      ['export', /^grid return\b/],
+      ['pv', /^solar production\b/],
+    ],
+  },
+  { name: 'Home Assistant history', header: /^entity id state last changed/, states: true },
+];
+
+export const GREEN_BUTTON: Layout = { name: 'Green Button' };
+const HEADER_ROWS = 30;
+
+export function detectLayout({ rows }: Grid): Layout {
+  const headers = rows.slice(0, HEADER_ROWS).map(({ cells }) => wordsOf(cells.slice(0, 20).join(' ')));
+  return LAYOUTS.find(({ header }) => headers.some((words) => header.test(words))) ?? { name: 'table' };
+}

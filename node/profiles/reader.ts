@@ -1,0 +1,181 @@
+/** Reads measured series from meter exports. */
+import { isAbsolute, join } from 'node:path';
+import { listOf, TableError } from '../tables/table.ts';
+import { isTimeZone } from '../time/time-zone.ts';
+import { WattmeshError } from '../util/errors.ts';
+import { getOrInsert } from '../util/maps.ts';
+import { HOUR_MS } from '../util/time.ts';
+import { convert } from './convert.ts';
+import { findChannel, findMeters } from './meters.ts';
+import { type Column, type ProfileFile, parseProfile } from './parse.ts';
+import { CHANNELS, type Channel, mergeSeries, resolutionsOf, type Series, sumSeries } from './series.ts';
+import type { ProfileSource } from './source.ts';
+import type { ProfileUnit } from './units.ts';
+
+interface ReaderOptions {
+  /** Of timestamps without an offset, unless the source or a heading names a zone. */
+  readonly timeZone?: string | undefined;
+  /** Base of relative paths. */
+  readonly folder?: string;
+  /** How remedies name an option; by default as a key of the community file. */
+  readonly optionName?: (option: keyof ProfileSource) => string;
+}
+
+interface MeterChannel {
+  readonly series: Series;
+  readonly unit: ProfileUnit;
+  readonly columns: readonly string[];
+  /** False if the file names no direction. */
+  readonly isDirected: boolean;
+}
+
+export interface Meter {
+  /** '' if the file names none. */
+  readonly id: string;
+  /** Whether the file states the id, as opposed to a heading suggesting it. */
+  readonly isStated: boolean;
+  readonly channels: Partial<Record<Channel, MeterChannel>>;
+}
+
+interface Part {
+  readonly file: ProfileFile;
+  readonly columns: readonly Column[];
+}
+
+/** Parses each file once. Methods throw PROFILE_FILE_MISSING and PROFILE_FILE_INVALID. */
+export class ProfileReader {
+  readonly #options: ReaderOptions;
+  readonly #files = new Map<string, ProfileFile>();
+
+  constructor(options: ReaderOptions) {
+    this.#options = options;
+  }
+
+  /** One channel of one meter. `kwp` scales units per kWp only. */
+  series(source: ProfileSource, channel: Channel, kwp?: number): { series: Series; notices: string[] } {
+    const parts = this.#open(source).map((file) => ({
+      file,
+      columns: this.#within(file.path, () => findChannel(file, source, channel)),
+    }));
+    const notices = new Set<string>();
+    const { series } = this.#read(parts, source, channel, kwp, notices);
+    return { series, notices: [...notices] };
+  }
+
+  /** Every meter that the source selects. Units per kWp are read for 1 kWp. */
+  meters(source: ProfileSource) {
+    const notices = new Set<string>();
+    const files = this.#open(source).map((file) => ({
+      file,
+      found: this.#within(file.path, () => findMeters(file, source)),
+    }));
+    const used = new Set<Column>();
+    const meters = [...new Set(files.flatMap(({ found }) => [...found.keys()]))].map((id): Meter => {
+      const channels: Meter['channels'] = {};
+      for (const channel of CHANNELS) {
+        const parts = files
+          .map(({ file, found }) => ({ file, columns: found.get(id)?.[channel] ?? [] }))
+          .filter(({ columns }) => columns.length > 0);
+        if (parts.length > 0) channels[channel] = this.#read(parts, source, channel, 1, notices);
+        for (const column of parts.flatMap(({ columns }) => columns)) used.add(column);
+      }
+      return { id, isStated: id !== '' && [...used].some(({ meter }) => meter === id), channels };
+    });
+    for (const { file } of files) {
+      const unused = file.columns.filter((column) => !used.has(column)).map(({ name }) => name);
+      if (
+        unused.length > 0 &&
+        file.layout.name.match(/^table$|history$/) &&
+        (source.column ?? source.meter) === undefined
+      ) {
+        notices.add(`${file.path}: not used: ${listOf([...new Set(unused)])}`);
+      }
+    }
+    const { layout, format, columns } = files[0]!.file;
+    return {
+      layout: layout.name,
+      format,
+      timeZone: columns[0]!.timeline.timeZone,
+      meters,
+      notices: [...notices],
+    };
+  }
+
+  #read(
+    parts: readonly Part[],
+    source: ProfileSource,
+    channel: Channel,
+    kwp: number | undefined,
+    notices: Set<string>,
+  ): MeterChannel {
+    const all = parts.flatMap(({ columns }) => columns);
+    const isDirected = all.some(({ role }) => role !== 'unnamed');
+    const converted = parts.map(({ file, columns }) => {
+      const notify = (notice: string) => notices.add(`${file.path}: ${notice}`);
+      for (const notice of file.notices) notify(notice);
+      return columns.map((column) => {
+        const sequels = all.filter(
+          (other) => other !== column && other.name === column.name && other.unit === column.unit,
+        );
+        return this.#within(file.path, () =>
+          convert(file, column, { ...source, channel, kwp, notify }, sequels),
+        );
+      });
+    });
+    const { series, conflicts } = mergeSeries(
+      converted.map((summands) => sumSeries(summands.map((summand) => summand.series))),
+    );
+    const paths = `${parts[0]!.file.path}${parts.length > 1 ? ` and ${parts.length - 1} more` : ''}`;
+    if (conflicts > 0)
+      notices.add(`${paths}: the files disagree in ${conflicts} intervals; the file that ends later counts`);
+    if (resolutionsOf(series)[0]!.lengthMs > HOUR_MS) {
+      notices.add(`${paths}: intervals longer than an hour are spread evenly, which distorts shared energy`);
+    }
+    return {
+      series,
+      unit: converted[0]![0]!.unit,
+      columns: [...new Set(all.map(({ name }) => name))],
+      isDirected,
+    };
+  }
+
+  #open({ file, stamp, timeZone, dateOrder, decimalMark, sheet }: ProfileSource): ProfileFile[] {
+    const options = { stamp, timeZone, dateOrder, decimalMark, sheet };
+    const { folder = '.', timeZone: usualZone } = this.#options;
+    return [file].flat().map((name) => {
+      const path = isAbsolute(name) ? name : join(folder, name);
+      return this.#within(path, () => {
+        if (usualZone !== undefined && !isTimeZone(usualZone)) {
+          throw new TableError(
+            0,
+            `"${usualZone}" is not a time zone`,
+            'give a name such as Europe/Rome',
+            'timeZone',
+          );
+        }
+        return getOrInsert(this.#files, JSON.stringify([path, options]), () =>
+          parseProfile(path, options, usualZone),
+        );
+      });
+    });
+  }
+
+  #within<T>(path: string, read: () => T): T {
+    try {
+      return read();
+    } catch (error) {
+      if (!(error instanceof TableError)) throw error;
+      const { line, message, remedy, option } = error;
+      const { optionName = (key) => `"${key}"` } = this.#options;
+      throw new WattmeshError({
+        code: 'PROFILE_FILE_INVALID',
+        message: `${path}${line > 0 ? `, line ${line}` : ''}: ${message}`,
+        remedy:
+          option === undefined
+            ? remedy
+            : `${remedy} with ${optionName(option === 'series' ? 'meter' : option)}`,
+        details: { path, line },
+      });
+    }
+  }
+}
