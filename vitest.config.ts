@@ -22,7 +22,7 @@ const SLOW = [
   'node/household/statistics.test.ts',
   'node/market/clearing/{auction.prop,mid-market-rate}.test.ts',
   'node/metering/mqtt/{external,kills}.test.ts',
-  'node/p2p/{link-faults,network}.test.ts',
+  'node/p2p/{link-faults,network,relay}.test.ts',
   'node/protocol/state-store.prop.test.ts',
   'node/simulation/reference/model.test.ts',
   'node/simulation/swarm/swarm.test.ts',

@@ -29,6 +29,8 @@ interface Entry extends BookEntry {
 export interface AddressBook {
   /** Entries whose back-off has passed, fewest failures first, otherwise in random order. */
   due(): BookEntry[];
+  /** A peer's entries, seeds first, then by fewest failures. */
+  entriesOf(peerId: string): BookEntry[];
   /** Counts the attempt as failed until `settle`, so that a peer that drops us at once is not dialled in a tight loop. */
   attempt(entry: BookEntry): void;
   reached(entry: BookEntry, peerId: string): void;
@@ -76,6 +78,7 @@ export function createAddressBook(options: AddressBookOptions): AddressBook {
       const ready = shuffled(entries, random).filter((e) => e.nextDialMs <= now());
       return ready.sort((a, b) => a.failures - b.failures);
     },
+    entriesOf: (id) => ofPeer(id).sort((a, b) => Number(b.seed) - Number(a.seed) || a.failures - b.failures),
     attempt(entry) {
       const tried = found(entry);
       if (tried === undefined) return;

@@ -40,6 +40,17 @@ export function parseAdvertisedAddress(text: string, fromLoopback: boolean): Dia
   return address.loopback && !fromLoopback ? null : address;
 }
 
+/** Names the relay by id only: each node knows best at which address it reaches that relay. */
+export function relayedAddress(relayId: string, peerId: string): string {
+  return `/p2p/${relayId}/p2p-circuit/p2p/${peerId}`;
+}
+
+/** The relay in a relayed address of this peer; `null` for any other text. */
+export function relayOf(text: string, peerId: string): string | null {
+  const relayId = text.split('/')[2] ?? '';
+  return text === relayedAddress(relayId, peerId) ? relayId : null;
+}
+
 function dialableHost(kind: string, host: string): boolean {
   if (kind === 'dns' || kind === 'dns4' || kind === 'dns6') return host.length > 0;
   if (kind === 'ip6') return host !== '::' && !/^f[ef]/i.test(host);

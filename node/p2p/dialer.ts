@@ -1,11 +1,13 @@
 import { multiaddr } from '@multiformats/multiaddr';
 import type { AddressBook, BookEntry } from './address-book.ts';
 import { decodeAddresses } from './address-frame.ts';
+import type { Admission } from './admission.ts';
 import { withDeadline } from './frames.ts';
 import type { Gate } from './gate.ts';
 import type { Links } from './links.ts';
 import type { Node } from './node.ts';
 import { POINTS } from './penalties.ts';
+import type { RelayClient } from './relay.ts';
 import type { Settings } from './settings.ts';
 import { PEERS_PROTOCOL } from './settings.ts';
 
@@ -27,6 +29,8 @@ export interface DialerParts {
   settings: Settings;
   node: Node;
   gate: Gate;
+  admission: Admission;
+  relays: RelayClient | null;
   links: Links;
   book: AddressBook;
   stopping: AbortSignal;
@@ -54,8 +58,9 @@ export function createDialer(parts: DialerParts): Dialer {
   };
   const tick = (): void => {
     links.inspect();
+    parts.relays?.maintain();
     const now = settings.now();
-    const peers = connectedPeers(parts.node).size;
+    const peers = countDirectMembers(parts);
     const missing = settings.targetPeers - peers - dialling;
     const slots = Math.max(0, Math.min(missing, MAX_DIALS - dialling));
     // Whom it could dial is a long list, and every second there is mostly nobody to look for.
@@ -108,6 +113,12 @@ function jitter(ms: number): number {
 /** As `getPeers`, which makes an identity out of every id anew. */
 function connectedPeers(node: Node): Set<string> {
   return new Set(node.getConnections().map(({ remotePeer }) => remotePeer.toString()));
+}
+
+/** Relayed links fail with their relay and non-members carry no gossip, so neither counts towards the target. */
+function countDirectMembers({ node, admission }: DialerParts): number {
+  const counted = node.getConnections().filter((c) => c.direct && admission.standing(c) === 'member');
+  return new Set(counted.map(({ remotePeer }) => remotePeer.toString())).size;
 }
 
 function candidates(parts: DialerParts): BookEntry[] {

@@ -10,7 +10,7 @@ import { createLibp2p } from 'libp2p';
 import type { ErrorCode } from '../util/error-codes/registry.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { parseAddress } from './addresses.ts';
-import { withDeadline } from './frames.ts';
+import type { PeerPair } from './credentials.ts';
 import { GENESIS_PROTOCOL_ID, GUEST_PROTOCOL_ID, MAX_GENESIS_BYTES } from './genesis-protocol.ts';
 import { createNames } from './names.ts';
 import { PEERS_PROTOCOL } from './settings.ts';
@@ -33,11 +33,12 @@ type Guest = Libp2p<{ identify: Identify }>;
 
 /**
  * Dials one address and asks for the genesis document, at most 2 MB, within 30 s for each step.
+ * `request` builds an applicant's message to a members-only chain.
  * Errors: `JOIN_ADDRESS`, `JOIN_UNREACHABLE`, `JOIN_NOT_WATTMESH`, `JOIN_VERSION`, `JOIN_NO_ANSWER`.
  */
 export async function fetchGenesis(
   address: string,
-  options: { timeoutMs?: number } = {},
+  options: { timeoutMs?: number; request?: (pair: PeerPair) => Uint8Array } = {},
 ): Promise<FetchedGenesis> {
   const timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
   const place = parseAddress(address);
@@ -47,14 +48,18 @@ export async function fetchGenesis(
     });
   }
   const guest = await createGuest();
-  const identities = collectIdentities(guest);
   try {
     const connection = await dial(guest, place.text, timeoutMs);
-    const bytes = await askGenesis(connection, timeoutMs).catch(async (cause: unknown) => {
-      throw await refusal(place.text, await identities.of(connection, timeoutMs), cause);
-    });
-    const identity = await identities.of(connection, timeoutMs);
     const peerId = connection.remotePeer.toString();
+    // Null: the peer does not identify itself to guests, as on a members-only chain.
+    const identified = guest.services.identify
+      .identify(connection, { signal: AbortSignal.timeout(timeoutMs) })
+      .catch(() => null);
+    const request = options.request?.({ from: guest.peerId.toString(), to: peerId }) ?? new Uint8Array(0);
+    const bytes = await askGenesis(connection, request, timeoutMs).catch(async (cause: unknown) => {
+      throw await refusal(place.text, await identified, cause);
+    });
+    const identity = await identified;
     const speaks = (chain: string) =>
       identity?.protocols.includes(createNames(chain).id(PEERS_PROTOCOL.name)) === true;
     return {
@@ -75,29 +80,12 @@ async function createGuest(): Promise<Guest> {
     transports: [tcp()],
     connectionEncrypters: [noise()],
     streamMuxers: [yamux()],
-    services: { identify: identify() },
+    services: { identify: identify({ runOnConnectionOpen: false }) },
   })) as Guest;
   // Before the first connection: the peer sees at once why this one speaks no chain.
   await guest.handle(GUEST_PROTOCOL_ID, (stream) => stream.abort(new Error('a guest serves no requests')));
   await guest.start();
   return guest;
-}
-
-/** What peers tell of themselves right after connecting; null where one did not within the time. */
-function collectIdentities(guest: Guest) {
-  const { promise, resolve } = Promise.withResolvers<IdentifyResult>();
-  guest.addEventListener('peer:identify', ({ detail }) => resolve(detail));
-  return {
-    async of(connection: Connection, timeoutMs: number): Promise<IdentifyResult | null> {
-      const ended = Promise.withResolvers<null>();
-      connection.addEventListener('close', () => ended.resolve(null));
-      if (connection.status !== 'open') ended.resolve(null);
-      // A peer that hangs up right after it said who it is has said it.
-      const late = ended.promise.then(() => Promise.race([promise, Promise.resolve(null)]));
-      const never = new AbortController().signal;
-      return withDeadline(timeoutMs, never, () => Promise.race([promise, late])).catch(() => null);
-    },
-  };
 }
 
 async function dial(guest: Guest, address: string, timeoutMs: number): Promise<Connection> {
@@ -133,10 +121,10 @@ function unreachable(address: string, why: string, cause: unknown): WattmeshErro
   });
 }
 
-function askGenesis(connection: Connection, timeoutMs: number): Promise<Uint8Array> {
+function askGenesis(connection: Connection, request: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
   return ask(
     connection,
-    new Uint8Array(0),
+    request,
     { timeoutMs, maxResponseBytes: MAX_GENESIS_BYTES },
     {
       protocolId: GENESIS_PROTOCOL_ID,

@@ -1,3 +1,5 @@
+import type { Signer, Verifier } from '../protocol/signing.ts';
+
 /** What the host says about a gossip message: forward it, drop it silently, or drop it and blame its sender. */
 export type Verdict = 'accept' | 'ignore' | 'reject';
 
@@ -70,8 +72,10 @@ export interface RequestOptions {
 /** Bytes between peers: topics, protocols and peer ids, without a word about their meaning. */
 export interface Network {
   readonly peerId: string;
-  /** Listening multiaddrs including `/p2p/<id>`; empty before `start`. */
+  /** Listening and relayed multiaddrs including `/p2p/<id>`; empty before `start`. */
   addresses(): string[];
+  /** Whether the last peer dialled refused this node as a non-member. */
+  isRefused?(): boolean;
   /** Errors: `P2P_PORT_BUSY`, `P2P_LISTEN_FAILED`. */
   start(): Promise<void>;
   /**
@@ -120,11 +124,37 @@ type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
 export type Log = (level: LogLevel, message: string, fields: Record<string, unknown>) => void;
 
+export type KeyStatus = 'current' | 'departed' | 'unknown';
+
+/** What a members-only network needs from the chain. */
+export interface Membership {
+  genesisRoot: Uint8Array;
+  /** The serialised genesis, which only past and present members hold. */
+  genesisBytes: Uint8Array;
+  /** This node's on-chain keys. */
+  signers: readonly Signer[];
+  verifier: Verifier;
+  /** The best status among the keys, at the tip. Called for every stream. */
+  statusOf(keys: readonly Uint8Array[]): KeyStatus;
+  /** Cumulative work of the tip. */
+  work(): bigint;
+  /** Protocols whose requests hold no household data, by short name. */
+  downloadProtocols: readonly string[];
+  /** Serves the genesis protocol, the only one open to non-members; null resets the stream. */
+  answerApplicant(from: string, request: Uint8Array): Promise<Uint8Array | null>;
+}
+
 export interface NetworkOptions {
   /** As `generateIdentity` or `identityFromSeed` returned it. */
   privateKey: Uint8Array;
-  /** `/ip4/127.0.0.1/tcp/PORT`; port 0 takes a free one. */
-  listen: string;
+  /** `/ip4/127.0.0.1/tcp/PORT`; port 0 takes a free one. Null: the node only dials out. */
+  listen: string | null;
+  /** Default null: the network is open. */
+  membership?: Membership | null;
+  /** Forward connections between peers. Default off. */
+  servesRelay?: boolean;
+  /** Stay reachable through peers that relay. Default off. */
+  usesRelays?: boolean;
   /** Addresses to tell others instead of the listening ones (behind NAT, in containers). */
   announce?: readonly string[];
   seeds: readonly string[];

@@ -2,6 +2,7 @@ import type { Connection, IdentifyResult } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import type { AddressBook } from './address-book.ts';
 import { parseAddress } from './addresses.ts';
+import type { Admission } from './admission.ts';
 import type { Gate } from './gate.ts';
 import { GUEST_PROTOCOL_ID } from './genesis-protocol.ts';
 import type { Ban, PeerInfo } from './interface.ts';
@@ -47,6 +48,7 @@ export interface LinkParts {
   names: Names;
   node: Node;
   gate: Gate;
+  admission: Admission;
   book: AddressBook;
   penalties: Penalties;
   /** The host's callbacks, which never throw. */
@@ -57,12 +59,13 @@ export interface LinkParts {
 
 /** Follows the node's events; `node` must not have been started yet. */
 export function createLinks(parts: LinkParts): Links {
-  const { settings, node, gate, penalties } = parts;
+  const { settings, node, gate, admission, penalties } = parts;
   const { log, now } = settings;
   const links = new Map<string, Link>();
 
   const connections = (peerId: string): Connection[] => node.getConnections(peerIdFromString(peerId));
-  const open = (peerId: string): Connection[] => connections(peerId).filter((c) => c.status === 'open');
+  const open = (peerId: string): Connection[] =>
+    connections(peerId).filter((c) => c.status === 'open' && admission.standing(c) !== 'stranger');
   const cut = (peerId: string, reason: string): void => {
     for (const connection of connections(peerId)) connection.abort(new Error(reason));
   };
@@ -108,6 +111,7 @@ export function createLinks(parts: LinkParts): Links {
       }
     },
     inspect() {
+      admission.review();
       for (const [peerId, link] of links) inspectLink(parts, peerId, link, cut);
     },
   };
@@ -156,6 +160,9 @@ function inspectLink(parts: LinkParts, peerId: string, link: Link, cut: Links['c
     if (now() - link.connectedAtMs > SETTLED_AFTER_MS) book.settle(peerId);
     return;
   }
+  // Sources get no gossip stream.
+  if (node.getConnections(peerIdFromString(peerId)).some((c) => parts.admission.standing(c) === 'source'))
+    return;
   link.gossipMissingSinceMs ??= now();
   const limitMs = stream === undefined ? GOSSIP_WITHIN_MS : CLOSED_STREAM_MS;
   if (now() - link.gossipMissingSinceMs > limitMs) {

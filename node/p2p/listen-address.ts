@@ -26,10 +26,12 @@ export async function listenAddress(host: string, port: number, resolve: Resolve
 
 /** The network's addresses according to the `p2p` settings. */
 export async function addressOptions(p2p: {
+  listen?: boolean | undefined;
   host: string;
   port: number;
   announce: string[];
   seeds: string[];
 }): Promise<Pick<NetworkOptions, 'listen' | 'announce' | 'seeds'>> {
+  if (p2p.listen === false) return { listen: null, announce: [], seeds: p2p.seeds };
   return { listen: await listenAddress(p2p.host, p2p.port), announce: p2p.announce, seeds: p2p.seeds };
 }

@@ -4,7 +4,8 @@ import { WattmeshError } from '../util/errors.ts';
 import type { AddressBook } from './address-book.ts';
 import { createAddressBook } from './address-book.ts';
 import { encodeAddresses, MAX_TOLD_ADDRESSES } from './address-frame.ts';
-import { createDialer } from './dialer.ts';
+import { type Admission, createAdmission, OPEN_ADMISSION } from './admission.ts';
+import { createDialer, type Dialer } from './dialer.ts';
 import type { Gate } from './gate.ts';
 import { createGate } from './gate.ts';
 import { GENESIS_LIMITS, GENESIS_PROTOCOL_ID } from './genesis-protocol.ts';
@@ -18,15 +19,17 @@ import type {
 } from './interface.ts';
 import type { Links } from './links.ts';
 import { createLinks } from './links.ts';
-import { createMessages } from './messages.ts';
+import { createMessages, type Messages } from './messages.ts';
 import type { Names } from './names.ts';
 import { createNames } from './names.ts';
 import type { Node } from './node.ts';
 import { createNode } from './node.ts';
 import { createPenalties } from './penalties.ts';
 import { reach } from './reach.ts';
+import type { RelayClient } from './relay.ts';
 import type { Settings } from './settings.ts';
 import { PEERS_PROTOCOL, settingsOf } from './settings.ts';
+import { guardStreams } from './stream-guard.ts';
 import { ask, createAnswerer } from './streams.ts';
 import { createTrafficCounter } from './traffic.ts';
 
@@ -36,6 +39,8 @@ interface Parts {
   names: Names;
   node: Node;
   gate: Gate;
+  admission: Admission;
+  relays: RelayClient | null;
   links: Links;
   book: AddressBook;
   stopping: AbortController;
@@ -43,6 +48,37 @@ interface Parts {
 
 /** Only development nodes load the fault injector. */
 const loadFaults = () => import('./faulty-transport.ts');
+
+async function loadRelay(settings: Settings) {
+  const isNeeded = settings.servesRelay || settings.usesRelays || settings.membership !== null;
+  return isNeeded ? (await import('./relay.ts')).createRelay(settings) : null;
+}
+
+async function restrictToMembers(
+  { settings, names, node, stopping }: Pick<Parts, 'settings' | 'names' | 'node' | 'stopping'>,
+  penalise: Links['penalise'],
+): Promise<Admission> {
+  const { membership } = settings;
+  if (membership === null) return OPEN_ADMISSION;
+  const admission = await createAdmission({
+    settings,
+    membership,
+    node,
+    stopping: stopping.signal,
+    penalise,
+  });
+  guardStreams(node, admission, [PEERS_PROTOCOL.name, ...membership.downloadProtocols].map(names.id));
+  return admission;
+}
+
+/** Trading intents carry the first four addresses, which must include the relayed ones. */
+function ownAddresses({ node, relays }: Parts): string[] {
+  const direct = node
+    .getMultiaddrs()
+    .map(String)
+    .filter((text) => !text.includes('/p2p-circuit'));
+  return [...direct.slice(0, 2), ...(relays?.addresses() ?? []), ...direct.slice(2)];
+}
 
 /** A network that has not been started. Errors: `P2P_BAD_OPTIONS`, `P2P_BAD_KEY`. */
 export async function createNetwork(options: NetworkOptions, handlers: NetworkHandlers): Promise<Network> {
@@ -58,22 +94,28 @@ export async function createNetwork(options: NetworkOptions, handlers: NetworkHa
   const gate = createGate({ penalties, policy, admits, maxConnections, connections, log });
   const faults = settings.linkFaults ? (await loadFaults()).createLinkFaults(gate.shape) : null;
   const traffic = createTrafficCounter();
-  const node = await createNode(settings, { names, penalties, gater: gate.gater, traffic, faults });
+  const relay = await loadRelay(settings);
+  const node = await createNode(settings, { names, penalties, gater: gate.gater, traffic, faults, relay });
+  const admission = await restrictToMembers({ settings, names, node, stopping }, (...offence) =>
+    links.penalise(...offence),
+  );
   const port = settings.addressBook;
   const book = createAddressBook({ ...settings, selfId: peerId, port, random: Math.random });
   const host = guarded(handlers, settings, () => dialer.wake());
-  const links = createLinks({
+  const relays = relay?.createClient({ settings, node, book, admission, stopping: stopping.signal }) ?? null;
+  const links: Links = createLinks({
     settings,
     names,
     node,
     gate,
+    admission,
     book,
     penalties,
     onUp: host.onPeerUp,
     onDown: host.onPeerDown,
     onIntroduced: host.onPeerIntroduced,
   });
-  const parts: Parts = { settings, handlers, names, node, gate, links, book, stopping };
+  const parts: Parts = { settings, handlers, names, node, gate, admission, relays, links, book, stopping };
   const dialer = createDialer({
     ...parts,
     stopping: stopping.signal,
@@ -82,12 +124,40 @@ export async function createNetwork(options: NetworkOptions, handlers: NetworkHa
   });
   const messages = createMessages({ settings, names, node, links, onMessage: host.onMessage });
   await answerProtocols(parts);
-  let starting: Promise<void> | null = null;
-  let stopped: Promise<void> | null = null;
 
   return {
     peerId,
-    addresses: () => node.getMultiaddrs().map(String),
+    addresses: () => ownAddresses(parts),
+    isRefused: admission.isRefused,
+    ...lifeCycle(parts, dialer, messages),
+    publish: messages.publish,
+    report: messages.report,
+    meshPeers: messages.meshPeers,
+    async request(id, protocol, bytes, requestOptions) {
+      return request(parts, id, limitsOf(settings, protocol), bytes, requestOptions);
+    },
+    penalise: links.penalise,
+    peers: links.infos,
+    bans: penalties.bans,
+    traffic: traffic.total,
+    setLinkPolicy(policy) {
+      gate.setPolicy(policy);
+      links.enforce();
+      faults?.heal();
+      book.retryAll();
+      dialer.wake();
+    },
+  };
+}
+
+function lifeCycle(
+  { settings, node, stopping }: Parts,
+  dialer: Dialer,
+  messages: Messages,
+): Pick<Network, 'start' | 'stop'> {
+  let starting: Promise<void> | null = null;
+  let stopped: Promise<void> | null = null;
+  return {
     start() {
       starting ??= startNode(settings, node).then(() => {
         if (stopping.signal.aborted) return;
@@ -108,23 +178,6 @@ export async function createNetwork(options: NetworkOptions, handlers: NetworkHa
         clearTimeout(router.heartbeatTimeout);
       })();
       return stopped;
-    },
-    publish: messages.publish,
-    report: messages.report,
-    meshPeers: messages.meshPeers,
-    async request(id, protocol, bytes, requestOptions) {
-      return request(parts, id, limitsOf(settings, protocol), bytes, requestOptions);
-    },
-    penalise: links.penalise,
-    peers: links.infos,
-    bans: penalties.bans,
-    traffic: traffic.total,
-    setLinkPolicy(policy) {
-      gate.setPolicy(policy);
-      links.enforce();
-      faults?.heal();
-      book.retryAll();
-      dialer.wake();
     },
   };
 }
@@ -200,11 +253,12 @@ async function answerProtocols(parts: Parts): Promise<void> {
   await register(PEERS_PROTOCOL, async (from) =>
     encodeAddresses(book.share(MAX_TOLD_ADDRESSES, from, links.isLoopback(from))),
   );
-  const { genesis } = settings;
-  if (genesis !== null) {
+  const { genesis, membership } = settings;
+  if (genesis !== null || membership !== null) {
     // Guests are answered and do not count as peers of the chain.
     const admit = (peerId: string) => !gate.denies(peerId, 'inbound');
-    await register(GENESIS_LIMITS, async () => genesis, { id: GENESIS_PROTOCOL_ID, admit });
+    const answer = membership?.answerApplicant ?? (async () => genesis);
+    await register(GENESIS_LIMITS, answer, { id: GENESIS_PROTOCOL_ID, admit });
   }
   for (const limits of settings.protocols) {
     await register(limits, (from, bytes) => handlers.onRequest({ protocol: limits.name, from, bytes }));
@@ -218,7 +272,7 @@ async function request(
   bytes: Uint8Array,
   options: RequestOptions,
 ): Promise<Uint8Array> {
-  const { names, node, links, gate, stopping } = parts;
+  const { names, node, links, gate, relays, stopping } = parts;
   if (bytes.length > limits.maxRequestBytes) {
     throw new WattmeshError({
       code: 'P2P_REQUEST_TOO_LARGE',
@@ -228,7 +282,7 @@ async function request(
     });
   }
   const { addresses = [], timeoutMs } = options;
-  const ways = { node, links, gate, stopping: stopping.signal };
+  const ways = { node, links, gate, relays, stopping: stopping.signal };
   const connection = await reach(ways, peerId, { addresses, timeoutMs });
   if (connection === null) {
     throw new WattmeshError({

@@ -2,9 +2,10 @@ import '../util/polyfill.ts';
 import { noise } from '@chainsafe/libp2p-noise';
 import type { Identify } from '@libp2p/identify';
 import { identify } from '@libp2p/identify';
-import type { ConnectionGater, Libp2p } from '@libp2p/interface';
+import type { Connection, ConnectionGater, Libp2p, StreamMiddleware } from '@libp2p/interface';
 import type { Ping } from '@libp2p/ping';
 import { ping } from '@libp2p/ping';
+import type { Multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
 import { batchingYamux } from './batched-window-updates.ts';
 import type { LinkFaults } from './faulty-transport.ts';
@@ -13,11 +14,23 @@ import { gossipService } from './gossip.ts';
 import { decodePrivateKey } from './identity.ts';
 import type { Names } from './names.ts';
 import type { Penalties } from './penalties.ts';
+import type { Relay } from './relay.ts';
 import type { Settings } from './settings.ts';
 import type { TrafficCounter } from './traffic.ts';
 import { watchedTcp } from './watched-tcp.ts';
 
-export type Node = Libp2p<{ identify: Identify; ping: Ping; gossip: GossipRouter }>;
+/** Components that libp2p hands only to services. */
+interface Internals {
+  registrar: { getMiddleware(protocol: string): StreamMiddleware[] };
+  transportManager: {
+    dial(
+      address: Multiaddr,
+      options: { signal: AbortSignal; maxOutboundStreams: number },
+    ): Promise<Connection>;
+  };
+}
+
+export type Node = Libp2p<{ identify: Identify; ping: Ping; gossip: GossipRouter; internals: Internals }>;
 
 /** Long enough for a machine that runs dozens of nodes on two cores. */
 const TIMEOUT_MS = 30_000;
@@ -31,9 +44,10 @@ export async function createNode(
     gater: ConnectionGater;
     traffic: TrafficCounter;
     faults: LinkFaults | null;
+    relay: Relay | null;
   },
 ): Promise<Node> {
-  const { names, penalties, gater, traffic, faults } = parts;
+  const { names, penalties, gater, traffic, faults, relay } = parts;
   const transport = watchedTcp((connection) => {
     // First, so that what a fault swallows does not count as sent.
     traffic.watch(connection);
@@ -43,8 +57,11 @@ export async function createNode(
     start: false,
     privateKey: decodePrivateKey(settings.privateKey),
     nodeInfo: { name: 'wattmesh', userAgent: settings.agent },
-    addresses: { listen: [settings.listen], announce: [...settings.announce] },
-    transports: [transport],
+    addresses: {
+      listen: settings.listen === null ? [] : [settings.listen],
+      announce: [...settings.announce],
+    },
+    transports: relay === null ? [transport] : [transport, relay.transport],
     connectionEncrypters: [noise()],
     streamMuxers: [batchingYamux()],
     connectionGater: gater,
@@ -63,7 +80,9 @@ export async function createNode(
     // Each ping opens a stream on either side, the dearest thing that an idle link can do.
     connectionMonitor: { pingInterval: 60_000, pingTimeout: { minTimeout: 15_000 } },
     services: {
-      identify: identify({ timeout: TIMEOUT_MS }),
+      ...relay?.services,
+      internals: ({ registrar, transportManager }: Internals) => ({ registrar, transportManager }),
+      identify: identify({ timeout: TIMEOUT_MS, runOnConnectionOpen: settings.membership === null }),
       ping: ping({ timeout: TIMEOUT_MS }),
       gossip: gossipService({
         names,

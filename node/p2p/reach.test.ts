@@ -44,6 +44,7 @@ function world(given: World = {}) {
       isLoopback: () => onLoopback,
     } as unknown as Links,
     gate: { denies: () => isDenied } as unknown as Gate,
+    relays: null,
     stopping: stopping.signal,
   };
   return {

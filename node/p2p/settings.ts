@@ -26,6 +26,9 @@ export function settingsOf(options: NetworkOptions): Settings {
     linkPolicy: { denies: () => false },
     linkFaults: false,
     genesis: null,
+    membership: null,
+    servesRelay: false,
+    usesRelays: false,
     ...options,
   };
   if (settings.protocols.some((protocol) => protocol.name === PEERS_PROTOCOL.name)) {

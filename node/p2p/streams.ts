@@ -15,7 +15,7 @@ export interface Answering {
   log: Log;
   /** False where the peer may not talk to us: the stream is reset. */
   admit(peerId: string): boolean;
-  answer(from: string, request: Uint8Array): Promise<Uint8Array | null>;
+  answer(from: string, request: Uint8Array, connection: Connection): Promise<Uint8Array | null>;
   penalise(peerId: string, points: number, reason: string): void;
 }
 
@@ -36,7 +36,9 @@ export function createAnswerer(
       return blame(options, connection, faultOf(error));
     }
     try {
-      const reply = await withDeadline(handlerTimeoutMs, stopping, () => options.answer(from, request));
+      const reply = await withDeadline(handlerTimeoutMs, stopping, () =>
+        options.answer(from, request, connection),
+      );
       if (reply === null) return stream.abort(new Error('request refused'));
       if (reply.length > limits.maxResponseBytes)
         throw new Error(`response of ${reply.length} bytes exceeds the limit`);

@@ -1,0 +1,74 @@
+import { afterEach, expect, test } from 'vitest';
+import type { KeyStatus } from './interface.ts';
+import { testMembership } from './testing/membership.ts';
+import { bytesOf, createTestCluster, type TestNode, until } from './testing/nodes.ts';
+
+const cluster = createTestCluster();
+afterEach(() => cluster.stopAll());
+
+/** Far above the library's default of 128 KiB per circuit. */
+const ANSWER_BYTES = 1_000_000;
+const ROSTER: Record<string, KeyStatus> = { relay: 'current', a: 'current', b: 'current' };
+const relayOptions = (roster = ROSTER) => ({
+  servesRelay: true,
+  membership: testMembership('relay', roster),
+});
+
+async function startHome(name: string, relays: TestNode[]): Promise<TestNode> {
+  const home = await cluster.node({
+    listen: null,
+    usesRelays: true,
+    seeds: relays.map((relay) => relay.address()),
+    membership: testMembership(name, ROSTER),
+    protocols: [{ name: 'echo', maxRequestBytes: 10, maxResponseBytes: ANSWER_BYTES }],
+    onRequest: async () => bytesOf(name, ANSWER_BYTES),
+  });
+  await until('reserved', () => home.network.addresses().length >= relays.length);
+  return home;
+}
+
+async function answerBytes(
+  from: TestNode,
+  to: TestNode,
+  addresses = to.network.addresses(),
+): Promise<number> {
+  const options = { timeoutMs: 30_000, maxResponseBytes: ANSWER_BYTES, addresses };
+  return (await from.network.request(to.network.peerId, 'echo', bytesOf('hi'), options)).length;
+}
+
+test('two nodes without a port talk through a relay, also after it restarts', async () => {
+  const relay = await cluster.node(relayOptions());
+  const [a, b] = await Promise.all([startHome('a', [relay]), startHome('b', [relay])]);
+  for (let i = 0; i < 6; i++) expect(await answerBytes(a, b)).toBe(ANSWER_BYTES);
+  expect(a.network.peers().find(({ peerId }) => peerId === b.network.peerId)?.address).toContain(
+    '/p2p-circuit/',
+  );
+
+  const listen = relay.address().split('/p2p/')[0]!;
+  await relay.network.stop();
+  await until('isolated', () =>
+    [a, b].every((home) => home.upPeers().length + home.network.addresses().length === 0),
+  );
+  await cluster.node({ ...relayOptions(), listen, privateKey: relay.privateKey });
+  await until('reserved again', () => [a, b].every((home) => home.network.addresses().length === 1));
+  expect(await Promise.all([answerBytes(b, a), answerBytes(a, b)])).toEqual([ANSWER_BYTES, ANSWER_BYTES]);
+});
+
+test('a second relay takes over, and drops the circuits of a departed member', async () => {
+  const roster = { ...ROSTER };
+  const relays = [await cluster.node(relayOptions(roster)), await cluster.node(relayOptions(roster))];
+  const [a, b] = await Promise.all([startHome('a', relays), startHome('b', relays)]);
+  const addresses = b.network.addresses();
+  await relays.find(({ network }) => addresses[0]!.includes(network.peerId))!.network.stop();
+  expect(await answerBytes(a, b, addresses)).toBe(ANSWER_BYTES);
+
+  roster.a = 'departed';
+  await until('circuit closed', () => a.upPeers().length === 0 && !b.upPeers().includes(a.network.peerId));
+  await expect(answerBytes(a, b, addresses)).rejects.toMatchObject({ code: 'P2P_NOT_CONNECTED' });
+});
+
+test('a relay serves more than the default of 15 homes', async () => {
+  const relay = await cluster.node(relayOptions());
+  const homes = await Promise.all(Array.from({ length: 17 }, () => startHome('a', [relay])));
+  expect(await answerBytes(homes[0]!, homes[16]!)).toBe(ANSWER_BYTES);
+});

@@ -1,0 +1,125 @@
+/** Circuit relay v2: reachable members forward encrypted connections between members that can only dial out. */
+import { circuitRelayServer, circuitRelayTransport, RELAY_V2_HOP_CODEC } from '@libp2p/circuit-relay-v2';
+import type { Connection, PeerId } from '@libp2p/interface';
+import { peerIdFromString } from '@libp2p/peer-id';
+import { multiaddr } from '@multiformats/multiaddr';
+import type { AddressBook } from './address-book.ts';
+import { relayedAddress } from './addresses.ts';
+import type { Admission } from './admission.ts';
+import { withDeadline } from './frames.ts';
+import type { Node } from './node.ts';
+import type { Settings } from './settings.ts';
+
+const TIMEOUT_MS = 20_000;
+const RETRY_MS = 5_000;
+
+export interface RelayClient {
+  /** Reserves a slot on every connected relay that lacks one; a restarted relay has forgotten them all. */
+  maintain(): void;
+  /** Where this node can be reached through relays, seeds first. */
+  addresses(): string[];
+  dial(relayId: string, peerId: string): Promise<Connection>;
+}
+
+/** The transport's store, which renews reservations. The library's own search tries each relay only once. */
+interface ReservationStore {
+  hasReservation(relay: PeerId): boolean;
+  addRelay(relay: PeerId, type: 'configured'): Promise<unknown>;
+}
+
+interface ClientParts {
+  settings: Settings;
+  node: Node;
+  book: AddressBook;
+  admission: Admission;
+  stopping: AbortSignal;
+}
+
+export interface Relay {
+  transport: ReturnType<typeof circuitRelayTransport>;
+  services: Record<string, ReturnType<typeof circuitRelayServer>>;
+  /** Call after the node has been created and before it starts. */
+  createClient(parts: ClientParts): RelayClient;
+}
+
+export function createRelay({ servesRelay, maxConnections }: Settings): Relay {
+  let store: ReservationStore;
+  const server = circuitRelayServer({
+    // The defaults (15 clients, 128 KiB and two minutes per circuit) suit hole punching, not lasting links.
+    reservations: { applyDefaultLimit: false, maxReservations: 2 * maxConnections },
+    maxInboundHopStreams: maxConnections,
+    maxOutboundHopStreams: maxConnections,
+  });
+  return {
+    transport(components) {
+      const transport = circuitRelayTransport({ reservationCompletionTimeout: TIMEOUT_MS })(components);
+      store = (transport as unknown as { reservationStore: ReservationStore }).reservationStore;
+      return transport;
+    },
+    services: servesRelay ? { relay: server } : {},
+    createClient: (parts) => createClient(parts, store),
+  };
+}
+
+function createClient(parts: ClientParts, store: ReservationStore): RelayClient {
+  const { settings, node, book, admission, stopping } = parts;
+  const relays = new Map<Connection, { isSeed: boolean; nextTryMs: number }>();
+  const dials = new Map<string, Promise<Connection>>();
+  node.addEventListener('connection:close', ({ detail }) => void relays.delete(detail));
+  node.addEventListener('peer:identify', ({ detail: { connection, protocols, peerId } }) => {
+    if (!settings.usesRelays || !protocols.includes(RELAY_V2_HOP_CODEC)) return;
+    const isSeed = book.entriesOf(peerId.toString()).some(({ seed }) => seed);
+    const isReachable = connection.direct && (isSeed || connection.direction === 'outbound');
+    if (isReachable && connection.status === 'open' && admission.standing(connection) === 'member')
+      relays.set(connection, { isSeed, nextTryMs: 0 });
+  });
+  return {
+    maintain() {
+      for (const [{ remotePeer }, relay] of relays) {
+        if (store.hasReservation(remotePeer) || settings.now() < relay.nextTryMs) continue;
+        relay.nextTryMs = settings.now() + RETRY_MS;
+        const peerId = remotePeer.toString();
+        store.addRelay(remotePeer, 'configured').then(
+          () => settings.log('info', 'reachable through a relay', { peerId }),
+          (error: unknown) => settings.log('debug', 'relay reservation failed', { peerId, error }),
+        );
+      }
+    },
+    addresses() {
+      const addresses = [...relays]
+        .filter(([{ remotePeer }]) => store.hasReservation(remotePeer))
+        .sort(([, a], [, b]) => Number(b.isSeed) - Number(a.isSeed))
+        .map(([{ remotePeer }]) => relayedAddress(remotePeer.toString(), node.peerId.toString()));
+      return [...new Set(addresses)];
+    },
+    dial(relayId, peerId) {
+      const address = relayedAddress(relayId, peerId);
+      const dial =
+        dials.get(address) ??
+        withDeadline(TIMEOUT_MS, stopping, (signal) =>
+          openCircuit(parts, { relayId, peerId }, signal),
+        ).finally(() => dials.delete(address));
+      dials.set(address, dial);
+      return dial;
+    },
+  };
+}
+
+async function openCircuit(
+  { settings, node, book, admission }: ClientParts,
+  { relayId, peerId }: { relayId: string; peerId: string },
+  signal: AbortSignal,
+): Promise<Connection> {
+  let relay = node.getConnections(peerIdFromString(relayId)).find(({ direct }) => direct);
+  if (relay === undefined) {
+    const [entry] = book.entriesOf(relayId);
+    if (entry === undefined) throw new Error(`the address of relay ${relayId} is unknown`);
+    relay = await node.dial(multiaddr(entry.address.text), { signal });
+  }
+  await admission.settled(relay);
+  // `node.dial` would queue behind a direct dial to the same peer, which a router lets time out.
+  return node.services.internals.transportManager.dial(
+    relay.remoteAddr.encapsulate(`/p2p-circuit/p2p/${peerId}`),
+    { signal, maxOutboundStreams: settings.maxConnections },
+  );
+}
