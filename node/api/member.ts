@@ -1,12 +1,12 @@
 /** Handlers of `member_*`: how this node's own household joins the community, and objects. */
-import { REGISTRATION_STEPS, registrantOf } from '../market/rules/joining.ts';
+import { REGISTRATION_STEPS } from '../market/rules/joining.ts';
 import { openSteps } from '../market/windows.ts';
 import { accountName } from '../protocol/accounts.ts';
-import { bodyRoot, createBody, kindOf, payloadOf } from '../protocol/codec.ts';
-import { HEATING_TYPES } from '../protocol/households.ts';
+import { bodyRoot, createBody } from '../protocol/codec.ts';
 import { type Signer, transactionMessage } from '../protocol/signing.ts';
-import type { Member, TransactionBody } from '../protocol/types.ts';
+import type { TransactionBody } from '../protocol/types.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import { householdOf, registrationBody, submittedRegistration } from '../services/admission/registration.ts';
 import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf, tipState } from '../services/node-access.ts';
 import { equalBytes, fromHex, toHex } from '../util/bytes.ts';
@@ -17,37 +17,6 @@ import { waitingRegistrations } from './regulator.ts';
 import { foresee } from './submit.ts';
 
 type MemberHandlers = Pick<RpcHandlers, 'member_status' | 'member_register' | 'member_appeal'>;
-
-/** The household as it registers. Throws MEMBER_KEYS_MISSING, MEMBER_HOME_MISSING. */
-function householdOf(access: NodeAccess): { signer: Signer; member: Member } {
-  const { signer, meterKey, config } = access;
-  if (signer === null || meterKey === undefined) {
-    throw new WattmeshError({
-      code: 'MEMBER_KEYS_MISSING',
-      message: `node ${config.name} has no account and meter keys`,
-      remedy: 'create a data folder with keys: wattmesh init --join ADDRESS --data-dir DIR',
-    });
-  }
-  const home = config.household?.home ?? null;
-  if (home === null) {
-    throw new WattmeshError({
-      code: 'MEMBER_HOME_MISSING',
-      message: `node.json of ${config.name} does not describe a household`,
-      remedy: 'set "household.home" in node.json and restart the node; "wattmesh init --join" writes it',
-    });
-  }
-  const { heating, creditLimitNanoEur, ...rest } = home;
-  const member = {
-    key: signer.publicKey,
-    meterKey,
-    ...rest,
-    heating: HEATING_TYPES.indexOf(heating),
-    status: 0,
-    suspendedUntilStep: 0,
-    creditLimitNanoEur: BigInt(creditLimitNanoEur),
-  };
-  return { signer, member };
-}
 
 async function send(access: NodeAccess, given: { body: TransactionBody; signer: Signer; duplicate: string }) {
   const { body, signer, duplicate } = given;
@@ -67,14 +36,8 @@ async function register(access: NodeAccess): Promise<Result<'member_register'>> 
     throw refusedAct({ code: 'TX_DUPLICATE', message }, duplicate);
   }
   const { signer, member } = householdOf(access);
-  const body = createBody({
-    kind: 'register',
-    step: lastOpenStep(access),
-    account: registrantOf(member.key),
-    sequence: 0,
-    payload: { member },
-  });
-  if (submittedRegistration(access, member.key) !== null) {
+  const body = registrationBody(member, lastOpenStep(access));
+  if (submittedRegistration(access.core, member.key) !== null) {
     const message = 'a registration for this key is already pending';
     throw refusedAct({ code: 'TX_DUPLICATE', message }, duplicate);
   }
@@ -103,14 +66,6 @@ async function appeal(
   });
   const duplicate = 'one appeal per step: see "wattmesh regulator actions", and try again in the next step';
   return { ...(await send(access, { body, signer, duplicate })), member: accountName(account) };
-}
-
-/** The registration of a key that waits for a block. */
-function submittedRegistration(access: NodeAccess, key: Uint8Array): TransactionBody | null {
-  const entry = access.core.mempool.list().find(({ transaction: { body } }) => {
-    return kindOf(body) === 'register' && equalBytes(payloadOf(body, 'register').member.key, key);
-  });
-  return entry?.transaction.body ?? null;
 }
 
 function statusOf(access: NodeAccess): Result<'member_status'> {
@@ -147,7 +102,7 @@ function statusOf(access: NodeAccess): Result<'member_status'> {
     const registrationUntilStep = waits.step + REGISTRATION_STEPS;
     return { ...unknown, status: 'registered', registration: toHex(waits.id), registrationUntilStep };
   }
-  const sent = submittedRegistration(access, key);
+  const sent = submittedRegistration(access.core, key);
   return sent === null ? unknown : { ...unknown, status: 'submitted', registration: toHex(bodyRoot(sent)) };
 }
 

@@ -9,11 +9,17 @@ export function lacksState({ chain, sync }: Core): string[] {
   return isProven(chain.execution(chain.tip()).state) ? [] : ['no state received from a full node yet'];
 }
 
+function refusedByPeers(network: Network): string[] {
+  const isRefused = network.isRefused?.() === true && network.peers().length === 0;
+  return isRefused ? ['peers refuse this node: it is not, or no longer, a member'] : [];
+}
+
 /** A node is ready with peers in its mesh and nothing known to catch up with. */
 export function unready(core: Core, network: Network): string[] {
   const reasons: string[] = [];
   if (network.peers().length === 0) reasons.push('no peers');
   else if (network.meshPeers('block').length === 0) reasons.push('no peers in the gossip mesh');
+  reasons.push(...refusedByPeers(network));
   const behind = core.chain.bestHeader().height - core.chain.tip().height;
   if (behind > 2) reasons.push(`${behind} blocks behind the best known header`);
   const unsafe = core.chain.safeMode();

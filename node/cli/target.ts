@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { requireNode } from '../../testnet/launcher/control.ts';
 import { currentTestnet, findTestnet } from '../../testnet/launcher/state.ts';
 import { nodeFolder } from '../community/folder.ts';
+import { awaitsAdmission, dataFolder } from '../config/data-folder.ts';
 import { readRunningFile, readToken } from '../config/running-file.ts';
 import type { RpcClient } from '../rpc/client.ts';
 import { clientOf } from '../rpc/client-pool.ts';
@@ -30,6 +31,12 @@ function noNode(message: string, remedy: string): WattmeshError {
 function inFolder(dataDir: string): Candidate {
   const running = readRunningFile(dataDir);
   if (running !== null) return { url: running.url, dataDir };
+  if (awaitsAdmission(dataFolder(dataDir))) {
+    throw noNode(
+      `the node in ${dataDir} has no chain yet: it must be admitted and started`,
+      `check the application: wattmesh member status --data-dir ${dataDir}`,
+    );
+  }
   throw noNode(`no node is running in ${dataDir}`, `start it: wattmesh start --data-dir ${dataDir}`);
 }
 

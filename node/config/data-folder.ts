@@ -1,10 +1,13 @@
 /** Where things stand in a node's data folder: one table. */
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 export interface DataFolder {
   readonly root: string;
   /** Genesis of the chain: `{genesis: JSON of the SSZ value, nonce: hex}`. */
   readonly genesis: string;
+  /** Public terms of a members-only chain, which an applicant holds instead of the genesis. */
+  readonly terms: string;
   readonly config: string;
   /** Secrets, mode 0600. */
   readonly keys: string;
@@ -42,6 +45,7 @@ export function dataFolder(root: string): DataFolder {
   return {
     root,
     genesis: join(root, 'genesis.json'),
+    terms: join(root, 'terms.json'),
     config: join(root, 'node.json'),
     keys: join(root, 'keys.json'),
     chain: join(root, 'chain'),
@@ -59,4 +63,8 @@ export function dataFolder(root: string): DataFolder {
     request: join(root, 'founding-request.json'),
     register: join(root, 'register.csv'),
   };
+}
+
+export function awaitsAdmission(folder: DataFolder): boolean {
+  return existsSync(folder.terms) && !existsSync(folder.genesis);
 }

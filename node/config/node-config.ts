@@ -93,6 +93,17 @@ export const NodeConfig = z.strictObject({
           description:
             'Addresses advertised instead of the listen addresses, /ip4/ADDRESS/tcp/PORT, for example with port forwarding. Only numeric addresses are shared between peers.',
         }),
+      listen: z.boolean().optional().meta({
+        description: 'false: open no port, only dial out, and stay reachable through relays; absent: true.',
+      }),
+      relay: z.boolean().optional().meta({
+        description:
+          'Relay connections between peers that only dial out; absent: on for full nodes of a members-only chain.',
+      }),
+      membersOnly: z.boolean().optional().meta({
+        description:
+          'true: admit only members although the genesis is open; set it on every node. It cannot open a members-only genesis.',
+      }),
       targetPeers: z
         .int()
         .min(1)

@@ -1,7 +1,13 @@
-/** Who may be a peer, as the configuration says. */
+/** Who may be a peer, according to the genesis and the configuration. */
 import type { NodeConfig } from '../config/node-config.ts';
-import type { NetworkOptions } from '../p2p/interface.ts';
+import type { Membership, NetworkOptions } from '../p2p/interface.ts';
+import { Genesis } from '../protocol/types.ts';
+import { PROTOCOLS } from '../protocol/wire.ts';
+import { type ApplicantServer, answerApplicant } from '../services/admission/applicant-server.ts';
+import { createRoster } from '../services/admission/roster.ts';
+import { membershipSigners } from '../services/admission/signers.ts';
 import { MINUTE_MS } from '../util/time.ts';
+import { isLight, type LiveNode } from './assembly.ts';
 
 /** What is left out keeps the network's defaults. */
 export function admissionOf({ p2p }: NodeConfig): Pick<NetworkOptions, 'admits' | 'banMs'> {
@@ -10,5 +16,47 @@ export function admissionOf({ p2p }: NodeConfig): Pick<NetworkOptions, 'admits' 
   return {
     ...(allowedPeers === undefined ? {} : { admits: (peerId) => allowed.has(peerId) }),
     ...(banMinutes === undefined ? {} : { banMs: banMinutes * MINUTE_MS }),
+  };
+}
+
+/** A reachable member may be the only peer of every home behind a router. */
+const RELAY_MAX_CONNECTIONS = 512;
+
+function membershipOf(node: LiveNode, peerId: string, offer: Uint8Array | null): Membership {
+  const { core } = node.chain;
+  const { genesis, genesisRoot, verifier } = core.chain.rules;
+  const checks = { genesisRoot, verifier, statusOf: createRoster(core.chain) };
+  const server: ApplicantServer = {
+    ...checks,
+    core,
+    peerId,
+    offer,
+    isLight: isLight(node.assembly.config),
+    submit: (transaction) => node.runtime().submit(transaction),
+  };
+  return {
+    ...checks,
+    genesisBytes: Genesis.serialize(genesis),
+    signers: membershipSigners(node.assembly.keys),
+    work: () => core.chain.tip().work,
+    downloadProtocols: [...PROTOCOLS, 'follow'],
+    answerApplicant: (from, request) => answerApplicant(server, from, request),
+  };
+}
+
+/** Who gets the chain and its encoded genesis (`offer`), and whether this node serves or uses relays. */
+export function accessOf(
+  node: LiveNode,
+  peerId: string,
+  offer: Uint8Array | null,
+): Pick<NetworkOptions, 'membership' | 'genesis' | 'servesRelay' | 'usesRelays' | 'maxConnections'> {
+  const { config } = node.assembly;
+  const { membersOnly, listen = true, relay, announce } = config.p2p;
+  const isMembersOnly = node.chain.document.genesis.membersOnly === true || membersOnly === true;
+  const servesRelay = listen && (relay ?? (isMembersOnly && !isLight(config)));
+  return {
+    ...(isMembersOnly ? { membership: membershipOf(node, peerId, offer) } : { genesis: offer }),
+    ...(servesRelay ? { servesRelay, maxConnections: RELAY_MAX_CONNECTIONS } : {}),
+    usesRelays: !listen || (isMembersOnly && announce.length === 0),
   };
 }

@@ -21,6 +21,8 @@ export interface StartOptions {
   strategyFile?: string | undefined;
   /** Of the command line, `NAME=VALUE` each: before environment and file. */
   settings?: readonly string[];
+  /** Progress of an applicant that cannot start before it is admitted. */
+  onWaiting?: (message: string) => void;
   /** An operator asked this node to end. */
   onShutdown: () => void;
   /** Called when the node cannot go on, after it has stopped. */

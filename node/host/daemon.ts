@@ -90,6 +90,7 @@ async function main(): Promise<void> {
           report(error);
           void end(dataDir, EXIT.failed);
         },
+        onWaiting: (message) => process.stderr.write(`${message}\n`),
         onShutdown: () => void end(dataDir, EXIT.ok),
       });
       nodes.set(dataDir, node);

@@ -6,7 +6,7 @@ import { MAX_ANSWER_BYTES, TOPICS, type Topic } from '../protocol/wire.ts';
 import { encodeOffer } from '../services/chain/genesis-offer.ts';
 import { NEGOTIATION, topicsOf } from '../services/member/live-member.ts';
 import { addressesKey } from '../storage/layout.ts';
-import { admissionOf } from './admission.ts';
+import { accessOf, admissionOf } from './admission.ts';
 import { type LiveNode, VERSION } from './assembly.ts';
 
 /** The genesis for who wants to join; a community that is too large for it is joined with a copy of the file. */
@@ -18,7 +18,7 @@ function offerOf({ assembly, chain }: LiveNode): Uint8Array | null {
 
 export async function createPeerNetwork(
   node: LiveNode,
-  identity: { privateKey: Uint8Array },
+  identity: { privateKey: Uint8Array; peerId: string },
 ): Promise<Network> {
   const { config, log } = node.assembly;
   const { core, store, document } = node.chain;
@@ -36,7 +36,7 @@ export async function createPeerNetwork(
       topics: [...node.side.options.topics, ...topicsOf(document.genesis, config)],
       delayedRelayTopics: ['tx'],
       protocols: [...node.side.options.protocols, NEGOTIATION],
-      genesis: offerOf(node),
+      ...accessOf(node, identity.peerId, offerOf(node)),
       maxMessageBytes: Math.max(document.genesis.params.maxBlockBytes, MAX_ANSWER_BYTES / 4) + 4096,
       targetPeers: config.p2p.targetPeers,
       ...admissionOf(config),

@@ -1,7 +1,7 @@
 /** The composition root of the daemon: one process, one node. Started in this order, stopped in the reverse. */
 
 import { randomBytes } from 'node:crypto';
-import { dataFolder } from '../config/data-folder.ts';
+import { awaitsAdmission, dataFolder } from '../config/data-folder.ts';
 import { readNodeConfig } from '../config/layers.ts';
 import type { Notice } from '../core/events.ts';
 import { loadVerifier, signerFromSeed } from '../crypto/ed25519.ts';
@@ -60,6 +60,13 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
     }
   };
   try {
+    if (awaitsAdmission(folder)) {
+      const { awaitAdmission } = await import('../services/admission/applicant.ts');
+      await awaitAdmission({ folder, config, keys }, (message) => {
+        log.info(message);
+        options.onWaiting?.(message);
+      });
+    }
     const url = await assemble({ options, folder, config, keys, log, stack, unwind });
     return { url, stop: unwind, logFatal: (err) => log.fatal({ err }, 'fatal process error') };
   } catch (error) {

@@ -32,14 +32,7 @@ export function readOffer(bytes: Uint8Array, options: { development: boolean }):
   const text = new TextDecoder().decode(bytes);
   const version = versionOf(text);
   if (typeof version !== 'number') throw noGenesis('it is not a genesis document');
-  if (!isKnownVersion(version)) {
-    throw new WattmeshError({
-      code: 'JOIN_VERSION',
-      message: `the community uses protocol version ${version}; this release uses version ${PROTOCOL_VERSION}`,
-      remedy: 'install the release of wattmesh that the community runs',
-      details: { version },
-    });
-  }
+  requireKnownVersion(version);
   let document: GenesisDocument;
   try {
     document = genesisFromJson(text);
@@ -51,7 +44,23 @@ export function readOffer(bytes: Uint8Array, options: { development: boolean }):
   const why = `${refused.message} (${refused.code})`;
   if (options.development || checkGenesis(document.genesis, { development: true }) !== null)
     throw noGenesis(why);
-  throw new WattmeshError({
+  throw developmentChain(why);
+}
+
+/** Throws JOIN_VERSION. */
+export function requireKnownVersion(version: number): void {
+  if (!isKnownVersion(version)) {
+    throw new WattmeshError({
+      code: 'JOIN_VERSION',
+      message: `the community uses protocol version ${version}; this release uses version ${PROTOCOL_VERSION}`,
+      remedy: 'install the release of wattmesh that the community runs',
+      details: { version },
+    });
+  }
+}
+
+export function developmentChain(why: string): WattmeshError {
+  return new WattmeshError({
     code: 'JOIN_GENESIS',
     message: `this is a development community: ${why}`,
     remedy: 'join with --dev for testing only; a few miners can rewrite its chain',

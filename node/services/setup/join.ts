@@ -1,21 +1,23 @@
 /** The data folder of a household that joins a community through one of its nodes. */
 import { randomBytes } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { publicKeyOf } from '../../community/keys.ts';
 import { dataFolder } from '../../config/data-folder.ts';
 import { type HomeConfig, LOCATION_GRID_MICRO_DEG, NodeConfig } from '../../config/node-config.ts';
 import { createGenesisBlock, createGenesisState } from '../../consensus/genesis.ts';
+import { createFiles } from '../../files/atomic-write.ts';
 import { type FetchedGenesis, fetchGenesis } from '../../p2p/fetch-genesis.ts';
 import { blockId } from '../../protocol/codec.ts';
 import { genesisFromJson } from '../../protocol/genesis-file.ts';
 import type { HeatingType } from '../../protocol/households.ts';
-import type { Genesis } from '../../protocol/types.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
-import { mean } from '../../util/statistics.ts';
 import { usageError } from '../../util/usage-error.ts';
-import { readOffer } from '../chain/genesis-offer.ts';
+import { decodeMessage, PublicTerms, Refusal } from '../admission/messages.ts';
+import { homeDefaults, roundLocation } from '../admission/terms.ts';
+import { developmentChain, readOffer, requireKnownVersion } from '../chain/genesis-offer.ts';
 import { genesisFileText, writeNodeFolder } from './node-folder.ts';
+import { realHomeSettings } from './real-home.ts';
 
 /** What somebody says of a home; the rest is filled in. Degrees may be exact: they are rounded before they are kept. */
 export interface HomeOptions {
@@ -50,6 +52,8 @@ export interface Joined {
   /** Account key that the community will know the household by. */
   key: string;
   home: HomeConfig;
+  /** The public terms of a members-only chain; null: the chain is open and the folder has its genesis. */
+  termsFile: string | null;
 }
 
 /** A dwelling of 90 m2 for two from 1980, without PV. */
@@ -64,37 +68,29 @@ const TYPICAL = {
   yearBuilt: 1980,
 } as const;
 
-/** To the nearest hundredth of a degree. */
-function onGrid(microDeg: number): number {
-  // Never -0, which JSON would keep as 0 and a comparison would not.
-  return Math.round(microDeg / LOCATION_GRID_MICRO_DEG) * LOCATION_GRID_MICRO_DEG + 0;
-}
-
-function meanOf(values: readonly number[]): number {
-  return values.length === 0 ? 0 : mean(values);
-}
-
-/** The household with every default: where no place is given, the middle of the community; the least credit limit. */
-function homeOf({ members }: Genesis, given: HomeOptions): HomeConfig {
+function homeOf(defaults: PublicTerms['defaults'], given: HomeOptions): HomeConfig {
   const { latitude, longitude, ...rest } = given;
-  const place = (degrees: number | undefined, all: readonly number[]) =>
-    onGrid(degrees === undefined ? meanOf(all) : degrees * 1_000_000);
+  const place = (degrees: number | undefined, fallback: number) =>
+    degrees === undefined ? fallback : roundLocation(degrees * 1_000_000, LOCATION_GRID_MICRO_DEG);
   const named = Object.entries(rest).filter(([, value]) => value !== undefined);
-  const limits = members.map((member) => member.creditLimitNanoEur);
-  const least = limits.reduce((low, limit) => (limit < low ? limit : low), limits[0] ?? 0n);
   return {
     ...TYPICAL,
     ...(Object.fromEntries(named) as Partial<HomeConfig>),
-    latitudeMicroDeg: place(
-      latitude,
-      members.map((member) => member.latitudeMicroDeg),
-    ),
-    longitudeMicroDeg: place(
-      longitude,
-      members.map((member) => member.longitudeMicroDeg),
-    ),
-    creditLimitNanoEur: least.toString(),
+    latitudeMicroDeg: place(latitude, defaults.latitudeMicroDeg),
+    longitudeMicroDeg: place(longitude, defaults.longitudeMicroDeg),
+    creditLimitNanoEur: defaults.creditLimitNanoEur,
   };
+}
+
+/** Throws JOIN_REFUSED if the answer is a refusal. */
+export function requireAccepted(fetched: FetchedGenesis): FetchedGenesis {
+  const refusal = decodeMessage(Refusal, fetched.bytes);
+  if (refusal === null) return fetched;
+  throw new WattmeshError({
+    code: 'JOIN_REFUSED',
+    message: `the node at ${fetched.address} refused: ${refusal.refused}`,
+    remedy: 'check household.home in node.json, retry later, or use another full node of the community',
+  });
 }
 
 function refuse(fetched: FetchedGenesis, why: string): never {
@@ -107,25 +103,51 @@ function refuse(fetched: FetchedGenesis, why: string): never {
 }
 
 /** The text of the genesis file and the id of its block, once everything that a stranger said has been checked. */
-function check(fetched: FetchedGenesis, development: boolean) {
+export function checkFetchedGenesis(
+  fetched: FetchedGenesis,
+  { development, isExpected }: { development: boolean; isExpected(genesisHash: string): boolean },
+) {
   const offered = readOffer(fetched.bytes, { development });
   const text = genesisFileText(offered.genesis, { development });
   const { genesis, nonce } = genesisFromJson(text);
   if (!equalBytes(nonce, offered.nonce)) refuse(fetched, 'the nonce does not match the first block');
   const { signedHeader } = createGenesisBlock(genesis, createGenesisState(genesis), nonce);
   const genesisHash = toHex(blockId(signedHeader.header));
-  if (!fetched.speaks(genesisHash.slice(0, 16))) refuse(fetched, 'it runs a different chain');
+  if (!isExpected(genesisHash)) refuse(fetched, 'it runs a different chain');
   return { text, genesis, genesisHash };
 }
 
+const jsonText = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
+
+/** `text` is the file that identifies the chain: its public terms if it is members-only, else its genesis. */
+function communityOf(fetched: FetchedGenesis, development: boolean) {
+  const terms = decodeMessage(PublicTerms, fetched.bytes);
+  if (terms !== null) {
+    requireKnownVersion(terms.protocolVersion);
+    if (terms.development && !development) throw developmentChain('it has too few miners');
+    return { ...terms, chainName: terms.name, text: jsonText(terms) };
+  }
+  const isExpected = (hash: string) => fetched.speaks(hash.slice(0, 16));
+  const { text, genesis, genesisHash } = checkFetchedGenesis(fetched, { development, isExpected });
+  const defaults = homeDefaults(genesis, LOCATION_GRID_MICRO_DEG);
+  return {
+    text,
+    genesisHash,
+    defaults,
+    chainName: new TextDecoder().decode(genesis.name),
+    membersOnly: false,
+  };
+}
+
 /**
- * Fetches the genesis from a peer, checks it, and writes a folder with fresh keys; the location is rounded to a
+ * Fetches the genesis or public terms from a peer and writes a folder with fresh keys; the location is rounded to a
  * hundredth of a degree before it is written. Throws DATA_FOLDER_IN_USE, CONFIG_INVALID and the codes of `fetchGenesis`
  * and `readOffer`.
  */
 export async function joinCommunity(options: JoinOptions): Promise<Joined> {
   const { dataDir, development } = options;
-  if (existsSync(dataFolder(dataDir).genesis)) {
+  const folder = dataFolder(dataDir);
+  if ([folder.genesis, folder.terms, folder.config, folder.keys].some(existsSync)) {
     throw new WattmeshError({
       code: 'DATA_FOLDER_IN_USE',
       message: `${dataDir} already contains a node`,
@@ -133,23 +155,35 @@ export async function joinCommunity(options: JoinOptions): Promise<Joined> {
       details: { path: dataDir },
     });
   }
-  const fetched = await fetchGenesis(options.address);
-  const { text, genesis, genesisHash } = check(fetched, development);
-  const home = homeOf(genesis, options.home);
+  const fetched = requireAccepted(await fetchGenesis(options.address));
+  const { text, chainName, genesisHash, defaults, membersOnly } = communityOf(fetched, development);
+  const home = homeOf(defaults, options.home);
   const seeds = { peer: freshSeed(), account: freshSeed(), meter: freshSeed() };
   const key = toHex(publicKeyOf(seeds.account));
-  writeNodeFolder(dataDir, {
-    genesis: text,
-    config: configOf(options, { home, name: `home-${key.slice(0, 6)}`, seed: fetched.address }),
-    keys: {
-      peer: toHex(seeds.peer),
-      account: toHex(seeds.account),
-      meter: toHex(seeds.meter),
-      oracle: null,
-      regulator: null,
-    },
+  const config = configOf(options, {
+    home,
+    name: `home-${key.slice(0, 6)}`,
+    seed: fetched.address,
+    membersOnly,
   });
-  return { dataDir, chainName: new TextDecoder().decode(genesis.name), genesisHash, key, home };
+  const keys = {
+    peer: toHex(seeds.peer),
+    account: toHex(seeds.account),
+    meter: toHex(seeds.meter),
+    oracle: null,
+    regulator: null,
+  };
+  if (membersOnly) {
+    mkdirSync(dataDir, { recursive: true, mode: 0o700 });
+    createFiles([
+      { path: folder.terms, text },
+      { path: folder.config, text: jsonText(config) },
+      { path: folder.keys, text: jsonText(keys), mode: 0o600 },
+    ]);
+  } else {
+    writeNodeFolder(dataDir, { genesis: text, config, keys });
+  }
+  return { dataDir, chainName, genesisHash, key, home, termsFile: membersOnly ? folder.terms : null };
 }
 
 function freshSeed(): Uint8Array {
@@ -159,17 +193,18 @@ function freshSeed(): Uint8Array {
 /** Throws USAGE for a household that cannot be. */
 function configOf(
   { rpcPort, p2pPort, p2pHost, development }: JoinOptions,
-  { home, name, seed }: { home: HomeConfig; name: string; seed: string },
+  { home, name, seed, membersOnly }: { home: HomeConfig; name: string; seed: string; membersOnly: boolean },
 ): NodeConfig {
   const parsed = NodeConfig.safeParse({
     name,
     roles: ['prosumer'],
     member: null,
-    p2p: { host: p2pHost, port: p2pPort, seeds: [seed] },
+    p2p: { host: p2pHost, port: p2pPort, seeds: [seed], ...(membersOnly ? { membersOnly } : {}) },
     rpc: { port: rpcPort },
     mining: { enabled: false },
     feeds: {},
     household: { seed: String(randomBytes(7).readUIntBE(0, 6)), home },
+    ...(membersOnly ? realHomeSettings(home) : {}),
     log: {},
     dev: development,
   });

@@ -1,5 +1,5 @@
 /** The warnings that follow from a data folder alone, without a running node. */
-import { dataFolder } from '../../config/data-folder.ts';
+import { awaitsAdmission, dataFolder } from '../../config/data-folder.ts';
 import { readNodeConfig } from '../../config/layers.ts';
 import type { WarningReport } from '../../rpc/schema/warnings.ts';
 import { readGenesis } from '../chain/open-chain.ts';
@@ -13,6 +13,7 @@ export function folderReport(
 ): WarningReport {
   const folder = dataFolder(dataDir);
   const { config } = readNodeConfig({ path: folder.config, env, settings: [] });
+  if (awaitsAdmission(folder)) return { warnings: [], notices: homeNotices(config, []) };
   const { genesis } = readGenesis(folder.genesis, { development: true });
   return {
     warnings: priceWarnings(config, genesis, null),

@@ -50,7 +50,7 @@ export function deleteData(
 ): void {
   const folder = idleFolderOf(args);
   const path = args.what === 'everything' ? folder.root : folder[args.what];
-  if (args.what === 'everything' && !existsSync(folder.genesis)) {
+  if (args.what === 'everything' && !existsSync(folder.genesis) && !existsSync(folder.terms)) {
     throw new WattmeshError({
       code: 'DATA_NOT_FOUND',
       message: `no node data in ${path}`,

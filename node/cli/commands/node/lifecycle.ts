@@ -56,15 +56,22 @@ function withInitOptions<T>(y: Argv<T>) {
     );
 }
 
-function joinedLines({ dataDir, chainName, genesisHash, home }: Joined): string[] {
+function joinedLines({ dataDir, chainName, genesisHash, home, termsFile }: Joined): string[] {
   const place = [home.latitudeMicroDeg, home.longitudeMicroDeg].map((deg) => (deg / 1_000_000).toFixed(2));
   const here = `--data-dir ${dataDir}`;
+  const start = `  wattmesh start ${here}`;
+  const register = `  wattmesh member register ${here}`;
   return [
     `Initialised a node for community ${chainName} (${genesisHash.slice(0, 16)}) in ${dataDir}.`,
     `Review the household settings (location ${place.join(', ')}) in node.json before registering.`,
-    'Next:',
-    `  wattmesh start ${here}`,
-    `  wattmesh member register ${here}`,
+    ...(termsFile === null
+      ? ['Next:', start, register]
+      : [
+          `The community is members-only. Read its terms in ${termsFile}, and confirm the hash above with a member.`,
+          'Next (the node waits until the regulator admits it):',
+          register,
+          start,
+        ]),
     `  wattmesh member status ${here}`,
   ];
 }

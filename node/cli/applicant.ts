@@ -1,0 +1,33 @@
+/** `member register` and `member status` for a folder that awaits admission, and so has no RPC server. */
+import { resolve } from 'node:path';
+import { awaitsAdmission, dataFolder } from '../config/data-folder.ts';
+import { accountName } from '../protocol/accounts.ts';
+import type { NodeOptions } from './options.ts';
+import { defaultDataDir } from './paths.ts';
+
+/** Null: the options select an ordinary node. Results have the fields of the RPC methods, without chain data. */
+export async function findApplicant(options: NodeOptions) {
+  const folder = dataFolder(resolve(options['data-dir'] ?? defaultDataDir()));
+  const selectsOther = options.rpc || process.env.WATTMESH_RPC || options.node || options.dir;
+  if (selectsOther || !awaitsAdmission(folder)) return null;
+  const { readNodeConfig } = await import('../config/layers.ts');
+  const { publicKeyHex, readNodeKeys } = await import('../services/keys/keys-file.ts');
+  const { applicationStatus, submitApplication } = await import('../services/admission/applicant.ts');
+  const { config } = readNodeConfig({ path: folder.config, env: process.env, settings: [] });
+  const keys = await readNodeKeys(folder, config);
+  const applicant = { folder, config, keys };
+  return {
+    register: async () => ({ ...(await submitApplication(applicant)), asOf: null }),
+    async status() {
+      const { member, openStep: _, ...status } = await applicationStatus(applicant);
+      return {
+        ...status,
+        key: keys.account === null ? null : publicKeyHex(keys.account),
+        member: member === null ? null : accountName(member),
+        memberStatus: null,
+        suspendedUntilStep: null,
+        asOf: null,
+      };
+    },
+  };
+}

@@ -1,0 +1,63 @@
+/** Builds and finds `register` transactions. */
+import type { NodeConfig } from '../../config/node-config.ts';
+import type { Core } from '../../core/node.ts';
+import { registrantOf } from '../../market/rules/joining.ts';
+import { createBody, kindOf, payloadOf } from '../../protocol/codec.ts';
+import { HEATING_TYPES } from '../../protocol/households.ts';
+import type { Signer } from '../../protocol/signing.ts';
+import type { Member, TransactionBody } from '../../protocol/types.ts';
+import { equalBytes } from '../../util/bytes.ts';
+import { WattmeshError } from '../../util/errors.ts';
+
+export function registrationBody(member: Member, step: number): TransactionBody {
+  return createBody({
+    kind: 'register',
+    step,
+    account: registrantOf(member.key),
+    sequence: 0,
+    payload: { member },
+  });
+}
+
+/** The household as it registers. Throws MEMBER_KEYS_MISSING, MEMBER_HOME_MISSING. */
+export function householdOf(given: {
+  config: NodeConfig;
+  signer: Signer | null;
+  meterKey?: Uint8Array | undefined;
+}): { signer: Signer; member: Member } {
+  const { signer, meterKey, config } = given;
+  if (signer === null || meterKey === undefined) {
+    throw new WattmeshError({
+      code: 'MEMBER_KEYS_MISSING',
+      message: `node ${config.name} has no account and meter keys`,
+      remedy: 'create a data folder with keys: wattmesh init --join ADDRESS --data-dir DIR',
+    });
+  }
+  const home = config.household?.home ?? null;
+  if (home === null) {
+    throw new WattmeshError({
+      code: 'MEMBER_HOME_MISSING',
+      message: `node.json of ${config.name} does not describe a household`,
+      remedy: 'set "household.home" in node.json and restart the node; "wattmesh init --join" writes it',
+    });
+  }
+  const { heating, creditLimitNanoEur, ...rest } = home;
+  const member = {
+    key: signer.publicKey,
+    meterKey,
+    ...rest,
+    heating: HEATING_TYPES.indexOf(heating),
+    status: 0,
+    suspendedUntilStep: 0,
+    creditLimitNanoEur: BigInt(creditLimitNanoEur),
+  };
+  return { signer, member };
+}
+
+/** The registration of a key that waits for a block. */
+export function submittedRegistration(core: Core, key: Uint8Array): TransactionBody | null {
+  const entry = core.mempool.list().find(({ transaction: { body } }) => {
+    return kindOf(body) === 'register' && equalBytes(payloadOf(body, 'register').member.key, key);
+  });
+  return entry?.transaction.body ?? null;
+}
