@@ -132,7 +132,7 @@ function judge(
 ): string | null {
   const block = decode(Block, bytes);
   if (block === null) return 'undecodable';
-  const refused = checkHeader(rules, on.parent, on.parentState.miners(), block.signedHeader);
+  const refused = checkHeader(rules, on.parent, block.signedHeader);
   if (refused) return refused.code;
   const { author } = block.signedHeader.header.body;
   const result = executeBody(

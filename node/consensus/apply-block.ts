@@ -106,15 +106,16 @@ export function checkSignatures(
     }
     if (!found) return violation('TX_SIGNATURE', `signature ${i} does not match the required key`);
   }
-  return kindOf(body) === 'evidence' ? checkEvidence(rules, payloadOf(body, 'evidence')) : null;
+  return kindOf(body) === 'evidence' ? checkEvidence(rules, state, payloadOf(body, 'evidence')) : null;
 }
 
 /** Both blocks carry work and the signature of the miner that they name. */
 function checkEvidence(
   rules: { genesis: Genesis; genesisRoot: Uint8Array; verifier: Verifier },
+  state: StateStore,
   evidence: { first: SignedHeader; second: SignedHeader },
 ): Violation | null {
-  const { miners } = rules.genesis;
+  const miners = state.miners();
   for (const { header, signature } of [evidence.first, evidence.second]) {
     const miner = miners.find(({ member }) => member === header.body.author);
     const message = headerMessage(rules.genesisRoot, header);

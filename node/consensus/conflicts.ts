@@ -2,6 +2,8 @@
  * What a header says of its author's other branches. An author has signed against a block when it signed another one, as
  * high or higher, that does not descend from it.
  */
+
+import { signalOf } from '../protocol/miner-signal.ts';
 import { Conflicts } from '../protocol/types.ts';
 import type { HeaderNode } from './header-chain.ts';
 
@@ -29,6 +31,6 @@ export function conflictsAt(height: number, against: Iterable<SignedAgainst>): U
 /** Whether the author of a block speaks for the one at `height` below it. */
 export function speaksFor(block: HeaderNode, height: number): boolean {
   const i = block.height - 1 - height;
-  if (i < 0 || i >= VOICE_REACH) return false;
+  if (i < 0 || i >= VOICE_REACH || signalOf(block.signed.header.body) !== null) return false;
   return (block.signed.header.body.conflicts[i >> 3]! & (1 << (i & 7))) === 0;
 }

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type SignedAgainst, VOICE_REACH } from './conflicts.ts';
-import { createFinality, quorumOf } from './finality.ts';
+import { fixedFinality, quorumOf } from './finality.ts';
 import { ancestorAt, commonAncestor, type HeaderNode } from './header-chain.ts';
 import { fakeBranch, fakeNode } from './testing/helpers.ts';
 
 const cycle = (authors: number, length: number) => Array.from({ length }, (_, i) => i % authors);
 const heights = (tip: HeaderNode, depth = 12, minerCount = 10) => {
-  const finality = createFinality({ depth, minerCount });
+  const finality = fixedFinality({ depth, minerCount });
   return [finality.justifiedHeight(tip), finality.finalHeight(tip)];
 };
 
@@ -98,7 +98,7 @@ describe('finality', () => {
     );
     fc.assert(
       fc.property(run, (blocks) => {
-        const finality = createFinality({ depth: 3, minerCount: 10 });
+        const finality = fixedFinality({ depth: 3, minerCount: 10 });
         let node = fakeNode(null);
         let before = [0, 0];
         for (const block of blocks) {
@@ -123,7 +123,7 @@ interface Phase {
 
 /** Miners under a partition that moves: a side knows what any of its members brings along, and signs by the rules. */
 function playMiners(phases: readonly Phase[], miners: number): HeaderNode[] {
-  const finality = createFinality({ depth: 1, minerCount: miners });
+  const finality = fixedFinality({ depth: 1, minerCount: miners });
   const genesis = fakeNode(null);
   const known = Array.from({ length: miners }, () => new Set([genesis]));
   const signed: HeaderNode[][] = Array.from({ length: miners }, () => []);

@@ -4,9 +4,12 @@
  * final when a quorum has built on a branch on which it, or a block above it, was justified already. Who follows the
  * highest justified block never helps two conflicting blocks to become final (docs/adr/0014-finality-by-two-quorums.md).
  */
-import { getOrInsert } from '../util/maps.ts';
+
+import { NO_KEY } from '../protocol/authorities.ts';
+import type { Genesis, Miner } from '../protocol/types.ts';
 import { speaksFor, VOICE_REACH } from './conflicts.ts';
 import type { HeaderNode } from './header-chain.ts';
+import { heightOf, initialSchedule, type MinerSchedule, nextSchedule, recoveredSet } from './miner-set.ts';
 
 /** Distinct authors that must speak for a block: more than 2/3 of the admitted miners. */
 export function quorumOf(minerCount: number): number {
@@ -19,12 +22,16 @@ export interface Finality {
   justifiedHeight(tip: HeaderNode): number;
   /** Height of the highest final block of the branch of `tip`: at least `depth` below it. */
   finalHeight(tip: HeaderNode): number;
+  /** The miners after `tip`. */
+  minerSchedule(tip: HeaderNode): MinerSchedule;
 }
 
+/** A function of the parent's standing and of at most `VOICE_REACH` headers with their parents' standings. */
 interface Standing {
   readonly justified: number;
   /** Final but for the depth. */
   readonly settled: number;
+  readonly schedule: MinerSchedule;
 }
 
 /** An author's newest block on a branch, and how high it may speak. */
@@ -33,12 +40,30 @@ interface Voice {
   readonly upTo: number;
 }
 
-/** By number of miners: what a branch has settled is the same for whoever asks. */
-const standingsByMiners = new Map<number, WeakMap<HeaderNode, Standing>>();
+const byGenesis = new WeakMap<Genesis, Finality>();
 
-export function createFinality(given: { depth: number; minerCount: number }): Finality {
-  const quorum = quorumOf(given.minerCount);
-  const standings = getOrInsert(standingsByMiners, given.minerCount, () => new WeakMap());
+/** Shared by all users of a genesis, so that each header is evaluated once. */
+export function finalityOf(genesis: Genesis): Finality {
+  let finality = byGenesis.get(genesis);
+  if (finality === undefined) {
+    finality = createFinality({ depth: genesis.params.finalityDepth, miners: genesis.miners });
+    byGenesis.set(genesis, finality);
+  }
+  return finality;
+}
+
+/** For models with a fixed number of miners and no keys. */
+export function fixedFinality({ depth, minerCount }: { depth: number; minerCount: number }): Finality {
+  return createFinality({
+    depth,
+    miners: Array.from({ length: minerCount }, (_, member) => ({ member, key: NO_KEY })),
+  });
+}
+
+function createFinality(given: { depth: number; miners: readonly Miner[] }): Finality {
+  const standings = new WeakMap<HeaderNode, Standing>();
+  const finalAt = (tip: HeaderNode, settled: number) =>
+    Math.max(0, Math.min(settled, tip.height - given.depth));
 
   const standingOf = (tip: HeaderNode): Standing => {
     const known = standings.get(tip);
@@ -49,7 +74,11 @@ export function createFinality(given: { depth: number; minerCount: number }): Fi
       path.push(node);
       node = node.parent;
     }
-    let standing = standings.get(node) ?? { justified: 0, settled: 0 };
+    let standing = standings.get(node) ?? {
+      justified: 0,
+      settled: 0,
+      schedule: initialSchedule(given.miners),
+    };
     standings.set(node, standing);
     for (const next of path.reverse()) {
       standing = follow(next, standing);
@@ -59,20 +88,35 @@ export function createFinality(given: { depth: number; minerCount: number }): Fi
   };
 
   const follow = (tip: HeaderNode, before: Standing): Standing => {
-    const lowest = Math.max(before.settled + 1, tip.height - VOICE_REACH);
+    const { schedule } = before;
+    const recovered = recoveredSet(schedule, tip.signed.header.body);
+    if (recovered !== undefined) {
+      return {
+        justified: Math.max(before.justified, heightOf(recovered)),
+        settled: Math.max(before.settled, heightOf(recovered)),
+        schedule: { ...schedule, inForce: recovered, sinceHeight: tip.height },
+      };
+    }
+    const minerCount = schedule.inForce.miners.length;
+    const quorum = quorumOf(minerCount);
+    // Only blocks authored under the set in force vote.
+    const lowest = Math.max(before.settled + 1, schedule.sinceHeight + 1, tip.height - VOICE_REACH);
     // The newest block of each author speaks: what it says of its author's other branches holds for the older ones.
-    const newest = newestByAuthor(tip, lowest, given.minerCount);
+    const newest = newestByAuthor(tip, lowest, minerCount);
     const justifying = newest.map((block) => ({ block, upTo: block.height - 1 }));
     const settling = newest.map((block) => ({ block, upTo: standings.get(block.parent!)!.justified }));
+    const settled = highestSpokenFor(settling, quorum, before.settled);
     return {
       justified: highestSpokenFor(justifying, quorum, before.justified),
-      settled: highestSpokenFor(settling, quorum, before.settled),
+      settled,
+      schedule: nextSchedule(schedule, tip.signed, finalAt(tip, settled)),
     };
   };
 
   return {
     justifiedHeight: (tip) => standingOf(tip).justified,
-    finalHeight: (tip) => Math.max(0, Math.min(standingOf(tip).settled, tip.height - given.depth)),
+    finalHeight: (tip) => finalAt(tip, standingOf(tip).settled),
+    minerSchedule: (tip) => standingOf(tip).schedule,
   };
 }
 

@@ -3,11 +3,13 @@
 import { type Violation, violation } from '../market/violation.ts';
 import { blockId } from '../protocol/codec.ts';
 import { headerMessage, type Verifier, verifySignature } from '../protocol/signing.ts';
-import type { Genesis, Header, Miner, SignedHeader } from '../protocol/types.ts';
+import type { Genesis, Header, SignedHeader } from '../protocol/types.ts';
 import { isKnownVersion } from '../protocol/versions.ts';
 import { equalBytes } from '../util/bytes.ts';
 import { earliestAuthorMs } from './author-spacing.ts';
+import { finalityOf } from './finality.ts';
 import type { HeaderNode } from './header-chain.ts';
+import { authorsOf, checkSignal } from './miner-set.ts';
 import { isBelowTarget, minSpacingMs, nextTarget } from './target.ts';
 
 /** What holds for a whole chain. */
@@ -45,12 +47,7 @@ export function targetAfter(parent: HeaderNode, spacingMs: number): bigint {
 const targets = new WeakMap<HeaderNode, { spacingMs: number; target: bigint }>();
 
 /** The cheap rules, work before signature, so that a flood costs its sender more than us. Null: the header is valid. */
-export function checkHeader(
-  rules: ChainRules,
-  parent: HeaderNode,
-  miners: readonly Miner[],
-  signed: SignedHeader,
-): Violation | null {
+export function checkHeader(rules: ChainRules, parent: HeaderNode, signed: SignedHeader): Violation | null {
   const { body } = signed.header;
   const { spacingMs, authorSpacing } = rules.genesis.params;
   // Execution decides whether a higher version was authorised.
@@ -70,6 +67,10 @@ export function checkHeader(
   const id = blockId(signed.header);
   const hasWork = rules.hasWork?.(signed.header, id) ?? isBelowTarget(id, target);
   if (!hasWork) return violation('BLOCK_WORK', 'the block hash is above the target');
+  const schedule = finalityOf(rules.genesis).minerSchedule(parent);
+  const wrongSignal = checkSignal(schedule, parent.signed.header.body, body);
+  if (wrongSignal) return wrongSignal;
+  const miners = authorsOf(schedule, body);
   const miner = miners.find((candidate) => candidate.member === body.author);
   if (miner === undefined) return violation('BLOCK_AUTHOR', `member ${body.author} is not an admitted miner`);
   const minerCount = miners.length;

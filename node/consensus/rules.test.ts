@@ -35,7 +35,7 @@ const { rules, genesisNode, genesisState } = chain;
 // ── Headers ─────────────────────────────────────────────────────────────────────────────────────────────────────────
 
 const headerIs = (change: Partial<HeaderBody>, parent: HeaderNode = genesisNode, of: ChainRules = rules) =>
-  checkHeader(of, parent, of.genesis.miners, mineHeader(of, parent, change));
+  checkHeader(of, parent, mineHeader(of, parent, change));
 
 function headerRow(code: string, accepted: Partial<HeaderBody>[], rejected: Partial<HeaderBody>[]): RuleRow {
   return {
@@ -71,7 +71,7 @@ const HEADER_ROWS: RuleRow[] = [
     rejects: () => {
       const { body } = mineHeader(rules, genesisNode).header;
       const idle = signHeader(rules, { body, nonce: findNonce(body, false) });
-      return [checkHeader(rules, genesisNode, rules.genesis.miners, idle)];
+      return [checkHeader(rules, genesisNode, idle)];
     },
   },
   {
@@ -99,7 +99,7 @@ const HEADER_ROWS: RuleRow[] = [
         { header, signature: new Uint8Array(64) },
         { header: mineHeader(rules, genesisNode, { timestampMs: parentMs + 999 }).header, signature },
       ];
-      return forged.map((signed) => checkHeader(rules, genesisNode, rules.genesis.miners, signed));
+      return forged.map((signed) => checkHeader(rules, genesisNode, signed));
     },
   },
 ];

@@ -1,5 +1,6 @@
 /** Whose signatures a transaction needs. */
 import { NETWORK_OPERATOR } from '../protocol/accounts.ts';
+import { authoritiesOf, oracleKey } from '../protocol/authorities.ts';
 import { kindOf, payloadOf } from '../protocol/codec.ts';
 import type { StateStore } from '../protocol/state-store.ts';
 import type { Genesis, TransactionBody } from '../protocol/types.ts';
@@ -32,6 +33,10 @@ export function signersName(genesis: Genesis, state: StateStore, body: Transacti
   const signers = signersOf(genesis, state, body);
   if (signers === null) return 'nobody';
   const { needed, keys } = signers;
+  // The headers in evidence are verified against the miners' keys.
+  if (kindOf(body) === 'evidence') {
+    return [nameOf(keys[0]!), ...state.miners().map(({ member, key }) => `${member}:${nameOf(key)}`)].join();
+  }
   return keys.length === 1 ? nameOf(keys[0]!) : `${needed}/${keys.map(nameOf).join(',')}`;
 }
 
@@ -41,7 +46,7 @@ export function signersOf(genesis: Genesis, state: StateStore, body: Transaction
   const member = (index: number) => (index < state.memberCount() ? state.member(index) : undefined);
   switch (kindOf(body)) {
     case 'observation':
-      return all(genesis.oracles[account]);
+      return all(oracleKey(genesis, state, account));
     case 'reading':
       return all(account === NETWORK_OPERATOR ? genesis.feederKey : member(account)?.meterKey);
     case 'contract':
@@ -55,7 +60,9 @@ export function signersOf(genesis: Genesis, state: StateStore, body: Transaction
     case 'evidence':
     case 'appeal':
       return all(member(account)?.key);
-    default:
-      return { keys: genesis.regulators, needed: genesis.regulatorThreshold };
+    default: {
+      const { regulators, regulatorThreshold } = authoritiesOf(genesis, state);
+      return { keys: regulators, needed: regulatorThreshold };
+    }
   }
 }

@@ -7,7 +7,7 @@ import {
   isViolation,
   type KnownSignatures,
 } from '../consensus/apply-block.ts';
-import { createFinality } from '../consensus/finality.ts';
+import { finalityOf } from '../consensus/finality.ts';
 import { type ChainRules, checkHeader, latestTimestampMs } from '../consensus/header.ts';
 import {
   ancestorAt,
@@ -16,10 +16,17 @@ import {
   linkHeader,
   marketClockMs,
 } from '../consensus/header-chain.ts';
+import type { MinerSchedule } from '../consensus/miner-set.ts';
 import type { Violation } from '../market/violation.ts';
 import { violation } from '../market/violation.ts';
 import { blockId, transactionsRoot } from '../protocol/codec.ts';
-import { type Block, PROTOCOL_VERSION, type SignedHeader, type Transaction } from '../protocol/types.ts';
+import {
+  type Block,
+  type Miner,
+  PROTOCOL_VERSION,
+  type SignedHeader,
+  type Transaction,
+} from '../protocol/types.ts';
 import { rulesOfVersion } from '../protocol/versions.ts';
 import { equalBytes, toHex } from '../util/bytes.ts';
 import { assert } from '../util/errors.ts';
@@ -37,6 +44,7 @@ import {
   tipOf,
   underChecked,
 } from './block-tree.ts';
+import { type Checkpoints, createCheckpoints } from './checkpoints.ts';
 import { bestBranch, createBestHeader, missingBodies } from './fork-choice.ts';
 import { type CoreLimits, DEFAULT_LIMITS } from './limits.ts';
 
@@ -50,7 +58,7 @@ export type ExecuteBlock = (
 export type HeaderResult =
   | { outcome: 'added' | 'known'; node: HeaderNode }
   | { outcome: 'orphan' }
-  /** On a branch that leaves the chain below the own final block, or the weakest of too many: of no use here. */
+  /** Unusable here: it forks below the final block, is the weakest of too many, or is an unaccepted recovery. */
   | { outcome: 'stale' }
   | { outcome: 'later'; dueMs: number }
   | { outcome: 'invalid'; violation: Violation };
@@ -76,6 +84,10 @@ export interface Chain {
   justifiedHeight(node: HeaderNode): number;
   /** Height that the headers of a branch make final. */
   finalHeight(node: HeaderNode): number;
+  /** The miners in force for the children of a node. */
+  miners(node: HeaderNode): readonly Miner[];
+  minerSchedule(node: HeaderNode): MinerSchedule;
+  readonly checkpoints: Checkpoints;
   /** Blocks up to here have no body on this node; 0: it has every block. */
   baseHeight(): number;
   raiseBase(height: number): void;
@@ -122,16 +134,17 @@ interface ChainData {
   readonly tree: BlockTree;
   readonly rules: ChainRules;
   readonly execute: ExecuteBlock;
+  readonly checkpoints: Checkpoints;
 }
 
 const PARENT_INVALID = violation('BLOCK_PARENT_INVALID', 'invalid ancestor');
 
 export function createChain(rules: ChainRules, start: ChainStart, options: ChainOptions = {}): Chain {
-  const { params, miners } = rules.genesis;
-  const finality = createFinality({ depth: params.finalityDepth, minerCount: miners.length });
+  const finality = finalityOf(rules.genesis);
+  const checkpoints = createCheckpoints();
   const { sideHeaders } = options.limits ?? DEFAULT_LIMITS;
   const tree = createTree(start, { finality, maxSideHeaders: sideHeaders });
-  const data: ChainData = { tree, rules, execute: options.execute ?? executeBody };
+  const data: ChainData = { tree, rules, checkpoints, execute: options.execute ?? executeBody };
   const bestHeader = createBestHeader(tree);
 
   return {
@@ -142,6 +155,9 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
     ...createDiskFinality(tree),
     justifiedHeight: finality.justifiedHeight,
     finalHeight: finality.finalHeight,
+    miners: (node) => finality.minerSchedule(node).inForce.miners,
+    minerSchedule: finality.minerSchedule,
+    checkpoints,
     baseHeight: () => tree.baseHeight,
     raiseBase(height) {
       tree.baseHeight = Math.max(tree.baseHeight, height);
@@ -158,28 +174,7 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
     mainChainAt: (height) => tree.main[height] ?? null,
     sideBlocks: () => [...tree.nodes.values()].filter((node) => tree.main[node.height] !== node),
     sizes: () => sizesOf(tree),
-
-    addHeader(signed, nowMs) {
-      const id = blockId(signed.header);
-      const idHex = toHex(id);
-      const known = tree.nodes.get(idHex);
-      if (known !== undefined) return { outcome: 'known', node: known };
-      const parent = tree.nodes.get(toHex(signed.header.body.parent));
-      if (parent === undefined) return { outcome: 'orphan' };
-      if (ancestorAt(parent, tree.final.height) !== tree.final) return { outcome: 'stale' };
-      if (tree.invalid.has(parent.idHex)) {
-        return { outcome: 'invalid', violation: PARENT_INVALID };
-      }
-      if (mayBeUpgrade(parent, signed)) return { outcome: 'stale' };
-      const refused = checkHeader(rules, parent, miners, signed);
-      if (refused) return { outcome: 'invalid', violation: refused };
-      const { timestampMs } = signed.header.body;
-      if (timestampMs > latestTimestampMs(nowMs, params.spacingMs)) {
-        return { outcome: 'later', dueMs: timestampMs - latestTimestampMs(0, params.spacingMs) };
-      }
-      const node = linkHeader(parent, signed, id);
-      return addNode(tree, node) ? { outcome: 'added', node } : { outcome: 'stale' };
-    },
+    addHeader: (signed, nowMs) => addHeader(data, signed, nowMs),
 
     addBody(node, block) {
       if (!equalBytes(blockId(block.signedHeader.header), node.id)) {
@@ -213,6 +208,34 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
     forget: () => forget(tree),
     hasChildBy: (parent, author) => hasChildBy(tree, parent, author),
   };
+}
+
+function addHeader(
+  { tree, rules, checkpoints }: ChainData,
+  signed: SignedHeader,
+  nowMs: number,
+): HeaderResult {
+  const { params } = rules.genesis;
+  const id = blockId(signed.header);
+  const idHex = toHex(id);
+  const known = tree.nodes.get(idHex);
+  if (known !== undefined) return { outcome: 'known', node: known };
+  const parent = tree.nodes.get(toHex(signed.header.body.parent));
+  if (parent === undefined) return { outcome: 'orphan' };
+  if (ancestorAt(parent, tree.final.height) !== tree.final) return { outcome: 'stale' };
+  if (tree.invalid.has(parent.idHex)) {
+    return { outcome: 'invalid', violation: PARENT_INVALID };
+  }
+  if (mayBeUpgrade(parent, signed)) return { outcome: 'stale' };
+  const refused = checkHeader(rules, parent, signed);
+  if (refused) return { outcome: 'invalid', violation: refused };
+  if (!checkpoints.admit(signed)) return { outcome: 'stale' };
+  const { timestampMs } = signed.header.body;
+  if (timestampMs > latestTimestampMs(nowMs, params.spacingMs)) {
+    return { outcome: 'later', dueMs: timestampMs - latestTimestampMs(0, params.spacingMs) };
+  }
+  const node = linkHeader(parent, signed, id);
+  return addNode(tree, node) ? { outcome: 'added', node } : { outcome: 'stale' };
 }
 
 /** A header of the next version may be valid: its sender must stay a peer until this node has executed the schedule. */

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Execution } from '../consensus/apply-block.ts';
-import { createFinality } from '../consensus/finality.ts';
+import { fixedFinality } from '../consensus/finality.ts';
 import { ancestorAt, commonAncestor, type HeaderNode } from '../consensus/header-chain.ts';
 import { fakeNode } from '../consensus/testing/helpers.ts';
 import type { Block } from '../protocol/types.ts';
@@ -25,7 +25,7 @@ const NO_EXECUTION = {} as Execution;
 function emptyTree(): BlockTree {
   const genesis = { signedHeader: fakeNode(null).signed, transactions: [] };
   const start = { genesis, headers: [], execution: NO_EXECUTION, finalHeight: 0 };
-  const finality = createFinality({ depth: 1, minerCount: MINERS });
+  const finality = fixedFinality({ depth: 1, minerCount: MINERS });
   return createTree(start, { finality, maxSideHeaders: MAX_SIDE_HEADERS });
 }
 

@@ -9,6 +9,7 @@ import { commitWindow, orderWindow, readingWindow, revealWindow } from '../marke
 import { compareTransactions, kindOf, payloadOf, slotKey, transactionIdHex } from '../protocol/codec.ts';
 import type { StateStore } from '../protocol/state-store.ts';
 import type { Transaction, TransactionBody, TransactionKind } from '../protocol/types.ts';
+import { rulesOfState } from '../protocol/versions.ts';
 import { createLru } from '../util/lru.ts';
 import { type CoreLimits, DEFAULT_LIMITS } from './limits.ts';
 
@@ -185,6 +186,10 @@ const MEMBERS_AHEAD = 16;
 
 /** Whether the sender may be right on a chain that is some blocks ahead: of new members and of keys about to change. */
 function mayBeAhead(state: StateStore, body: TransactionBody): boolean {
+  const kind = kindOf(body);
+  // Authority keys change without notice in the state.
+  const isOfAuthority = kind === 'observation' || kind === 'evidence' || isAdministrative(kind);
+  if (isOfAuthority && rulesOfState(state).changesAuthorities) return true;
   const members = state.memberCount();
   const parties =
     kindOf(body) === 'contract' ? [body.account, payloadOf(body, 'contract').buyer] : [body.account];

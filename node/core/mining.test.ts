@@ -28,7 +28,7 @@ function startDamaged() {
       baseHeight: 0,
     }),
     snapshotHeights: [],
-    miner: { member: 0, signer: accountSigner(0), ownBlocks: [] },
+    miner: { signer: accountSigner(0), ownBlocks: [] },
     mining: true,
     isDamaged: true,
     rng: createRng(1n),
@@ -91,7 +91,7 @@ describe('a miner that finds less than was final', () => {
       rules,
       ...restoreChain(beginningOf({ genesis: rules.genesis, nonce: block.signedHeader.header.nonce }), null),
       snapshotHeights: [],
-      miner: { member: 0, signer: accountSigner(0), ownBlocks: [], signedUpTo },
+      miner: { signer: accountSigner(0), ownBlocks: [], signedUpTo },
       mining: true,
       rng: createRng(1n),
     });
@@ -113,7 +113,7 @@ describe('a miner before its genesis', () => {
       rules,
       ...restoreChain(beginningOf({ genesis: rules.genesis, nonce: block.signedHeader.header.nonce }), null),
       snapshotHeights: [],
-      miner: { member: 0, signer: accountSigner(0), ownBlocks: [] },
+      miner: { signer: accountSigner(0), ownBlocks: [] },
       mining: true,
       rng: createRng(1n),
     });

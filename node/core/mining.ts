@@ -17,6 +17,7 @@ const MAY_PASS_LATER: ReadonlySet<string> = new Set([
   'TX_WINDOW_CLOSED',
   'TX_STEP_TOO_FAR',
   'ADMIN_SEQUENCE_AHEAD',
+  'AUTHORITY_BUSY',
 ]);
 
 /** Gives the miner a new job when the tip or the pending transactions changed. */
@@ -56,7 +57,10 @@ export function produce(machine: Machine): void {
 export function setUpgradeFile(machine: Machine, upgrade: Transaction): Violation | null {
   const { chain } = machine;
   const { state } = chain.execution(chain.tip());
-  const refused = checkUpgradeFileBody(upgrade.body) ?? checkSignatures(chain.rules, state, upgrade);
+  // After activation the regulator keys may differ from those that signed the file.
+  const isActive = rulesOfState(state).changesAuthorities;
+  const refused =
+    checkUpgradeFileBody(upgrade.body) ?? (isActive ? null : checkSignatures(chain.rules, state, upgrade));
   if (refused) return refused;
   machine.upgradeFile = upgrade;
   machine.poolVersion++;

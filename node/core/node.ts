@@ -5,7 +5,6 @@
 import type { ChainRules } from '../consensus/header.ts';
 import { violation } from '../market/violation.ts';
 import { decode, transactionIdHex } from '../protocol/codec.ts';
-import type { Signer } from '../protocol/signing.ts';
 import type { Block } from '../protocol/types.ts';
 import { Status } from '../protocol/wire.ts';
 import { equalBytes } from '../util/bytes.ts';
@@ -28,6 +27,7 @@ import { createMempool, type Mempool } from './mempool.ts';
 import { onMined, onPersisted, produce, setMining, setUpgradeFile } from './mining.ts';
 import { type AuthorOmissions, createOmissions } from './omissions.ts';
 import { createProducer, type Signed } from './producer.ts';
+import type { MinerKeys } from './seat.ts';
 import { answerRequest } from './server.ts';
 import { nextPart, onSnapshotAnswer } from './snapshot-sync.ts';
 import { createTransfer } from './snapshot-transfer.ts';
@@ -44,7 +44,7 @@ export interface CoreOptions {
   snapshotHeights: readonly number[];
   /** Heights of blocks on the main chain whose body must be fetched again. */
   damagedHeights?: readonly number[];
-  miner: (Signed & { member: number; signer: Signer }) | null;
+  miner: (Signed & MinerKeys) | null;
   mining: boolean;
   /** Records were lost: this node may have signed what it no longer knows, so it listens before it mines. */
   isDamaged?: boolean;
@@ -166,6 +166,7 @@ function createMachine(options: CoreOptions): Machine {
 
 function replay(chain: Chain, blocks: readonly Block[]): void {
   for (const block of blocks) {
+    chain.checkpoints.restore(block.signedHeader);
     const added = chain.addHeader(block.signedHeader, Number.MAX_SAFE_INTEGER);
     if (added.outcome !== 'added') throw new Error(`a stored block does not link: ${added.outcome}`);
     const refused = chain.addBody(added.node, block);

@@ -1,6 +1,7 @@
 /** What a miner tells, and may forget, of the blocks that it signed. */
 import { describe, expect, it } from 'vitest';
 import { speaksFor } from '../consensus/conflicts.ts';
+import { finalityOf } from '../consensus/finality.ts';
 import { type HeaderNode, linkHeader } from '../consensus/header-chain.ts';
 import { createTestChain, fakeBranch, fakeNode } from '../consensus/testing/helpers.ts';
 import { accountSigner } from '../market/testing/helpers.ts';
@@ -10,7 +11,7 @@ import type { Chain } from './chain.ts';
 import { createProducer, type OwnBlock } from './producer.ts';
 
 const { rules, genesisNode, genesisState } = createTestChain();
-const identity = { member: 0, signer: accountSigner(0) };
+const identity = { signer: accountSigner(0) };
 const ownOf = ({ parent, id, height }: HeaderNode): OwnBlock => ({ parent: parent!.id, id, height });
 
 /**
@@ -31,6 +32,7 @@ function silentHeights(
     tip: () => tip,
     node: (idHex: string) => nodes.get(idHex),
     mainChainAt: (height: number) => main[height] ?? null,
+    minerSchedule: finalityOf(rules.genesis).minerSchedule,
     hasChildBy: () => false,
     execution: () => ({ state: genesisState }),
   } as unknown as Chain;

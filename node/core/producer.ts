@@ -4,8 +4,11 @@ import { earliestAuthorMs } from '../consensus/author-spacing.ts';
 import { conflictsAt, type SignedAgainst, VOICE_REACH } from '../consensus/conflicts.ts';
 import { type ChainRules, earliestTimestampMs, targetAfter } from '../consensus/header.ts';
 import { commonAncestor, type HeaderNode, marketClockMs } from '../consensus/header-chain.ts';
+import { authorsOf, changeSignal } from '../consensus/miner-set.ts';
+import { isMinerChange } from '../market/rules/authorities.ts';
 import type { Violation } from '../market/violation.ts';
 import { blockId } from '../protocol/codec.ts';
+import { encodeSignal } from '../protocol/miner-signal.ts';
 import { headerMessage, type Signer } from '../protocol/signing.ts';
 import type { Block, HeaderBody, Transaction } from '../protocol/types.ts';
 import { stateVersion } from '../protocol/versions.ts';
@@ -13,6 +16,7 @@ import { equalBytes, toHex } from '../util/bytes.ts';
 import { FORGOTTEN_AT_ONCE, MAX_REORG_DEPTH } from './block-tree.ts';
 import type { Chain } from './chain.ts';
 import { type CoreLimits, DEFAULT_LIMITS } from './limits.ts';
+import { type MinerKeys, type Seat, seatAfter, seatAmong } from './seat.ts';
 
 /** A template of so many transactions is made anew half as often as an empty one: making it takes longer. */
 const REBUILD_TRANSACTIONS = 128;
@@ -20,6 +24,7 @@ const REBUILD_TRANSACTIONS = 128;
 export interface Job {
   readonly jobId: number;
   readonly parent: HeaderNode;
+  readonly signer: Signer;
   readonly body: HeaderBody;
   readonly earliestMs: number;
   readonly transactions: Transaction[];
@@ -41,7 +46,6 @@ export interface Signed {
 }
 
 export interface Producer {
-  readonly member: number;
   /** A new job when the tip or the pending transactions changed; null to go on with the present one. */
   refresh(given: {
     candidates: () => readonly Transaction[];
@@ -63,7 +67,7 @@ export interface Producer {
 
 export function createProducer(
   chain: Chain,
-  identity: { member: number; signer: Signer },
+  keys: MinerKeys,
   { ownBlocks, signedUpTo = 0 }: Signed,
   limits: CoreLimits = DEFAULT_LIMITS,
 ): Producer {
@@ -76,7 +80,6 @@ export function createProducer(
   let forgetFrom = 0;
 
   return {
-    member: identity.member,
     job: () => job,
     cancel() {
       job = null;
@@ -89,13 +92,14 @@ export function createProducer(
       }
       // A guard that was lost with its disk may come back as a block from a peer.
       const isOld = parent.height < signedUpTo;
-      if (isOld || authored.has(parent.idHex) || chain.hasChildBy(parent, identity.member)) {
+      const seat = seatAfter(chain, parent, keys);
+      if (seat === null || isOld || authored.has(parent.idHex) || chain.hasChildBy(parent, seat.member)) {
         job = null;
         return null;
       }
       const built = build(rules, chain, {
         parent,
-        member: identity.member,
+        seat,
         candidates: given.candidates(),
         isKnown: given.isKnown,
         nowMs: given.nowMs,
@@ -112,13 +116,15 @@ export function createProducer(
       if (authored.has(job.parent.idHex)) return null;
       const own = { parent: job.parent.id, id: blockId(header), height: header.body.height };
       authored.set(job.parent.idHex, own);
-      const signature = identity.signer.sign(headerMessage(rules.genesisRoot, header));
+      const signature = job.signer.sign(headerMessage(rules.genesisRoot, header));
       const sealed = { job, block: { signedHeader: { header, signature }, transactions: job.transactions } };
       job = null;
       return sealed;
     },
-    recall({ author, parent, id, height }) {
-      if (author !== identity.member || parent === null) return;
+    recall({ author, parent, id, height, signed }) {
+      if (parent === null) return;
+      if (author !== seatAmong(authorsOf(chain.minerSchedule(parent), signed.header.body), keys)?.member)
+        return;
       authored.set(parent.idHex, { parent: parent.id, id, height });
     },
     forget(finalHeight) {
@@ -155,16 +161,19 @@ function build(
   chain: Chain,
   given: {
     parent: HeaderNode;
-    member: number;
+    seat: Seat;
     candidates: readonly Transaction[];
     isKnown: KnownSignatures;
     nowMs: number;
     conflicts: Uint8Array;
   },
 ): { job: Omit<Job, 'jobId'>; refused: { transaction: Transaction; violation: Violation }[] } {
-  const { parent, member, candidates, isKnown, nowMs } = given;
-  const { miners, params } = rules.genesis;
-  const { spacingMs, authorSpacing } = params;
+  const { parent, isKnown, nowMs } = given;
+  const { member, signer, minerCount, checkpoint } = given.seat;
+  const { spacingMs, authorSpacing } = rules.genesis.params;
+  // A header has room for one signal.
+  const recovery = checkpoint && encodeSignal({ kind: 'recovery', checkpoint });
+  const candidates = recovery ? given.candidates.filter((held) => !isMinerChange(held)) : given.candidates;
   const input = {
     parentState: chain.execution(parent).state,
     clockMs: marketClockMs(parent),
@@ -173,8 +182,7 @@ function build(
   };
   const { transactions, execution, refused } = buildBody(rules, input, candidates, isKnown);
   // An author that must leave blocks to others waits for its turn, or for the waiver: it may be the last one.
-  const authorMs =
-    authorSpacing === 1 ? earliestAuthorMs(parent, member, { minerCount: miners.length, spacingMs }) : 0;
+  const authorMs = authorSpacing === 1 ? earliestAuthorMs(parent, member, { minerCount, spacingMs }) : 0;
   const earliestMs = Math.max(earliestTimestampMs(parent, spacingMs), authorMs);
   const body: HeaderBody = {
     version: stateVersion(execution.state),
@@ -187,7 +195,7 @@ function build(
     receiptsRoot: execution.receiptsRoot,
     stateRoot: execution.stateRoot,
     minersRoot: execution.minersRoot,
-    conflicts: given.conflicts,
+    conflicts: recovery ?? changeSignal(transactions) ?? given.conflicts,
   };
-  return { job: { parent, body, earliestMs, transactions, execution }, refused };
+  return { job: { parent, signer, body, earliestMs, transactions, execution }, refused };
 }

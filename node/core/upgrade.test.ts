@@ -32,7 +32,7 @@ function start(blocks: Block[] = []) {
     rules,
     ...restoreChain(beginning, { headers: [], blocks, finalHeight: 0, snapshot: null, baseHeight: 0 }),
     snapshotHeights: [],
-    miner: { member: 0, signer: accountSigner(0), ownBlocks: [] },
+    miner: { signer: accountSigner(0), ownBlocks: [] },
     mining: true,
     rng: createRng(1n),
   });
@@ -81,7 +81,7 @@ it('refuses a header that raises the version without the file, or lowers it', ()
   const signedHeader = mineHeader(rules, genesisNode, { ...block.signedHeader.header.body, version: 6 });
   expect(checkExecution({ ...block, signedHeader }, execution)?.code).toBe('BLOCK_VERSION');
   const lowered = mineHeader(rules, activation.node, { version: 5 });
-  expect(checkHeader(rules, activation.node, rules.genesis.miners, lowered)?.code).toBe('BLOCK_VERSION');
+  expect(checkHeader(rules, activation.node, lowered)?.code).toBe('BLOCK_VERSION');
 });
 
 it('snapshots and light nodes get the schedule with the state', () => {

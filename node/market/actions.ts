@@ -17,6 +17,9 @@ export const ACTION_KINDS = [
   'suspended-by-policy',
   'upgrade',
   'upgrade-in-force',
+  'miner-change',
+  'oracle-change',
+  'regulator-change',
 ] as const;
 export type ActionKind = (typeof ACTION_KINDS)[number];
 

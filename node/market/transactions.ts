@@ -2,6 +2,7 @@
 import { kindOf } from '../protocol/codec.ts';
 import type { TransactionBody, TransactionKind } from '../protocol/types.ts';
 import type { BlockContext } from './context.ts';
+import { authorityRule } from './rules/authorities.ts';
 import { contractRule } from './rules/contracts.ts';
 import { admitRule, registerRule } from './rules/joining.ts';
 import { observationRule } from './rules/observations.ts';
@@ -37,6 +38,7 @@ const RULES: Readonly<Record<TransactionKind, Rule>> = {
   evidence: evidenceRule,
   appeal: appealRule,
   upgrade: upgradeRule,
+  authority: authorityRule,
 };
 
 /** Which rule a transaction breaks; changes nothing. Signatures are checked by the caller. */

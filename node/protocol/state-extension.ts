@@ -1,11 +1,12 @@
 /** Access to `State.extension` for `state-store.ts`, under the same rules for views. */
 import type { CompositeViewDU } from '@chainsafe/ssz';
+import { Authorities, GENESIS_AUTHORITIES } from './authority-types.ts';
 import { Balance, ClearedStep, NO_UPGRADES, State, StateExtension, VersionSchedule } from './state.ts';
 import type { ExtensionMethods } from './state-interface.ts';
 
 export function extensionMethods(
   view: CompositeViewDU<typeof State.extended>,
-  known: { schedule: Readonly<VersionSchedule> | null },
+  known: { authorities: Readonly<Authorities> | null; schedule: Readonly<VersionSchedule> | null },
 ): ExtensionMethods {
   const isExtended = () => State.isExtendedTree(view.node);
   const clearedSteps = () => {
@@ -18,6 +19,14 @@ export function extensionMethods(
       if (isExtended()) return;
       view.extension = StateExtension.defaultViewDU();
       view.commit();
+    },
+    authorities() {
+      known.authorities ??= isExtended() ? view.extension.authorities.toValue() : GENESIS_AUTHORITIES;
+      return known.authorities;
+    },
+    setAuthorities(authorities) {
+      view.extension.authorities = Authorities.toViewDU(authorities);
+      known.authorities = null;
     },
     schedule() {
       known.schedule ??= isExtended() ? view.extension.schedule.toValue() : NO_UPGRADES;

@@ -1,5 +1,6 @@
 /** What the rules may read and write of the ledger's state. */
 import type { Node } from '@chainsafe/persistent-merkle-tree';
+import type { Authorities } from './authority-types.ts';
 import type {
   Account,
   Balance,
@@ -23,6 +24,9 @@ import type { Member, Miner, Policy } from './types.ts';
 /** `State.extension`. It reads as empty in a version 5 state, and may be written only after `extend`. */
 export interface ExtensionMethods {
   extend(): void;
+  /** As stored; `authoritiesOf` gives the keys in force. */
+  authorities(): Readonly<Authorities>;
+  setAuthorities(authorities: Authorities): void;
   schedule(): Readonly<VersionSchedule>;
   setSchedule(schedule: VersionSchedule): void;
   /** Null unless the step has cleared under version 6 and is not settled. */
@@ -77,6 +81,8 @@ export interface StateStore extends ExtensionMethods {
   /** What evidence has shown, in its order. */
   offences(): readonly Readonly<Offence>[];
   pushOffence(offence: Offence): void;
+  dropOffences(author: number): void;
+  setMiners(miners: readonly Miner[]): void;
 
   /** Scalars of a step's book; a slot that still holds another step reads as an empty book of `step`. */
   stepScalars(step: number): StepScalars;

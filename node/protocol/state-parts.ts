@@ -59,7 +59,7 @@ function placesOf({ account, steps }: StateScope, isExtended: boolean): Place[] 
     const slot = step % STEP_RING;
     for (const field of ['step', 'observations', 'sealed']) places.push(placeOf('steps', slot, field));
   }
-  if (isExtended) places.push(placeOf('extension', 'schedule'));
+  if (isExtended) places.push(placeOf('extension', 'schedule'), placeOf('extension', 'authorities'));
   return places;
 }
 

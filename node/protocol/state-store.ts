@@ -6,6 +6,7 @@
  */
 import type { CompositeViewDU, ValueOf } from '@chainsafe/ssz';
 import { SYSTEM_ACCOUNT_BASE } from './accounts.ts';
+import type { Authorities } from './authority-types.ts';
 import { encodeTree, madeOnce } from './codec.ts';
 import { FORECAST_RING, PREDICTION_STEPS } from './prediction-params.ts';
 import {
@@ -84,6 +85,7 @@ function deserializeAnew(bytes: Uint8Array): StateStore | null {
 
 /** Values read before, kept until one is written: a block reads most members, and views cost more than values. */
 interface Known {
+  authorities: Readonly<Authorities> | null;
   members: readonly Member[] | null;
   accounts: readonly Account[] | null;
   rows: readonly PriceRow[] | null;
@@ -93,6 +95,7 @@ interface Known {
 }
 
 const NOTHING_KNOWN: Known = {
+  authorities: null,
   members: null,
   accounts: null,
   rows: null,
@@ -246,12 +249,17 @@ type GovernanceMethods = Pick<
   | 'setPendingChanges'
   | 'offences'
   | 'pushOffence'
+  | 'dropOffences'
+  | 'setMiners'
 >;
 
 /** Who mines, which policy holds, and what waits for the regulator or for its step. */
 function governance(view: StateView, known: Known): GovernanceMethods {
   return {
     miners: () => all<Miner>(view.miners),
+    setMiners(miners) {
+      view.miners = Miners.toViewDU(miners.map(own));
+    },
     minersRoot() {
       // Of the tree, whose nodes remember their hashes: the set of miners hardly ever changes.
       const { miners } = view;
@@ -279,6 +287,10 @@ function governance(view: StateView, known: Known): GovernanceMethods {
       view.pendingChanges = State.fields.pendingChanges.toViewDU(pending.map(own));
     },
     offences: () => all<Offence>(view.offences),
+    dropOffences(author) {
+      const kept = all<Offence>(view.offences).filter((offence) => offence.author !== author);
+      view.offences = State.fields.offences.toViewDU(kept);
+    },
     pushOffence: (offence) => view.offences.push(Offence.toViewDU(own(offence))),
   };
 }

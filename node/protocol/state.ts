@@ -8,6 +8,7 @@ import {
   VectorBasicType,
   VectorCompositeType,
 } from '@chainsafe/ssz';
+import { Authorities, MAX_ORACLES } from './authority-types.ts';
 import { extensible } from './extensible.ts';
 import { FORECAST_RING, MAX_PRICE_ROWS, PREDICTION_STEPS } from './prediction-params.ts';
 import { Int32, Uint8, Uint16, Uint32, Uint53, Uint64 } from './ssz-basic.ts';
@@ -15,7 +16,6 @@ import {
   Bytes32,
   MAX_MEMBERS,
   MAX_MINERS,
-  MAX_ORACLES,
   MAX_PENDING,
   MAX_REGISTRATIONS,
   MAX_STEP_ENTRIES,
@@ -257,6 +257,7 @@ export const StateExtension = new ContainerType(
     clearedSteps: new ListCompositeType(ClearedStep, STEP_RING),
     /** Total saving against stand-alone by member; credit or debit is 0. */
     savings: new ListCompositeType(Balance, MAX_MEMBERS),
+    authorities: Authorities,
   },
   { typeName: 'StateExtension' },
 );

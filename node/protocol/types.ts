@@ -13,6 +13,7 @@ import {
   ListCompositeType,
   UnionType,
 } from '@chainsafe/ssz';
+import { AuthorityChange, MAX_ORACLES, MAX_REGULATORS } from './authority-types.ts';
 import { extensible } from './extensible.ts';
 import { LocalTerms } from './local-terms.ts';
 import { PredictionParams } from './prediction-params.ts';
@@ -27,8 +28,6 @@ export const MAX_MEMBERS = 65_536;
 export const MAX_MINERS = 1024;
 export const MAX_STEP_ENTRIES = 8192;
 export const MAX_ZONES = 32;
-export const MAX_ORACLES = 16;
-export const MAX_REGULATORS = 16;
 /** Signatures of one transaction: two parties of a contract, or a quorum of regulators. */
 export const MAX_SIGNATURES = 4;
 /** Open steps kept in the state, in a ring: slot = step mod 64. */
@@ -298,6 +297,7 @@ const payloads = {
   evidence: new ContainerType({ first: SignedHeader, second: SignedHeader }, { typeName: 'EvidencePayload' }),
   appeal: new ContainerType({ action: Bytes32, evidence: Bytes32 }, { typeName: 'AppealPayload' }),
   upgrade: Upgrade,
+  authority: AuthorityChange,
 };
 
 /** Kinds in canonical block order: the number is the union's selector. */
@@ -318,6 +318,7 @@ export const TRANSACTION_KINDS = [
   'evidence',
   'appeal',
   'upgrade',
+  'authority',
 ] as const;
 export type TransactionKind = (typeof TRANSACTION_KINDS)[number];
 
@@ -373,6 +374,7 @@ export interface Payloads {
   evidence: ValueOf<(typeof payloads)['evidence']>;
   appeal: ValueOf<(typeof payloads)['appeal']>;
   upgrade: Upgrade;
+  authority: AuthorityChange;
 }
 export type TransactionBody = ValueOf<typeof TransactionBody>;
 export type Transaction = ValueOf<typeof Transaction>;

@@ -25,6 +25,8 @@ export interface VersionRules {
   readonly settlesGapsSeparately: boolean;
   /** Expelled members keep their contracts and are still settled. */
   readonly billsExpelled: boolean;
+  /** The regulator changes miners, oracles and its own keys, and headers signal miner changes. */
+  readonly changesAuthorities: boolean;
 }
 
 const VERSIONS: Readonly<Record<number, VersionRules>> = {
@@ -36,6 +38,7 @@ const VERSIONS: Readonly<Record<number, VersionRules>> = {
     trueUpExpires: true,
     settlesGapsSeparately: false,
     billsExpelled: true,
+    changesAuthorities: false,
   },
   6: {
     hasExtensions: true,
@@ -45,6 +48,7 @@ const VERSIONS: Readonly<Record<number, VersionRules>> = {
     trueUpExpires: false,
     settlesGapsSeparately: true,
     billsExpelled: false,
+    changesAuthorities: true,
   },
 };
 

@@ -62,7 +62,7 @@ export async function createAccess(world: World): Promise<NodeAccess> {
     start: world.startAt(0),
     replay: [],
     snapshotHeights: [],
-    miner: { member: MEMBER, signer: accountSigner(MEMBER), ownBlocks: [] },
+    miner: { signer: accountSigner(MEMBER), ownBlocks: [] },
     mining: false,
     rng: createRng(1n),
   });

@@ -104,6 +104,14 @@ function payloadOf(reader: Reader, kind: TransactionKind, sequence: number): Pay
       return { action: bytes32(), evidence: bytes32() };
     case 'policy':
       return sharingPolicy(reader);
+    case 'authority':
+      return {
+        role: reader.below(4),
+        oldKey: bytes32(),
+        newKey: bytes32(),
+        member: reader.below(13),
+        threshold: reader.below(6),
+      };
     case 'upgrade':
       return { version: reader.edge32([6, 7]), fromStep: reader.edge32([0, 2, 4, 8, 12]) };
     default:

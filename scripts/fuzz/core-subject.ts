@@ -41,7 +41,7 @@ export function createSubject(world: World): Subject {
     start: world.startAt(START_HEIGHT),
     replay: [],
     snapshotHeights: [],
-    miner: { member: MINER, signer: accountSigner(MINER), ownBlocks: [] },
+    miner: { signer: accountSigner(MINER), ownBlocks: [] },
     mining: false,
     rng: createRng(1n),
     limits: LIMITS,

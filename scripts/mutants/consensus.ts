@@ -91,8 +91,8 @@ const CHOICE: readonly Entry[] = [
   {
     name: 'finality-by-a-third',
     file: 'node/consensus/finality.ts',
-    find: 'const quorum = quorumOf(given.minerCount);',
-    replace: 'const quorum = Math.floor(given.minerCount / 3) + 1;',
+    find: 'const quorum = quorumOf(minerCount);',
+    replace: 'const quorum = Math.floor(minerCount / 3) + 1;',
     why: 'both halves of a partition make blocks final',
   },
   {
@@ -147,8 +147,8 @@ const CHOICE: readonly Entry[] = [
   {
     name: 'no-conflict-told',
     file: 'node/core/producer.ts',
-    find: '    conflicts: given.conflicts,\n',
-    replace: '    conflicts: given.conflicts.map(() => 0),\n',
+    find: ' ?? given.conflicts,\n',
+    replace: ' ?? given.conflicts.map(() => 0),\n',
     why: 'an author keeps silent about its other branches',
   },
   {

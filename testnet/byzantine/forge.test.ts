@@ -25,8 +25,8 @@ beforeAll(() => {
   forge = createForge({ document, minerSeed: seed, rng: createRng(1n), now });
 });
 
-const check = (signed: Parameters<typeof checkHeader>[3], parent = forge.tip().node) =>
-  checkHeader({ ...forge.rules, verifier: testVerifier }, parent, genesis.miners, signed)?.code ?? null;
+const check = (signed: Parameters<typeof checkHeader>[2], parent = forge.tip().node) =>
+  checkHeader({ ...forge.rules, verifier: testVerifier }, parent, signed)?.code ?? null;
 
 describe('the forge', () => {
   it('knows whose key it holds, and makes blocks that break no rule', async () => {

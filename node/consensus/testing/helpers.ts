@@ -37,6 +37,7 @@ import { createGenesisBlock, createGenesisState, genesisRoot } from '../genesis.
 import type { ChainRules } from '../header.ts';
 import { earliestTimestampMs, targetAfter } from '../header.ts';
 import { type HeaderNode, linkHeader, marketClockMs } from '../header-chain.ts';
+import { changeSignal } from '../miner-set.ts';
 import { FLOOR_TARGET } from '../target.ts';
 
 export interface TestChain {
@@ -73,6 +74,7 @@ function signersOf({ genesis }: ChainRules, body: TransactionBody): Signer[] {
     case 'policy':
     case 'rotateKey':
     case 'upgrade':
+    case 'authority':
       return Array.from({ length: genesis.regulatorThreshold }, (_, index) => regulatorSigner(index));
     default:
       return [accountSigner(account)];
@@ -176,6 +178,7 @@ export function mineBlock(
     version: stateVersion(execution.state),
     author,
     ...time,
+    conflicts: changeSignal(transactions) ?? NO_CONFLICTS,
     ...roots,
   });
   return { block: { signedHeader, transactions }, node: linkHeader(parent, signedHeader), execution };

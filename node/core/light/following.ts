@@ -151,7 +151,8 @@ function learnState(machine: LightMachine, { peer, account }: Following, facts: 
     penalise(machine, peer, 100, violation('PEER_PROOF', 'the state does not match the header'));
     return false;
   }
-  const state = provenState(parts, { genesis, genesisRoot, ownOrders: (step) => ownOrders(machine, step) });
+  const { miners } = chain.minerSchedule(known.node).decreed;
+  const state = provenState(parts, { miners, genesisRoot, ownOrders: (step) => ownOrders(machine, step) });
   Object.assign(known.execution, { state });
   known.hasState = true;
   if (parts.members !== machine.members) {

@@ -1,5 +1,6 @@
 /** The state as a light node has it: what full nodes proved, and nothing else. */
 
+import { GENESIS_AUTHORITIES } from '../../protocol/authority-types.ts';
 import { NO_UPGRADES } from '../../protocol/state.ts';
 import {
   accountParts,
@@ -9,7 +10,7 @@ import {
   stepParts,
 } from '../../protocol/state-parts.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
-import type { Genesis } from '../../protocol/types.ts';
+import type { Miner } from '../../protocol/types.ts';
 import { WattmeshError } from '../../util/errors.ts';
 
 export function notHeld(what: string): WattmeshError {
@@ -49,13 +50,14 @@ export const isProven = (state: StateStore): boolean => 'market' in state;
 export function provenState(
   parts: ProvenParts,
   given: {
-    genesis: Genesis;
+    /** The decreed miners, known from headers. */
+    miners: readonly Miner[];
     genesisRoot: Uint8Array;
     /** Orders of this node's member that the chain holds. */
     ownOrders: StateStore['orders'];
   },
 ): StateStore {
-  const { genesis, genesisRoot } = given;
+  const { miners, genesisRoot } = given;
   const ofAccount = (index: number) => {
     const found = accountParts(parts, index);
     if (found === null) throw notHeld('other accounts');
@@ -68,8 +70,8 @@ export function provenState(
     member: (index) => parts.members.members[index]!,
     account: (index) => ofAccount(index).account,
     reservedNanoEur: (index) => ofAccount(index).reservedNanoEur,
-    // Fixed at genesis, whose root every header's signature covers.
-    miners: () => [...genesis.miners],
+    miners: () => [...miners],
+    authorities: () => parts.get('extension', 'authorities') ?? GENESIS_AUTHORITIES,
     schedule: () => parts.get('extension', 'schedule') ?? NO_UPGRADES,
     policy: () => parts.get('policy')!,
     registrations: () => parts.get('registrations')!,

@@ -2,6 +2,7 @@
 import { cp, mkdtemp, readdir, readFile, rename, rm, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { finalityOf } from '../../consensus/finality.ts';
 import type { Core } from '../../core/node.ts';
 import { encode } from '../../protocol/codec.ts';
 import { Block } from '../../protocol/types.ts';
@@ -195,7 +196,7 @@ async function lostGuards(
   records: ReadonlyMap<string, Uint8Array>,
 ): Promise<number> {
   const { ownBlocks } = await loadChain(raw, options.beginning.block.signedHeader, {
-    minerCount: options.rules.genesis.miners.length,
+    finality: finalityOf(options.rules.genesis),
     member: options.miner!.member,
   });
   const known = new Set(ownBlocks.map(({ parent }) => toHex(parent)));

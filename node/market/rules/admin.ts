@@ -29,6 +29,7 @@ const KINDS: ReadonlySet<TransactionKind> = new Set([
   'policy',
   'rotateKey',
   'upgrade',
+  'authority',
 ]);
 
 /** Whether the regulator signs transactions of this kind. */

@@ -1,4 +1,6 @@
 /** Reports of the oracles. */
+
+import { oracleKey } from '../../protocol/authorities.ts';
 import { payloadOf } from '../../protocol/codec.ts';
 import type { TransactionBody } from '../../protocol/types.ts';
 import type { BlockContext } from '../context.ts';
@@ -11,7 +13,7 @@ function checkObservation(context: BlockContext, body: TransactionBody): Violati
   const { step, account, sequence } = body;
   const refused = checkWindow(context, step, orderWindow(context.genesis, step));
   if (refused) return refused;
-  if (account >= context.genesis.oracles.length)
+  if (oracleKey(context.genesis, context.state, account) === undefined)
     return violation('TX_UNKNOWN_ACCOUNT', `unknown oracle ${account}`);
   if (sequence !== 0)
     return violation('TX_OVER_QUOTA', 'one observation per oracle and step, with sequence 0');

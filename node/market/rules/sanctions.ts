@@ -110,8 +110,9 @@ export const rotateKeyRule: Rule = adminRule({
     const refused = checkMember(context, member) ?? checkRoom(context);
     if (refused) return refused;
     if (!isAcceptableKey(key)) return violation('REGISTER_KEY', 'not an acceptable ed25519 key');
-    if (context.genesis.miners.some((miner) => miner.member === member)) {
-      return violation('ROTATE_MINER', 'the keys of miners are fixed at genesis in this version');
+    const current = context.state.member(member).key;
+    if (context.state.miners().some((miner) => miner.member === member && equalBytes(miner.key, current))) {
+      return violation('ROTATE_MINER', 'the member mines with its current key');
     }
     return isKeyTaken(context, key) || isKeyWaiting(context, key)
       ? violation('TX_DUPLICATE', 'another member uses or has requested this key')

@@ -17,6 +17,12 @@ export function checkTransactionVersion(state: StateStore, body: TransactionBody
   if (kindOf(body) === 'upgrade' && !rulesOfState(state).schedulesUpgrades) {
     return violation('TX_VERSION', `protocol ${stateVersion(state)} is upgraded by a signed upgrade file`);
   }
+  if (kindOf(body) === 'authority' && !rulesOfState(state).changesAuthorities) {
+    return violation(
+      'TX_VERSION',
+      `protocol ${stateVersion(state)} has fixed miners, oracles and regulators`,
+    );
+  }
   if (kindOf(body) !== 'policy') return null;
   const { policy, fromStep } = payloadOf(body, 'policy');
   return policy.tariff.sharing === undefined || rulesOfStep(state, fromStep).hasExtensions

@@ -248,7 +248,7 @@ export function sealed(genesisRoot: Uint8Array, body: TransactionBody, salt = SA
   };
 }
 
-type Decree = 'admit' | 'suspend' | 'expel' | 'policy' | 'rotateKey' | 'upgrade';
+type Decree = 'authority' | 'admit' | 'suspend' | 'expel' | 'policy' | 'rotateKey' | 'upgrade';
 
 /** A transaction of the regulator. */
 export function decree<K extends Decree>(

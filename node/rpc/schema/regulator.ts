@@ -46,6 +46,9 @@ export const ACTION_NAMES = [
   'suspended-by-policy',
   'upgrade',
   'upgrade-in-force',
+  'miner-change',
+  'oracle-change',
+  'regulator-change',
 ] as const;
 
 /** What waits for its step. */

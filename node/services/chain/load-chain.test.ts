@@ -1,5 +1,6 @@
 /** What a start makes of records that a crash or damage left in part. */
 import { beforeAll, describe, expect, it } from 'vitest';
+import { finalityOf } from '../../consensus/finality.ts';
 import { createGenesisBlock } from '../../consensus/genesis.ts';
 import { createTestChain, mineBlock } from '../../consensus/testing/helpers.ts';
 import { loadVerifier } from '../../crypto/ed25519.ts';
@@ -67,7 +68,9 @@ describe('a start', () => {
     const { store } = await reorganised();
     const own = [...life.blocks.values()].find(({ node }) => node.author === 0)!.node;
     const guards = async (member: number | null) =>
-      (await loadChain(store, genesis(), { minerCount: 3, member })).ownBlocks.map(({ id }) => toHex(id));
+      (
+        await loadChain(store, genesis(), { finality: finalityOf(life.options.rules.genesis), member })
+      ).ownBlocks.map(({ id }) => toHex(id));
     expect(await guards(0)).toContain(own.idHex);
     await store.write(del(authoredKey(own.parent!.id)), { sync: true });
     expect(await guards(null)).not.toContain(own.idHex);
@@ -84,7 +87,10 @@ it('takes a block of its own for a guard that cannot be read', async () => {
   const own = [...life.blocks.values()].find(({ node }) => node.author === 0)!.node;
   const value = new Uint8Array(1);
   await store.write([{ type: 'put', key: authoredKey(own.parent!.id), value }], { sync: true });
-  const { ownBlocks } = await loadChain(store, genesis(), { minerCount: 3, member: 0 });
+  const { ownBlocks } = await loadChain(store, genesis(), {
+    finality: finalityOf(life.options.rules.genesis),
+    member: 0,
+  });
   const guards = ownBlocks.filter(({ parent }) => equalBytes(parent, own.parent!.id));
   expect(guards.at(-1)).toMatchObject({ id: own.id, height: own.height });
 });

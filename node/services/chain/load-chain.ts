@@ -1,9 +1,11 @@
 /** Start-up: reads back what a node stands on, checks every record of it, and says what is damaged. */
-import { createFinality } from '../../consensus/finality.ts';
+import type { Finality } from '../../consensus/finality.ts';
 import { ancestorAt, type HeaderNode, linkHeader } from '../../consensus/header-chain.ts';
 import { MAX_REORG_DEPTH } from '../../core/block-tree.ts';
 import type { OwnBlock } from '../../core/producer.ts';
+import { indexOfKey } from '../../protocol/authorities.ts';
 import { blockId, decode } from '../../protocol/codec.ts';
+import { signalOf } from '../../protocol/miner-signal.ts';
 import { Block, type Genesis, type SignedHeader } from '../../protocol/types.ts';
 import { decodeAuthored } from '../../storage/authored.ts';
 import { type CommitRecord, decodeCommit } from '../../storage/commit.ts';
@@ -33,10 +35,12 @@ export interface LoadedChain {
 }
 
 export interface LoadOptions {
-  /** Admitted miners: their quorum decides which branch is justified highest. */
-  minerCount: number;
+  /** Decides which branch is justified highest. */
+  finality: Finality;
   /** Whose blocks are guarded against a second one on their parent; null: of nobody. */
   member: number | null;
+  /** This node's mining keys: a member that a miner change gave one of them is guarded too. */
+  keys?: readonly Uint8Array[];
   /** The store lost records, or made itself anew, as it was opened. */
   hasLosses?: boolean;
 }
@@ -61,7 +65,7 @@ export function mayHaveLost(
 export async function loadChain(
   store: Store,
   genesis: SignedHeader,
-  { minerCount, member, hasLosses = false }: LoadOptions,
+  { finality, member, keys = [], hasLosses = false }: LoadOptions,
 ): Promise<LoadedChain> {
   const records = await readHeaders(store);
   const commit = await readCommit(store, records.damage);
@@ -77,10 +81,10 @@ export async function loadChain(
   if (!isSound) await readBodies(store, forHeaders, { above: 0, upTo: committedBase });
   if (records.headers.size > size) nodes = linkAll(root, records.headers);
   const guards = await authored(store, commit?.tipHeight ?? 0);
-  const ownBlocks = member === null ? guards : withOwn(guards, records, { member, commit });
+  const ownBlocks = withOwn(guards, records, { member, keys, commit });
   const signedUpTo = commit?.finalHeight ?? highestFinal(ownBlocks);
   const signed = { ownBlocks, signedUpTo };
-  const { tip, finalHeight } = chooseTip(nodes, records, { commit, minerCount });
+  const { tip, finalHeight } = chooseTip(nodes, records, { commit, finality });
   if (commit !== null) noteGap(tip, records, commit);
   const sequence = commit?.sequence ?? 0n;
   const { damage } = records;
@@ -191,13 +195,22 @@ async function authored(store: Store, tipHeight: number): Promise<OwnBlock[]> {
 function withOwn(
   guards: readonly OwnBlock[],
   records: Records,
-  { member, commit }: { member: number; commit: CommitRecord | null },
+  {
+    member,
+    keys,
+    commit,
+  }: { member: number | null; keys: readonly Uint8Array[]; commit: CommitRecord | null },
 ): OwnBlock[] {
   const guarded = new Set(guards.filter(({ id }) => id !== UNREADABLE).map(({ parent }) => toHex(parent)));
+  const members = new Set([member]);
+  for (const { header } of records.headers.values()) {
+    const signal = signalOf(header.body);
+    if (signal?.kind === 'change' && indexOfKey(keys, signal.newKey) >= 0) members.add(signal.member);
+  }
   const own = [...guards];
   for (const [idHex, { header }] of records.headers) {
     const { author, height, parent } = header.body;
-    if (author !== member || height <= (commit?.finalHeight ?? 0) || guarded.has(toHex(parent))) continue;
+    if (!members.has(author) || height <= (commit?.finalHeight ?? 0) || guarded.has(toHex(parent))) continue;
     own.push({ parent, id: fromHex(idHex)!, height });
   }
   return own;
@@ -212,7 +225,7 @@ function withOwn(
 function chooseTip(
   nodes: ReadonlyMap<string, HeaderNode>,
   records: Records,
-  { commit, minerCount }: { commit: CommitRecord | null; minerCount: number },
+  { commit, finality }: { commit: CommitRecord | null; finality: Finality },
 ): { tip: HeaderNode; finalHeight: number | null } {
   const nodeOf = (id: Uint8Array | undefined) => (id === undefined ? undefined : nodes.get(toHex(id)));
   const committed = nodeOf(commit?.tipId);
@@ -227,7 +240,7 @@ function chooseTip(
   const candidates = (committed === undefined ? leaves : [committed, ...leaves])
     .filter((tip) => final === null || ancestorAt(tip, final.height) === final)
     .map((tip) => ({ tip, reached: reached.get(tip) ?? tip }));
-  const anchor = highestJustified(candidates, minerCount);
+  const anchor = highestJustified(candidates, finality);
   let best: Candidate | null = null;
   for (const candidate of candidates) {
     if (ancestorAt(candidate.reached, anchor.height) !== anchor) continue;
@@ -265,10 +278,10 @@ function isBetter(a: Candidate, b: Candidate, committed: HeaderNode | undefined)
 }
 
 /** The highest block that one of the branches justifies as far as its bodies reach; of a single one, its end. */
-function highestJustified(candidates: readonly Candidate[], minerCount: number): HeaderNode {
+function highestJustified(candidates: readonly Candidate[], finality: Finality): HeaderNode {
   const [only] = candidates;
   if (candidates.length === 1) return only!.reached;
-  const { justifiedHeight } = createFinality({ depth: 0, minerCount });
+  const { justifiedHeight } = finality;
   return candidates
     .map(({ reached }) => ancestorAt(reached, justifiedHeight(reached))!)
     .reduce((a, b) => (b.height > a.height ? b : a));

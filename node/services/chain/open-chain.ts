@@ -1,6 +1,7 @@
 /** From a data folder to a core that stands on its stored tip. */
 import type { DataFolder } from '../../config/data-folder.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
+import { finalityOf } from '../../consensus/finality.ts';
 import { genesisRoot, requireGenesis } from '../../consensus/genesis.ts';
 import type { ChainRules } from '../../consensus/header.ts';
 import { type Core, createCore } from '../../core/node.ts';
@@ -75,7 +76,7 @@ export async function readChain(
   const { rules, beginning, miner } = options;
   const hasLosses = raw.losses !== undefined && raw.losses.length > 0;
   const loaded = await loadChain(raw, beginning.block.signedHeader, {
-    minerCount: rules.genesis.miners.length,
+    finality: finalityOf(rules.genesis),
     member: miner?.member ?? null,
     hasLosses,
   });

@@ -80,7 +80,7 @@ export async function verifyChain(
       result({ height: node.height, hash: node.idHex, rule, message });
     const read = await readBlock(store, node);
     if ('rule' in read) return failed(read.rule, read.message);
-    const refused = checkHeader(chain.rules, last, chain.rules.genesis.miners, read.signedHeader);
+    const refused = checkHeader(chain.rules, last, read.signedHeader);
     if (refused) return failed(refused.code, refused.message);
     const execution = executeBody(
       chain.rules,

@@ -1,5 +1,4 @@
 /** A light node's own check of its chain: what it holds is read back and proven again; nothing is executed. */
-import { createFinality } from '../../consensus/finality.ts';
 import { checkHeader } from '../../consensus/header.ts';
 import { checkFacts } from '../../core/light/check.ts';
 import { NO_ACCOUNT } from '../../core/light/scope.ts';
@@ -22,7 +21,6 @@ export async function verifyHeaders(
   { to, account }: { to: number; account: number | null },
 ): Promise<ChainVerification> {
   const { rules } = chain;
-  const { params, miners } = rules.genesis;
   let last = chain.genesis;
   const result = (refused: Violation | null, at = last): ChainVerification => ({
     ok: refused === null,
@@ -43,14 +41,13 @@ export async function verifyHeaders(
       return result(violation('BLOCK_RECORD_MISSING', 'its header or its receipts are not on disk'), node);
     }
     const refused =
-      checkHeader(rules, node.parent!, miners, signed) ?? checkFacts(signed, facts, account ?? NO_ACCOUNT);
+      checkHeader(rules, node.parent!, signed) ?? checkFacts(signed, facts, account ?? NO_ACCOUNT);
     if (refused !== null) return result(refused, node);
     last = node;
     if (height % BLOCKS_PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
   }
-  const finality = createFinality({ depth: params.finalityDepth, minerCount: miners.length });
   const tip = chain.tip();
-  if (finality.finalHeight(tip) < chain.final().height) {
+  if (chain.finalHeight(tip) < chain.final().height) {
     return result(violation('LIGHT_FINALITY', 'the headers do not prove the recorded final block'), tip);
   }
   return result(null);

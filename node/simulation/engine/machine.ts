@@ -1,4 +1,6 @@
 /** One simulated computer: drives a core as the daemon's runtime does, with the daemon's own reading and writing of the chain. */
+
+import { finalityOf } from '../../consensus/finality.ts';
 import type { CoreEvent, Effect, Notice } from '../../core/events.ts';
 import { createCore } from '../../core/node.ts';
 import { isMoreToWrite } from '../../host/runtime.ts';
@@ -70,7 +72,7 @@ export async function boot(machine: Machine): Promise<void> {
   const { world, options } = machine;
   const raw = openRetryingStore(machine);
   const loaded = await loadChain(raw, world.beginning.block.signedHeader, {
-    minerCount: world.rules.genesis.miners.length,
+    finality: finalityOf(world.rules.genesis),
     member: options.miner?.member ?? null,
   });
   machine.store = createChainStore(raw, loaded.sequence);

@@ -112,7 +112,7 @@ export function applyExpel(progress: Progress, body: TransactionBody): Progress 
   return withPending(progress, body, { kind: EXPULSION, member, key: NONE });
 }
 
-export function rotateChecks({ state, genesis }: Progress, body: TransactionBody): Check[] {
+export function rotateChecks({ state }: Progress, body: TransactionBody): Check[] {
   const { member, key } = payloadOf(body, 'rotateKey');
   const asking = waitingOf(state).map((entry) => entry.member);
   const holders = [...state.members, ...state.pendingChanges, ...asking];
@@ -120,7 +120,12 @@ export function rotateChecks({ state, genesis }: Progress, body: TransactionBody
     ...activeChecks(state, member),
     fullCheck(state),
     ['REGISTER_KEY', !isAcceptable(key)],
-    ['ROTATE_MINER', genesis.miners.some((miner) => miner.member === member)],
+    [
+      'ROTATE_MINER',
+      state.miners.some(
+        (miner) => miner.member === member && equalBytes(miner.key, state.members[member]!.key),
+      ),
+    ],
     ['TX_DUPLICATE', holders.some((holder) => equalBytes(holder.key, key))],
   ];
 }

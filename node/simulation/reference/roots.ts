@@ -175,6 +175,7 @@ function predictionValue(state: ReferenceState): ValueOf<typeof PredictionState>
 function extensionValue(extension: ReferenceExtension): ValueOf<typeof StateExtension> {
   return {
     schedule: { activated: [...extension.activated], pending: [...extension.pending] },
+    authorities: extension.authorities ?? { regulatorThreshold: 0, regulators: [], oracles: [] },
     clearedSteps: [...extension.clearedSteps],
     savings: extension.savingsNanoEur.map((saving) => ({
       creditNanoEur: saving > 0n ? saving : 0n,

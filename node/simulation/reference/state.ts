@@ -1,4 +1,6 @@
 /** The reference model's state as plain values; energy, prices and money are bigints. */
+
+import type { Authorities } from '../../protocol/authority-types.ts';
 import type { Receipts, RegulatorAction } from '../../protocol/receipts.ts';
 import type {
   ClearedStep,
@@ -113,6 +115,8 @@ export interface ReferenceForecast {
 
 /** What version 6 adds to the state. */
 export interface ReferenceExtension {
+  /** Absent until an oracle or regulator changes. */
+  readonly authorities?: Authorities;
   readonly activated: readonly Upgrade[];
   readonly pending: readonly Upgrade[];
   readonly clearedSteps: readonly ClearedStep[];
@@ -287,7 +291,7 @@ export function isHidden(sealed: ReferenceSealed): boolean {
 }
 
 /** Numbers of the kinds of actions in receipts. */
-const ACTIONS = [
+export const ACTIONS = [
   'admit',
   'suspend',
   'lift',
@@ -302,6 +306,9 @@ const ACTIONS = [
   'suspended-by-policy',
   'upgrade',
   'upgrade-in-force',
+  'miner-change',
+  'oracle-change',
+  'regulator-change',
 ] as const;
 
 /** Receipt of something that changes rights; without a transaction its id is zero. */

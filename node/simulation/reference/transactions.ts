@@ -4,6 +4,7 @@ import { NETWORK_OPERATOR } from '../../protocol/accounts.ts';
 import { kindOf, payloadOf } from '../../protocol/codec.ts';
 import type { TransactionBody } from '../../protocol/types.ts';
 import * as admin from './admin-rules.ts';
+import { applyAuthority, authorityChecks, isOracle } from './authority-rules.ts';
 import { applyContract, contractChecks } from './contract-rules.ts';
 import { admitChecks, applyAdmit, applyRegister, registerChecks } from './joining-rules.ts';
 import { greatest, least, sumOf } from './numbers.ts';
@@ -28,7 +29,7 @@ function observationChecks(progress: Progress, body: TransactionBody): Check[] {
   const seen = bookOf(progress.state, body.step).observations;
   return [
     ...orderTiming(progress, body.step),
-    ['TX_UNKNOWN_ACCOUNT', body.account >= progress.genesis.oracles.length],
+    ['TX_UNKNOWN_ACCOUNT', !isOracle(progress, body.account)],
     ['TX_OVER_QUOTA', body.sequence !== 0],
     [
       'OBSERVATION_RANGE',
@@ -105,6 +106,8 @@ function checksOf(progress: Progress, body: TransactionBody): Check[] {
       return [...admin.adminChecks(progress, body), ...admin.policyChecks(progress, body)];
     case 'upgrade':
       return upgradeChecks(progress, body);
+    case 'authority':
+      return authorityChecks(progress, body);
     case 'rotateKey':
       return [...admin.adminChecks(progress, body), ...admin.rotateChecks(progress, body)];
     case 'observation':
@@ -201,6 +204,8 @@ export function applied(progress: Progress, body: TransactionBody): Progress {
       return admin.withNextAdminSequence(admin.applyRotate(progress, body));
     case 'upgrade':
       return applyUpgrade(progress, body);
+    case 'authority':
+      return applyAuthority(progress, body);
     case 'evidence':
       return admin.applyEvidence(progress, body);
     case 'appeal':

@@ -1,6 +1,6 @@
 /** The finality rule in use, and simpler ones that it is measured against. */
 import { speaksFor } from '../../consensus/conflicts.ts';
-import { createFinality, newestByAuthor, quorumOf } from '../../consensus/finality.ts';
+import { fixedFinality, newestByAuthor, quorumOf } from '../../consensus/finality.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 
 export interface FinalityRule {
@@ -17,7 +17,7 @@ export interface FinalityGiven {
 
 /** The rule of `consensus/finality.ts`. */
 export function twoQuorums(given: FinalityGiven): FinalityRule {
-  return { name: 'two quorums', ...createFinality(given) };
+  return { name: 'two quorums', ...fixedFinality(given) };
 }
 
 /** Remembers a height per block, computed from that of its parent: parents first. */

@@ -85,7 +85,7 @@ export const CHAIN_ERRORS = {
   REVEAL_LATE: ['rejected', 'The step was cleared before the reveal.'],
   REVEAL_MISMATCH: ['rejected', 'The order and salt do not match the commitment.'],
   REVEAL_UNKNOWN: ['rejected', 'The member has no such sealed order.'],
-  ROTATE_MINER: ['adminRejected', 'Miner keys are fixed at genesis.'],
+  ROTATE_MINER: ['adminRejected', 'The member still mines with the key to be replaced.'],
   SANCTION_EVIDENCE: ['adminRejected', 'A sanction must cite a transaction or block as evidence.'],
   SEALED_COMMITMENT: ['rejected', 'The commitment is zero.'],
   SUSPEND_LONG: ['adminRejected', 'The suspension exceeds the maximum length.'],

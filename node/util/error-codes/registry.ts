@@ -1,5 +1,6 @@
 /** Every error and warning code. The place that raises one adds the specific cause and remedy. */
 import { API_ERRORS } from './api.ts';
+import { AUTHORITY_ERRORS } from './authorities.ts';
 import { CATEGORIES, type ErrorTable } from './categories.ts';
 import { CHAIN_ERRORS } from './chain.ts';
 import { HOUSEHOLD_ERRORS } from './household.ts';
@@ -8,6 +9,7 @@ import { TOOLS_ERRORS } from './tools.ts';
 
 export const ERRORS = {
   ...API_ERRORS,
+  ...AUTHORITY_ERRORS,
   ...CHAIN_ERRORS,
   ...HOUSEHOLD_ERRORS,
   ...NODE_ERRORS,

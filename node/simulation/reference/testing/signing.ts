@@ -5,6 +5,7 @@ import { kindOf, payloadOf } from '../../../protocol/codec.ts';
 import { type Signer, transactionMessage } from '../../../protocol/signing.ts';
 import type { Genesis, Transaction, TransactionBody } from '../../../protocol/types.ts';
 import { toHex } from '../../../util/bytes.ts';
+import { currentAuthorities } from '../authority-rules.ts';
 import type { ReferenceState } from '../state.ts';
 import { latecomerMeters, latecomerSigners } from './admin-traffic.ts';
 import { feederSigner, regulatorSigners } from './genesis.ts';
@@ -20,11 +21,12 @@ const signers = new Map<string, Signer>(
 /** Keys that must sign, in order; of the regulators the last ones. */
 function keysOf(genesis: Genesis, state: ReferenceState, body: TransactionBody): (Uint8Array | undefined)[] {
   const { account } = body;
+  const { oracles, regulators, regulatorThreshold } = currentAuthorities({ genesis, state });
   switch (kindOf(body)) {
     case 'register':
       return [payloadOf(body, 'register').member.key];
     case 'observation':
-      return [genesis.oracles[account]];
+      return [oracles[account]];
     case 'reading':
       return [account === NETWORK_OPERATOR ? genesis.feederKey : state.members[account]?.meterKey];
     case 'contract':
@@ -34,8 +36,9 @@ function keysOf(genesis: Genesis, state: ReferenceState, body: TransactionBody):
     case 'expel':
     case 'policy':
     case 'upgrade':
+    case 'authority':
     case 'rotateKey':
-      return genesis.regulators.slice(-genesis.regulatorThreshold);
+      return regulators.slice(-regulatorThreshold);
     default:
       return [state.members[account]?.key];
   }

@@ -4,6 +4,7 @@ import type { Genesis, TransactionBody } from '../../../protocol/types.ts';
 import type { Rng } from '../../../util/rng.ts';
 import { withRandomSharing } from '../../engine/sharing-terms.ts';
 import { startMs } from '../timing.ts';
+import { authorityTraffic } from './authority-traffic.ts';
 import { chance, pick, randomGenesis } from './genesis.ts';
 import { type Before, randomTraffic, type Traffic, unsigned } from './traffic.ts';
 
@@ -59,6 +60,7 @@ export function randomTrafficV6(rng: Rng, genesis: Genesis, fromHeight: number):
     if (before.height >= fromHeight && chance(rng, extension === null ? 100 : 10)) {
       bodies.push(upgradeBody(rng, genesis, before));
     }
+    bodies.push(...authorityTraffic(genesis, before));
     return bodies.map(unsigned).sort(compareTransactions);
   };
 }

@@ -42,7 +42,7 @@ function refusalOf(
 ): Omit<Refusal, 'height'> | Block {
   const block = decode(Block, bytes);
   if (block === null) return { code: 'BLOCK_ENCODING', message: 'the block cannot be decoded' };
-  const violation = checkHeader(rules, parent, rules.genesis.miners, block.signedHeader);
+  const violation = checkHeader(rules, parent, block.signedHeader);
   if (violation !== null) return violation;
   const { transactionsRoot: root } = block.signedHeader.header.body;
   if (equalBytes(transactionsRoot(block.transactions), root)) return block;
