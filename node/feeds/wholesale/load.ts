@@ -18,7 +18,7 @@ const TABLE_OPTIONS: Readonly<Record<TableOption, keyof PriceReadOptions>> = {
   sheet: 'priceSheet',
   column: 'priceColumn',
   unit: 'priceUnit',
-  series: 'priceZone',
+  series: 'price',
 };
 
 const fileOptions = (path: string, { priceSheet }: PriceReadOptions) => ({
