@@ -1,24 +1,28 @@
 /** The households of a testnet, drawn by seed out of a preset's ranges. */
+import * as z from 'zod';
 import { expectedLoadW } from '../forecast/load-profile.ts';
 import { householdPeakW } from '../household/home/thermal.ts';
 import { HEATING_TYPES } from '../protocol/households.ts';
 import type { CommunityRanges } from '../protocol/presets/interface.ts';
 import { between, createRng, deriveSeed, type Rng } from '../util/rng.ts';
 
+const count = z.int().min(0);
+
 /** What a member registers about its home; locations are rounded to a thousandth of a degree. */
-export interface Home {
-  neighbourhood: number;
-  latitudeMicroDeg: number;
-  longitudeMicroDeg: number;
-  connectionW: number;
-  pvWp: number;
-  batteryWh: number;
+export const Home = z.strictObject({
+  neighbourhood: count,
+  latitudeMicroDeg: z.int(),
+  longitudeMicroDeg: z.int(),
+  connectionW: count,
+  pvWp: count,
+  batteryWh: count,
   /** Position in the list of heating types: electric, heat pump, natural gas, biomass, other. */
-  heating: number;
-  residents: number;
-  areaM2: number;
-  yearBuilt: number;
-}
+  heating: count,
+  residents: count,
+  areaM2: count,
+  yearBuilt: count,
+});
+export type Home = z.infer<typeof Home>;
 
 const LOCATION_GRID_MICRO_DEG = 1000;
 /** Shares of heating types, per hundred homes, in the order of their numbers: our estimate of a northern Italian city. */
@@ -65,7 +69,7 @@ export function connectionSizeW(neededW: number, leastW: number): number {
 type Body = Omit<Home, 'neighbourhood' | 'latitudeMicroDeg' | 'longitudeMicroDeg' | 'connectionW'>;
 
 /** What may cross the meter: all that the home can draw at once, or its whole roof. */
-function neededW({ heating, pvWp, ...attributes }: Body): number {
+export function neededW({ heating, pvWp, ...attributes }: Body): number {
   return Math.max(householdPeakW({ ...attributes, heating: HEATING_TYPES[heating]! }, expectedLoadW), pvWp);
 }
 

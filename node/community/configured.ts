@@ -1,16 +1,21 @@
-/** A preset with a configuration file of the seed's shape laid over it. */
+/** Resolves a preset, a `config.json` of the Prosumers project or a community file to one model. */
 import { parseSeedConfig, type SeedConfig } from '../config/seed-config.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../files/read-file.ts';
-import { MAX_PRICE_ROWS } from '../protocol/prediction-params.ts';
 import type { Preset } from '../protocol/presets/interface.ts';
 import { findPreset, PRESETS } from '../protocol/presets/presets.ts';
-import { MAX_STEP_ENTRIES, type Params } from '../protocol/types.ts';
 import { BASE_VERSION } from '../protocol/versions.ts';
 import { WattmeshError } from '../util/errors.ts';
-import { DAY_MS } from '../util/time.ts';
+import { type CommunityPlan, basePresetOf, plannedPreset } from './file/plan.ts';
+import { fittedParams } from './params.ts';
 
 /** The preset under a configuration file when none is named. */
 export const CONFIGURED_PRESET = 'polito-2025';
+
+/** The preset that a configuration or community file implies; undefined without either. */
+export function impliedPreset(config: string | null, community: CommunityPlan | undefined): string | undefined {
+  if (community) return basePresetOf(community);
+  return config === null ? undefined : CONFIGURED_PRESET;
+}
 
 /** Finds a preset; throws PRESET_UNKNOWN with the list of those there are. */
 export function requirePreset(name: string, protocol?: number): Preset {
@@ -49,34 +54,13 @@ export function readConfig(path: string | undefined): string | null {
   }
 }
 
-/** As many orders and contracts per member and step as the state has room for, at least one of each. */
-function quotasFor({ orderQuota, contractQuota }: Params, members: number) {
-  const room = Math.floor(MAX_STEP_ENTRIES / members);
-  const orders = Math.max(1, Math.min(orderQuota, Math.floor(room / 2)));
-  return { orderQuota: orders, contractQuota: Math.max(1, Math.min(contractQuota, room - orders)) };
-}
-
-/** As many days as the prediction looks back, or as the state holds of such short steps, with the day before them. */
-function windowDaysFor({ windowDays }: { windowDays: number }, stepNominalMs: number): number {
-  const stepsPerDay = DAY_MS / stepNominalMs;
-  return Math.min(windowDays, Math.floor(MAX_PRICE_ROWS / stepsPerDay) - 1);
-}
-
 function configured(preset: Preset, config: SeedConfig): Preset {
   const { params, policy, community } = preset;
   const { stepNominalMs, calendarStartMs, steps, neighbourhoodPool: pool } = config;
   const { prosumers, panels, panelWp } = config.community;
-  const isRealTime = params.stepMs === params.stepNominalMs;
   return {
     ...preset,
-    params: {
-      ...params,
-      ...quotasFor(params, prosumers),
-      stepMs: isRealTime ? stepNominalMs : params.stepMs,
-      stepNominalMs,
-      prediction: { ...params.prediction, windowDays: windowDaysFor(params.prediction, stepNominalMs) },
-      calendarStartMs,
-    },
+    params: fittedParams(params, { members: prosumers, stepNominalMs, calendarStartMs }),
     policy: { ...policy, ...config.policy },
     // No roof is larger than its connection.
     community: {
@@ -101,8 +85,11 @@ export function presetOf(given: {
   protocol?: number | undefined;
   /** The run's wholesale price file, if it has one. */
   prices?: object | null | undefined;
+  /** A community file; takes the place of `config`. */
+  community?: CommunityPlan | undefined;
 }): Preset {
-  const { preset, config, protocol } = given;
+  const { preset, config, protocol, community } = given;
+  if (community) return plannedPreset(community, requirePreset(preset, protocol));
   // A configuration file asks for the rules of the Prosumers project, which are those of version 5.
   const named = requirePreset(preset, protocol ?? (config === null ? undefined : BASE_VERSION));
   const priced = given.prices ? onWholesalePrices(named) : named;

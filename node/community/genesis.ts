@@ -1,4 +1,5 @@
 /** The genesis that a manifest stands for. */
+import { creditLimitOf } from './file/terms.ts';
 import type { Genesis, Member } from '../protocol/types.ts';
 import { versionField } from '../protocol/versions.ts';
 import { presetOf } from './configured.ts';
@@ -32,8 +33,8 @@ export function keySeedsOf(manifest: Manifest, node: ManifestNode): NodeKeySeeds
 }
 
 /** What the chain of a testnet is called. */
-export function chainNameOf({ preset, config, seed }: Manifest): string {
-  return config === null ? `${preset}-${seed}` : `${preset}${CONFIGURED_MARK}${seed}`;
+export function chainNameOf({ preset, config, community, seed }: Manifest): string {
+  return config === null && !community ? `${preset}-${seed}` : `${preset}${CONFIGURED_MARK}${seed}`;
 }
 
 /** The genesis of a testnet: a function of its manifest alone. Throws the codes of `presetOf`. */
@@ -44,6 +45,7 @@ export function buildGenesis(manifest: Manifest): Genesis {
     return member === null || home === null ? [] : [{ node, member, home }];
   });
   const keys = households.map(({ node }) => keySeedsOf(manifest, node));
+  const { creditLimitNanoEur } = preset.community;
   const members = households.map(
     ({ home }, i): Member => ({
       key: publicKeyOf(keys[i]!.account),
@@ -51,7 +53,7 @@ export function buildGenesis(manifest: Manifest): Genesis {
       ...home,
       status: 0,
       suspendedUntilStep: 0,
-      creditLimitNanoEur: preset.community.creditLimitNanoEur,
+      creditLimitNanoEur: manifest.community ? creditLimitOf(manifest.community.file, i, creditLimitNanoEur) : creditLimitNanoEur,
     }),
   );
   const holders = (purpose: 'oracle' | 'regulator' | 'feeder') =>

@@ -1,11 +1,13 @@
 /** The plan of a testnet: which nodes there are and everything that their genesis and data folders follow from. */
+import { CommunityPlan } from './file/plan.ts';
+import { hasHousehold } from '../protocol/households.ts';
 import * as z from 'zod';
 import { PRICE_READ_FIELDS } from '../config/feeds-config.ts';
 import { ROLES } from '../config/node-config.ts';
 import type { Preset } from '../protocol/presets/interface.ts';
 import { BASE_VERSION } from '../protocol/versions.ts';
 import { WattmeshError } from '../util/errors.ts';
-import { drawHashPowers, drawHomes } from './community.ts';
+import { drawHashPowers, drawHomes, Home } from './community.ts';
 import { presetOf } from './configured.ts';
 
 const port = z.int().min(1).max(65_535);
@@ -24,20 +26,7 @@ const ManifestNode = z.strictObject({
   mqttPort: port.nullable().default(null),
   /** The user's own device; absent: the home is simulated. */
   meter: z.strictObject({ id: z.string(), payload: z.string(), device: z.string().nullable() }).optional(),
-  home: z
-    .strictObject({
-      neighbourhood: count,
-      latitudeMicroDeg: z.int(),
-      longitudeMicroDeg: z.int(),
-      connectionW: count,
-      pvWp: count,
-      batteryWh: count,
-      heating: count,
-      residents: count,
-      areaM2: count,
-      yearBuilt: count,
-    })
-    .nullable(),
+  home: Home.nullable(),
 });
 export type ManifestNode = z.infer<typeof ManifestNode>;
 
@@ -53,6 +42,8 @@ export const Manifest = z.strictObject({
   protocol: count.default(BASE_VERSION),
   /** Text of the configuration file that lies over the preset. */
   config: z.string().nullable().default(null),
+  /** The community file that lies over the preset. */
+  community: CommunityPlan.optional(),
   /** Keys, homes, weather and hash powers follow from it. */
   seed: z.string().regex(/^\d{1,19}$/),
   /** Genesis time, UTC ms. */
@@ -78,6 +69,7 @@ export interface ManifestOptions {
   protocol?: number | undefined;
   /** Text of a configuration file. */
   config?: string | null;
+  community?: CommunityPlan | undefined;
   seed: string;
   timeMs: number;
   /** First of 3 x nodes contiguous ports: those of RPC, those of peers, those of the meters' brokers. */
@@ -135,25 +127,31 @@ function oracleAt(index: number, total: number, oracles: number): number | null 
   return null;
 }
 
+/** Appends members without a grid connection until there are enough miners. */
+function withMinerOnly(homes: readonly Home[], miners: number): Home[] {
+  const minerOnly = { ...homes[0]!, connectionW: 0, pvWp: 0, batteryWh: 0, residents: 0, areaM2: 0 };
+  return Array.from({ length: Math.max(homes.length, miners) }, (_, i) => homes[i] ?? minerOnly);
+}
+
 /**
  * Plans a testnet; the same options give the same manifest. The first nodes mine, the last full one regulates, and the
  * one before it reads the feeder's meter. Throws the codes of `presetOf`.
  */
 export function createManifest(options: ManifestOptions): Manifest {
   const config = options.config ?? null;
-  const preset = presetOf({ preset: options.preset, config, protocol: options.protocol });
+  const preset = presetOf({ ...options, config });
   const { community } = preset;
   const { light = lightOf({ preset, config }) } = options;
   const seed = BigInt(options.seed);
   const prosumers = light?.prosumers ?? community.prosumers;
-  const homes = drawHomes({ ...community, prosumers: prosumers + (light ? community.miners : 0) }, seed);
+  const homes = options.community ? withMinerOnly(options.community.homes, community.miners) : drawHomes({ ...community, prosumers: prosumers + (light ? community.miners : 0) }, seed);
   const powers = drawHashPowers(community.miners, seed);
   const total = homes.length;
   // Oracles, the regulator and the network operator need the whole chain.
   const full = light ? community.miners : total;
   const nodes = homes.map((home, i): ManifestNode => {
     const oracle = oracleAt(i, full, community.oracles);
-    const roles: ManifestNode['roles'] = ['prosumer'];
+    const roles: ManifestNode['roles'] = hasHousehold(home) ? ['prosumer'] : [];
     if (i < community.miners) roles.unshift('miner');
     if (i >= full) roles.unshift('light');
     if (i === full - 1) roles.push('regulator');
@@ -167,7 +165,7 @@ export function createManifest(options: ManifestOptions): Manifest {
       hashPower: powers[i] ?? 1,
       p2pPort: options.portBase + total + i,
       rpcPort: options.portBase + i,
-      mqttPort: options.portBase + 2 * total + i,
+      mqttPort: hasHousehold(home) ? options.portBase + 2 * total + i : null,
       home,
     };
   });
@@ -176,6 +174,7 @@ export function createManifest(options: ManifestOptions): Manifest {
     preset: options.preset,
     protocol: preset.protocol,
     config,
+    ...(options.community && { community: options.community }),
     seed: options.seed,
     timeMs: options.timeMs,
     prices: options.prices ?? null,

@@ -1,9 +1,8 @@
 import type { ErrorCode } from '../util/error-codes/registry.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { HOUR_MS } from '../util/time.ts';
-import { DEFAULT_EFFICIENCY_BPS } from './battery.ts';
 import type { HouseholdAttributes } from './home/attributes.ts';
-import type { HouseholdOptions, HouseholdWorld } from './options.ts';
+import { type HouseholdOptions, type HouseholdWorld, homeBattery } from './options.ts';
 import { createPower, integratePower } from './power.ts';
 import { checkSnapshot } from './snapshot.ts';
 
@@ -99,7 +98,7 @@ function lifeStartMs({ startMs, durationMs }: Interval, nextStartMs: number | nu
 
 /**
  * The physical house of a simulated member, step by step: its load around `expectedLoadW`, PV under the community's sky
- * (household-power.ts), a battery run by the given rule on the realised values of each interval (empty at first), and a
+ * (household-power.ts), a battery run by the given rule on the realised values of each interval, and a
  * two-register meter that sees an interval's balance. Everything follows from the seed and the sequence of intervals,
  * which should be long enough for the battery's power to reach 1 Wh in them; for a meter that is read every few seconds
  * there is `createHomeMeter`.
@@ -109,13 +108,14 @@ export function createHousehold<Attributes extends HouseholdAttributes>(
   world: HouseholdWorld<Attributes>,
 ): Household {
   const hourAt = createPower(options, world);
+  const { capacityWh, powerW, efficiencyBps, initialWh } = homeBattery(options);
   let state: HouseholdSnapshot = {
     version: 1,
     seed: options.seed.toString(),
     nextStartMs: null,
     loadWattMs: 0,
     pvWattMs: 0,
-    storedWh: 0,
+    storedWh: initialWh,
     importRegisterWh: 0,
     exportRegisterWh: 0,
   };
@@ -129,10 +129,10 @@ export function createHousehold<Attributes extends HouseholdAttributes>(
     const result = world.battery({
       netLoadWh: loadWh - pvWh,
       storedWh: state.storedWh,
-      capacityWh: options.batteryWh,
-      powerW: options.batteryPowerW,
+      capacityWh,
+      powerW,
       durationMs,
-      efficiencyBps: options.batteryEfficiencyBps ?? DEFAULT_EFFICIENCY_BPS,
+      efficiencyBps,
     });
     const { storedWh, gridImportWh: importWh, gridExportWh: exportWh, lossWh } = result;
     const importRegisterWh = state.importRegisterWh + importWh;
@@ -163,7 +163,7 @@ export function createHousehold<Attributes extends HouseholdAttributes>(
       const counters = [nextStartMs ?? 0, loadWattMs, pvWattMs, storedWh, importRegisterWh, exportRegisterWh];
       checkSnapshot(
         { ...snapshot, stored: storedWh, counters },
-        { version: 1, seed: options.seed, capacity: options.batteryWh },
+        { version: 1, seed: options.seed, capacity: capacityWh },
       );
       state = { ...snapshot };
     },

@@ -1,5 +1,6 @@
 /** Inputs of the household model. */
-import type { BatteryInterval, BatteryResult } from './battery.ts';
+import type { HomeModel } from './model.ts';
+import { type BatteryInterval, type BatteryResult, DEFAULT_EFFICIENCY_BPS } from './battery.ts';
 import type { LoadMoment } from './home/attributes.ts';
 import type { Vehicle } from './home/vehicle.ts';
 
@@ -49,6 +50,19 @@ export interface HouseholdOptions<Attributes> {
   readonly batteryEfficiencyBps?: number;
   /** Charged at home; absent: none. */
   readonly vehicle?: Vehicle | undefined;
+  /** Overrides the battery, the roof, and the synthetic load, PV and weather. */
+  readonly model?: HomeModel | undefined;
   /** The home's own seed: equal seeds live equal lives. */
   readonly seed: bigint;
+}
+
+export function homeBattery(options: HouseholdOptions<unknown>) {
+  return (
+    options.model?.battery ?? {
+      capacityWh: options.batteryWh,
+      powerW: options.batteryPowerW,
+      efficiencyBps: options.batteryEfficiencyBps ?? DEFAULT_EFFICIENCY_BPS,
+      initialWh: 0,
+    }
+  );
 }

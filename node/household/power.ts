@@ -1,3 +1,4 @@
+import { type HomeSeries, localWeather, stepOf } from './model.ts';
 import { createRng, deriveSeed } from '../util/rng.ts';
 import { HOUR_MS, MINUTE_MS } from '../util/time.ts';
 import { LONGEST_CYCLE_HOURS } from './home/appliances.ts';
@@ -71,7 +72,7 @@ function sumUp(powers: Float64Array, lengthMs: number, into: Float64Array): void
  * autocorrelated rest around the mean of such homes, heating and cooling by thermostat, a car if there is one; PV under
  * the community's sky. For the meters alone: whoever holds this function can look ahead.
  */
-export function createPower<Attributes extends HouseholdAttributes>(
+function createSyntheticPower<Attributes extends HouseholdAttributes>(
   options: HouseholdOptions<Attributes>,
   world: Omit<HouseholdWorld<Attributes>, 'battery'>,
 ): (index: number) => HourTrace {
@@ -136,6 +137,46 @@ export function createPower<Attributes extends HouseholdAttributes>(
     if (options.pvWp > 0) drawPv(index, draft);
     trace.index = index;
     trace.temperatureCentiC = draft.temperatureCentiC;
+    return trace;
+  };
+}
+
+/** Fills an hour with the mean power of each measured step. The series repeats after its end. */
+function replay(series: HomeSeries, wh: readonly number[], hour: number, watts: Float64Array): void {
+  for (let i = 0; i < watts.length; i++) {
+    const step = stepOf(series, hour * HOUR_MS + (i * HOUR_MS) / watts.length);
+    watts[i] = (wh.at(step % wh.length)! * HOUR_MS) / series.stepMs;
+  }
+}
+
+/** The hours of a home, by index since 1970: measured where its model has data, otherwise synthetic. */
+export function createPower<Attributes extends HouseholdAttributes>(
+  options: HouseholdOptions<Attributes>,
+  world: Omit<HouseholdWorld<Attributes>, 'battery'>,
+): (index: number) => HourTrace {
+  const { model } = options;
+  if (model === undefined) return createSyntheticPower(options, world);
+  const syntheticAt = createSyntheticPower(
+    { ...options, location: { ...options.location, ...model.roof } },
+    {
+      ...world,
+      temperatureAt: localWeather(model, 'temperatureCentiC', world.temperatureAt),
+      clearnessBpsAt: localWeather(model, 'clearnessBps', world.clearnessBpsAt),
+    },
+  );
+  const { series } = model;
+  let trace: HourTrace | undefined;
+  return (index) => {
+    if (trace?.index === index) return trace;
+    trace = syntheticAt(index);
+    if (series?.loadWh) {
+      replay(series, series.loadWh, index, trace.loadW);
+      sumUp(trace.loadW, SLOT_MS, trace.loadWattMs);
+    }
+    if (series?.pvWh) {
+      replay(series, series.pvWh, index, trace.pvW);
+      sumUp(trace.pvW, TICK_MS, trace.pvWattMs);
+    }
     return trace;
   };
 }

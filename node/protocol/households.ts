@@ -6,3 +6,8 @@ export type HeatingType = (typeof HEATING_TYPES)[number];
 export function batteryPowerW(batteryWh: number): number {
   return Math.floor(batteryWh / 2);
 }
+
+/** False for a member that only mines: it has no grid connection. */
+export function hasHousehold(member: { readonly connectionW: number }): boolean {
+  return member.connectionW > 0;
+}

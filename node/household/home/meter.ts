@@ -1,7 +1,7 @@
 import { WattmeshError } from '../../util/errors.ts';
 import { HOUR_MS } from '../../util/time.ts';
-import { type BatteryCommand, type BatteryLimits, batteryFlow, DEFAULT_EFFICIENCY_BPS } from '../battery.ts';
-import type { HouseholdOptions, HouseholdWorld } from '../options.ts';
+import { type BatteryCommand, type BatteryLimits, batteryFlow } from '../battery.ts';
+import { type HouseholdOptions, type HouseholdWorld, homeBattery } from '../options.ts';
 import { createPower, integratePower, SLOT_MS } from '../power.ts';
 import { checkSnapshot, requireSnapshot } from '../snapshot.ts';
 import type { HouseholdAttributes } from './attributes.ts';
@@ -126,15 +126,15 @@ export function createHomeMeter<Attributes extends HouseholdAttributes>(
   startMs: number,
 ): HomeMeter {
   const hourAt = createPower(options, world);
-  const capacity = options.batteryWh * HOUR_MS;
-  const throughput = options.batteryPowerW * SLOT_MS;
-  const efficiencyBps = options.batteryEfficiencyBps ?? DEFAULT_EFFICIENCY_BPS;
+  const { capacityWh, powerW, efficiencyBps, initialWh } = homeBattery(options);
+  const capacity = capacityWh * HOUR_MS;
+  const throughput = powerW * SLOT_MS;
   const unbounded: Limits = { throughput, floor: 0, cap: capacity, efficiencyBps };
   let limits = unbounded;
   let next = unbounded;
   /** Energy flows of the current slot, W x ms. */
   let slot = { load: 0, pv: 0, import: 0, export: 0, taken: 0, loss: 0 };
-  const total = { load: 0, pv: 0, import: 0, export: 0, loss: 0, stored: 0 };
+  const total = { load: 0, pv: 0, import: 0, export: 0, loss: 0, stored: initialWh * HOUR_MS };
   let untilMs = startMs - (startMs % SLOT_MS);
   /** Start of the slot that `slot` describes. */
   let slotMs = Number.NaN;

@@ -1,5 +1,7 @@
 /** The community of a preset as every simulation draws it. */
 
+import type { LoadedCommunity } from '../../community/file/plan.ts';
+import { hasHousehold } from '../../protocol/households.ts';
 import { presetOf } from '../../community/configured.ts';
 import { buildGenesis } from '../../community/genesis.ts';
 import { createManifest, type Manifest } from '../../community/manifest.ts';
@@ -16,6 +18,9 @@ export interface CommunityOptions {
   readonly protocol?: number | undefined;
   /** Must cover every step. Default: synthetic prices. */
   readonly prices?: PriceReplay | null | undefined;
+  readonly community?: LoadedCommunity | null | undefined;
+  /** Leaves out miner-only members, for runs without consensus. */
+  readonly householdsOnly?: boolean;
 }
 
 /**
@@ -26,14 +31,21 @@ export function drawCommunity(
   presetName: string,
   seed: string,
   config: string | null,
-  { protocol, prices: replay }: CommunityOptions = {},
+  { protocol, prices: replay, community: loaded, householdsOnly }: CommunityOptions = {},
 ): { preset: Preset; manifest: Manifest; genesis: Genesis } {
   const prices = replay?.source ?? null;
-  const preset = presetOf({ preset: presetName, config, protocol, prices });
+  const community = loaded?.plan;
+  const preset = presetOf({ preset: presetName, config, protocol, prices, community });
   const timeMs = preset.params.calendarStartMs;
-  const drawn = { preset: preset.name, protocol, config, seed, timeMs, portBase: NO_PORTS, light: null };
-  const manifest = createManifest({ ...drawn, prices });
+  const drawn = { preset: presetName, protocol, config, seed, timeMs, portBase: NO_PORTS, light: null };
+  const manifest = createManifest({ ...drawn, prices, community });
   const genesis = buildGenesis(manifest);
   requireGenesis(genesis, { development: false });
-  return { preset, manifest, genesis };
+  if (!householdsOnly) return { preset, manifest, genesis };
+  const members = genesis.members.filter(hasHousehold);
+  return {
+    preset,
+    manifest: { ...manifest, nodes: manifest.nodes.slice(0, members.length) },
+    genesis: { ...genesis, members, miners: genesis.miners.slice(0, members.length) },
+  };
 }

@@ -1,5 +1,6 @@
 /** `forecast evaluate --market pv`: forecasts of past PV output beside naive ones, each made from what was known. */
 
+import { readWeatherFile } from '../../feeds/weather/file.ts';
 import { LEVELS, type Metrics, metricsOf } from '../../forecast/prices/metrics.ts';
 import { type Backtest, backtestPv, MIN_HISTORY_DAYS } from '../../forecast/pv/backtest.ts';
 import type { WeatherOutlook } from '../../forecast/pv/day-ahead.ts';
@@ -11,7 +12,7 @@ import { localDayStartUtcMs } from '../../time/local-time.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { HOUR_MS } from '../../util/time.ts';
 import { type PvFile, readPvFile } from './pv-file.ts';
-import { outlookOf, readWeatherFile } from './pv-weather.ts';
+import { outlookOf } from './pv-weather.ts';
 
 export interface EvaluatePvOptions {
   /** File of hourly output, see `readPvFile`. */

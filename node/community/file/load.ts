@@ -1,0 +1,81 @@
+/** Loads a community file with all its data. */
+import type { HomeModel } from '../../household/model.ts';
+import { FILL_RULE, resample } from '../../profiles/resample.ts';
+import { periodOf } from '../../profiles/series.ts';
+import { listOf } from '../../tables/table.ts';
+import { HOUR_MS } from '../../util/time.ts';
+import type { Home } from '../community.ts';
+import { placeOf, statedLocation } from './homes.ts';
+import { type Measurement, readMeasurements, type Warn } from './measurements.ts';
+import { type ChannelEnergy, resolveMember } from './member-model.ts';
+import { type Coverage, type StepGrid, stepGridOf } from './period.ts';
+import type { LoadedCommunity } from './plan.ts';
+import { type CommunitySource, readCommunityFile } from './read.ts';
+import { climateShiftMs, isInFittedClimate, readWeather, weatherSeries } from './weather.ts';
+
+function energyByMember(measurements: readonly Measurement[], grid: StepGrid, warn: Warn) {
+  const energy = new Map<number, ChannelEnergy>();
+  for (const { member, channel, name, series } of measurements) {
+    const { wh, filledSteps, filledWh } = resample(series, grid);
+    energy.set(member, { ...energy.get(member), [channel]: Array.from(wh) });
+    if (filledSteps === 0) continue;
+    const kwh = (filledWh / 1000).toFixed(1);
+    warn(`${name} has gaps in ${filledSteps} of ${grid.steps} steps, filled with ${kwh} kWh. ${FILL_RULE}`);
+  }
+  return energy;
+}
+
+function checkLocation(
+  { file, fail }: CommunitySource,
+  members: readonly { home: Home; model: HomeModel }[],
+  warn: Warn,
+): void {
+  if (statedLocation(file) === undefined) {
+    const remedy = 'add location: {latitude, longitude}';
+    if (file.weather) throw fail(['weather'], 'needs a location', remedy);
+    warn(`no location is given, so the sun's position is estimated from the time zone; ${remedy}`);
+  }
+  const names = members.flatMap(({ home, model: { series } }, index) =>
+    (series?.loadWh && series.pvWh) || isInFittedClimate(home) ? [] : file.members[index]!.name,
+  );
+  if (file.weather || names.length === 0) return;
+  warn(
+    `the synthetic load or PV of ${listOf(names)} uses temperatures and clouds fitted to Turin, which may not match the local climate; add weather: {file} or measured data`,
+  );
+}
+
+/** Throws CONFIG_INVALID, PROFILE_FILE_* and WEATHER_FILE_*, each with the file, the line and a remedy. */
+export function loadCommunity(path: string): LoadedCommunity {
+  const source = readCommunityFile(path);
+  const { file } = source;
+  const warnings = new Set<string>();
+  const warn: Warn = (warning) => void warnings.add(warning);
+  const measurements = readMeasurements(source, warn);
+  const inputs = measurements.map(
+    ({ name, member, channel, series }): Coverage => ({
+      name,
+      keyPath: ['members', member, channel],
+      ...periodOf(series),
+    }),
+  );
+  const hours = readWeather(source);
+  if (hours !== null) {
+    const range = { startMs: hours[0]!.startMs, endMs: hours.at(-1)!.startMs + HOUR_MS };
+    inputs.push({ name: `the weather (${file.weather!.file})`, keyPath: ['weather'], ...range });
+  }
+  const grid = stepGridOf(source, inputs, warn);
+  const { startMs, stepMs, steps } = grid;
+  const site: HomeModel = {
+    climateShiftMs: climateShiftMs(placeOf(file)),
+    series: { startMs, stepMs, ...(hours && weatherSeries(source, hours, grid, warn)) },
+  };
+  const energy = energyByMember(measurements, grid, warn);
+  const members = file.members.map((_, i) => resolveMember({ source, grid, site, warn }, i, energy.get(i) ?? {}));
+  checkLocation(source, members, warn);
+  return {
+    plan: { file, startMs, steps, homes: members.map(({ home }) => home) },
+    models: members.map(({ model }) => model),
+    site,
+    warnings: [...warnings],
+  };
+}

@@ -1,0 +1,46 @@
+/** Reads the data files that the members of a community file name. */
+import { dirname } from 'node:path';
+import { ProfileReader } from '../../profiles/reader.ts';
+import { CHANNELS, type Channel, type Series } from '../../profiles/series.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import type { CommunitySource } from './read.ts';
+
+export interface Measurement {
+  readonly member: number;
+  readonly channel: Channel;
+  /** Member, channel and file, for messages. */
+  readonly name: string;
+  readonly series: Series;
+}
+
+export type Warn = (warning: string) => void;
+
+/** Runs a reader of a data file, and adds the community file's line to its error. */
+export function readAt<T>(source: CommunitySource, keyPath: readonly PropertyKey[], read: () => T): T {
+  try {
+    return read();
+  } catch (cause) {
+    if (!(cause instanceof WattmeshError)) throw cause;
+    const { code, remedy, details } = cause;
+    const { message } = source.fail(keyPath, cause.message, remedy);
+    throw new WattmeshError({ code, message, remedy, details, cause });
+  }
+}
+
+/** Throws PROFILE_FILE_MISSING, PROFILE_FILE_INVALID. */
+export function readMeasurements(source: CommunitySource, warn: Warn): Measurement[] {
+  const { timeZone, members } = source.file;
+  const reader = new ProfileReader({ timeZone, folder: dirname(source.path) });
+  return members.flatMap((entry, member) =>
+    CHANNELS.flatMap((channel) => {
+      const given = entry[channel];
+      const file = given?.file;
+      if (file === undefined) return [];
+      const { series, notices } = readAt(source, ['members', member, channel], () =>
+        reader.series({ ...given, file }, channel, channel === 'pv' ? entry.pv?.kwp : undefined),
+      );
+      for (const notice of notices) warn(notice);
+      return { member, channel, name: `${channel} of "${entry.name}" (${[file].flat().join(', ')})`, series };
+    }),
+  );
+}

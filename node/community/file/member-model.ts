@@ -1,0 +1,119 @@
+/** Combines a member's entry and its measured energy into a registration and a home model. */
+import { DEFAULT_EFFICIENCY_BPS, DEFAULT_WEAR_MICRO_EUR_PER_KWH } from '../../household/battery.ts';
+import type { HomeModel } from '../../household/model.ts';
+import type { Channel } from '../../profiles/series.ts';
+import { batteryPowerW } from '../../protocol/households.ts';
+import { BPS_ONE } from '../../protocol/units.ts';
+import { HOUR_MS } from '../../util/time.ts';
+import { connectionSizeW, type Home, neededW } from '../community.ts';
+import { fromKilo, registeredHome, USUAL_CONNECTION_W } from './homes.ts';
+import type { Warn } from './measurements.ts';
+import { MAX_KW, type MemberSection } from './member-schema.ts';
+import type { StepGrid } from './period.ts';
+import type { CommunitySource } from './read.ts';
+
+/** Wh per step. */
+export type ChannelEnergy = Partial<Record<Channel, number[]>>;
+
+/** An undefined series is synthetic. */
+interface Flows {
+  loadWh: number[] | undefined;
+  pvWh: number[] | undefined;
+  isNetMetered?: boolean;
+}
+
+/** Highest output of a PV system as a share of its rating: usual, and the most that is plausible. */
+const PV_PEAK = { usual: 0.85, most: 1.5 };
+
+/**
+ * The file splits losses evenly between charging and discharging, while `Battery` takes them all at charging. Both
+ * behave alike at the terminals once stored energy is scaled by the one-way efficiency.
+ */
+function batteryOf({ battery }: MemberSection): HomeModel['battery'] {
+  if (battery === undefined) return undefined;
+  const { kwh, kw, roundTripEfficiency = DEFAULT_EFFICIENCY_BPS / BPS_ONE, wearPerKwh } = battery;
+  const oneWay = Math.sqrt(roundTripEfficiency);
+  return {
+    capacityWh: fromKilo(kwh * oneWay),
+    initialWh: fromKilo((battery.initialKwh ?? 0) * oneWay),
+    powerW: kw === undefined ? batteryPowerW(fromKilo(kwh)) : fromKilo(kw),
+    efficiencyBps: Math.round(roundTripEfficiency * BPS_ONE),
+    wearMicroEurPerKwh: wearPerKwh === undefined ? DEFAULT_WEAR_MICRO_EUR_PER_KWH : Math.round(wearPerKwh * 1e6),
+  };
+}
+
+/** Load and PV whose difference is exactly the meter's net flow. */
+function flowsBehindMeter(imported: number[], exported: number[], pv: number[] | undefined, warn: Warn): Flows {
+  if (pv === undefined) return { loadWh: imported, pvWh: exported, isNetMetered: true };
+  const pvWh = pv.map((wh, step) => Math.max(wh, exported[step]! - imported[step]!));
+  const raised = pvWh.filter((wh, step) => wh > pv[step]!).length;
+  if (raised > 0) warn(`net export exceeds PV in ${raised} steps; PV was raised to match the meter`);
+  return { loadWh: pvWh.map((wh, step) => wh + imported[step]! - exported[step]!), pvWh };
+}
+
+function flowsOf(entry: MemberSection, energy: ChannelEnergy, steps: number, warn: Warn): Flows {
+  const zeros = () => new Array<number>(steps).fill(0);
+  if (entry.battery && (energy.import ?? energy.export)) {
+    warn('the battery is added to the metered flows; remove it if the meter data already include it');
+  }
+  if (energy.export) return flowsBehindMeter(energy.import ?? zeros(), energy.export, energy.pv, warn);
+  if (energy.import && entry.pv) {
+    warn('PV is simulated as a new system on top of the import; add "export" if it is already installed');
+  }
+  const loadWh = energy.load ?? energy.import ?? (entry.load === null ? zeros() : undefined);
+  if (loadWh === undefined && energy.pv && entry.home === undefined) {
+    warn('has PV data but no load; confirm with load: null, or add home: {} for a synthetic load');
+    return { loadWh: zeros(), pvWh: energy.pv };
+  }
+  return { loadWh, pvWh: energy.pv ?? (loadWh && !entry.pv?.kwp ? zeros() : undefined) };
+}
+
+const peakW = (wh: readonly number[], { stepMs }: StepGrid): number =>
+  (wh.reduce((most, value) => Math.max(most, Math.abs(value)), 0) * HOUR_MS) / stepMs;
+
+/** The most that can cross the meter without a battery. */
+function meterPeakW(home: Home, { loadWh, pvWh }: Flows, grid: StepGrid): number {
+  const netWh = pvWh && loadWh?.map((wh, step) => wh - pvWh[step]!);
+  if (netWh) return peakW(netWh, grid);
+  return Math.max(
+    loadWh ? peakW(loadWh, grid) : neededW({ ...home, pvWp: 0 }),
+    pvWh ? peakW(pvWh, grid) : home.pvWp,
+  );
+}
+
+/** Throws CONFIG_INVALID for implausibly large data. */
+export function resolveMember(
+  { source, grid, site, warn }: { source: CommunitySource; grid: StepGrid; site: HomeModel; warn: Warn },
+  index: number,
+  energy: ChannelEnergy,
+): { home: Home; model: HomeModel } {
+  const entry = source.file.members[index]!;
+  const warnMember = (text: string) => warn(`member "${entry.name}": ${text}`);
+  for (const [channel, wh] of Object.entries(energy)) {
+    const kw = peakW(wh, grid) / 1000;
+    if (kw <= MAX_KW) continue;
+    const problem = `the data reach ${kw} kW, above the limit of ${MAX_KW} kW`;
+    throw source.fail(['members', index, channel], problem, 'check "unit" and "cumulative"');
+  }
+  const { isNetMetered, ...flows } = flowsOf(entry, energy, grid.steps, warnMember);
+  const battery = batteryOf(entry);
+  const home = registeredHome(source.file, index);
+  const pvPeakW = peakW(flows.pvWh ?? [], grid);
+  if (entry.pv?.kwp === undefined) home.pvWp = 100 * Math.ceil(pvPeakW / PV_PEAK.usual / 100);
+  if (pvPeakW > PV_PEAK.most * home.pvWp) {
+    warnMember(`${home.pvWp / 1000} kWp of PV deliver up to ${pvPeakW / 1000} kW; check kwp and the unit`);
+  }
+  const flowW = meterPeakW(home, flows, grid);
+  if (entry.connectionKw === undefined) {
+    home.connectionW = connectionSizeW(flowW + (battery?.powerW ?? 0), USUAL_CONNECTION_W);
+  } else if (flowW > home.connectionW) {
+    // The chain rejects readings above the connection, which would replace them with estimates.
+    home.connectionW = connectionSizeW(flowW, 0);
+    warnMember(
+      `power reaches up to ${(flowW / 1000).toFixed(1)} kW, so connectionKw was raised from ${entry.connectionKw} to ${home.connectionW / 1000}; if that is implausible, check the units`,
+    );
+  }
+  const { tilt: tiltDeg = 40, azimuth: azimuthDeg = home.latitudeMicroDeg < 0 ? 0 : 180 } = entry.pv ?? {};
+  const series = { ...site.series, startMs: grid.startMs, stepMs: grid.stepMs, ...flows };
+  return { home, model: { ...site, series, battery, roof: { tiltDeg, azimuthDeg }, isNetMetered } };
+}

@@ -1,0 +1,68 @@
+/** Reads and validates a community file, without the data files that it names. */
+import { JsonTextError, readJsonText } from '../../config/json-text.ts';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../files/read-file.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import { explainIssue, type KeyPath } from './issues.ts';
+import { CommunityFile } from './schema.ts';
+
+export interface CommunitySource {
+  readonly path: string;
+  readonly file: CommunityFile;
+  /** A CONFIG_INVALID error that names the file and the line of a key such as `['members', 2, 'pv']`. */
+  fail(keyPath: KeyPath, problem: string, remedy: string): WattmeshError;
+}
+
+function invalid(path: string, line: number, problem: string, remedy: string): WattmeshError {
+  const message = `${path}, line ${line}: ${problem}`;
+  return new WattmeshError({ code: 'CONFIG_INVALID', message, remedy, details: { path, line } });
+}
+
+/** The line of a key; for an absent key, that of the nearest enclosing object. */
+function lineOf(lines: ReadonlyMap<string, number>, keyPath: KeyPath): number {
+  if (keyPath.length === 0) return 1;
+  const key = keyPath.join('.');
+  const line = lines.get(key) ?? [...lines].find(([other]) => other.startsWith(`${key}.`))?.[1];
+  return line ?? lineOf(lines, keyPath.slice(0, -1));
+}
+
+function parseJson(text: string, path: string) {
+  try {
+    return readJsonText(text);
+  } catch (error) {
+    if (!(error instanceof JsonTextError)) throw error;
+    const remedy = 'check the keys, commas, quotes and brackets on this line and the one before';
+    throw invalid(path, error.line, `invalid JSON5: ${error.message}`, remedy);
+  }
+}
+
+/** Throws CONFIG_INVALID. */
+export function parseCommunityFile(text: string, path: string): CommunitySource {
+  const { value, lines } = parseJson(text, path);
+  const fail: CommunitySource['fail'] = (keyPath, problem, remedy) => {
+    const key = keyPath.map((part) => (typeof part === 'number' ? `[${part}]` : `.${String(part)}`)).join('');
+    return invalid(path, lineOf(lines, keyPath), key === '' ? problem : `${key.slice(1)}: ${problem}`, remedy);
+  };
+  const result = CommunityFile.safeParse(value, { reportInput: true });
+  if (result.success) return { path, file: result.data, fail };
+  const { issues } = result.error;
+  // A misspelt key is also reported as missing, but only the unknown key has a line.
+  throw fail(...explainIssue(issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0]!));
+}
+
+/** Throws CONFIG_INVALID. */
+export function readCommunityFile(path: string): CommunitySource {
+  let text: string;
+  try {
+    text = readTextFile(path, MAX_BYTES.settings);
+  } catch (cause) {
+    rethrowTooLarge(cause, 'CONFIG_INVALID');
+    throw new WattmeshError({
+      code: 'CONFIG_INVALID',
+      message: `cannot read the community file ${path}: ${(cause as Error).message}`,
+      remedy: 'check the path, or create the file with `wattmesh community init`',
+      details: { path },
+      cause,
+    });
+  }
+  return parseCommunityFile(text, path);
+}

@@ -1,0 +1,82 @@
+/** The community file. Manifests store the parsed value and parse it again, so the schema has no transforms. */
+import * as z from 'zod';
+import { OBJECTIVE_RULES } from '../../market/policies/objectives.ts';
+import { MAX_ZONES } from '../../protocol/types.ts';
+import { isTimeZone } from '../../time/time-zone.ts';
+import { amount, issueReporter, Location, label } from './fields.ts';
+import { MemberSection } from './member-schema.ts';
+import { TariffSection } from './tariff.ts';
+
+const MAX_LISTED_MEMBERS = 2000;
+
+const date = z.iso.date().refine((day) => day >= '1971' && day < '2200', 'is outside 1971 to 2199');
+
+const Period = z
+  .strictObject({
+    from: date.optional().describe('First local day, such as "2024-01-01".'),
+    to: date.optional().describe('Last local day, inclusive, such as "2024-12-31".'),
+  })
+  .refine(({ from, to }) => from === undefined || to === undefined || from <= to, {
+    path: ['to'],
+    message: 'is before period.from',
+    params: { remedy: 'swap the dates' },
+  });
+
+function checkMembers(members: MemberSection[], context: z.RefinementCtx): void {
+  const report = issueReporter(context);
+  const names = new Set<string>();
+  const zones = new Set<string | undefined>();
+  for (const [index, { name, neighbourhood }] of members.entries()) {
+    const key = name.normalize().trim();
+    if (names.has(key)) {
+      report([index, 'name'], `duplicate member "${name}"`, 'rename one of the two, or remove it');
+    }
+    names.add(key);
+    if (zones.add(neighbourhood).size > MAX_ZONES) {
+      report([index, 'neighbourhood'], `more than ${MAX_ZONES} neighbourhoods`, 'merge some of them');
+    }
+  }
+}
+
+export const CommunityFile = z
+  .strictObject({
+    $schema: z.string().optional().describe('Path of the JSON Schema, for editors.'),
+    name: label.describe('Name of the community.'),
+    description: z.string().optional().describe('Free text.'),
+    timeZone: z
+      .string()
+      .refine(isTimeZone, {
+        error: ({ input }) => `unknown time zone ${JSON.stringify(input)}`,
+        params: { remedy: 'use an IANA name such as "Europe/Rome" or "America/Los_Angeles"' },
+      })
+      .describe('IANA time zone, such as "Europe/Rome". Also applies to timestamps without an offset.'),
+    location: Location.optional().describe('Centre of the community: {latitude: 45.07, longitude: 7.68}.'),
+    currency: z
+      .string()
+      .regex(/^[A-Z]{3}$/)
+      .default('EUR')
+      .describe('ISO 4217 code of all prices and amounts, such as "EUR".'),
+    stepMinutes: z.literal([15, 30, 60]).default(60).describe('Length of a market step.'),
+    period: Period.optional().describe('Days to simulate; default: the period that all data cover.'),
+    tariff: TariffSection,
+    policy: z
+      .enum(OBJECTIVE_RULES.map(({ name }) => name))
+      .default('none')
+      .describe("The regulator's objective."),
+    creditLimit: amount.optional().describe('Largest debt of a member; simulations have none by default.'),
+    grant: amount.optional().describe('Opening balance of the community fund; default 0.'),
+    weather: z
+      .strictObject({ file: z.string().min(1).describe('A saved hourly Open-Meteo response (JSON).') })
+      .optional()
+      .describe('Weather for synthetic load and PV: {file: "weather.json"}.'),
+    members: z
+      .array(MemberSection)
+      .min(1)
+      .max(MAX_LISTED_MEMBERS)
+      .superRefine(checkMembers)
+      .describe('The members in order, such as [{name: "Home 1"}]; the first is p-0000.'),
+  })
+  .meta({ title: 'Wattmesh community file' });
+export type CommunityFile = z.infer<typeof CommunityFile>;
+
+export const communityJsonSchema = () => z.toJSONSchema(CommunityFile, { io: 'input' });

@@ -1,0 +1,51 @@
+/** Converts a community file to a `Preset`, the model from which every genesis is built. */
+import { OBJECTIVE_RULES } from '../../market/policies/objectives.ts';
+import type { Preset } from '../../protocol/presets/interface.ts';
+import { HOURLY_PREDICTION, QUARTER_HOURLY_PREDICTION } from '../../protocol/presets/prediction.ts';
+import { MINUTE_MS } from '../../util/time.ts';
+import { fittedParams } from '../params.ts';
+import { neighbourhoodsOf } from './homes.ts';
+import type { CommunityFile } from './schema.ts';
+import { tariffPolicy } from './tariff.ts';
+
+/** By step length in minutes; weights decay equally per hour. */
+const PREDICTIONS = {
+  15: QUARTER_HOURLY_PREDICTION,
+  30: { ...HOURLY_PREDICTION, levelSteps: 48, levelDecayBps: 9950, lastDecayBps: 8944, shareDecayBps: 7071 },
+  60: HOURLY_PREDICTION,
+};
+
+const nanoOr = (amount: number | undefined, fallback: bigint): bigint =>
+  amount === undefined ? fallback : BigInt(Math.round(amount * 1e6)) * 1000n;
+
+export function creditLimitOf(file: CommunityFile, index: number, fallbackNanoEur: bigint): bigint {
+  return nanoOr(file.members[index]?.creditLimit ?? file.creditLimit, fallbackNanoEur);
+}
+
+/** The file's terms. Block timing, windows, the clearing rule, and an unset grant or credit limit are those of `base`. */
+export function termsOf(file: CommunityFile, base: Preset, calendarStartMs: number): Preset {
+  const pool = neighbourhoodsOf(file);
+  const members = Math.max(file.members.length, base.community.miners);
+  return {
+    ...base,
+    name: file.name,
+    description: file.description ?? '',
+    params: fittedParams(
+      { ...base.params, prediction: PREDICTIONS[file.stepMinutes] },
+      { members, stepNominalMs: file.stepMinutes * MINUTE_MS, calendarStartMs },
+    ),
+    policy: {
+      ...base.policy,
+      objective: OBJECTIVE_RULES.findIndex(({ name }) => name === file.policy),
+      ...tariffPolicy(file.tariff),
+    },
+    community: {
+      ...base.community,
+      prosumers: file.members.length,
+      neighbourhoods: pool.length,
+      pool,
+      creditLimitNanoEur: nanoOr(file.creditLimit, base.community.creditLimitNanoEur),
+    },
+    grantNanoEur: nanoOr(file.grant, base.grantNanoEur),
+  };
+}

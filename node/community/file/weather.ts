@@ -1,0 +1,70 @@
+/** The weather of a community's synthetic homes. */
+import { dirname, resolve } from 'node:path';
+import { readWeatherFile } from '../../feeds/weather/file.ts';
+import type { WeatherHour } from '../../feeds/weather/open-meteo.ts';
+import { hourClearness } from '../../forecast/hour-clearness.ts';
+import type { Place } from '../../forecast/solar.ts';
+import type { HomeSeries } from '../../household/model.ts';
+import { BPS_ONE } from '../../protocol/units.ts';
+import { DAY_MS, HOUR_MS } from '../../util/time.ts';
+import { placeOf } from './homes.ts';
+import { readAt, type Warn } from './measurements.ts';
+import type { StepGrid } from './period.ts';
+import type { CommunitySource } from './read.ts';
+
+/** The synthetic climate is fitted to Turin and accepted within about 150 km of it. */
+const TURIN = { latitude: 45.07, longitude: 7.68 };
+const FITTED_DEG = { latitude: 1.4, longitude: 1.9 };
+const MAX_CLEARNESS = 1.2;
+const KEY = ['weather', 'file'];
+const REMEDY = 'save an hourly Open-Meteo response with temperature_2m and shortwave_radiation for the period';
+
+export const isInFittedClimate = (place: Place): boolean =>
+  Math.abs(place.latitudeMicroDeg / 1e6 - TURIN.latitude) <= FITTED_DEG.latitude &&
+  Math.abs(place.longitudeMicroDeg / 1e6 - TURIN.longitude) <= FITTED_DEG.longitude;
+
+/** Whole hours of solar time ahead of Turin, plus half a year in the southern hemisphere. */
+export function climateShiftMs(place: Place): number {
+  const hours = Math.round((place.longitudeMicroDeg / 1e6 - TURIN.longitude) / 15);
+  return hours * HOUR_MS + (place.latitudeMicroDeg < 0 ? 182 * DAY_MS : 0);
+}
+
+/** Consecutive hours; null without a weather file. Throws WEATHER_FILE_MISSING, WEATHER_FILE_FORMAT. */
+export function readWeather(source: CommunitySource): WeatherHour[] | null {
+  const { weather } = source.file;
+  if (weather === undefined) return null;
+  const path = resolve(dirname(source.path), weather.file);
+  const remedies = { missing: 'check the path; it is relative to the community file', format: REMEDY };
+  return readAt(source, KEY, () => readWeatherFile(path, remedies));
+}
+
+/** The weather of each step. A missing value is that of the day before. Throws CONFIG_INVALID if there is none. */
+export function weatherSeries(
+  source: CommunitySource,
+  hours: readonly WeatherHour[],
+  { startMs, stepMs, steps }: StepGrid,
+  warn: Warn,
+): Pick<HomeSeries, 'temperatureCentiC' | 'clearnessBps'> {
+  const place = placeOf(source.file);
+  const { file } = source.file.weather!;
+  const filled = new Set<number>();
+  const perStep = (name: string, read: (hour: WeatherHour) => number | null) =>
+    Array.from({ length: steps }, (_, step) => {
+      const index = Math.floor((startMs + step * stepMs - hours[0]!.startMs) / HOUR_MS);
+      const hour = hours[index]!;
+      const value = read(hour);
+      if (value !== null) return value;
+      filled.add(index);
+      const earlier = index >= 24 ? read(hours[index - 24]!) : null;
+      if (earlier !== null) return earlier;
+      throw source.fail(KEY, `${file} has no ${name} for ${new Date(hour.startMs).toISOString()}`, REMEDY);
+    });
+  const temperatureCentiC = perStep('temperature_2m', (hour) => hour.temperatureCentiC);
+  const clearnessBps = perStep('shortwave_radiation', (hour) => {
+    const clearness = hourClearness(hour.globalWM2 ?? 0, hour.startMs, place);
+    if (Number.isNaN(clearness)) return 0;
+    return hour.globalWM2 === null ? null : Math.round(BPS_ONE * Math.min(MAX_CLEARNESS, clearness));
+  });
+  if (filled.size > 0) warn(`${file}: ${filled.size} incomplete hours were filled from the day before`);
+  return { temperatureCentiC, clearnessBps };
+}

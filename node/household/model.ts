@@ -1,0 +1,38 @@
+/** Off-chain facts about a simulated home. Whatever is absent comes from the synthetic model. */
+import type { Battery } from './battery.ts';
+
+/** One integer per step. */
+export interface HomeSeries {
+  readonly startMs: number;
+  readonly stepMs: number;
+  readonly loadWh?: readonly number[] | undefined;
+  readonly pvWh?: readonly number[] | undefined;
+  readonly temperatureCentiC?: readonly number[] | undefined;
+  readonly clearnessBps?: readonly number[] | undefined;
+}
+
+export interface HomeModel {
+  /** Capacity and initial charge are deliverable energy, after the discharging loss. */
+  readonly battery?: (Battery & { readonly initialWh: number }) | undefined;
+  readonly roof?: { readonly tiltDeg: number; readonly azimuthDeg: number } | undefined;
+  readonly series?: HomeSeries | undefined;
+  /** `loadWh` and `pvWh` are the meter's import and export; self-consumption is unknown. */
+  readonly isNetMetered?: boolean | undefined;
+  /** Added to an instant to find the same solar time and season in the synthetic climate. */
+  readonly climateShiftMs?: number | undefined;
+}
+
+export const isMeasured = (model: HomeModel | undefined): boolean =>
+  (model?.series?.loadWh ?? model?.series?.pvWh) !== undefined;
+
+export const stepOf = ({ startMs, stepMs }: HomeSeries, utcMs: number): number =>
+  Math.floor((utcMs - startMs) / stepMs);
+
+/** A weather quantity at the home: recorded within the series, otherwise from the synthetic climate. */
+export function localWeather(
+  { series, climateShiftMs = 0 }: HomeModel,
+  quantity: 'temperatureCentiC' | 'clearnessBps',
+  synthetic: (utcMs: number) => number,
+): (utcMs: number) => number {
+  return (utcMs) => series?.[quantity]?.[stepOf(series, utcMs)] ?? synthetic(utcMs + climateShiftMs);
+}
