@@ -1,0 +1,25 @@
+/** `--community FILE`, shared by the simulate and testnet commands. */
+import type { LoadedCommunity } from '../community/file/plan.ts';
+import { usageError } from '../util/usage-error.ts';
+import { printNote } from './output.ts';
+
+export const COMMUNITY_OPTION = {
+  type: 'string',
+  requiresArg: true,
+  conflicts: 'config',
+  describe: 'Community file with members, data and tariff (see docs/guides/community-file.md)',
+} as const;
+
+/** Loads the file and prints its warnings; null without the option. Throws USAGE and the errors of `loadCommunity`. */
+export async function loadCommunityOption(args: {
+  community?: string | undefined;
+  steps?: number | undefined;
+  prices?: string | undefined;
+}): Promise<LoadedCommunity | null> {
+  if (args.community === undefined) return null;
+  if (Array.isArray(args.community)) throw usageError('--community is given more than once', 'give one file');
+  const { loadCommunity } = await import('../community/file/load.ts');
+  const community = loadCommunity(args.community, args);
+  for (const warning of community.warnings) printNote(`warning: ${warning}`);
+  return community;
+}

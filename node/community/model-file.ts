@@ -1,0 +1,39 @@
+/** A node's copy of its home model, which makes a testnet independent of the community's data files. */
+import { resolve } from 'node:path';
+import * as z from 'zod';
+import { readJsonFile } from '../config/json-file.ts';
+import type { NodeConfig } from '../config/node-config.ts';
+import type { HomeModel } from '../household/model.ts';
+
+export const HOME_MODEL_FILE = 'home-model.json';
+
+const count = z.int().min(0);
+const counts = z.array(count).min(1).optional();
+
+const StoredModel = z
+  .strictObject({
+    battery: z.strictObject({
+      capacityWh: count,
+      initialWh: count,
+      powerW: count,
+      efficiencyBps: z.int().min(1).max(10_000),
+      wearMicroEurPerKwh: count,
+    }),
+    roof: z.strictObject({ tiltDeg: z.number(), azimuthDeg: z.number() }),
+    series: z.strictObject({
+      startMs: count,
+      stepMs: z.int().min(1),
+      loadWh: counts,
+      pvWh: counts,
+      clearnessBps: counts,
+      temperatureCentiC: z.array(z.int()).optional(),
+    }),
+    isNetMetered: z.boolean(),
+    climateShiftMs: z.int(),
+  })
+  .partial();
+
+/** The model that `feeds.homeModel` names, if any. Throws CONFIG_MISSING, CONFIG_INVALID. */
+export function readHomeModel(dataDir: string, feeds: Pick<NodeConfig['feeds'], 'homeModel'>): HomeModel | undefined {
+  return feeds.homeModel === undefined ? undefined : readJsonFile(resolve(dataDir, feeds.homeModel), StoredModel);
+}
