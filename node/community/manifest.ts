@@ -30,6 +30,8 @@ const ManifestNode = z.strictObject({
 });
 export type ManifestNode = z.infer<typeof ManifestNode>;
 
+export const isMinerOnly = ({ home }: ManifestNode): boolean => home !== null && !hasHousehold(home);
+
 /** Every TCP port that a node listens on. */
 export function portsOf({ rpcPort, p2pPort, mqttPort }: ManifestNode): number[] {
   return mqttPort === null ? [rpcPort, p2pPort] : [rpcPort, p2pPort, mqttPort];
@@ -149,13 +151,15 @@ export function createManifest(options: ManifestOptions): Manifest {
   const total = homes.length;
   // Oracles, the regulator and the network operator need the whole chain.
   const full = light ? community.miners : total;
+  // The feeder's meter reports to a household's broker.
+  const feederNode = Math.min(full - 2, homes.findLastIndex(hasHousehold));
   const nodes = homes.map((home, i): ManifestNode => {
     const oracle = oracleAt(i, full, community.oracles);
     const roles: ManifestNode['roles'] = hasHousehold(home) ? ['prosumer'] : [];
     if (i < community.miners) roles.unshift('miner');
     if (i >= full) roles.unshift('light');
     if (i === full - 1) roles.push('regulator');
-    if (i === full - 2) roles.push('network-operator');
+    if (i === feederNode) roles.push('network-operator');
     if (oracle !== null) roles.push('oracle');
     return {
       name: nodeName(i, total),

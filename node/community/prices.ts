@@ -1,4 +1,7 @@
 /** Real wholesale prices for a testnet or a simulation: checked before anything starts. */
+import { DEFAULT_LOCALE, localeOf } from '../protocol/locale.ts';
+import { parseSeedConfig } from '../config/seed-config.ts';
+import type { LoadedCommunity } from './file/plan.ts';
 import { resolve } from 'node:path';
 import { loadWholesaleFile } from '../feeds/wholesale/load.ts';
 import { type PriceReadOptions, pickReadOptions } from '../feeds/wholesale/options.ts';
@@ -8,13 +11,15 @@ import type { Preset } from '../protocol/presets/interface.ts';
 import { localDateAt, localDayStartUtcMs } from '../time/local-time.ts';
 import { firstInstantAt, offsetMsAt } from '../time/time-zone.ts';
 import { WattmeshError } from '../util/errors.ts';
-import { COMMUNITY_TIME_ZONE, DAY_MS } from '../util/time.ts';
+import { DAY_MS } from '../util/time.ts';
 import type { Manifest } from './manifest.ts';
 
 interface ReplayOptions extends PriceReadOptions {
   readonly file: string;
   readonly date: string | undefined;
   readonly steps: number;
+  /** The community's; default: that of the presets. */
+  readonly timeZone?: string;
 }
 
 export interface PriceReplay {
@@ -32,7 +37,7 @@ export async function loadPriceReplay(
   { calendarStartMs, stepNominalMs }: Pick<Preset['params'], 'calendarStartMs' | 'stepNominalMs'>,
   given: ReplayOptions,
 ): Promise<PriceReplay> {
-  const { date, price = 'pun' } = given;
+  const { date, price = 'pun', timeZone = DEFAULT_LOCALE.timeZone } = given;
   if (date === undefined) {
     throw new WattmeshError({
       code: 'PRICE_DATE_NEEDED',
@@ -43,8 +48,8 @@ export async function loadPriceReplay(
   const file = resolve(given.file);
   const prices = await loadWholesaleFile(file, given);
   const series = priceSeries(prices);
-  const timeOfDayMs = (calendarStartMs + offsetMsAt(calendarStartMs, COMMUNITY_TIME_ZONE)) % DAY_MS;
-  const fromMs = firstInstantAt(localDayStartUtcMs(date, 'UTC') + timeOfDayMs, COMMUNITY_TIME_ZONE);
+  const timeOfDayMs = (calendarStartMs + offsetMsAt(calendarStartMs, timeZone)) % DAY_MS;
+  const fromMs = firstInstantAt(localDayStartUtcMs(date, 'UTC') + timeOfDayMs, timeZone);
   for (let step = 0; step < given.steps; step++) {
     const utcMs = fromMs + step * stepNominalMs;
     const mean = series.meanOver(utcMs, stepNominalMs);
@@ -58,12 +63,12 @@ export async function loadPriceReplay(
     }
     if (mean !== null) continue;
     const [first, last] = [prices[0]!, prices.at(-1)!].map(({ startUtcMs }) =>
-      localDateAt(startUtcMs, COMMUNITY_TIME_ZONE),
+      localDateAt(startUtcMs, timeZone),
     );
     throw new WattmeshError({
       code: 'PRICE_DATE_MISSING',
       message: `${file} has no price for step ${step}, ${new Date(utcMs).toISOString()}; it runs from ${first} to ${last}`,
-      remedy: 'choose another --date, or fewer --steps',
+      remedy: 'choose another --date or period, or fewer --steps',
       details: { path: file, date, step, first, last },
     });
   }
@@ -73,7 +78,29 @@ export async function loadPriceReplay(
   };
 }
 
-/** Checks the file as `loadPriceReplay` does, and returns its entry for the manifest. */
-export async function preparePrices(preset: Preset, given: ReplayOptions): Promise<PriceReplay['source']> {
-  return (await loadPriceReplay(preset.params, given)).source;
+interface RunPriceOptions {
+  /** Path of a price file; takes precedence over the community's. */
+  readonly prices?: string | undefined;
+  readonly priceOptions?: PriceReadOptions;
+  /** Default: the first day of the configuration or the community. */
+  readonly date?: string | undefined;
+  readonly steps?: number | undefined;
+  readonly config?: string | null;
+  readonly community?: LoadedCommunity | null | undefined;
+}
+
+/** The prices of a simulation or testnet; null if nothing names a file. Throws as `loadPriceReplay`. */
+export async function loadRunPrices(preset: Preset, given: RunPriceOptions): Promise<PriceReplay | null> {
+  const { config, community, prices: file } = given;
+  const source = file === undefined ? community?.prices : { ...given.priceOptions, file };
+  if (source === undefined) return null;
+  const settings = config == null ? null : parseSeedConfig(config);
+  const { timeZone } = localeOf(preset.policy);
+  return loadPriceReplay(preset.params, {
+    date: given.date ?? (community ? localDateAt(community.plan.startMs, timeZone) : settings?.date),
+    steps: given.steps ?? preset.steps,
+    price: settings?.price,
+    timeZone,
+    ...source,
+  });
 }

@@ -1,6 +1,6 @@
 /** The feeder's meter in the verdict on a run: where every home was heard, it mostly agrees with them. */
 
-import type { Manifest } from '../../node/community/manifest.ts';
+import { isMinerOnly, type Manifest } from '../../node/community/manifest.ts';
 import type { ChainData } from '../../node/reports/chain/collect.ts';
 import type { Check } from '../../node/reports/chain/verdict.ts';
 
@@ -14,7 +14,7 @@ export function feederCheck(
   { feederChecks, settlements }: Pick<ChainData, 'feederChecks' | 'settlements'>,
   { nodes }: Pick<Manifest, 'nodes'>,
 ): Check {
-  const homes = nodes.filter(({ member }) => member !== null).length;
+  const homes = nodes.filter((node) => node.member !== null && !isMinerOnly(node)).length;
   const isWhole = (step: number) =>
     settlements.filter((line) => line.step === step).length === homes &&
     !settlements.some((line) => line.substituted && (line.step === step || line.step === step - 1));

@@ -24,6 +24,7 @@ export function withOwnMeters(manifest: Manifest, options: readonly string[]): M
     if (name === undefined || payload === undefined) throw invalid(option, 'expected NODE=PAYLOAD');
     const node = nodes.find((candidate) => candidate.name === name);
     if (node === undefined || node.member === null) throw invalid(option, `unknown member node ${name}`);
+    if (!node.roles.includes('prosumer')) throw invalid(option, `${name} only mines and has no household`);
     if (seen.has(name)) throw invalid(option, `${name} already has a meter`);
     seen.add(name);
     node.meter = { id: accountName(node.member), payload, device };

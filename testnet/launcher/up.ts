@@ -3,15 +3,15 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { CONFIGURED_PRESET, presetOf, requirePreset } from '../../node/community/configured.ts';
+import { impliedPreset, presetOf, requirePreset } from '../../node/community/configured.ts';
 import { nodeFolder, readManifest } from '../../node/community/folder.ts';
 import { createManifest, lightOf, type Manifest, portsOf } from '../../node/community/manifest.ts';
-import { preparePrices } from '../../node/community/prices.ts';
+import { loadRunPrices } from '../../node/community/prices.ts';
 import { readRunningFile } from '../../node/config/running-file.ts';
-import { parseSeedConfig } from '../../node/config/seed-config.ts';
+import type { LoadedCommunity } from '../../node/community/file/plan.ts';
 import type { PriceReadOptions } from '../../node/feeds/wholesale/options.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
-import { writeDataFolders } from '../setup/folders.ts';
+import { holdsCommunity, writeDataFolders } from '../setup/folders.ts';
 import { holdPorts, type PortRange, reservePorts } from '../setup/ports.ts';
 import { type StartedNode, type StartOptions, startNodes, waitUntilReady } from './launcher.ts';
 import { startMeters } from './meters.ts';
@@ -34,6 +34,7 @@ export interface UpOptions {
   preset: string | undefined;
   /** Text of a configuration file that lies over the preset; null or left out: none. */
   config?: string | null;
+  community?: LoadedCommunity | null;
   /** Undefined: a new folder under the state directory. */
   dir: string | undefined;
   seed: string | undefined;
@@ -82,26 +83,20 @@ export interface Opened {
 
 async function createTestnet(options: UpOptions): Promise<Opened> {
   const config = options.config ?? null;
-  const settings = config === null ? null : parseSeedConfig(config);
-  const name = options.preset ?? (config === null ? DEFAULT_PRESET : CONFIGURED_PRESET);
-  const preset = presetOf({ preset: name, config });
-  const steps = options.steps ?? preset.steps;
-  const date = options.date ?? settings?.date;
-  const price = settings?.price ?? 'pun';
-  const { prices: file } = options;
-  const prices =
-    file === undefined
-      ? null
-      : await preparePrices(preset, { file, date, steps, price, ...options.priceOptions });
-  const dir = resolve(options.dir ?? freshDir(preset.name));
+  const community = options.community?.plan;
+  const name = options.preset ?? impliedPreset(config, community) ?? DEFAULT_PRESET;
+  const preset = presetOf({ preset: name, config, community });
+  const prices = (await loadRunPrices(preset, options))?.source ?? null;
+  const dir = resolve(options.dir ?? freshDir(community ? 'community' : name));
   if (existsSync(dir) && readdirSync(dir).length > 0) throw exists(dir, 'is not empty');
   const light = lightOf({ preset, config }, options);
   const { prosumers, miners } = preset.community;
-  const total = light === null ? prosumers : (light.prosumers ?? prosumers) + miners;
+  const total = light === null || community ? Math.max(prosumers, miners) : (light.prosumers ?? prosumers) + miners;
   const ports = await reservePorts(3 * total, options.portBase);
   try {
     const planned = createManifest({
-      preset: preset.name,
+      preset: name,
+community,
       config,
       seed: options.seed ?? DEFAULT_SEED,
       // Its orders can be given once the households are there.
@@ -111,7 +106,7 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
       light,
     });
     const manifest = withOwnMeters(planned, options.meters ?? []);
-    await writeDataFolders(dir, manifest);
+    await writeDataFolders(dir, manifest, options.community);
     return { testnet: { dir, manifest }, ports, isNew: true };
   } catch (error) {
     await ports.releaseAll();
@@ -127,6 +122,9 @@ async function reopenTestnet(dir: string, manifest: Manifest, options: UpOptions
   }
   if (options.config != null && options.config !== manifest.config) {
     throw exists(dir, 'contains a testnet with a different configuration');
+  }
+  if (options.community && !holdsCommunity(dir, manifest, options.community)) {
+    throw exists(dir, 'contains a testnet of a different community file or different data');
   }
   if (!isDeepStrictEqual(withOwnMeters(manifest, options.meters ?? []), manifest)) {
     throw exists(dir, 'contains a testnet that was created without this --meter');

@@ -1,5 +1,6 @@
 /** Checks a finished testnet run and writes its result files. */
 
+import { memberNames } from '../../node/community/file/plan.ts';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { buildGenesis } from '../../node/community/genesis.ts';
@@ -188,6 +189,7 @@ async function writeBooks(watch: Watch, summary: Summary, books: Books): Promise
     'summary.json': `${JSON.stringify(summary, null, 2)}\n`,
     'prosumer_stats.csv': prosumerCsv(data, calendar, preset.community.pool, {
       flowsOf,
+ names: memberNames(testnet.manifest.community),
       genesis: buildGenesis(testnet.manifest),
     }),
     'blockchain_stats.csv': blockchainCsv(data, calendar, powers),

@@ -1,4 +1,8 @@
 /** Loads a community file with all its data. */
+import { dirname, resolve } from 'node:path';
+import { priceOptionsOf } from './prices.ts';
+import { needsWholesalePrices } from '../../tariffs/schema.ts';
+import { usageError } from '../../util/usage-error.ts';
 import type { HomeModel } from '../../household/model.ts';
 import { FILL_RULE, resample } from '../../profiles/resample.ts';
 import { periodOf } from '../../profiles/series.ts';
@@ -44,8 +48,15 @@ function checkLocation(
   );
 }
 
-/** Throws CONFIG_INVALID, PROFILE_FILE_* and WEATHER_FILE_*, each with the file, the line and a remedy. */
-export function loadCommunity(path: string): LoadedCommunity {
+/** Options of the run that the file is checked against. */
+interface RunOptions {
+  readonly steps?: number | undefined;
+  /** A price file that replaces the community's. */
+  readonly prices?: string | undefined;
+}
+
+/** Throws USAGE, and CONFIG_INVALID, PROFILE_FILE_* and WEATHER_FILE_*, each with the file, the line and a remedy. */
+export function loadCommunity(path: string, run: RunOptions = {}): LoadedCommunity {
   const source = readCommunityFile(path);
   const { file } = source;
   const warnings = new Set<string>();
@@ -65,6 +76,12 @@ export function loadCommunity(path: string): LoadedCommunity {
   }
   const grid = stepGridOf(source, inputs, warn);
   const { startMs, stepMs, steps } = grid;
+  if (run.steps !== undefined && run.steps > steps) {
+    throw usageError(`${path} covers ${steps} steps, not ${run.steps}`, 'lower --steps, or extend the period');
+  }
+  if (needsWholesalePrices(file.tariff) && (run.prices ?? file.prices) === undefined) {
+    warn('the tariff depends on wholesale prices, so synthetic Italian ones are used; add prices: {file}');
+  }
   const site: HomeModel = {
     climateShiftMs: climateShiftMs(placeOf(file)),
     series: { startMs, stepMs, ...(hours && weatherSeries(source, hours, grid, warn)) },
@@ -76,6 +93,7 @@ export function loadCommunity(path: string): LoadedCommunity {
     plan: { file, startMs, steps, homes: members.map(({ home }) => home) },
     models: members.map(({ model }) => model),
     site,
+ prices: file.prices && { ...priceOptionsOf(file.prices), file: resolve(dirname(path), file.prices.file) },
     warnings: [...warnings],
   };
 }

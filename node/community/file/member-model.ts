@@ -29,7 +29,7 @@ const PV_PEAK = { usual: 0.85, most: 1.5 };
  * The file splits losses evenly between charging and discharging, while `Battery` takes them all at charging. Both
  * behave alike at the terminals once stored energy is scaled by the one-way efficiency.
  */
-function batteryOf({ battery }: MemberSection): HomeModel['battery'] {
+export function batteryOf({ battery }: MemberSection): HomeModel['battery'] {
   if (battery === undefined) return undefined;
   const { kwh, kw, roundTripEfficiency = DEFAULT_EFFICIENCY_BPS / BPS_ONE, wearPerKwh } = battery;
   const oneWay = Math.sqrt(roundTripEfficiency);

@@ -1,4 +1,5 @@
 /** A community file resolved against its data, for simulations and testnets. */
+import type { PriceReadOptions } from '../../feeds/wholesale/options.ts';
 import * as z from 'zod';
 import type { HomeModel } from '../../household/model.ts';
 import { MAX_GENESIS_NANO_EUR } from '../../market/limits.ts';
@@ -26,8 +27,17 @@ export interface LoadedCommunity {
   readonly models: readonly HomeModel[];
   /** The weather alone, for nodes without a household. */
   readonly site: HomeModel;
+  /** The `prices` section, with an absolute path. */
+  readonly prices?: (PriceReadOptions & { readonly file: string }) | undefined;
   readonly warnings: readonly string[];
 }
+
+export const nodeModel = ({ models, site }: LoadedCommunity, member: number | null): HomeModel =>
+  (member === null ? undefined : models[member]) ?? site;
+
+/** By member number; none without a community file. */
+export const memberNames = (plan: CommunityPlan | undefined): string[] =>
+  plan?.file.members.map(({ name }) => name) ?? [];
 
 /** Larger testnets need light nodes and slower blocks to fit one machine. */
 const MAX_FULL_NODES = 20;

@@ -2,10 +2,10 @@
 import * as z from 'zod';
 import { OBJECTIVE_RULES } from '../../market/policies/objectives.ts';
 import { MAX_ZONES } from '../../protocol/types.ts';
-import { isTimeZone } from '../../time/time-zone.ts';
+import { currencySchema, tariffSchema, timeZoneSchema } from '../../tariffs/schema.ts';
 import { amount, issueReporter, Location, label } from './fields.ts';
 import { MemberSection } from './member-schema.ts';
-import { TariffSection } from './tariff.ts';
+import { PricesSection } from './prices.ts';
 
 const MAX_LISTED_MEMBERS = 2000;
 
@@ -43,22 +43,15 @@ export const CommunityFile = z
     $schema: z.string().optional().describe('Path of the JSON Schema, for editors.'),
     name: label.describe('Name of the community.'),
     description: z.string().optional().describe('Free text.'),
-    timeZone: z
-      .string()
-      .refine(isTimeZone, {
-        error: ({ input }) => `unknown time zone ${JSON.stringify(input)}`,
-        params: { remedy: 'use an IANA name such as "Europe/Rome" or "America/Los_Angeles"' },
-      })
-      .describe('IANA time zone, such as "Europe/Rome". Also applies to timestamps without an offset.'),
+    timeZone: timeZoneSchema     .describe('IANA time zone, such as "Europe/Rome". Also applies to timestamps without an offset.'),
     location: Location.optional().describe('Centre of the community: {latitude: 45.07, longitude: 7.68}.'),
-    currency: z
-      .string()
-      .regex(/^[A-Z]{3}$/)
+    currency: currencySchema
       .default('EUR')
       .describe('ISO 4217 code of all prices and amounts, such as "EUR".'),
     stepMinutes: z.literal([15, 30, 60]).default(60).describe('Length of a market step.'),
     period: Period.optional().describe('Days to simulate; default: the period that all data cover.'),
-    tariff: TariffSection,
+    tariff: tariffSchema,
+ prices: PricesSection.optional().describe('Prices for a wholesale-indexed tariff: {file: "prices.csv"}.'),
     policy: z
       .enum(OBJECTIVE_RULES.map(({ name }) => name))
       .default('none')

@@ -6,7 +6,8 @@ import { MINUTE_MS } from '../../util/time.ts';
 import { fittedParams } from '../params.ts';
 import { neighbourhoodsOf } from './homes.ts';
 import type { CommunityFile } from './schema.ts';
-import { tariffPolicy } from './tariff.ts';
+import { toChainTariff } from '../../tariffs/convert.ts';
+import { DEFAULT_SHARING } from '../../protocol/presets/seed-policy.ts';
 
 /** By step length in minutes; weights decay equally per hour. */
 const PREDICTIONS = {
@@ -24,6 +25,10 @@ export function creditLimitOf(file: CommunityFile, index: number, fallbackNanoEu
 
 /** The file's terms. Block timing, windows, the clearing rule, and an unset grant or credit limit are those of `base`. */
 export function termsOf(file: CommunityFile, base: Preset, calendarStartMs: number): Preset {
+  const { timeZone, currency } = file;
+  const grantNanoEur = nanoOr(file.grant, base.grantNanoEur);
+  // Without a reserve the fund would refund the grant at once.
+  const sharing = { ...DEFAULT_SHARING, fundReserveNanoEur: grantNanoEur };
   const pool = neighbourhoodsOf(file);
   const members = Math.max(file.members.length, base.community.miners);
   return {
@@ -37,7 +42,9 @@ export function termsOf(file: CommunityFile, base: Preset, calendarStartMs: numb
     policy: {
       ...base.policy,
       objective: OBJECTIVE_RULES.findIndex(({ name }) => name === file.policy),
-      ...tariffPolicy(file.tariff),
+      aggregatorFeeBps: 0,
+networkFeeBps: 0,
+tariff: toChainTariff(file.tariff, { timeZone, currency, startMs: calendarStartMs, sharing }),
     },
     community: {
       ...base.community,
@@ -46,6 +53,6 @@ export function termsOf(file: CommunityFile, base: Preset, calendarStartMs: numb
       pool,
       creditLimitNanoEur: nanoOr(file.creditLimit, base.community.creditLimitNanoEur),
     },
-    grantNanoEur: nanoOr(file.grant, base.grantNanoEur),
+    grantNanoEur,
   };
 }

@@ -1,5 +1,6 @@
 /** Everything that a testnet's chain says about a range of steps, read from its blocks by RPC. */
 
+import { hasHousehold } from '../../protocol/households.ts';
 import { callOf, type RpcCall } from '../../rpc/client-pool.ts';
 import { mapPool } from '../../rpc/concurrency.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
@@ -123,7 +124,7 @@ export async function collectFrom(
       .filter(inRange),
     feederChecks: blocks.flatMap((block) => block.receipts?.feederChecks ?? []).filter(inRange),
     emptyRanges: blocks.flatMap((block) => block.receipts?.emptyRanges ?? []),
-    prosumers: await listProsumers(call),
+    prosumers: (await listProsumers(call)).filter(hasHousehold),
     complete: blocks.every((block) => block.receipts !== null),
   };
 }

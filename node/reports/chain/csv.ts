@@ -20,7 +20,7 @@ import { NEIGHBOURHOODS, type Neighbourhood } from '../../protocol/presets/neigh
 import { type SettlementLine, TRADE_KINDS, type Trade } from '../../protocol/receipts.ts';
 import type { Genesis, Member } from '../../protocol/types.ts';
 import { localTimeAt } from '../../time/local-time.ts';
-import { COMMUNITY_TIME_ZONE } from '../../util/time.ts';
+import { DEFAULT_LOCALE } from '../../protocol/locale.ts';
 import type { ChainData } from './collect.ts';
 import { type ChainStep, chainSteps, type FlowsOf } from './steps.ts';
 
@@ -81,6 +81,7 @@ export const PROSUMER_COLUMNS = [
   'stand_alone_cost_nano_eur',
   'saving_nano_eur',
   'stand_alone_basis',
+  'name',
 ] as const;
 
 export const BLOCKCHAIN_COLUMNS = [
@@ -105,6 +106,8 @@ export const BLOCKCHAIN_COLUMNS = [
 export interface StepCalendar {
   startMs: number;
   stepMs: number;
+  /** Of the `hour` column; default: that of the presets. */
+  timeZone?: string | undefined;
 }
 
 export interface MinerPower {
@@ -125,7 +128,7 @@ function table(columns: readonly string[], rows: readonly Record<string, CsvCell
 
 const kilo = (value: number): number => value / 1000;
 const eurPerKwh = (micro: number): number => micro / 1_000_000;
-const hourOf = (utcMs: number): number => localTimeAt(utcMs, COMMUNITY_TIME_ZONE).hour;
+const hourOf = (utcMs: number, { timeZone = DEFAULT_LOCALE.timeZone }: StepCalendar): number => localTimeAt(utcMs, timeZone).hour;
 
 /** EUR with all nine decimals that nanoEUR have. */
 export function eurText(nanoEur: bigint): string {
@@ -221,11 +224,12 @@ export function createProsumerRows(
   memberOf: (member: number) => Pick<Member, 'pvWp' | 'batteryWh' | 'neighbourhood'> | undefined,
   calendar: StepCalendar,
   pool: readonly Neighbourhood[],
+  names: readonly string[] = [],
 ): (step: ChainStep) => string {
   const balances = new Map<number, bigint>();
   return (step) => {
     const startMs = calendar.startMs + step.step * calendar.stepMs;
-    const [hour, startUtc] = [hourOf(startMs), new Date(startMs).toISOString()];
+    const [hour, startUtc] = [hourOf(startMs, calendar), new Date(startMs).toISOString()];
     const wholesale = step.clearing?.wholesaleMicroEurPerKwh ?? null;
     const tradesOf = indexTrades(step.trades);
     const firstOrders = new Map([...step.orders].reverse().map((order) => [order.account, order]));
@@ -238,6 +242,7 @@ export function createProsumerRows(
       const prosumer = memberOf(line.member);
       return {
         hour,
+name: names[line.member] ?? null,
         pv_capacity: prosumer === undefined ? null : kilo(prosumer.pvWp),
         battery_capacity: prosumer === undefined ? null : kilo(prosumer.batteryWh),
         money_balance: eurText(balance),
@@ -269,10 +274,10 @@ export function prosumerCsv(
   data: ChainData,
   calendar: StepCalendar,
   pool: readonly Neighbourhood[] = NEIGHBOURHOODS,
-  { flowsOf = () => null, genesis }: { flowsOf?: FlowsOf; genesis?: Genesis } = {},
+  { flowsOf = () => null, genesis, names }: { flowsOf?: FlowsOf; names?: readonly string[]; genesis?: Genesis } = {},
 ): string {
   const members = new Map(data.prosumers.map((prosumer) => [accountFromName(prosumer.id), prosumer]));
-  const rowsOf = createProsumerRows((member) => members.get(member), calendar, pool);
+  const rowsOf = createProsumerRows((member) => members.get(member), calendar, pool, names);
   return PROSUMER_HEADER + chainSteps(data, flowsOf, genesis).map(rowsOf).join('');
 }
 
@@ -294,7 +299,7 @@ export function blockchainCsv(
       const between = data.blocks.filter((entry) => entry.height > previous && entry.height <= height);
       previous = height;
       return {
-        hour: hourOf(startMs),
+        hour: hourOf(startMs, calendar),
         all_competitors: JSON.stringify(miners.map((miner) => miner.member)),
         all_powers: JSON.stringify(miners.map((miner) => miner.hashPower)),
         winner_miner: block.author,

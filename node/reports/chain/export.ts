@@ -1,4 +1,6 @@
 /** The CSV files of a running node's chain. */
+import { memberNames } from '../../community/file/plan.ts';
+import { PRESETS } from '../../protocol/presets/presets.ts';
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { presetOf } from '../../community/configured.ts';
@@ -19,12 +21,15 @@ export async function askCalendar(call: RpcCall): Promise<StepCalendar> {
   return { startMs: first.calendarMs, stepMs: second.calendarMs - first.calendarMs };
 }
 
-/** The names of the neighbourhoods: those of the node's testnet, where its folder is at hand; else the shipped ones. */
-async function askPool(call: RpcCall): Promise<readonly Neighbourhood[]> {
+/** Neighbourhood and member names from the node's testnet, if its folder is at hand; else the shipped neighbourhoods. */
+async function askNames(call: RpcCall): Promise<{ pool: readonly Neighbourhood[]; names: string[] }> {
   const { dataDir, chainName } = await call('node_info');
   const manifest = readManifest(join(dataDir, '..', '..'));
-  if (manifest !== null && chainNameOf(manifest) === chainName) return presetOf(manifest).community.pool;
-  return chainName.includes(CONFIGURED_MARK) ? [] : NEIGHBOURHOODS;
+  if (manifest !== null && chainNameOf(manifest) === chainName) {
+    return { pool: presetOf(manifest).community.pool, names: memberNames(manifest.community) };
+  }
+  const isPreset = PRESETS.some(({ name }) => chainName.startsWith(name)) && !chainName.includes(CONFIGURED_MARK);
+  return { pool: isPreset ? NEIGHBOURHOODS : [], names: [] };
 }
 
 export interface ExportResult {
@@ -46,10 +51,11 @@ export async function exportCsv(
   const data = await collectChain({ name: url, url }, { height, steps });
   const authors = [...new Set(data.blocks.map((block) => block.author))].sort();
   const miners = authors.map((member) => ({ member, hashPower: null }));
+  const { pool, names } = await askNames(call);
   const folder = resolve(options.folder);
   mkdirSync(folder, { recursive: true });
   const contents = {
-    'prosumer_stats.csv': prosumerCsv(data, calendar, await askPool(call)),
+    'prosumer_stats.csv': prosumerCsv(data, calendar, pool, { names }),
     'blockchain_stats.csv': blockchainCsv(data, calendar, miners),
   };
   const files = Object.entries(contents).map(([name, content]) => {

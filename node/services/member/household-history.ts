@@ -1,9 +1,9 @@
 /** What a simulated home used and made before its agent came: a real member reads that from the meter it has had. */
 import type { PastStep } from '../../agent/warm-up.ts';
-import type { NodeConfig } from '../../config/node-config.ts';
+import { isMeasured } from '../../household/model.ts';
 import { calendarMs } from '../../market/windows.ts';
-import type { Genesis, Member } from '../../protocol/types.ts';
-import { buildHousehold } from './household-meter.ts';
+import type { Genesis } from '../../protocol/types.ts';
+import { buildHousehold, type SimulatedHome } from './household-meter.ts';
 
 const PAST_MS = 7 * 86_400_000;
 
@@ -12,14 +12,14 @@ export function pastStepsOf({ params }: Pick<Genesis, 'params'>): number {
   return PAST_MS / params.stepNominalMs;
 }
 
-/** The week before a step, which may be the first of the community. */
+/** The week before a step, which may be the first of the community. A measured home has no data before step 0. */
 export function pastOf(
-  given: { config: NodeConfig; genesis: Genesis; member: Member },
+  given: SimulatedHome,
   untilStep: number,
 ): PastStep[] {
   const { genesis } = given;
   const household = buildHousehold(given, () => null);
-  const steps = pastStepsOf(genesis);
+  const steps = Math.min(pastStepsOf(genesis), isMeasured(given.model) ? untilStep : Infinity);
   return Array.from({ length: steps }, (_, i) => {
     const step = untilStep - steps + i;
     const interval = { startMs: calendarMs(genesis, step), durationMs: genesis.params.stepNominalMs };

@@ -1,5 +1,6 @@
 /** The simulated household of a member and its meter. */
 
+import type { HomeModel } from '../../household/model.ts';
 import type { Agent, BatteryGuide, Home } from '../../agent/interface.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { Core } from '../../core/node.ts';
@@ -13,11 +14,11 @@ import { calendarMs, readingWindow, stepAt } from '../../market/windows.ts';
 import { createBody } from '../../protocol/codec.ts';
 import { batteryPowerW, HEATING_TYPES } from '../../protocol/households.ts';
 import type { Genesis, Member, TransactionBody } from '../../protocol/types.ts';
-import { centralEuropeanTime } from '../../util/calendar.ts';
+import { localClock } from '../../protocol/locale.ts';
 import type { HouseholdFile } from './household-file.ts';
 
-/** What a member knows of its own home, from its registration. */
-export function homeOf(member: Member): Home {
+/** What a member knows of its own home, from its registration and its model. */
+export function homeOf(member: Member, { battery }: HomeModel = {}): Home {
   return {
     attributes: {
       residents: member.residents,
@@ -31,12 +32,16 @@ export function homeOf(member: Member): Home {
     batteryWh: member.batteryWh,
     batteryPowerW: batteryPowerW(member.batteryWh),
     connectionW: member.connectionW,
+...(battery && { batteryWh: battery.capacityWh, batteryPowerW: battery.powerW, batteryEfficiencyBps: battery.efficiencyBps, batteryWearMicroEurPerKwh: battery.wearMicroEurPerKwh, batteryInitialWh: battery.initialWh }),
   };
 }
 
+export interface SimulatedHome {
+config: NodeConfig; genesis: Genesis; member: Member; model?: HomeModel | undefined }
+
 /** `guide` is asked at every interval that the house lives through. */
 export function buildHousehold(
-  { config, genesis, member }: { config: NodeConfig; genesis: Genesis; member: Member },
+  { config, genesis, member, model }: SimulatedHome,
   guide: () => BatteryGuide | null,
 ) {
   const community = BigInt(config.feeds.seed);
@@ -44,11 +49,11 @@ export function buildHousehold(
   const location = { latitudeMicroDeg, longitudeMicroDeg };
   const seed = BigInt(config.household!.seed);
   return createHousehold(
-    { attributes, location, pvWp, batteryWh, batteryPowerW: home.batteryPowerW, seed },
+    { attributes, location, pvWp, batteryWh, batteryPowerW: home.batteryPowerW, seed, model },
     {
       expectedLoadW,
       clearSkyPvW,
-      localTime: centralEuropeanTime,
+      localTime: localClock(genesis.policy),
       battery: (interval) => greedyBattery(interval, guide()),
       clearnessBpsAt: createClearness(community, genesis.params.calendarStartMs).clearnessBpsAt,
       temperatureAt: createClimate(community).temperatureAt,
@@ -71,14 +76,15 @@ export function createMeter(given: {
   genesis: Genesis;
   account: number;
   member: Member;
+ model?: HomeModel | undefined;
   agent: Agent;
   file: HouseholdFile;
   /** A member that joined later is metered from this step on; its registers are 0 until then. */
   firstStep: number;
 }): Meter {
-  const { config, genesis, account, member, agent, file, firstStep } = given;
+  const { genesis, account, agent, file, firstStep } = given;
   let guide: BatteryGuide | null = null;
-  const household = buildHousehold({ config, genesis, member }, () => guide);
+  const household = buildHousehold(given, () => guide);
   const saved = file.load();
   if (saved !== null) household.restore(saved.snapshot);
   let readUntil = saved === null ? firstStep : saved.step + 1;

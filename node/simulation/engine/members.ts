@@ -1,4 +1,5 @@
 /** The members' services of a simulated community: the daemon's own, over simulated links and time. */
+import type { HomeModel } from '../../household/model.ts';
 import type { DeliveredStep } from '../../agent/interface.ts';
 import type { NegotiationStrategy } from '../../agent/negotiation/interface.ts';
 import type { NegotiationEffort } from '../../analytics/kpi/welfare-kpis.ts';
@@ -204,6 +205,7 @@ export interface HouseholdNode {
   config: NodeConfig;
   keys: MemberKeys;
   peerId: string;
+  model?: HomeModel;
   /** Negotiates for this member; absent: what its configuration names. */
   strategy?: NegotiationStrategy | undefined;
   /** Source of this node's oracle reports. Default: the seeded climate and prices. */

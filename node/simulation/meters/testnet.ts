@@ -1,5 +1,6 @@
 /** The homes of nodes: each meter with the broker of its own node, its key, and the calendar of the chain. */
 
+import { readHomeModel } from '../../community/model-file.ts';
 import { nodeFolder, readManifest } from '../../community/folder.ts';
 import { dataFolder } from '../../config/data-folder.ts';
 import { readJsonFile } from '../../config/json-file.ts';
@@ -19,7 +20,7 @@ import { readGenesis } from '../../services/chain/open-chain.ts';
 import { homeOf } from '../../services/member/household-meter.ts';
 import { FEEDER_METER, meteringSecret } from '../../services/member/metering.ts';
 import { fromHex } from '../../util/bytes.ts';
-import { centralEuropeanTime } from '../../util/calendar.ts';
+import { localClock } from '../../protocol/locale.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { listenerUrl } from '../../util/hosts.ts';
 import { usageError } from '../../util/usage-error.ts';
@@ -66,11 +67,11 @@ function openHome(root: string, genesis: Genesis): NodeHome | null {
   const { latitudeMicroDeg, longitudeMicroDeg, ...home } = homeOf(member);
   const community = BigInt(feeds.seed);
   const meter = createHomeMeter(
-    { ...home, location: { latitudeMicroDeg, longitudeMicroDeg }, seed: BigInt(household.seed) },
+    { ...home, location: { latitudeMicroDeg, longitudeMicroDeg }, seed: BigInt(household.seed), model: readHomeModel(root, feeds) },
     {
       expectedLoadW,
       clearSkyPvW,
-      localTime: centralEuropeanTime,
+      localTime: localClock(genesis.policy),
       clearnessBpsAt: createClearness(community, genesis.params.calendarStartMs).clearnessBpsAt,
       temperatureAt: createClimate(community).temperatureAt,
     },

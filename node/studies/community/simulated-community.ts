@@ -1,6 +1,7 @@
 /** The community of a testnet as a simulation finds it: genesis, and what would stand in its data folders. */
+import { nodeModel } from '../../community/file/plan.ts';
 import { keySeedsOf } from '../../community/genesis.ts';
-import type { Manifest, ManifestNode } from '../../community/manifest.ts';
+import { isMinerOnly, type Manifest, type ManifestNode } from '../../community/manifest.ts';
 import { NodeConfig } from '../../config/node-config.ts';
 import { createGenesisBlock, createGenesisState } from '../../consensus/genesis.ts';
 import { signerFromSeed } from '../../crypto/ed25519.ts';
@@ -35,7 +36,7 @@ export function communityOf(
     preset,
     manifest,
     document,
-    nodes: manifest.nodes.map((node) => nodeOf({ preset, manifest }, node)),
+    nodes: manifest.nodes.map((node) => ({ ...nodeOf({ preset, manifest }, node), ...(options.community && { model: nodeModel(options.community, node.member) }) })),
   };
 }
 
@@ -55,7 +56,7 @@ function nodeOf(
     rpc: { port: node.rpcPort },
     mining: { enabled: node.roles.includes('miner'), hashPower: node.hashPower },
     feeds: { seed: String(deriveSeed(seed, 'weather')) },
-    household: {
+    household: isMinerOnly(node) ? null : {
       seed: String(deriveSeed(seed, `household ${node.name}`)),
       knowsPast: true,
       ...preset.household,

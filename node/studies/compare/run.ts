@@ -1,4 +1,5 @@
 /** Runs the schemes of a comparison over its seeds. */
+import type { CommunityOptions } from '../community/drawn-community.ts';
 import type { SizingName } from '../../agent/sizing.ts';
 import { BASELINES, type BaselineName } from '../../analytics/baselines/baselines.ts';
 import type { PricePair } from '../../analytics/kpi/quality-kpis.ts';
@@ -32,10 +33,9 @@ import type { RuleFile } from './rule-file.ts';
 /** The rule, without a policy, that paired differences and replicas go by. */
 export const REFERENCE_RULE: RuleName = 'kda';
 
-export interface CompareChoice {
+export interface CompareChoice extends CommunityOptions {
   readonly preset: string;
   readonly config: string | null;
-  readonly protocol?: number | undefined;
   readonly seeds: readonly string[];
   readonly steps: number | undefined;
   readonly rules: readonly RuleName[];
@@ -118,16 +118,13 @@ async function runSeed(
   // No subsidy from outside: what the fund pays, members have paid in.
   const genesis = genesisUnder(community, { rule, policy, grantNanoEur: 0n });
   const steps: SettledStep[] = [];
-  const { exogenous, agentSeeds } = community;
   const pricing = pricingOf(community, choice.pricing);
   const { forecast, sizing, battery } = knowledgeOf(community, choice);
   const onStep = (step: SettledStep) => steps.push(step);
   const predicted = createPredictionTracker(stepsPerDay(genesis));
   await runStudy(
     {
-      genesis,
-      exogenous,
-      agentSeeds,
+...community, genesis,
       forecast,
       pricing,
       sizing,
@@ -193,8 +190,7 @@ export async function runComparison(
   const schemes = schemesOf(choice).map((scheme): SchemeRuns => ({ scheme, results: [], worseOff: [] }));
   let first: SeedRun | null = null;
   for (const seed of choice.seeds) {
-    const { preset, config, steps, protocol } = choice;
-    const community = studyCommunity({ preset, config, seed, steps, protocol });
+    const community = studyCommunity({ ...choice, seed });
     const { results, reference } = await compareSeed(choice, community, signal);
     for (const { scheme, results: list, worseOff } of schemes) {
       const held = results.get(scheme.name)!;

@@ -160,7 +160,7 @@ function differences(
 }
 
 export function compareDocument(
-  given: Pick<CompareChoice, 'preset' | 'seeds'>,
+  given: Pick<CompareChoice, 'preset' | 'seeds' | 'community'>,
   comparison: Comparison,
 ): CompareDocument {
   const { schemes, steps, members, pricing, forecast, sizing, battery, study } = comparison;
@@ -169,7 +169,7 @@ export function compareDocument(
   const reference = resultsOf(REFERENCE_RULE);
   return {
     kind: 'compare',
-    preset: given.preset,
+    preset: given.community?.plan.file.name ?? given.preset,
     seeds: [...given.seeds],
     steps,
     members,

@@ -1,5 +1,6 @@
 /** `wattmesh simulate run`: declarations; the work is in simulate-actions. */
 
+import { COMMUNITY_OPTION } from '../../community-option.ts';
 import type { Argv } from 'yargs';
 import { checkSeed } from '../../options.ts';
 import { withPriceReplayOptions } from '../../price-options.ts';
@@ -52,14 +53,15 @@ function runCommand(y: Argv): Argv {
             type: 'string',
             describe: 'Community preset (default: turin-100; with --config polito-2025)',
           })
-          .option('protocol', PROTOCOL_OPTION)
+          .option('community', COMMUNITY_OPTION)
+.option('protocol', PROTOCOL_OPTION)
           .option('config', {
             type: 'string',
             describe: 'Prosumers project config file (see docs/guides/seed-config.md)',
           })
           .option('steps', {
             type: 'number',
-            describe: 'Number of market steps (default: from the preset or config)',
+            describe: 'Number of market steps (default: from the preset, config or community file)',
           })
           .option('seed', {
             type: 'string',
@@ -87,7 +89,8 @@ function runCommand(y: Argv): Argv {
         .example('$0 simulate run --out ./books', 'Simulate one day with 100 prosumers, including ten miners')
         .example('$0 simulate run --market-only --steps 8760 --out ./year', 'Simulate the market for a year')
         .example('$0 simulate run --prices pun.csv.gz --date 2024-08-15 --out ./books', 'Use real prices')
-        .example('$0 simulate run --config ./config.json --out ./books', 'Use a config file')
+        .example('$0 simulate run --community c.json5 --market-only --out ./study', 'Study your own data')
+.example('$0 simulate run --config ./config.json --out ./books', 'Use a config file')
         .example(
           '$0 simulate run --preset demo --steps 3 --seed 7 --out ./books',
           'Run a small, short simulation',

@@ -1,7 +1,6 @@
 /** What `simulate compare` does; loaded when it is called. */
 
 import type { SizingName } from '../../../agent/sizing.ts';
-import { CONFIGURED_PRESET, presetOf, readConfig } from '../../../community/configured.ts';
 import { installHasher } from '../../../crypto/hasher.ts';
 import { notebookFigures } from '../../../reports/html/figures.ts';
 import { tableLines } from '../../../reports/terminal/table.ts';
@@ -24,12 +23,13 @@ import {
 import { jsonText, makeOutFolder, writeOutFiles } from '../../../studies/market/files.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { withInterrupt } from '../../interrupt.ts';
-import { checkSteps } from '../../options.ts';
+import { loadSimulateInput } from './input.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 
 export interface CompareArguments {
   preset: string | undefined;
   config: string | undefined;
+  community?: string | undefined;
   rules: readonly string[];
   policies: readonly string[];
   rule: string | undefined;
@@ -45,7 +45,6 @@ export interface CompareArguments {
   json: boolean;
 }
 
-const DEFAULT_PRESET = 'turin-100';
 const MOST_SEEDS = 10_000;
 
 function seedsOf({ seeds, firstSeed }: CompareArguments): string[] {
@@ -60,10 +59,7 @@ function seedsOf({ seeds, firstSeed }: CompareArguments): string[] {
 }
 
 async function choiceOf(args: CompareArguments): Promise<CompareChoice> {
-  checkSteps(args.steps);
-  const config = readConfig(args.config);
-  const preset = args.preset ?? (config === null ? DEFAULT_PRESET : CONFIGURED_PRESET);
-  presetOf({ preset, config });
+  const input = await loadSimulateInput(args);
   for (const policy of args.policies) objectiveOf(policy);
   const rules = [...new Set(args.rules)].map(ruleOf);
   const policies = [...new Set(args.policies)];
@@ -75,8 +71,7 @@ async function choiceOf(args: CompareArguments): Promise<CompareChoice> {
     });
   }
   return {
-    preset,
-    config,
+...input,
     seeds: seedsOf(args),
     steps: args.steps,
     rules,

@@ -1,5 +1,6 @@
 /** `wattmesh simulate compare`: declarations; the work is in compare-actions. */
 
+import { COMMUNITY_OPTION } from '../../community-option.ts';
 import type { Argv } from 'yargs';
 import { checkSeed } from '../../options.ts';
 import { PROTOCOL_OPTION } from './protocol-option.ts';
@@ -19,7 +20,8 @@ export function compareCommand(y: Argv): Argv {
     (options) =>
       options
         .option('preset', { type: 'string', describe: 'Community preset (default: turin-100)' })
-        .option('protocol', PROTOCOL_OPTION)
+        .option('community', COMMUNITY_OPTION)
+.option('protocol', PROTOCOL_OPTION)
         .option('config', { type: 'string', describe: 'Prosumers project config file' })
         .option('rules', {
           type: 'string',
@@ -32,7 +34,7 @@ export function compareCommand(y: Argv): Argv {
           describe: 'Comma-separated policies; every rule runs under each policy',
         })
         .option('rule', { type: 'string', describe: 'Custom clearing rule file' })
-        .option('seeds', { type: 'number', default: 30, describe: 'Number of communities (at least 1)' })
+        .option('seeds', { type: 'number', describe: 'Number of seeds (default: 30; with --community 1)' })
         .option('first-seed', {
           type: 'string',
           default: '1',
@@ -75,7 +77,7 @@ export function compareCommand(y: Argv): Argv {
         .example('$0 simulate compare --rule ./my-rule.mjs --out ./compared', 'Compare a custom rule'),
     async (args) => {
       const lists = { rules: listOf(args.rules), policies: listOf(args.policies) };
-      return (await import('./compare-actions.ts')).compare({ ...args, ...lists });
+      return (await import('./compare-actions.ts')).compare({ ...args, ...lists, seeds: args.seeds ?? (args.community ? 1 : 30) });
     },
   );
 }

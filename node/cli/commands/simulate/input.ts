@@ -1,8 +1,9 @@
-/** Inputs shared by `simulate run` and `simulate run --market-only`, validated before any output is written. */
-import { CONFIGURED_PRESET, presetOf, readConfig } from '../../../community/configured.ts';
+/** Inputs shared by `simulate run` and `simulate compare`, validated before any output is written. */
+import { impliedPreset, presetOf, readConfig } from '../../../community/configured.ts';
 import type { PriceReplay } from '../../../community/prices.ts';
-import { loadPriceReplay } from '../../../community/prices.ts';
-import { parseSeedConfig } from '../../../config/seed-config.ts';
+import { loadRunPrices } from '../../../community/prices.ts';
+import type { LoadedCommunity } from '../../../community/file/plan.ts';
+import { loadCommunityOption } from '../../community-option.ts';
 import { REFERENCE_PRICES } from '../../../market/observations.ts';
 import { checkSteps } from '../../options.ts';
 import { printNote } from '../../output.ts';
@@ -15,6 +16,8 @@ export interface SimulateArguments extends PriceReadArguments {
   preset: string | undefined;
   /** Path of a configuration file in the Prosumers project's format. */
   config?: string | undefined;
+  /** Path of a community file. */
+  community?: string | undefined;
   protocol?: number | undefined;
   steps: number | undefined;
   seed: string;
@@ -26,27 +29,27 @@ export interface SimulateArguments extends PriceReadArguments {
   json: boolean;
 }
 
-/** Returns the preset's name, the configuration text and the prices. Throws USAGE, PRESET_UNKNOWN, CONFIG_*, PRICE_*. */
-export async function loadSimulateInput(
-  args: SimulateArguments,
-): Promise<{ preset: string; config: string | null; prices: PriceReplay | null }> {
+interface SimulateInput {
+  /** The preset's name; with a file, that of the preset beneath it. */
+  preset: string;
+  /** Text of the configuration file. */
+  config: string | null;
+  community: LoadedCommunity | null;
+  prices: PriceReplay | null;
+}
+
+/** Prints the community's warnings. Throws USAGE, PRESET_UNKNOWN, CONFIG_*, PROFILE_*, WEATHER_*, PRICE_*. */
+export async function loadSimulateInput(args: Omit<SimulateArguments, 'seed'>): Promise<SimulateInput> {
   checkSteps(args.steps);
   const config = readConfig(args.config);
-  const preset = args.preset ?? (config === null ? DEFAULT_PRESET : CONFIGURED_PRESET);
-  const { params, steps } = presetOf({ preset, config, protocol: args.protocol });
-  if (args.prices === undefined) return { preset, config, prices: null };
-  const settings = config === null ? null : parseSeedConfig(config);
-  const prices = await loadPriceReplay(params, {
-    file: args.prices,
-    date: args.date ?? settings?.date,
-    steps: args.steps ?? steps,
-    price: settings?.price,
-    ...priceReadOptions(args),
-  });
-  if (REFERENCE_PRICES[params.referencePrice] === 'forecast') {
+  const community = await loadCommunityOption(args);
+  const preset = args.preset ?? impliedPreset(config, community?.plan) ?? DEFAULT_PRESET;
+  const terms = presetOf({ preset, config, protocol: args.protocol, community: community?.plan });
+  const prices = await loadRunPrices(terms, { ...args, config, community, priceOptions: priceReadOptions(args) });
+  if (prices !== null && REFERENCE_PRICES[terms.params.referencePrice] === 'forecast') {
     printNote(
       `preset ${preset} settles at the chain's forecast of these prices; use --preset ${DEFAULT_PRESET} to settle at the file's prices`,
     );
   }
-  return { preset, config, prices };
+  return { preset, config, community, prices };
 }

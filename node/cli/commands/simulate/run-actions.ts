@@ -1,5 +1,6 @@
 /** What the simulate verbs do; loaded when one is called. */
 
+import { defaultSteps } from '../../community-option.ts';
 import { accountFromName } from '../../../protocol/accounts.ts';
 import { summaryLines } from '../../../reports/chain/summary.ts';
 import { loadSimulatedStrategy } from '../../../services/member/strategy-file.ts';
@@ -14,6 +15,9 @@ import { WattmeshError } from '../../../util/errors.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { loadSimulateInput, type SimulateArguments } from './input.ts';
+
+/** Mining a whole year of a community file would take hours. */
+const MAX_DEFAULT_STEPS = 192;
 
 export interface SimulateRunArguments extends SimulateArguments {
   /** File of an own negotiation strategy, and the one member that uses it (default: all). */
@@ -32,11 +36,12 @@ function strategyOf({ strategy, strategyMember }: SimulateRunArguments): MemberS
 
 /** `simulate run`. Throws CHECK_FAILED after the files are written, OUT_FOLDER, PRESET_UNKNOWN, CONFIG_*, PRICE_*, USAGE. */
 export async function run(args: SimulateRunArguments): Promise<void> {
-  const { preset, config, prices } = await loadSimulateInput(args);
+  const { preset, config, community, prices } = await loadSimulateInput(args);
+  const steps = args.steps ?? defaultSteps(community, MAX_DEFAULT_STEPS);
   const folder = makeOutFolder(args.out);
   const startedMs = performance.now();
   const strategy = strategyOf(args);
-  const given = { ...args, preset, config, strategy, prices };
+  const given = { ...args, preset, config, community, steps, strategy, prices };
   const { summary, files } = await withInterrupt((signal) => simulateCommunity(given, signal)).finally(() =>
     strategy?.use.close(),
   );

@@ -1,5 +1,6 @@
 /** What the testnet verbs do; loaded when one is called. */
 
+import { defaultSteps, loadCommunityOption } from '../../community-option.ts';
 import { resolve } from 'node:path';
 import { imposeFaults, readFaults } from '../../../../testnet/chaos/faults.ts';
 import { killNode, requireNode, startDownNode, stopTestnet } from '../../../../testnet/launcher/control.ts';
@@ -29,6 +30,8 @@ import { printJson, printLine, printNote } from '../../output.ts';
 import { nodeScriptPath } from '../../paths.ts';
 import { type PriceReadArguments, priceReadOptions } from '../../price-options.ts';
 
+/** About six minutes of wall time. */
+const MAX_DEFAULT_STEPS = 24;
 const START_LIMIT_MS = 90_000;
 const READY_LIMIT_MS = 180_000;
 
@@ -47,6 +50,7 @@ export interface LaunchArguments extends PriceReadArguments {
   preset: string | undefined;
   /** File of the seed's shape. */
   config: string | undefined;
+  community?: string | undefined;
   dir: string | undefined;
   seed: string | undefined;
   'port-base': number | undefined;
@@ -56,10 +60,11 @@ export interface LaunchArguments extends PriceReadArguments {
   date: string | undefined;
 }
 
-function upOptions(args: LaunchArguments, more: Pick<UpOptions, 'steps' | 'fresh' | 'meters'>): UpOptions {
+async function upOptions(args: LaunchArguments, more: Pick<UpOptions, 'steps' | 'fresh' | 'meters'>): Promise<UpOptions> {
   return {
     preset: args.preset,
     config: readConfig(args.config),
+community: await loadCommunityOption(args),
     dir: args.dir,
     seed: args.seed,
     portBase: args['port-base'],
@@ -108,7 +113,8 @@ function runOutput(json: boolean): RunOutput {
 export async function run(
   args: LaunchArguments & { steps: number | undefined; keep: boolean; json: boolean },
 ): Promise<void> {
-  const options = upOptions(args, { steps: checkSteps(args.steps), fresh: true });
+  const options = await upOptions(args, { steps: checkSteps(args.steps), fresh: true });
+  options.steps ??= defaultSteps(options.community ?? null, MAX_DEFAULT_STEPS);
   const output = runOutput(args.json);
   const { summary } = await withInterrupt((signal) =>
     runTestnet({ ...options, keep: args.keep, start: startBase(signal) }, output),
@@ -127,7 +133,7 @@ export async function up(
   args: LaunchArguments & { json: boolean; meter?: string[] | undefined },
 ): Promise<void> {
   await withInterrupt(async (signal) => {
-    const opened = await openTestnet(upOptions(args, { steps: undefined, fresh: false, meters: args.meter }));
+    const opened = await openTestnet(await upOptions(args, { steps: undefined, fresh: false, meters: args.meter }));
     const { dir } = opened.testnet;
     printNote(`testnet in ${dir}`);
     const start = { ...startBase(signal), bound: false, onProgress: progressNotes() };

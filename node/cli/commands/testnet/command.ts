@@ -1,5 +1,6 @@
 /** `wattmesh testnet run|up|status|logs|kill|start|down`: declarations; the work is in testnet-actions. Faults: testnet-faults. */
 
+import { COMMUNITY_OPTION } from '../../community-option.ts';
 import type { Argv } from 'yargs';
 import { LOG_LEVELS } from '../../../../testnet/launcher/log-lines.ts';
 import { checkSeed, withTestnetOptions } from '../../options.ts';
@@ -18,7 +19,8 @@ function withLaunchOptions<T>(y: Argv<T>): Argv<T & LaunchArguments> {
       type: 'string',
       describe: 'Prosumers project config file (see docs/guides/seed-config.md)',
     })
-    .option('dir', {
+    .option('community', { ...COMMUNITY_OPTION, conflicts: ['config', 'prosumers'] })
+.option('dir', {
       type: 'string',
       describe: 'Testnet directory (default: a new one in the state directory)',
     })
