@@ -10,7 +10,7 @@ import { type Member, useMembers } from '../../rpc/members.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { useTrades } from '../../rpc/trades.ts';
 import { flowsOf, type ZoneFlow } from './flows.ts';
-import { TurinMap } from './turin-map.tsx';
+import { CommunityMap } from './community-map.tsx';
 import { zonesOf } from './zones.ts';
 
 const text = messages.map;
@@ -64,7 +64,7 @@ function Neighbourhoods(given: { members: readonly Member[]; step: Result<'marke
   return (
     <div className="grid">
       <Panel title={text.picture} tall>
-        <TurinMap
+        <CommunityMap
           members={members}
           zones={zones}
           flows={flows}

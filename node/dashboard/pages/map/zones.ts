@@ -1,4 +1,5 @@
 /** Which outline a neighbourhood of the chain has: the chain knows numbers only, its members have rounded places. */
+import { messages } from '../../messages.ts';
 import { AREAS, type Area } from './turin.ts';
 
 export interface Located {
@@ -37,7 +38,7 @@ export function zonesOf(members: readonly Located[]): Map<number, Zone> {
   for (const [zone, { x, y, members: count }] of [...sums].sort(([a], [b]) => a - b)) {
     const centre = [x / count, y / count] as const;
     const area = nearest(centre);
-    zones.set(zone, { name: area?.name ?? `${zone}`, area, centre, members: count });
+    zones.set(zone, { name: area?.name ?? messages.map.zone(zone), area, centre, members: count });
   }
   return zones;
 }

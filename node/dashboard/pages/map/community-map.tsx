@@ -1,5 +1,6 @@
-/** The picture: outlines, the river, a dot per member, an arrow per flow. No tile comes from anywhere. */
-import { memo } from 'react';
+/** A dot per member and an arrow per flow, over the outlines of Turin for a community there. Loads no tiles. */
+import { type Coordinates, coordinatesText, HEIGHT, memberDots, type Projection, projectionOf, WIDTH } from './projection.ts';
+import { memo, useMemo } from 'react';
 import { energy } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import type { Member } from '../../rpc/members.ts';
@@ -7,27 +8,13 @@ import type { ZoneFlow } from './flows.ts';
 import { AREAS, RIVER } from './turin.ts';
 import { middleOf, type Zone } from './zones.ts';
 
-const WIDTH = 440;
-const HEIGHT = 600;
-const WEST = 7617;
-const SOUTH = 45_001;
-/** Units of the picture per milli-degree; a degree of longitude is shorter at 45 degrees north. */
-const SCALE_Y = 4.7;
-const SCALE_X = SCALE_Y * Math.cos((45.07 * Math.PI) / 180);
-const MARGIN = 14;
-
-const place = ([longitude, latitude]: readonly [number, number]) => ({
-  x: MARGIN + (longitude - WEST) * SCALE_X,
-  y: HEIGHT - MARGIN - (latitude - SOUTH) * SCALE_Y,
-});
-
-const points = (outline: readonly (readonly [number, number])[]) =>
+const points = (outline: readonly Coordinates[], { place }: Projection) =>
   outline
     .map(place)
     .map(({ x, y }) => `${x.toFixed(1)},${y.toFixed(1)}`)
     .join(' ');
 
-export function TurinMap(given: {
+export function CommunityMap(given: {
   members: readonly Member[];
   zones: ReadonlyMap<number, Zone>;
   flows: readonly ZoneFlow[];
@@ -35,7 +22,7 @@ export function TurinMap(given: {
   onChoose: (zone: number | null) => void;
 }) {
   const { members, zones, flows, chosen, onChoose } = given;
-  const used = new Set([...zones.values()].map(({ area }) => area?.name));
+  const projection = useMemo(() => projectionOf(members), [members]);
   const most = Math.max(1, ...flows.map(({ energyWh }) => energyWh));
   return (
     <figure className="chart">
@@ -54,34 +41,14 @@ export function TurinMap(given: {
             <path d="M0,0 L8,4 L0,8 z" />
           </marker>
         </defs>
-        <polyline className="river" points={points(RIVER)} />
-        {[...AREAS]
-          .sort((a, b) => Number(used.has(a.name)) - Number(used.has(b.name)))
-          .map((area) => (
-            <polygon
-              key={area.name}
-              className={used.has(area.name) ? 'area used' : 'area'}
-              points={points(area.outline)}
-            >
-              <title>{area.name}</title>
-            </polygon>
-          ))}
-        <Members members={members} />
+        <Backdrop zones={zones} projection={projection} />
+<Members members={members} projection={projection} />
         {flows.map((flow) => (
-          <FlowArrow key={`${flow.from}>${flow.to}`} flow={flow} zones={zones} most={most} />
+          <FlowArrow key={`${flow.from}>${flow.to}`} flow={flow} zones={zones} most={most} projection={projection} />
         ))}
-        {[...zones].map(([zone, { area, name }]) =>
-          area === null ? null : (
-            <text
-              key={zone}
-              {...place(middleOf(area))}
-              textAnchor="middle"
-              className={zone === chosen ? 'chosen' : undefined}
-            >
-              {name}
-            </text>
-          ),
-        )}
+{[...zones].map(([zone, { area, name, centre, members: count }]) => (
+<text key={zone} {...projection.place(area === null ? centre : middleOf(area))} dy={area === null ? -12 - 5 * Math.sqrt(count) : 0} textAnchor="middle" className={zone === chosen ? 'chosen' : undefined}>{name}</text>
+))}
       </svg>
       <figcaption>{messages.map.caption}</figcaption>
       <p className="steps">
@@ -100,10 +67,31 @@ export function TurinMap(given: {
   );
 }
 
+function Backdrop({ zones, projection }: { zones: ReadonlyMap<number, Zone>; projection: Projection }) {
+if (!projection.isTurin) {
+return (<><rect className="area" width={WIDTH} height={HEIGHT} />
+<text x={WIDTH / 2} y={HEIGHT - 14} textAnchor="middle">{`${coordinatesText(projection.centre)} · ↔ ${Math.round(projection.widthKm)} km`}</text></>);
+}
+  const used = new Set([...zones.values()].map(({ area }) => area?.name));
+return (<>        <polyline className="river" points={points(RIVER, projection)} />
+        {[...AREAS]
+          .sort((a, b) => Number(used.has(a.name)) - Number(used.has(b.name)))
+          .map((area) => (
+            <polygon
+              key={area.name}
+              className={used.has(area.name) ? 'area used' : 'area'}
+              points={points(area.outline, projection)}
+            >
+              <title>{area.name}</title>
+            </polygon>
+          ))}
+</>);
+}
+
 /** A thousand of them are drawn once, not with every new block. */
-const Members = memo(({ members }: { members: readonly Member[] }) =>
-  members.map(({ id, pvWp, longitudeMicroDeg, latitudeMicroDeg }) => {
-    const { x, y } = place([longitudeMicroDeg / 1000, latitudeMicroDeg / 1000]);
+const Members = memo(({ members, projection }: { members: readonly Member[]; projection: Projection }) =>
+  memberDots(members, projection).map(({ x, y }, i) => {
+    const { id, pvWp } = members[i]!;
     return (
       <circle key={id} className={pvWp > 0 ? 'sun' : 'plain'} cx={x} cy={y} r={3.2}>
         <title>{id}</title>
@@ -112,13 +100,13 @@ const Members = memo(({ members }: { members: readonly Member[] }) =>
   }),
 );
 
-function FlowArrow(given: { flow: ZoneFlow; zones: ReadonlyMap<number, Zone>; most: number }) {
-  const { flow, zones, most } = given;
+function FlowArrow(given: { flow: ZoneFlow; zones: ReadonlyMap<number, Zone>; most: number; projection: Projection }) {
+  const { flow, zones, most, projection } = given;
   const from = zones.get(flow.from);
   const to = zones.get(flow.to);
   if (from === undefined || to === undefined || flow.from === flow.to) return null;
-  const start = place(from.centre);
-  const end = place(to.centre);
+  const start = projection.place(from.centre);
+  const end = projection.place(to.centre);
   // Bent to one side, so that the two directions between two places do not cover each other.
   const bend = {
     x: (start.x + end.x) / 2 + (end.y - start.y) / 5,
