@@ -11,14 +11,17 @@ export interface Place {
 export interface Panel {
   /** Slope against the horizontal, degrees 0..90; default 40, near the best for northern Italy. */
   readonly tiltDeg?: number;
-  /** Compass direction the panels face, degrees clockwise from north; default 180, south. */
+  /** Compass direction the panels face, degrees clockwise from north; default: towards the equator. */
   readonly azimuthDeg?: number;
+  /** Decides the default azimuth; absent: northern hemisphere. */
+  readonly latitudeMicroDeg?: number;
   /** Air temperature; default: the month's usual one of a mid-latitude European place. */
   readonly temperatureCentiC?: number;
 }
 
 /** A roof: its place, its panels, its nominal power. */
 export interface PvSystem extends Place, Panel {
+  readonly latitudeMicroDeg: number;
   /** Nominal power, W peak, 0 = no panels. */
   readonly pvWp: number;
 }
@@ -164,7 +167,10 @@ interface Slope {
   readonly cosAzimuth: number;
 }
 
-function slopeOf({ tiltDeg = DEFAULT_TILT_DEG, azimuthDeg = DEFAULT_AZIMUTH_DEG }: Panel): Slope {
+const isSouthern = ({ latitudeMicroDeg = 0 }: Panel): boolean => latitudeMicroDeg < 0;
+
+function slopeOf(panel: Panel): Slope {
+  const { tiltDeg = DEFAULT_TILT_DEG, azimuthDeg = isSouthern(panel) ? 0 : DEFAULT_AZIMUTH_DEG } = panel;
   const [tilt, azimuth] = [tiltDeg * RAD, azimuthDeg * RAD];
   return {
     sinTilt: Math.sin(tilt),
@@ -177,7 +183,7 @@ const DEFAULT_SLOPE = slopeOf({});
 
 /** Irradiance on the tilted panel after reflection: direct (ASHRAE modifier, b0 = 0.05), isotropic sky, ground. */
 function panelIrradianceWM2(sun: ClearSky, panel: Panel): number {
-  const usual = panel.tiltDeg === undefined && panel.azimuthDeg === undefined;
+  const usual = panel.tiltDeg === undefined && panel.azimuthDeg === undefined && !isSouthern(panel);
   const { sinTilt, cosTilt, sinAzimuth, cosAzimuth } = usual ? DEFAULT_SLOPE : slopeOf(panel);
   const { global, direct, diffuse } = sun;
   const cosIncidence = Math.max(

@@ -1,4 +1,5 @@
 /** The reference pages of docs/reference, made from the code. */
+import { communityJsonSchema } from '../../node/community/file/schema.ts';
 import '../../node/util/polyfill.ts';
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -24,6 +25,7 @@ export async function referencePages(root: string): Promise<Map<string, string>>
   const pages: [string, string][] = [
     ['docs/reference/rpc.md', rpcPage()],
     ['docs/reference/openrpc.json', openRpcFile()],
+    ['docs/reference/community.schema.json', `${JSON.stringify(communityJsonSchema(), null, 2)}\n`],
     ['docs/reference/errors.md', errorsPage()],
     ['docs/reference/metrics.md', metricsPage()],
     ['docs/reference/config.md', configPage()],

@@ -20,6 +20,7 @@ function schemasAt(path: KeyPath): Schema[] {
 }
 
 const MAX_QUOTED = 60;
+const quoted = (input: unknown) => (typeof input === 'number' ? String(input) : JSON.stringify(input)).slice(0, MAX_QUOTED);
 
 /** The issue must come from a parse with `reportInput`. */
 export function explainIssue(issue: z.core.$ZodIssue): [path: KeyPath, problem: string, remedy: string] {
@@ -27,15 +28,20 @@ export function explainIssue(issue: z.core.$ZodIssue): [path: KeyPath, problem: 
   const schemas = schemasAt(path);
   const keys = [...new Set(schemas.flatMap((schema) => Object.keys(schema.properties ?? {})))].join(', ');
   const hint = schemas[0]?.description ?? 'See docs/guides/community-file.md.';
-  if (issue.code === 'custom') return [path, issue.message, remedyOf(issue) ?? `correct the value. ${hint}`];
+  if (issue.code === 'custom') {
+    const remedy = remedyOf(issue);
+    if (remedy !== null) return [path, issue.message, remedy];
+    const [problem, advice = `correct the value. ${hint}`] = issue.message.split(/; (.*)/);
+    return [path, typeof input === 'string' ? `${quoted(input)}: ${problem}` : problem!, advice];
+  }
   if (issue.code === 'unrecognized_keys') {
     return [[...path, issue.keys[0]!], 'unknown key', `remove it, or use one of: ${keys}`];
   }
   if (input === undefined) return [path, 'is missing', `add it. ${hint}${keys && ` Keys: ${keys}`}`];
-  const given = (typeof input === 'number' ? String(input) : JSON.stringify(input)).slice(0, MAX_QUOTED);
+  const given = quoted(input);
   if (issue.code === 'invalid_value') {
     return [path, `unknown value ${given}`, `use one of: ${issue.values.join(', ')}`];
   }
   const remedy = keys === '' ? `correct the value. ${hint}` : `write an object; its keys are: ${keys}`;
-  return [path, `invalid value ${given} (${issue.message.replace(/^[^:]*: /, '')})`, remedy];
+  return [path, `invalid value ${given} (${issue.message.replace(/^(?:Invalid|Too) \w+: /, '')})`, remedy];
 }

@@ -1,5 +1,6 @@
 /** A member's services in the daemon: their own time, their words to other members, their transactions. */
 
+import type { HomeModel } from '../../household/model.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { Core } from '../../core/node.ts';
 import type { Logger } from '../../log/logger.ts';
@@ -54,6 +55,7 @@ export interface LiveMemberOptions {
   readonly keys: MemberKeys;
   readonly verifier: Verifier;
   readonly file: HouseholdFile;
+  readonly model?: HomeModel | undefined;
   /** Absent: the community takes open orders. */
   readonly sealed?: SealedOrders | undefined;
   readonly core: Core;
@@ -138,6 +140,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
     keys,
     verifier,
     file,
+    model: options.model,
     sealed: options.sealed,
     core: () => core,
     startHeight: core.chain.tip().height,

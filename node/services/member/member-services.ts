@@ -74,7 +74,7 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
   });
   const observe =
     config.oracle !== null && keys.oracle !== null
-      ? createOracle(config, genesis, config.oracle, options.observations)
+      ? createOracle(config, genesis, config.oracle, options.observations, options.model)
       : null;
   const feeder = keys.feeder
     ? createFeederMeter(options, (body) => options.submit([sign(keys.feeder!, body)]))
@@ -192,13 +192,13 @@ function openMeter(
   const firstStep = state.account(account).nextMeteredStep;
   const member = state.member(account);
   if (metering === undefined) {
-    const meter = createMeter({ config, genesis, account, member, agent, file, firstStep });
+    const meter = createMeter({ config, genesis, account, member, agent, file, firstStep, model: options.model });
     return { ...meter, onTip: (tip) => meter.onTip(tip).filter(({ step }) => acceptsReading(step)) };
   }
   const report = (body: TransactionBody): void => {
     if (acceptsReading(body.step)) opening.onReading(body);
   };
-  const home = homeOf(member);
+  const home = homeOf(member, options.model);
   return createMqttMeter({ genesis, account, home, agent, metering, core, firstStep, report, onError });
 }
 
@@ -213,7 +213,7 @@ function openHousehold(options: MemberServicesOptions, opening: Opening): Househ
     genesis,
     account,
     neighbourhood: member.neighbourhood,
-    home: homeOf(member),
+    home: homeOf(member, options.model),
     pricing: PRICING[household.pricing],
     dispatcher: household.battery,
     trading: household.batteryTrading
@@ -223,7 +223,7 @@ function openHousehold(options: MemberServicesOptions, opening: Opening): Househ
     usual: PRIORS,
     forecastPrices: options.forecastPrices,
     past: household.knowsPast
-      ? pastOf({ config, genesis, member }, Math.max(0, stepAt(genesis, core().clockMs()) - 1))
+      ? pastOf({ config, genesis, member, model: options.model }, Math.max(0, stepAt(genesis, core().clockMs()) - 1))
       : [],
     negotiation:
       household.negotiation === 'off'

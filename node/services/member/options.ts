@@ -1,5 +1,6 @@
 /** Dependencies of a member's services. */
 
+import type { HomeModel } from '../../household/model.ts';
 import type { NegotiationStrategy } from '../../agent/negotiation/interface.ts';
 import type { OutlookOptions } from '../../agent/outlook.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
@@ -28,6 +29,8 @@ export interface MemberServicesOptions {
   keys: MemberKeys;
   verifier: Verifier;
   file: HouseholdFile;
+  /** Data, battery and weather of the simulated home; absent: synthetic. */
+  model?: HomeModel | undefined;
   /** Absent: the community takes open orders. */
   sealed?: SealedOrders | undefined;
   core: () => Core;

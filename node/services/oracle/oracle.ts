@@ -1,4 +1,5 @@
 /** The oracle of a node: observes temperature and wholesale price of every step whose order window is open. */
+import { type HomeModel, localWeather } from '../../household/model.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { Core } from '../../core/node.ts';
 import { createClimate } from '../../feeds/climate.ts';
@@ -49,7 +50,9 @@ export function createOracle(
   genesis: Genesis,
   oracle: number,
   source: ObservationSource = createSyntheticObservations(BigInt(config.feeds.seed)),
+  model?: HomeModel,
 ): (core: Pick<Core, 'clockMs'>) => TransactionBody[] {
+  const temperatureAt = model && config.feeds.weather === 'climate' ? localWeather(model, 'temperatureCentiC', createClimate(BigInt(config.feeds.seed)).temperatureAt) : (utcMs: number) => source.temperatureCentiCAt(utcMs);
   const observed = new Set<number>();
   let closedUntil = 0;
   return (core) => {
@@ -62,7 +65,7 @@ export function createOracle(
       if (observed.has(step)) continue;
       const atMs = calendarMs(genesis, step);
       const wholesaleMicroEurPerKwh = source.wholesaleMicroEurPerKwhAt(atMs);
-      const temperatureCentiC = source.temperatureCentiCAt(atMs);
+      const temperatureCentiC = temperatureAt(atMs);
       if (!isReportable(wholesaleMicroEurPerKwh, MAX_WHOLESALE_MICRO_EUR_PER_KWH)) continue;
       if (!isReportable(temperatureCentiC, MAX_TEMPERATURE_CENTI_C)) continue;
       observed.add(step);

@@ -1,5 +1,6 @@
 /** Warnings about the member's readings on the chain. Uses only state that a light node also holds. */
 
+import { hasHousehold } from '../../protocol/households.ts';
 import { checkMemberRegisters } from '../../market/rules/readings.ts';
 import { calendarMs } from '../../market/windows.ts';
 import { accountName } from '../../protocol/accounts.ts';
@@ -99,6 +100,7 @@ function expulsionWarning({ state, account }: ReadingFacts): Warning {
 
 export function readingWarnings(facts: ReadingFacts): Warning[] {
   const { state, account } = facts;
+  if (!hasHousehold(state.member(account))) return [];
   const { billsExpelled } = rulesOfStep(state, state.market().nextToSettle);
   if (state.member(account).status !== 0 && !billsExpelled) return [expulsionWarning(facts)];
   const refusal = refusalOf(facts);
