@@ -5,14 +5,17 @@ import type { Preset } from '../protocol/presets/interface.ts';
 import { findPreset, PRESETS } from '../protocol/presets/presets.ts';
 import { BASE_VERSION } from '../protocol/versions.ts';
 import { WattmeshError } from '../util/errors.ts';
-import { type CommunityPlan, basePresetOf, plannedPreset } from './file/plan.ts';
+import { basePresetOf, type CommunityPlan, plannedPreset } from './file/plan.ts';
 import { fittedParams } from './params.ts';
 
 /** The preset under a configuration file when none is named. */
 export const CONFIGURED_PRESET = 'polito-2025';
 
 /** The preset that a configuration or community file implies; undefined without either. */
-export function impliedPreset(config: string | null, community: CommunityPlan | undefined): string | undefined {
+export function impliedPreset(
+  config: string | null,
+  community: CommunityPlan | undefined,
+): string | undefined {
   if (community) return basePresetOf(community);
   return config === null ? undefined : CONFIGURED_PRESET;
 }

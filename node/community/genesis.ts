@@ -1,8 +1,9 @@
 /** The genesis that a manifest stands for. */
-import { creditLimitOf } from './file/terms.ts';
+
 import type { Genesis, Member } from '../protocol/types.ts';
 import { versionField } from '../protocol/versions.ts';
 import { presetOf } from './configured.ts';
+import { creditLimitOf } from './file/terms.ts';
 import { deriveKeySeed, publicKeyOf } from './keys.ts';
 import type { Manifest, ManifestNode } from './manifest.ts';
 
@@ -53,7 +54,9 @@ export function buildGenesis(manifest: Manifest): Genesis {
       ...home,
       status: 0,
       suspendedUntilStep: 0,
-      creditLimitNanoEur: manifest.community ? creditLimitOf(manifest.community.file, i, creditLimitNanoEur) : creditLimitNanoEur,
+      creditLimitNanoEur: manifest.community
+        ? creditLimitOf(manifest.community.file, i, creditLimitNanoEur)
+        : creditLimitNanoEur,
     }),
   );
   const holders = (purpose: 'oracle' | 'regulator' | 'feeder') =>

@@ -1,9 +1,10 @@
 /** Load, PV and battery of the simulated homes of a testnet, by step. None of it is on the chain. */
-import { accountFromName } from '../protocol/accounts.ts';
-import { batteryOf } from './file/member-model.ts';
+
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
+import { accountFromName } from '../protocol/accounts.ts';
+import { batteryOf } from './file/member-model.ts';
 import { METERS, processFolder, readManifest } from './folder.ts';
 
 const wh = z.int().min(0);
@@ -35,7 +36,9 @@ export function readHomes(dir: string) {
   return (member: string, step: number) => {
     const after = steps.get(step)?.[member];
     const before =
-      step === 0 ? { loadWh: 0, pvWh: 0, storedWh: initialWh(member), lossWh: 0 } : steps.get(step - 1)?.[member];
+      step === 0
+        ? { loadWh: 0, pvWh: 0, storedWh: initialWh(member), lossWh: 0 }
+        : steps.get(step - 1)?.[member];
     if (before === undefined || after === undefined) return null;
     return {
       loadWh: after.loadWh - before.loadWh,

@@ -1,14 +1,15 @@
 /** The plan of a testnet: which nodes there are and everything that their genesis and data folders follow from. */
-import { CommunityPlan } from './file/plan.ts';
-import { hasHousehold } from '../protocol/households.ts';
+
 import * as z from 'zod';
 import { PRICE_READ_FIELDS } from '../config/feeds-config.ts';
 import { ROLES } from '../config/node-config.ts';
+import { hasHousehold } from '../protocol/households.ts';
 import type { Preset } from '../protocol/presets/interface.ts';
 import { BASE_VERSION } from '../protocol/versions.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { drawHashPowers, drawHomes, Home } from './community.ts';
 import { presetOf } from './configured.ts';
+import { CommunityPlan } from './file/plan.ts';
 
 const port = z.int().min(1).max(65_535);
 const count = z.int().min(0);
@@ -146,7 +147,9 @@ export function createManifest(options: ManifestOptions): Manifest {
   const { light = lightOf({ preset, config }) } = options;
   const seed = BigInt(options.seed);
   const prosumers = light?.prosumers ?? community.prosumers;
-  const homes = options.community ? withMinerOnly(options.community.homes, community.miners) : drawHomes({ ...community, prosumers: prosumers + (light ? community.miners : 0) }, seed);
+  const homes = options.community
+    ? withMinerOnly(options.community.homes, community.miners)
+    : drawHomes({ ...community, prosumers: prosumers + (light ? community.miners : 0) }, seed);
   const powers = drawHashPowers(community.miners, seed);
   const total = homes.length;
   // Oracles, the regulator and the network operator need the whole chain.

@@ -34,6 +34,11 @@ const StoredModel = z
   .partial();
 
 /** The model that `feeds.homeModel` names, if any. Throws CONFIG_MISSING, CONFIG_INVALID. */
-export function readHomeModel(dataDir: string, feeds: Pick<NodeConfig['feeds'], 'homeModel'>): HomeModel | undefined {
-  return feeds.homeModel === undefined ? undefined : readJsonFile(resolve(dataDir, feeds.homeModel), StoredModel);
+export function readHomeModel(
+  dataDir: string,
+  feeds: Pick<NodeConfig['feeds'], 'homeModel'>,
+): HomeModel | undefined {
+  return feeds.homeModel === undefined
+    ? undefined
+    : readJsonFile(resolve(dataDir, feeds.homeModel), StoredModel);
 }

@@ -23,12 +23,12 @@ export function fittedParams(
 ): Params {
   const { members, stepNominalMs, calendarStartMs } = given;
   const isRealTime = params.stepMs === params.stepNominalMs;
-    return {
-      ...params,
-      ...quotasFor(params, members),
-      stepMs: isRealTime ? stepNominalMs : params.stepMs,
-      stepNominalMs,
-      prediction: { ...params.prediction, windowDays: windowDaysFor(params.prediction, stepNominalMs) },
-      calendarStartMs,
-    };
+  return {
+    ...params,
+    ...quotasFor(params, members),
+    stepMs: isRealTime ? stepNominalMs : params.stepMs,
+    stepNominalMs,
+    prediction: { ...params.prediction, windowDays: windowDaysFor(params.prediction, stepNominalMs) },
+    calendarStartMs,
+  };
 }

@@ -1,17 +1,18 @@
 /** Real wholesale prices for a testnet or a simulation: checked before anything starts. */
-import { DEFAULT_LOCALE, localeOf } from '../protocol/locale.ts';
-import { parseSeedConfig } from '../config/seed-config.ts';
-import type { LoadedCommunity } from './file/plan.ts';
+
 import { resolve } from 'node:path';
+import { parseSeedConfig } from '../config/seed-config.ts';
 import { loadWholesaleFile } from '../feeds/wholesale/load.ts';
 import { type PriceReadOptions, pickReadOptions } from '../feeds/wholesale/options.ts';
 import { priceSeries } from '../feeds/wholesale/series.ts';
 import { MAX_WHOLESALE_MICRO_EUR_PER_KWH } from '../market/observations.ts';
+import { DEFAULT_LOCALE, localeOf } from '../protocol/locale.ts';
 import type { Preset } from '../protocol/presets/interface.ts';
 import { localDateAt, localDayStartUtcMs } from '../time/local-time.ts';
 import { firstInstantAt, offsetMsAt } from '../time/time-zone.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { DAY_MS } from '../util/time.ts';
+import type { LoadedCommunity } from './file/plan.ts';
 import type { Manifest } from './manifest.ts';
 
 interface ReplayOptions extends PriceReadOptions {

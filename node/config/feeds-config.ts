@@ -52,7 +52,10 @@ export const FeedsConfig = z
       .regex(/^\d+$/)
       .default('1')
       .meta({ description: 'Random seed for the simulated weather.' }),
-    homeModel: z.string().min(1).optional().meta({ description: 'Data and weather of a simulated home, relative to the data folder; written by `testnet --community`. Absent: synthetic.' }),
+    homeModel: z.string().min(1).optional().meta({
+      description:
+        'Data and weather of a simulated home, relative to the data folder; written by `testnet --community`. Absent: synthetic.',
+    }),
     weather: z
       .union([z.enum(['climate', 'open-meteo']), z.string().regex(/^https?:\/\/\S+$/)])
       .check(withoutUser('use a service that requires no password'))

@@ -13,15 +13,12 @@ export interface Panel {
   readonly tiltDeg?: number;
   /** Compass direction the panels face, degrees clockwise from north; default: towards the equator. */
   readonly azimuthDeg?: number;
-  /** Decides the default azimuth; absent: northern hemisphere. */
-  readonly latitudeMicroDeg?: number;
   /** Air temperature; default: the month's usual one of a mid-latitude European place. */
   readonly temperatureCentiC?: number;
 }
 
 /** A roof: its place, its panels, its nominal power. */
 export interface PvSystem extends Place, Panel {
-  readonly latitudeMicroDeg: number;
   /** Nominal power, W peak, 0 = no panels. */
   readonly pvWp: number;
 }
@@ -167,7 +164,8 @@ interface Slope {
   readonly cosAzimuth: number;
 }
 
-const isSouthern = ({ latitudeMicroDeg = 0 }: Panel): boolean => latitudeMicroDeg < 0;
+/** A panel without a place counts as northern. */
+const isSouthern = ({ latitudeMicroDeg = 0 }: Panel & Partial<Place>): boolean => latitudeMicroDeg < 0;
 
 function slopeOf(panel: Panel): Slope {
   const { tiltDeg = DEFAULT_TILT_DEG, azimuthDeg = isSouthern(panel) ? 0 : DEFAULT_AZIMUTH_DEG } = panel;

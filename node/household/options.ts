@@ -1,8 +1,9 @@
 /** Inputs of the household model. */
-import type { HomeModel } from './model.ts';
+
 import { type BatteryInterval, type BatteryResult, DEFAULT_EFFICIENCY_BPS } from './battery.ts';
 import type { LoadMoment } from './home/attributes.ts';
 import type { Vehicle } from './home/vehicle.ts';
+import type { HomeModel } from './model.ts';
 
 /**
  * The world a house stands in. Handed in by the host, so that this adapter knows neither the forecasts nor the feeds:

@@ -1,4 +1,3 @@
-import { type HomeSeries, localWeather, stepOf } from './model.ts';
 import { createRng, deriveSeed } from '../util/rng.ts';
 import { HOUR_MS, MINUTE_MS } from '../util/time.ts';
 import { LONGEST_CYCLE_HOURS } from './home/appliances.ts';
@@ -7,6 +6,7 @@ import { createDrafts, type Draft } from './home/drafts.ts';
 import { fillNoise } from './home/random.ts';
 import { drawResident } from './home/resident.ts';
 import { runningAt, type Thermostat } from './home/thermal.ts';
+import { type HomeSeries, localWeather, stepOf } from './model.ts';
 import type { HouseholdOptions, HouseholdWorld } from './options.ts';
 
 const BPS_ONE = 10_000;

@@ -4,11 +4,11 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { impliedPreset, presetOf, requirePreset } from '../../node/community/configured.ts';
+import type { LoadedCommunity } from '../../node/community/file/plan.ts';
 import { nodeFolder, readManifest } from '../../node/community/folder.ts';
 import { createManifest, lightOf, type Manifest, portsOf } from '../../node/community/manifest.ts';
 import { loadRunPrices } from '../../node/community/prices.ts';
 import { readRunningFile } from '../../node/config/running-file.ts';
-import type { LoadedCommunity } from '../../node/community/file/plan.ts';
 import type { PriceReadOptions } from '../../node/feeds/wholesale/options.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
 import { holdsCommunity, writeDataFolders } from '../setup/folders.ts';
@@ -91,12 +91,13 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
   if (existsSync(dir) && readdirSync(dir).length > 0) throw exists(dir, 'is not empty');
   const light = lightOf({ preset, config }, options);
   const { prosumers, miners } = preset.community;
-  const total = light === null || community ? Math.max(prosumers, miners) : (light.prosumers ?? prosumers) + miners;
+  const total =
+    light === null || community ? Math.max(prosumers, miners) : (light.prosumers ?? prosumers) + miners;
   const ports = await reservePorts(3 * total, options.portBase);
   try {
     const planned = createManifest({
       preset: name,
-community,
+      community,
       config,
       seed: options.seed ?? DEFAULT_SEED,
       // Its orders can be given once the households are there.

@@ -1,8 +1,8 @@
 /** Checks a finished testnet run and writes its result files. */
 
-import { memberNames } from '../../node/community/file/plan.ts';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
+import { memberNames } from '../../node/community/file/plan.ts';
 import { buildGenesis } from '../../node/community/genesis.ts';
 import { readHomes } from '../../node/community/home-flows.ts';
 import { writeFileAtomic } from '../../node/files/atomic-write.ts';
@@ -189,7 +189,7 @@ async function writeBooks(watch: Watch, summary: Summary, books: Books): Promise
     'summary.json': `${JSON.stringify(summary, null, 2)}\n`,
     'prosumer_stats.csv': prosumerCsv(data, calendar, preset.community.pool, {
       flowsOf,
- names: memberNames(testnet.manifest.community),
+      names: memberNames(testnet.manifest.community),
       genesis: buildGenesis(testnet.manifest),
     }),
     'blockchain_stats.csv': blockchainCsv(data, calendar, powers),

@@ -1,12 +1,12 @@
 /** Writes what the nodes of a testnet start from: genesis, configuration and keys in one data folder per node. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CommunityPlan, type LoadedCommunity, nodeModel } from '../../node/community/file/plan.ts';
-import { HOME_MODEL_FILE } from '../../node/community/model-file.ts';
 import { presetOf } from '../../node/community/configured.ts';
+import { CommunityPlan, type LoadedCommunity, nodeModel } from '../../node/community/file/plan.ts';
 import { manifestPath, nodeFolder } from '../../node/community/folder.ts';
 import { buildGenesis, keySeedsOf } from '../../node/community/genesis.ts';
 import { isMinerOnly, type Manifest, type ManifestNode } from '../../node/community/manifest.ts';
+import { HOME_MODEL_FILE } from '../../node/community/model-file.ts';
 import { NodeConfig, NodeKeys } from '../../node/config/node-config.ts';
 import { pickReadOptions } from '../../node/feeds/wholesale/options.ts';
 import { writeFileAtomic } from '../../node/files/atomic-write.ts';
@@ -67,13 +67,15 @@ export function configOf(manifest: Manifest, node: ManifestNode, seeds: readonly
       pricesFromMs: manifest.prices?.fromMs ?? null,
       ...pickReadOptions(manifest.prices ?? {}),
       seed: String(deriveSeed(BigInt(manifest.seed), 'weather')),
-...(manifest.community && { homeModel: HOME_MODEL_FILE }),
+      ...(manifest.community && { homeModel: HOME_MODEL_FILE }),
     },
-    household: isMinerOnly(node) ? null : {
-      seed: String(deriveSeed(BigInt(manifest.seed), `household ${node.name}`)),
-      knowsPast: node.meter === undefined,
-      ...presetOf(manifest).household,
-    },
+    household: isMinerOnly(node)
+      ? null
+      : {
+          seed: String(deriveSeed(BigInt(manifest.seed), `household ${node.name}`)),
+          knowsPast: node.meter === undefined,
+          ...presetOf(manifest).household,
+        },
     metering: node.mqttPort === null ? null : { port: node.mqttPort, meters: node.meter ? [node.meter] : [] },
     log: {},
     // Its keys are no secret: a testnet is for play, and its faults are part of the play.
@@ -96,18 +98,25 @@ export function keysOf(manifest: Manifest, node: ManifestNode): NodeKeys {
 }
 
 const modelPath = (dir: string, { name }: ManifestNode) => join(nodeFolder(dir, name), HOME_MODEL_FILE);
-const modelText = (community: LoadedCommunity, { member }: ManifestNode) => JSON.stringify(nodeModel(community, member));
+const modelText = (community: LoadedCommunity, { member }: ManifestNode) =>
+  JSON.stringify(nodeModel(community, member));
 
 /** Whether the testnet in `dir` was created from the same terms, members and data. */
 export function holdsCommunity(dir: string, manifest: Manifest, community: LoadedCommunity): boolean {
   return (
     JSON.stringify(manifest.community) === JSON.stringify(CommunityPlan.parse(community.plan)) &&
-    manifest.nodes.slice(0, community.models.length).every((node) => readFileSync(modelPath(dir, node), 'utf8') === modelText(community, node))
+    manifest.nodes
+      .slice(0, community.models.length)
+      .every((node) => readFileSync(modelPath(dir, node), 'utf8') === modelText(community, node))
   );
 }
 
 /** Writes the manifest and every node's data folder below `dir`; the manifest last, so that it means "complete". */
-export async function writeDataFolders(dir: string, manifest: Manifest, community?: LoadedCommunity | null): Promise<void> {
+export async function writeDataFolders(
+  dir: string,
+  manifest: Manifest,
+  community?: LoadedCommunity | null,
+): Promise<void> {
   const genesis = genesisFileText(buildGenesis(manifest), { development: false });
   for (const node of manifest.nodes) {
     writeNodeFolder(nodeFolder(dir, node.name), {
@@ -115,7 +124,7 @@ export async function writeDataFolders(dir: string, manifest: Manifest, communit
       config: configOf(manifest, node, await seedAddresses(manifest, node)),
       keys: keysOf(manifest, node),
     });
- if (community) writeFileAtomic(modelPath(dir, node), modelText(community, node));
+    if (community) writeFileAtomic(modelPath(dir, node), modelText(community, node));
   }
   writeFileAtomic(manifestPath(dir), `${JSON.stringify(manifest, null, 2)}\n`, { exclusive: true });
 }

@@ -67,7 +67,9 @@ export function registeredHome(file: CommunityFile, index: number): Home {
     neighbourhood: zonesOf(file).indexOf(neighbourhood),
     ...placeOf(file, location),
     connectionW:
-      connectionKw === undefined ? connectionSizeW(neededW(body), USUAL_CONNECTION_W) : fromKilo(connectionKw),
+      connectionKw === undefined
+        ? connectionSizeW(neededW(body), USUAL_CONNECTION_W)
+        : fromKilo(connectionKw),
     ...body,
   };
 }

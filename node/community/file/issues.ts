@@ -1,7 +1,6 @@
 /** Turns a schema violation into a problem and a remedy, using the published field descriptions. */
-import type * as z from 'zod';
+import * as z from 'zod';
 import { remedyOf } from '../../config/node-config.ts';
-import { communityJsonSchema } from './schema.ts';
 
 export type KeyPath = readonly PropertyKey[];
 type Schema = z.core.JSONSchema.JSONSchema;
@@ -9,8 +8,8 @@ type Schema = z.core.JSONSchema.JSONSchema;
 const variants = (schema: Schema): Schema[] => [schema, ...(schema.anyOf ?? []), ...(schema.oneOf ?? [])];
 
 /** The schemas that can apply at a path. */
-function schemasAt(path: KeyPath): Schema[] {
-  let schemas: Schema[] = [communityJsonSchema()];
+function schemasAt(root: z.ZodType, path: KeyPath): Schema[] {
+  let schemas: Schema[] = [z.toJSONSchema(root, { io: 'input' })];
   for (const key of path) {
     schemas = schemas
       .map((schema) => (typeof key === 'number' ? schema.items : schema.properties?.[String(key)]))
@@ -20,12 +19,16 @@ function schemasAt(path: KeyPath): Schema[] {
 }
 
 const MAX_QUOTED = 60;
-const quoted = (input: unknown) => (typeof input === 'number' ? String(input) : JSON.stringify(input)).slice(0, MAX_QUOTED);
+const quoted = (input: unknown) =>
+  (typeof input === 'number' ? String(input) : JSON.stringify(input)).slice(0, MAX_QUOTED);
 
 /** The issue must come from a parse with `reportInput`. */
-export function explainIssue(issue: z.core.$ZodIssue): [path: KeyPath, problem: string, remedy: string] {
+export function explainIssue(
+  root: z.ZodType,
+  issue: z.core.$ZodIssue,
+): [path: KeyPath, problem: string, remedy: string] {
   const { path, input } = issue;
-  const schemas = schemasAt(path);
+  const schemas = schemasAt(root, path);
   const keys = [...new Set(schemas.flatMap((schema) => Object.keys(schema.properties ?? {})))].join(', ');
   const hint = schemas[0]?.description ?? 'See docs/guides/community-file.md.';
   if (issue.code === 'custom') {

@@ -1,19 +1,19 @@
 /** Loads a community file with all its data. */
 import { dirname, resolve } from 'node:path';
-import { priceOptionsOf } from './prices.ts';
-import { needsWholesalePrices } from '../../tariffs/schema.ts';
-import { usageError } from '../../util/usage-error.ts';
 import type { HomeModel } from '../../household/model.ts';
 import { FILL_RULE, resample } from '../../profiles/resample.ts';
 import { periodOf } from '../../profiles/series.ts';
 import { listOf } from '../../tables/table.ts';
+import { needsWholesalePrices } from '../../tariffs/schema.ts';
 import { HOUR_MS } from '../../util/time.ts';
+import { usageError } from '../../util/usage-error.ts';
 import type { Home } from '../community.ts';
 import { placeOf, statedLocation } from './homes.ts';
 import { type Measurement, readMeasurements, type Warn } from './measurements.ts';
 import { type ChannelEnergy, resolveMember } from './member-model.ts';
 import { type Coverage, type StepGrid, stepGridOf } from './period.ts';
 import type { LoadedCommunity } from './plan.ts';
+import { priceOptionsOf } from './prices.ts';
 import { type CommunitySource, readCommunityFile } from './read.ts';
 import { climateShiftMs, isInFittedClimate, readWeather, weatherSeries } from './weather.ts';
 
@@ -77,7 +77,10 @@ export function loadCommunity(path: string, run: RunOptions = {}): LoadedCommuni
   const grid = stepGridOf(source, inputs, warn);
   const { startMs, stepMs, steps } = grid;
   if (run.steps !== undefined && run.steps > steps) {
-    throw usageError(`${path} covers ${steps} steps, not ${run.steps}`, 'lower --steps, or extend the period');
+    throw usageError(
+      `${path} covers ${steps} steps, not ${run.steps}`,
+      'lower --steps, or extend the period',
+    );
   }
   if (needsWholesalePrices(file.tariff) && (run.prices ?? file.prices) === undefined) {
     warn('the tariff depends on wholesale prices, so synthetic Italian ones are used; add prices: {file}');
@@ -87,13 +90,15 @@ export function loadCommunity(path: string, run: RunOptions = {}): LoadedCommuni
     series: { startMs, stepMs, ...(hours && weatherSeries(source, hours, grid, warn)) },
   };
   const energy = energyByMember(measurements, grid, warn);
-  const members = file.members.map((_, i) => resolveMember({ source, grid, site, warn }, i, energy.get(i) ?? {}));
+  const members = file.members.map((_, i) =>
+    resolveMember({ source, grid, site, warn }, i, energy.get(i) ?? {}),
+  );
   checkLocation(source, members, warn);
   return {
     plan: { file, startMs, steps, homes: members.map(({ home }) => home) },
     models: members.map(({ model }) => model),
     site,
- prices: file.prices && { ...priceOptionsOf(file.prices), file: resolve(dirname(path), file.prices.file) },
+    prices: file.prices && { ...priceOptionsOf(file.prices), file: resolve(dirname(path), file.prices.file) },
     warnings: [...warnings],
   };
 }

@@ -38,12 +38,18 @@ export function batteryOf({ battery }: MemberSection): HomeModel['battery'] {
     initialWh: fromKilo((battery.initialKwh ?? 0) * oneWay),
     powerW: kw === undefined ? batteryPowerW(fromKilo(kwh)) : fromKilo(kw),
     efficiencyBps: Math.round(roundTripEfficiency * BPS_ONE),
-    wearMicroEurPerKwh: wearPerKwh === undefined ? DEFAULT_WEAR_MICRO_EUR_PER_KWH : Math.round(wearPerKwh * 1e6),
+    wearMicroEurPerKwh:
+      wearPerKwh === undefined ? DEFAULT_WEAR_MICRO_EUR_PER_KWH : Math.round(wearPerKwh * 1e6),
   };
 }
 
 /** Load and PV whose difference is exactly the meter's net flow. */
-function flowsBehindMeter(imported: number[], exported: number[], pv: number[] | undefined, warn: Warn): Flows {
+function flowsBehindMeter(
+  imported: number[],
+  exported: number[],
+  pv: number[] | undefined,
+  warn: Warn,
+): Flows {
   if (pv === undefined) return { loadWh: imported, pvWh: exported, isNetMetered: true };
   const pvWh = pv.map((wh, step) => Math.max(wh, exported[step]! - imported[step]!));
   const raised = pvWh.filter((wh, step) => wh > pv[step]!).length;

@@ -1,6 +1,7 @@
 /** A community file resolved against its data, for simulations and testnets. */
-import type { PriceReadOptions } from '../../feeds/wholesale/options.ts';
+
 import * as z from 'zod';
+import type { PriceReadOptions } from '../../feeds/wholesale/options.ts';
 import type { HomeModel } from '../../household/model.ts';
 import { MAX_GENESIS_NANO_EUR } from '../../market/limits.ts';
 import type { Preset } from '../../protocol/presets/interface.ts';
@@ -49,7 +50,10 @@ export const basePresetOf = ({ homes }: CommunityPlan): string =>
 /** The plan's terms, with default agents and no grant or credit limit unless the file sets one. Throws USAGE. */
 export function plannedPreset({ file, startMs, steps }: CommunityPlan, base: Preset): Preset {
   if (base.protocol === BASE_VERSION) {
-    throw usageError(`a community file cannot run on protocol ${BASE_VERSION}`, 'omit --protocol and --preset');
+    throw usageError(
+      `a community file cannot run on protocol ${BASE_VERSION}`,
+      'omit --protocol and --preset',
+    );
   }
   const { household: _agents, ...chain } = base;
   const community = { ...base.community, creditLimitNanoEur: MAX_GENESIS_NANO_EUR };

@@ -1,16 +1,20 @@
 /** Reads and validates a community file, without the data files that it names. */
+import type * as z from 'zod';
 import { JsonTextError, readJsonText } from '../../config/json-text.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../files/read-file.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { explainIssue, type KeyPath } from './issues.ts';
 import { CommunityFile } from './schema.ts';
 
-export interface CommunitySource {
+interface CheckedFile<T> {
   readonly path: string;
-  readonly file: CommunityFile;
+  readonly file: T;
   /** A CONFIG_INVALID error that names the file and the line of a key such as `['members', 2, 'pv']`. */
   fail(keyPath: KeyPath, problem: string, remedy: string): WattmeshError;
 }
+
+export type CommunitySource = CheckedFile<CommunityFile>;
+type SchemaOf<T> = (value: unknown) => z.ZodType<T>;
 
 function invalid(path: string, line: number, problem: string, remedy: string): WattmeshError {
   const message = `${path}, line ${line}: ${problem}`;
@@ -35,22 +39,27 @@ function parseJson(text: string, path: string) {
   }
 }
 
-/** Throws CONFIG_INVALID. */
-export function parseCommunityFile(text: string, path: string): CommunitySource {
+function parseChecked<T>(text: string, path: string, schemaOf: SchemaOf<T>): CheckedFile<T> {
   const { value, lines } = parseJson(text, path);
   const fail: CommunitySource['fail'] = (keyPath, problem, remedy) => {
     const key = keyPath.map((part) => (typeof part === 'number' ? `[${part}]` : `.${String(part)}`)).join('');
-    return invalid(path, lineOf(lines, keyPath), key === '' ? problem : `${key.slice(1)}: ${problem}`, remedy);
+    return invalid(
+      path,
+      lineOf(lines, keyPath),
+      key === '' ? problem : `${key.slice(1)}: ${problem}`,
+      remedy,
+    );
   };
-  const result = CommunityFile.safeParse(value, { reportInput: true });
+  const schema = schemaOf(value);
+  const result = schema.safeParse(value, { reportInput: true });
   if (result.success) return { path, file: result.data, fail };
   const { issues } = result.error;
   // A misspelt key is also reported as missing, but only the unknown key has a line.
-  throw fail(...explainIssue(issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0]!));
+  throw fail(...explainIssue(schema, issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0]!));
 }
 
-/** Throws CONFIG_INVALID. */
-export function readCommunityFile(path: string): CommunitySource {
+/** Reads a hand-written JSON5 file. Throws CONFIG_INVALID. */
+export function readCheckedFile<T>(path: string, schemaOf: SchemaOf<T>): CheckedFile<T> {
   let text: string;
   try {
     text = readTextFile(path, MAX_BYTES.settings);
@@ -58,11 +67,14 @@ export function readCommunityFile(path: string): CommunitySource {
     rethrowTooLarge(cause, 'CONFIG_INVALID');
     throw new WattmeshError({
       code: 'CONFIG_INVALID',
-      message: `cannot read the community file ${path}: ${(cause as Error).message}`,
-      remedy: 'check the path, or create the file with `wattmesh community init`',
+      message: `cannot read ${path}: ${(cause as Error).message}`,
+      remedy: 'check that the path names a JSON5 file',
       details: { path },
       cause,
     });
   }
-  return parseCommunityFile(text, path);
+  return parseChecked(text, path, schemaOf);
 }
+
+export const readCommunityFile = (path: string): CommunitySource =>
+  readCheckedFile(path, () => CommunityFile);

@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { OBJECTIVE_RULES } from '../../market/policies/objectives.ts';
 import { MAX_ZONES } from '../../protocol/types.ts';
-import { currencySchema, tariffSchema, timeZoneSchema } from '../../tariffs/schema.ts';
+import { currencyProblemOf, currencySchema, tariffSchema, timeZoneSchema } from '../../tariffs/schema.ts';
 import { amount, issueReporter, Location, label } from './fields.ts';
 import { MemberSection } from './member-schema.ts';
 import { PricesSection } from './prices.ts';
@@ -43,7 +43,9 @@ export const CommunityFile = z
     $schema: z.string().optional().describe('Path of the JSON Schema, for editors.'),
     name: label.describe('Name of the community.'),
     description: z.string().optional().describe('Free text.'),
-    timeZone: timeZoneSchema     .describe('IANA time zone, such as "Europe/Rome". Also applies to timestamps without an offset.'),
+    timeZone: timeZoneSchema.describe(
+      'IANA time zone, such as "Europe/Rome". Also applies to timestamps without an offset.',
+    ),
     location: Location.optional().describe('Centre of the community: {latitude: 45.07, longitude: 7.68}.'),
     currency: currencySchema
       .default('EUR')
@@ -51,7 +53,7 @@ export const CommunityFile = z
     stepMinutes: z.literal([15, 30, 60]).default(60).describe('Length of a market step.'),
     period: Period.optional().describe('Days to simulate; default: the period that all data cover.'),
     tariff: tariffSchema,
- prices: PricesSection.optional().describe('Prices for a wholesale-indexed tariff: {file: "prices.csv"}.'),
+    prices: PricesSection.optional().describe('Prices for a wholesale-indexed tariff: {file: "prices.csv"}.'),
     policy: z
       .enum(OBJECTIVE_RULES.map(({ name }) => name))
       .default('none')
@@ -68,6 +70,11 @@ export const CommunityFile = z
       .max(MAX_LISTED_MEMBERS)
       .superRefine(checkMembers)
       .describe('The members in order, such as [{name: "Home 1"}]; the first is p-0000.'),
+  })
+  .superRefine(({ tariff, currency }, context) => {
+    const problem = currencyProblemOf(tariff, currency);
+    if (problem)
+      context.addIssue({ code: 'custom', message: problem.message, path: ['tariff', ...problem.path] });
   })
   .meta({ title: 'Wattmesh community file' });
 export type CommunityFile = z.infer<typeof CommunityFile>;

@@ -2,12 +2,12 @@
 import { OBJECTIVE_RULES } from '../../market/policies/objectives.ts';
 import type { Preset } from '../../protocol/presets/interface.ts';
 import { HOURLY_PREDICTION, QUARTER_HOURLY_PREDICTION } from '../../protocol/presets/prediction.ts';
+import { DEFAULT_SHARING } from '../../protocol/presets/seed-policy.ts';
+import { toChainTariff } from '../../tariffs/convert.ts';
 import { MINUTE_MS } from '../../util/time.ts';
 import { fittedParams } from '../params.ts';
 import { neighbourhoodsOf } from './homes.ts';
 import type { CommunityFile } from './schema.ts';
-import { toChainTariff } from '../../tariffs/convert.ts';
-import { DEFAULT_SHARING } from '../../protocol/presets/seed-policy.ts';
 
 /** By step length in minutes; weights decay equally per hour. */
 const PREDICTIONS = {
@@ -43,8 +43,8 @@ export function termsOf(file: CommunityFile, base: Preset, calendarStartMs: numb
       ...base.policy,
       objective: OBJECTIVE_RULES.findIndex(({ name }) => name === file.policy),
       aggregatorFeeBps: 0,
-networkFeeBps: 0,
-tariff: toChainTariff(file.tariff, { timeZone, currency, startMs: calendarStartMs, sharing }),
+      networkFeeBps: 0,
+      tariff: toChainTariff(file.tariff, { timeZone, currency, startMs: calendarStartMs, sharing }),
     },
     community: {
       ...base.community,

@@ -17,7 +17,8 @@ const TURIN = { latitude: 45.07, longitude: 7.68 };
 const FITTED_DEG = { latitude: 1.4, longitude: 1.9 };
 const MAX_CLEARNESS = 1.2;
 const KEY = ['weather', 'file'];
-const REMEDY = 'save an hourly Open-Meteo response with temperature_2m and shortwave_radiation for the period';
+const REMEDY =
+  'save an hourly Open-Meteo response with temperature_2m and shortwave_radiation for the period';
 
 export const isInFittedClimate = (place: Place): boolean =>
   Math.abs(place.latitudeMicroDeg / 1e6 - TURIN.latitude) <= FITTED_DEG.latitude &&

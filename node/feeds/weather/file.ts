@@ -34,4 +34,3 @@ export function readWeatherFile(path: string, remedies = WEATHER_OPTION_REMEDIES
     });
   }
 }
-

@@ -16,11 +16,11 @@ import {
 import type { HomeStep } from '../../analytics/kpi/settled-step.ts';
 import { type CsvCell, csvText } from '../../files/csv-output.ts';
 import { accountFromName, accountName } from '../../protocol/accounts.ts';
+import { DEFAULT_LOCALE } from '../../protocol/locale.ts';
 import { NEIGHBOURHOODS, type Neighbourhood } from '../../protocol/presets/neighbourhoods.ts';
 import { type SettlementLine, TRADE_KINDS, type Trade } from '../../protocol/receipts.ts';
 import type { Genesis, Member } from '../../protocol/types.ts';
 import { localTimeAt } from '../../time/local-time.ts';
-import { DEFAULT_LOCALE } from '../../protocol/locale.ts';
 import type { ChainData } from './collect.ts';
 import { type ChainStep, chainSteps, type FlowsOf } from './steps.ts';
 
@@ -128,7 +128,8 @@ function table(columns: readonly string[], rows: readonly Record<string, CsvCell
 
 const kilo = (value: number): number => value / 1000;
 const eurPerKwh = (micro: number): number => micro / 1_000_000;
-const hourOf = (utcMs: number, { timeZone = DEFAULT_LOCALE.timeZone }: StepCalendar): number => localTimeAt(utcMs, timeZone).hour;
+const hourOf = (utcMs: number, { timeZone = DEFAULT_LOCALE.timeZone }: StepCalendar): number =>
+  localTimeAt(utcMs, timeZone).hour;
 
 /** EUR with all nine decimals that nanoEUR have. */
 export function eurText(nanoEur: bigint): string {
@@ -242,7 +243,7 @@ export function createProsumerRows(
       const prosumer = memberOf(line.member);
       return {
         hour,
-name: names[line.member] ?? null,
+        name: names[line.member] ?? null,
         pv_capacity: prosumer === undefined ? null : kilo(prosumer.pvWp),
         battery_capacity: prosumer === undefined ? null : kilo(prosumer.batteryWh),
         money_balance: eurText(balance),
@@ -274,7 +275,11 @@ export function prosumerCsv(
   data: ChainData,
   calendar: StepCalendar,
   pool: readonly Neighbourhood[] = NEIGHBOURHOODS,
-  { flowsOf = () => null, genesis, names }: { flowsOf?: FlowsOf; names?: readonly string[]; genesis?: Genesis } = {},
+  {
+    flowsOf = () => null,
+    genesis,
+    names,
+  }: { flowsOf?: FlowsOf; names?: readonly string[]; genesis?: Genesis } = {},
 ): string {
   const members = new Map(data.prosumers.map((prosumer) => [accountFromName(prosumer.id), prosumer]));
   const rowsOf = createProsumerRows((member) => members.get(member), calendar, pool, names);

@@ -1,13 +1,14 @@
 /** The CSV files of a running node's chain. */
-import { memberNames } from '../../community/file/plan.ts';
-import { PRESETS } from '../../protocol/presets/presets.ts';
+
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { presetOf } from '../../community/configured.ts';
+import { memberNames } from '../../community/file/plan.ts';
 import { readManifest } from '../../community/folder.ts';
 import { CONFIGURED_MARK, chainNameOf } from '../../community/genesis.ts';
 import { writeFileAtomic } from '../../files/atomic-write.ts';
 import { NEIGHBOURHOODS, type Neighbourhood } from '../../protocol/presets/neighbourhoods.ts';
+import { PRESETS } from '../../protocol/presets/presets.ts';
 import { callOf, type RpcCall } from '../../rpc/client-pool.ts';
 import { collectChain } from './collect.ts';
 import { blockchainCsv, prosumerCsv, type StepCalendar } from './csv.ts';
@@ -28,7 +29,8 @@ async function askNames(call: RpcCall): Promise<{ pool: readonly Neighbourhood[]
   if (manifest !== null && chainNameOf(manifest) === chainName) {
     return { pool: presetOf(manifest).community.pool, names: memberNames(manifest.community) };
   }
-  const isPreset = PRESETS.some(({ name }) => chainName.startsWith(name)) && !chainName.includes(CONFIGURED_MARK);
+  const isPreset =
+    PRESETS.some(({ name }) => chainName.startsWith(name)) && !chainName.includes(CONFIGURED_MARK);
   return { pool: isPreset ? NEIGHBOURHOODS : [], names: [] };
 }
 

@@ -13,10 +13,7 @@ export function pastStepsOf({ params }: Pick<Genesis, 'params'>): number {
 }
 
 /** The week before a step, which may be the first of the community. A measured home has no data before step 0. */
-export function pastOf(
-  given: SimulatedHome,
-  untilStep: number,
-): PastStep[] {
+export function pastOf(given: SimulatedHome, untilStep: number): PastStep[] {
   const { genesis } = given;
   const household = buildHousehold(given, () => null);
   const steps = Math.min(pastStepsOf(genesis), isMeasured(given.model) ? untilStep : Infinity);

@@ -1,6 +1,5 @@
 /** The simulated household of a member and its meter. */
 
-import type { HomeModel } from '../../household/model.ts';
 import type { Agent, BatteryGuide, Home } from '../../agent/interface.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { Core } from '../../core/node.ts';
@@ -10,11 +9,12 @@ import { expectedLoadW } from '../../forecast/load-profile.ts';
 import { clearSkyPvW } from '../../forecast/solar.ts';
 import { greedyBattery } from '../../household/battery.ts';
 import { createHousehold } from '../../household/household.ts';
+import type { HomeModel } from '../../household/model.ts';
 import { calendarMs, readingWindow, stepAt } from '../../market/windows.ts';
 import { createBody } from '../../protocol/codec.ts';
 import { batteryPowerW, HEATING_TYPES } from '../../protocol/households.ts';
-import type { Genesis, Member, TransactionBody } from '../../protocol/types.ts';
 import { localClock } from '../../protocol/locale.ts';
+import type { Genesis, Member, TransactionBody } from '../../protocol/types.ts';
 import type { HouseholdFile } from './household-file.ts';
 
 /** What a member knows of its own home, from its registration and its model. */
@@ -32,12 +32,22 @@ export function homeOf(member: Member, { battery }: HomeModel = {}): Home {
     batteryWh: member.batteryWh,
     batteryPowerW: batteryPowerW(member.batteryWh),
     connectionW: member.connectionW,
-...(battery && { batteryWh: battery.capacityWh, batteryPowerW: battery.powerW, batteryEfficiencyBps: battery.efficiencyBps, batteryWearMicroEurPerKwh: battery.wearMicroEurPerKwh, batteryInitialWh: battery.initialWh }),
+    ...(battery && {
+      batteryWh: battery.capacityWh,
+      batteryPowerW: battery.powerW,
+      batteryEfficiencyBps: battery.efficiencyBps,
+      batteryWearMicroEurPerKwh: battery.wearMicroEurPerKwh,
+      batteryInitialWh: battery.initialWh,
+    }),
   };
 }
 
 export interface SimulatedHome {
-config: NodeConfig; genesis: Genesis; member: Member; model?: HomeModel | undefined }
+  config: NodeConfig;
+  genesis: Genesis;
+  member: Member;
+  model?: HomeModel | undefined;
+}
 
 /** `guide` is asked at every interval that the house lives through. */
 export function buildHousehold(
@@ -76,7 +86,7 @@ export function createMeter(given: {
   genesis: Genesis;
   account: number;
   member: Member;
- model?: HomeModel | undefined;
+  model?: HomeModel | undefined;
   agent: Agent;
   file: HouseholdFile;
   /** A member that joined later is metered from this step on; its registers are 0 until then. */

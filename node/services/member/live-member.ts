@@ -1,8 +1,8 @@
 /** A member's services in the daemon: their own time, their words to other members, their transactions. */
 
-import type { HomeModel } from '../../household/model.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { Core } from '../../core/node.ts';
+import type { HomeModel } from '../../household/model.ts';
 import type { Logger } from '../../log/logger.ts';
 import type { Violation } from '../../market/violation.ts';
 import type { Network } from '../../p2p/interface.ts';

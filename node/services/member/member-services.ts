@@ -192,7 +192,16 @@ function openMeter(
   const firstStep = state.account(account).nextMeteredStep;
   const member = state.member(account);
   if (metering === undefined) {
-    const meter = createMeter({ config, genesis, account, member, agent, file, firstStep, model: options.model });
+    const meter = createMeter({
+      config,
+      genesis,
+      account,
+      member,
+      agent,
+      file,
+      firstStep,
+      model: options.model,
+    });
     return { ...meter, onTip: (tip) => meter.onTip(tip).filter(({ step }) => acceptsReading(step)) };
   }
   const report = (body: TransactionBody): void => {
@@ -223,7 +232,10 @@ function openHousehold(options: MemberServicesOptions, opening: Opening): Househ
     usual: PRIORS,
     forecastPrices: options.forecastPrices,
     past: household.knowsPast
-      ? pastOf({ config, genesis, member, model: options.model }, Math.max(0, stepAt(genesis, core().clockMs()) - 1))
+      ? pastOf(
+          { config, genesis, member, model: options.model },
+          Math.max(0, stepAt(genesis, core().clockMs()) - 1),
+        )
       : [],
     negotiation:
       household.negotiation === 'off'

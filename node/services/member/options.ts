@@ -1,10 +1,10 @@
 /** Dependencies of a member's services. */
 
-import type { HomeModel } from '../../household/model.ts';
 import type { NegotiationStrategy } from '../../agent/negotiation/interface.ts';
 import type { OutlookOptions } from '../../agent/outlook.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { Core } from '../../core/node.ts';
+import type { HomeModel } from '../../household/model.ts';
 import type { Violation } from '../../market/violation.ts';
 import type { Signer, Verifier } from '../../protocol/signing.ts';
 import type { Genesis, Transaction } from '../../protocol/types.ts';

@@ -1,9 +1,10 @@
 /** The oracle of a node: observes temperature and wholesale price of every step whose order window is open. */
-import { type HomeModel, localWeather } from '../../household/model.ts';
+
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { Core } from '../../core/node.ts';
 import { createClimate } from '../../feeds/climate.ts';
 import { createSyntheticYear } from '../../feeds/synthetic-year.ts';
+import { type HomeModel, localWeather } from '../../household/model.ts';
 import { MAX_TEMPERATURE_CENTI_C, MAX_WHOLESALE_MICRO_EUR_PER_KWH } from '../../market/observations.ts';
 import { calendarMs, openSteps } from '../../market/windows.ts';
 import { createBody } from '../../protocol/codec.ts';
@@ -52,7 +53,10 @@ export function createOracle(
   source: ObservationSource = createSyntheticObservations(BigInt(config.feeds.seed)),
   model?: HomeModel,
 ): (core: Pick<Core, 'clockMs'>) => TransactionBody[] {
-  const temperatureAt = model && config.feeds.weather === 'climate' ? localWeather(model, 'temperatureCentiC', createClimate(BigInt(config.feeds.seed)).temperatureAt) : (utcMs: number) => source.temperatureCentiCAt(utcMs);
+  const temperatureAt =
+    model && config.feeds.weather === 'climate'
+      ? localWeather(model, 'temperatureCentiC', createClimate(BigInt(config.feeds.seed)).temperatureAt)
+      : (utcMs: number) => source.temperatureCentiCAt(utcMs);
   const observed = new Set<number>();
   let closedUntil = 0;
   return (core) => {

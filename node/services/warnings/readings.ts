@@ -1,9 +1,9 @@
 /** Warnings about the member's readings on the chain. Uses only state that a light node also holds. */
 
-import { hasHousehold } from '../../protocol/households.ts';
 import { checkMemberRegisters } from '../../market/rules/readings.ts';
 import { calendarMs } from '../../market/windows.ts';
 import { accountName } from '../../protocol/accounts.ts';
+import { hasHousehold } from '../../protocol/households.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { rulesOfStep } from '../../protocol/versions.ts';

@@ -1,10 +1,11 @@
 /** The members' services of a simulated community: the daemon's own, over simulated links and time. */
-import type { HomeModel } from '../../household/model.ts';
+
 import type { DeliveredStep } from '../../agent/interface.ts';
 import type { NegotiationStrategy } from '../../agent/negotiation/interface.ts';
 import type { NegotiationEffort } from '../../analytics/kpi/welfare-kpis.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { Notice } from '../../core/events.ts';
+import type { HomeModel } from '../../household/model.ts';
 import { intentTopic } from '../../protocol/negotiation-wire.ts';
 import type { Verifier } from '../../protocol/signing.ts';
 import type { Genesis, Transaction } from '../../protocol/types.ts';

@@ -1,7 +1,7 @@
 /** The homes of nodes: each meter with the broker of its own node, its key, and the calendar of the chain. */
 
-import { readHomeModel } from '../../community/model-file.ts';
 import { nodeFolder, readManifest } from '../../community/folder.ts';
+import { readHomeModel } from '../../community/model-file.ts';
 import { dataFolder } from '../../config/data-folder.ts';
 import { readJsonFile } from '../../config/json-file.ts';
 import type { MeteringConfig } from '../../config/metering-config.ts';
@@ -14,13 +14,13 @@ import { clearSkyPvW } from '../../forecast/solar.ts';
 import { createHomeMeter } from '../../household/home/meter.ts';
 import { brokerPassword } from '../../metering/mqtt/credentials.ts';
 import { accountName } from '../../protocol/accounts.ts';
+import { localClock } from '../../protocol/locale.ts';
 import type { Signer } from '../../protocol/signing.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { readGenesis } from '../../services/chain/open-chain.ts';
 import { homeOf } from '../../services/member/household-meter.ts';
 import { FEEDER_METER, meteringSecret } from '../../services/member/metering.ts';
 import { fromHex } from '../../util/bytes.ts';
-import { localClock } from '../../protocol/locale.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { listenerUrl } from '../../util/hosts.ts';
 import { usageError } from '../../util/usage-error.ts';
@@ -67,7 +67,12 @@ function openHome(root: string, genesis: Genesis): NodeHome | null {
   const { latitudeMicroDeg, longitudeMicroDeg, ...home } = homeOf(member);
   const community = BigInt(feeds.seed);
   const meter = createHomeMeter(
-    { ...home, location: { latitudeMicroDeg, longitudeMicroDeg }, seed: BigInt(household.seed), model: readHomeModel(root, feeds) },
+    {
+      ...home,
+      location: { latitudeMicroDeg, longitudeMicroDeg },
+      seed: BigInt(household.seed),
+      model: readHomeModel(root, feeds),
+    },
     {
       expectedLoadW,
       clearSkyPvW,

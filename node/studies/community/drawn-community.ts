@@ -1,12 +1,12 @@
 /** The community of a preset as every simulation draws it. */
 
-import type { LoadedCommunity } from '../../community/file/plan.ts';
-import { hasHousehold } from '../../protocol/households.ts';
 import { presetOf } from '../../community/configured.ts';
+import type { LoadedCommunity } from '../../community/file/plan.ts';
 import { buildGenesis } from '../../community/genesis.ts';
 import { createManifest, type Manifest } from '../../community/manifest.ts';
 import type { PriceReplay } from '../../community/prices.ts';
 import { requireGenesis } from '../../consensus/genesis.ts';
+import { hasHousehold } from '../../protocol/households.ts';
 import type { Preset } from '../../protocol/presets/interface.ts';
 import type { Genesis } from '../../protocol/types.ts';
 

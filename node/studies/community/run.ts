@@ -1,8 +1,8 @@
 /** Simulates a community of full nodes and builds its result files. */
 
-import { type LoadedCommunity, memberNames } from '../../community/file/plan.ts';
 import type { KpiTable } from '../../analytics/kpi/kpi-table.ts';
 import { createStandAloneHomes } from '../../analytics/kpi/stand-alone.ts';
+import { type LoadedCommunity, memberNames } from '../../community/file/plan.ts';
 import type { PriceReplay } from '../../community/prices.ts';
 import { FLOOR_TARGET, workOf } from '../../consensus/target.ts';
 import { installHasher } from '../../crypto/hasher.ts';
@@ -111,7 +111,11 @@ async function minersOf(run: HouseholdRun, { params }: Preset) {
 
 /** What lay behind the meters: this run plays the households itself. */
 function flowsOf({ deliveries }: HouseholdRun, nodes: readonly HouseholdNode[], genesis: Genesis): FlowsOf {
-  const standAlone = createStandAloneHomes(genesis, undefined, nodes.map(({ model }) => model));
+  const standAlone = createStandAloneHomes(
+    genesis,
+    undefined,
+    nodes.map(({ model }) => model),
+  );
   const known = new Map(
     nodes.flatMap(({ config: { member } }, i) =>
       member === null
@@ -146,7 +150,7 @@ export async function simulateCommunity(
     seed: string;
     strategy?: MemberStrategy | null;
     prices?: PriceReplay | null;
- community?: LoadedCommunity | null;
+    community?: LoadedCommunity | null;
   },
   signal: AbortSignal,
 ): Promise<SimulatedBooks> {
@@ -215,7 +219,10 @@ export async function simulateCommunity(
     kpis: measured.kpis,
     files: {
       'summary.json': `${JSON.stringify(summary, null, 2)}\n`,
-      'prosumer_stats.csv': prosumerCsv(data, calendar, preset.community.pool, { ...homes, names: memberNames(given.community?.plan) }),
+      'prosumer_stats.csv': prosumerCsv(data, calendar, preset.community.pool, {
+        ...homes,
+        names: memberNames(given.community?.plan),
+      }),
       'kpis.csv': kpisCsv(measured),
       'blockchain_stats.csv': blockchainCsv(data, calendar, miners.powers),
       ...(given.strategy?.member == null ? {} : await decisionsOf(run, nodes, given.strategy.member)),

@@ -36,7 +36,10 @@ export function communityOf(
     preset,
     manifest,
     document,
-    nodes: manifest.nodes.map((node) => ({ ...nodeOf({ preset, manifest }, node), ...(options.community && { model: nodeModel(options.community, node.member) }) })),
+    nodes: manifest.nodes.map((node) => ({
+      ...nodeOf({ preset, manifest }, node),
+      ...(options.community && { model: nodeModel(options.community, node.member) }),
+    })),
   };
 }
 
@@ -56,11 +59,13 @@ function nodeOf(
     rpc: { port: node.rpcPort },
     mining: { enabled: node.roles.includes('miner'), hashPower: node.hashPower },
     feeds: { seed: String(deriveSeed(seed, 'weather')) },
-    household: isMinerOnly(node) ? null : {
-      seed: String(deriveSeed(seed, `household ${node.name}`)),
-      knowsPast: true,
-      ...preset.household,
-    },
+    household: isMinerOnly(node)
+      ? null
+      : {
+          seed: String(deriveSeed(seed, `household ${node.name}`)),
+          knowsPast: true,
+          ...preset.household,
+        },
     log: {},
   });
   return {

@@ -1,5 +1,5 @@
 /** Runs the schemes of a comparison over its seeds. */
-import type { CommunityOptions } from '../community/drawn-community.ts';
+
 import type { SizingName } from '../../agent/sizing.ts';
 import { BASELINES, type BaselineName } from '../../analytics/baselines/baselines.ts';
 import type { PricePair } from '../../analytics/kpi/quality-kpis.ts';
@@ -13,6 +13,7 @@ import { payAsBid } from '../../market/clearing/pay-as-bid.ts';
 import { stepsPerDay } from '../../market/windows.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import type { FigureData } from '../../reports/html/data.ts';
+import type { CommunityOptions } from '../community/drawn-community.ts';
 import { createSavingsTracker, type SavingParts } from '../market/bill-breakdown.ts';
 import {
   type DispatcherName,
@@ -124,7 +125,8 @@ async function runSeed(
   const predicted = createPredictionTracker(stepsPerDay(genesis));
   await runStudy(
     {
-...community, genesis,
+      ...community,
+      genesis,
       forecast,
       pricing,
       sizing,

@@ -1,7 +1,7 @@
 /** Weather beside PV output: an answer of the weather service, saved as a file, laid on the hours of the history. */
 
-import { hourClearness } from '../../forecast/hour-clearness.ts';
 import type { WeatherHour } from '../../feeds/weather/open-meteo.ts';
+import { hourClearness } from '../../forecast/hour-clearness.ts';
 import type { WeatherOutlook } from '../../forecast/pv/day-ahead.ts';
 import type { PvHistory } from '../../forecast/pv/history.ts';
 import type { Place } from '../../forecast/solar.ts';

@@ -1,7 +1,7 @@
 /** `wattmesh simulate run`: declarations; the work is in simulate-actions. */
 
-import { COMMUNITY_OPTION } from '../../community-option.ts';
 import type { Argv } from 'yargs';
+import { COMMUNITY_OPTION } from '../../community-option.ts';
 import { checkSeed } from '../../options.ts';
 import { withPriceReplayOptions } from '../../price-options.ts';
 import { compareCommand } from './compare.ts';
@@ -54,7 +54,7 @@ function runCommand(y: Argv): Argv {
             describe: 'Community preset (default: turin-100; with --config polito-2025)',
           })
           .option('community', COMMUNITY_OPTION)
-.option('protocol', PROTOCOL_OPTION)
+          .option('protocol', PROTOCOL_OPTION)
           .option('config', {
             type: 'string',
             describe: 'Prosumers project config file (see docs/guides/seed-config.md)',
@@ -90,7 +90,7 @@ function runCommand(y: Argv): Argv {
         .example('$0 simulate run --market-only --steps 8760 --out ./year', 'Simulate the market for a year')
         .example('$0 simulate run --prices pun.csv.gz --date 2024-08-15 --out ./books', 'Use real prices')
         .example('$0 simulate run --community c.json5 --market-only --out ./study', 'Study your own data')
-.example('$0 simulate run --config ./config.json --out ./books', 'Use a config file')
+        .example('$0 simulate run --config ./config.json --out ./books', 'Use a config file')
         .example(
           '$0 simulate run --preset demo --steps 3 --seed 7 --out ./books',
           'Run a small, short simulation',

@@ -23,8 +23,8 @@ import {
 import { jsonText, makeOutFolder, writeOutFiles } from '../../../studies/market/files.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { withInterrupt } from '../../interrupt.ts';
-import { loadSimulateInput } from './input.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
+import { loadSimulateInput } from './input.ts';
 
 export interface CompareArguments {
   preset: string | undefined;
@@ -71,7 +71,7 @@ async function choiceOf(args: CompareArguments): Promise<CompareChoice> {
     });
   }
   return {
-...input,
+    ...input,
     seeds: seedsOf(args),
     steps: args.steps,
     rules,

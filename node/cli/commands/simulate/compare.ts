@@ -1,7 +1,7 @@
 /** `wattmesh simulate compare`: declarations; the work is in compare-actions. */
 
-import { COMMUNITY_OPTION } from '../../community-option.ts';
 import type { Argv } from 'yargs';
+import { COMMUNITY_OPTION } from '../../community-option.ts';
 import { checkSeed } from '../../options.ts';
 import { PROTOCOL_OPTION } from './protocol-option.ts';
 
@@ -21,7 +21,7 @@ export function compareCommand(y: Argv): Argv {
       options
         .option('preset', { type: 'string', describe: 'Community preset (default: turin-100)' })
         .option('community', COMMUNITY_OPTION)
-.option('protocol', PROTOCOL_OPTION)
+        .option('protocol', PROTOCOL_OPTION)
         .option('config', { type: 'string', describe: 'Prosumers project config file' })
         .option('rules', {
           type: 'string',
@@ -77,7 +77,11 @@ export function compareCommand(y: Argv): Argv {
         .example('$0 simulate compare --rule ./my-rule.mjs --out ./compared', 'Compare a custom rule'),
     async (args) => {
       const lists = { rules: listOf(args.rules), policies: listOf(args.policies) };
-      return (await import('./compare-actions.ts')).compare({ ...args, ...lists, seeds: args.seeds ?? (args.community ? 1 : 30) });
+      return (await import('./compare-actions.ts')).compare({
+        ...args,
+        ...lists,
+        seeds: args.seeds ?? (args.community ? 1 : 30),
+      });
     },
   );
 }

@@ -1,10 +1,10 @@
 /** Inputs shared by `simulate run` and `simulate compare`, validated before any output is written. */
 import { impliedPreset, presetOf, readConfig } from '../../../community/configured.ts';
+import type { LoadedCommunity } from '../../../community/file/plan.ts';
 import type { PriceReplay } from '../../../community/prices.ts';
 import { loadRunPrices } from '../../../community/prices.ts';
-import type { LoadedCommunity } from '../../../community/file/plan.ts';
-import { loadCommunityOption } from '../../community-option.ts';
 import { REFERENCE_PRICES } from '../../../market/observations.ts';
+import { loadCommunityOption } from '../../community-option.ts';
 import { checkSteps } from '../../options.ts';
 import { printNote } from '../../output.ts';
 import { type PriceReadArguments, priceReadOptions } from '../../price-options.ts';
@@ -45,7 +45,12 @@ export async function loadSimulateInput(args: Omit<SimulateArguments, 'seed'>): 
   const community = await loadCommunityOption(args);
   const preset = args.preset ?? impliedPreset(config, community?.plan) ?? DEFAULT_PRESET;
   const terms = presetOf({ preset, config, protocol: args.protocol, community: community?.plan });
-  const prices = await loadRunPrices(terms, { ...args, config, community, priceOptions: priceReadOptions(args) });
+  const prices = await loadRunPrices(terms, {
+    ...args,
+    config,
+    community,
+    priceOptions: priceReadOptions(args),
+  });
   if (prices !== null && REFERENCE_PRICES[terms.params.referencePrice] === 'forecast') {
     printNote(
       `preset ${preset} settles at the chain's forecast of these prices; use --preset ${DEFAULT_PRESET} to settle at the file's prices`,

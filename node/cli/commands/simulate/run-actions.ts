@@ -1,6 +1,5 @@
 /** What the simulate verbs do; loaded when one is called. */
 
-import { defaultSteps } from '../../community-option.ts';
 import { accountFromName } from '../../../protocol/accounts.ts';
 import { summaryLines } from '../../../reports/chain/summary.ts';
 import { loadSimulatedStrategy } from '../../../services/member/strategy-file.ts';
@@ -12,6 +11,7 @@ import {
 } from '../../../studies/community/run.ts';
 import { makeOutFolder, writeOutFiles } from '../../../studies/market/files.ts';
 import { WattmeshError } from '../../../util/errors.ts';
+import { defaultSteps } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { loadSimulateInput, type SimulateArguments } from './input.ts';

@@ -1,6 +1,5 @@
 /** What the testnet verbs do; loaded when one is called. */
 
-import { defaultSteps, loadCommunityOption } from '../../community-option.ts';
 import { resolve } from 'node:path';
 import { imposeFaults, readFaults } from '../../../../testnet/chaos/faults.ts';
 import { killNode, requireNode, startDownNode, stopTestnet } from '../../../../testnet/launcher/control.ts';
@@ -24,6 +23,7 @@ import { readConfig } from '../../../community/configured.ts';
 import { colorsOf } from '../../../reports/terminal/colors.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { usageError } from '../../../util/usage-error.ts';
+import { defaultSteps, loadCommunityOption } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { checkCount, checkSteps } from '../../options.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
@@ -60,11 +60,14 @@ export interface LaunchArguments extends PriceReadArguments {
   date: string | undefined;
 }
 
-async function upOptions(args: LaunchArguments, more: Pick<UpOptions, 'steps' | 'fresh' | 'meters'>): Promise<UpOptions> {
+async function upOptions(
+  args: LaunchArguments,
+  more: Pick<UpOptions, 'steps' | 'fresh' | 'meters'>,
+): Promise<UpOptions> {
   return {
     preset: args.preset,
     config: readConfig(args.config),
-community: await loadCommunityOption(args),
+    community: await loadCommunityOption(args),
     dir: args.dir,
     seed: args.seed,
     portBase: args['port-base'],
@@ -133,7 +136,9 @@ export async function up(
   args: LaunchArguments & { json: boolean; meter?: string[] | undefined },
 ): Promise<void> {
   await withInterrupt(async (signal) => {
-    const opened = await openTestnet(await upOptions(args, { steps: undefined, fresh: false, meters: args.meter }));
+    const opened = await openTestnet(
+      await upOptions(args, { steps: undefined, fresh: false, meters: args.meter }),
+    );
     const { dir } = opened.testnet;
     printNote(`testnet in ${dir}`);
     const start = { ...startBase(signal), bound: false, onProgress: progressNotes() };

@@ -1,8 +1,8 @@
 /** `wattmesh testnet run|up|status|logs|kill|start|down`: declarations; the work is in testnet-actions. Faults: testnet-faults. */
 
-import { COMMUNITY_OPTION } from '../../community-option.ts';
 import type { Argv } from 'yargs';
 import { LOG_LEVELS } from '../../../../testnet/launcher/log-lines.ts';
+import { COMMUNITY_OPTION } from '../../community-option.ts';
 import { checkSeed, withTestnetOptions } from '../../options.ts';
 import { withPriceReplayOptions } from '../../price-options.ts';
 import type { LaunchArguments } from './actions.ts';
@@ -20,7 +20,7 @@ function withLaunchOptions<T>(y: Argv<T>): Argv<T & LaunchArguments> {
       describe: 'Prosumers project config file (see docs/guides/seed-config.md)',
     })
     .option('community', { ...COMMUNITY_OPTION, conflicts: ['config', 'prosumers'] })
-.option('dir', {
+    .option('dir', {
       type: 'string',
       describe: 'Testnet directory (default: a new one in the state directory)',
     })

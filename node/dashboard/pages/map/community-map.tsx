@@ -1,10 +1,19 @@
 /** A dot per member and an arrow per flow, over the outlines of Turin for a community there. Loads no tiles. */
-import { type Coordinates, coordinatesText, HEIGHT, memberDots, type Projection, projectionOf, WIDTH } from './projection.ts';
+
 import { memo, useMemo } from 'react';
 import { energy } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import type { Member } from '../../rpc/members.ts';
 import type { ZoneFlow } from './flows.ts';
+import {
+  type Coordinates,
+  coordinatesText,
+  HEIGHT,
+  memberDots,
+  type Projection,
+  projectionOf,
+  WIDTH,
+} from './projection.ts';
 import { AREAS, RIVER } from './turin.ts';
 import { middleOf, type Zone } from './zones.ts';
 
@@ -42,13 +51,27 @@ export function CommunityMap(given: {
           </marker>
         </defs>
         <Backdrop zones={zones} projection={projection} />
-<Members members={members} projection={projection} />
+        <Members members={members} projection={projection} />
         {flows.map((flow) => (
-          <FlowArrow key={`${flow.from}>${flow.to}`} flow={flow} zones={zones} most={most} projection={projection} />
+          <FlowArrow
+            key={`${flow.from}>${flow.to}`}
+            flow={flow}
+            zones={zones}
+            most={most}
+            projection={projection}
+          />
         ))}
-{[...zones].map(([zone, { area, name, centre, members: count }]) => (
-<text key={zone} {...projection.place(area === null ? centre : middleOf(area))} dy={area === null ? -12 - 5 * Math.sqrt(count) : 0} textAnchor="middle" className={zone === chosen ? 'chosen' : undefined}>{name}</text>
-))}
+        {[...zones].map(([zone, { area, name, centre, members: count }]) => (
+          <text
+            key={zone}
+            {...projection.place(area === null ? centre : middleOf(area))}
+            dy={area === null ? -12 - 5 * Math.sqrt(count) : 0}
+            textAnchor="middle"
+            className={zone === chosen ? 'chosen' : undefined}
+          >
+            {name}
+          </text>
+        ))}
       </svg>
       <figcaption>{messages.map.caption}</figcaption>
       <p className="steps">
@@ -68,24 +91,36 @@ export function CommunityMap(given: {
 }
 
 function Backdrop({ zones, projection }: { zones: ReadonlyMap<number, Zone>; projection: Projection }) {
-if (!projection.isTurin) {
-return (<><rect className="area" width={WIDTH} height={HEIGHT} />
-<text x={WIDTH / 2} y={HEIGHT - 14} textAnchor="middle">{`${coordinatesText(projection.centre)} · ↔ ${Math.round(projection.widthKm)} km`}</text></>);
-}
+  if (!projection.isTurin) {
+    return (
+      <>
+        <rect className="area" width={WIDTH} height={HEIGHT} />
+        <text
+          x={WIDTH / 2}
+          y={HEIGHT - 14}
+          textAnchor="middle"
+        >{`${coordinatesText(projection.centre)} · ↔ ${Math.round(projection.widthKm)} km`}</text>
+      </>
+    );
+  }
   const used = new Set([...zones.values()].map(({ area }) => area?.name));
-return (<>        <polyline className="river" points={points(RIVER, projection)} />
-        {[...AREAS]
-          .sort((a, b) => Number(used.has(a.name)) - Number(used.has(b.name)))
-          .map((area) => (
-            <polygon
-              key={area.name}
-              className={used.has(area.name) ? 'area used' : 'area'}
-              points={points(area.outline, projection)}
-            >
-              <title>{area.name}</title>
-            </polygon>
-          ))}
-</>);
+  return (
+    <>
+      {' '}
+      <polyline className="river" points={points(RIVER, projection)} />
+      {[...AREAS]
+        .sort((a, b) => Number(used.has(a.name)) - Number(used.has(b.name)))
+        .map((area) => (
+          <polygon
+            key={area.name}
+            className={used.has(area.name) ? 'area used' : 'area'}
+            points={points(area.outline, projection)}
+          >
+            <title>{area.name}</title>
+          </polygon>
+        ))}
+    </>
+  );
 }
 
 /** A thousand of them are drawn once, not with every new block. */
@@ -100,7 +135,12 @@ const Members = memo(({ members, projection }: { members: readonly Member[]; pro
   }),
 );
 
-function FlowArrow(given: { flow: ZoneFlow; zones: ReadonlyMap<number, Zone>; most: number; projection: Projection }) {
+function FlowArrow(given: {
+  flow: ZoneFlow;
+  zones: ReadonlyMap<number, Zone>;
+  most: number;
+  projection: Projection;
+}) {
   const { flow, zones, most, projection } = given;
   const from = zones.get(flow.from);
   const to = zones.get(flow.to);

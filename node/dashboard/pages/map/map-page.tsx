@@ -1,6 +1,7 @@
 /** Where the members are, and what flows between their neighbourhoods in a step. */
 
 import { useMemo } from 'react';
+import { hasHousehold } from '../../../protocol/households.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { AccountLink, Await, Panel, StepChoice, Table } from '../../app/parts.tsx';
 import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
@@ -9,14 +10,15 @@ import { messages } from '../../messages.ts';
 import { type Member, useMembers } from '../../rpc/members.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { useTrades } from '../../rpc/trades.ts';
-import { flowsOf, type ZoneFlow } from './flows.ts';
 import { CommunityMap } from './community-map.tsx';
+import { flowsOf, type ZoneFlow } from './flows.ts';
 import { zonesOf } from './zones.ts';
 
 const text = messages.map;
 
 export default function MapPage() {
   const members = useMembers();
+  const households = useMemo(() => members.data?.filter(hasHousehold) ?? [], [members.data]);
   const info = useRpc('chain_getInfo', {});
   const contract = useRpc('market_listTrades', { kind: 'P2P', limit: 1 });
   const fill = useRpc('market_listTrades', { kind: 'AUCTION', limit: 1 });
@@ -25,7 +27,7 @@ export default function MapPage() {
     <>
       <h1>{text.title}</h1>
       <Await query={members}>
-        {(items) => {
+        {() => {
           const latest = Math.max(0, info.data?.step ?? 0);
           // At night nobody has a surplus: the newest step in which members traded says more.
           const traded = [contract, fill].map(({ data }) => data?.items[0]?.step ?? 0);
@@ -37,7 +39,7 @@ export default function MapPage() {
                 latest={latest}
                 onChange={(next) => setQuery({ step: next === null ? null : String(next) }, 'replace')}
               />
-              <StepMap members={items} step={step} />
+              <StepMap members={households} step={step} />
             </>
           );
         }}

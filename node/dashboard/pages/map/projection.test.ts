@@ -1,7 +1,11 @@
 import { expect, it } from 'vitest';
 import { coordinatesText, HEIGHT, memberDots, projectionOf, WIDTH } from './projection.ts';
 
-const at = (latitude: number, longitude: number) => ({ neighbourhood: 0, latitudeMicroDeg: latitude * 1e6, longitudeMicroDeg: longitude * 1e6 });
+const at = (latitude: number, longitude: number) => ({
+  neighbourhood: 0,
+  latitudeMicroDeg: latitude * 1e6,
+  longitudeMicroDeg: longitude * 1e6,
+});
 
 it.each([
   ['Turin', true, [at(45.015, 7.63), at(45.115, 7.71)]],

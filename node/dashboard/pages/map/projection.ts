@@ -21,7 +21,10 @@ export interface Projection {
   place(coordinates: Coordinates): { x: number; y: number };
 }
 
-const coordinatesOf = (member: Located): Coordinates => [member.longitudeMicroDeg / 1000, member.latitudeMicroDeg / 1000];
+const coordinatesOf = (member: Located): Coordinates => [
+  member.longitudeMicroDeg / 1000,
+  member.latitudeMicroDeg / 1000,
+];
 
 function centredOn(centre: Coordinates, scale: number, isTurin = false): Projection {
   const scaleX = scale * Math.cos((centre[1] * Math.PI) / 180_000);
@@ -45,8 +48,8 @@ export function projectionOf(members: readonly Located[]): Projection {
   const [east, south] = [Math.max(...longitudes), Math.min(...latitudes)];
   const centre = [(Math.min(...longitudes) + east) / 2, (south + Math.max(...latitudes)) / 2] as const;
   const corner = centredOn(centre, 1).place([east, south]);
-  const fit = (size: number, edge: number) => (size / 2 - MARGIN) / (edge - size / 2);
-  return centredOn(centre, Math.min(MAX_SCALE, fit(WIDTH, corner.x), fit(HEIGHT, corner.y)));
+  const scaleFor = (size: number, edge: number) => (size / 2 - MARGIN) / (edge - size / 2);
+  return centredOn(centre, Math.min(MAX_SCALE, scaleFor(WIDTH, corner.x), scaleFor(HEIGHT, corner.y)));
 }
 
 /** One point per member. Members with the same rounded location form a spiral around it. */
