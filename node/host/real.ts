@@ -112,6 +112,7 @@ async function assemble(assembly: Assembly): Promise<string> {
       },
       verifier,
       file: createHouseholdFile(folder.household),
+      model: readHomeModel(folder.root, config.feeds),
       sealed: openSealedOrders(chain.document.genesis, folder.sealed),
       core: chain.core,
       network: () => network,
