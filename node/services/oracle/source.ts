@@ -8,12 +8,13 @@ import { pickReadOptions } from '../../feeds/wholesale/options.ts';
 import type { Logger } from '../../log/logger.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { meanBy } from '../../util/statistics.ts';
+import { forbidsSimulation } from '../setup/real-home.ts';
 import { createSyntheticObservations, type ObservationSource } from './oracle.ts';
 import { openPriceFile } from './prices.ts';
 import { createWeatherObservations } from './weather.ts';
 
 export interface ObservationsOptions {
-  readonly config: Pick<NodeConfig, 'feeds' | 'oracle'>;
+  readonly config: Pick<NodeConfig, 'feeds' | 'oracle'> & Partial<Pick<NodeConfig, 'dev'>>;
   readonly genesis: Genesis;
   /** Answers of the weather service are kept there. */
   readonly cacheDir: string;
@@ -29,7 +30,9 @@ async function withPriceFile(
   { config, genesis, nowMs, log }: ObservationsOptions,
 ): Promise<ObservationSource> {
   const { prices: path, pricesFromMs } = config.feeds;
-  if (path === null) return source;
+  if (path === null) {
+    return forbidsSimulation(config, genesis) ? { ...source, wholesaleMicroEurPerKwhAt: () => null } : source;
+  }
   const file = await openPriceFile({ ...pickReadOptions(config.feeds), path, nowMs, log });
   const { calendarStartMs, stepNominalMs } = genesis.params;
   const stepStartInFile = (utcMs: number) =>
@@ -59,7 +62,7 @@ function placeOf({ members }: Genesis) {
 /**
  * Null: this node is no oracle. Prices come from the file of any form that the configuration names, temperatures from the
  * weather service; what is not configured, and every hour of which the service says nothing, from the seeded year and
- * climate. Throws the price file's errors before anything runs.
+ * climate. A founded community gets no synthetic prices. Throws the price file's errors before anything runs.
  */
 export async function openObservations(options: ObservationsOptions): Promise<ObservationSource | null> {
   const { config, genesis, cacheDir, nowMs, log, signal } = options;

@@ -1,11 +1,13 @@
 /** Warnings about the wholesale price that the chain uses. */
 import type { NodeConfig } from '../../config/node-config.ts';
 import { lastObserved, MIN_REPORTS } from '../../market/observations.ts';
+import { followsWholesale } from '../../market/tariff.ts';
 import type { MarketScalars } from '../../protocol/state.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
+import { forbidsSimulation } from '../setup/real-home.ts';
 
-type PriceConfig = Pick<NodeConfig, 'feeds' | 'oracle'>;
+type PriceConfig = Pick<NodeConfig, 'feeds' | 'oracle'> & Partial<Pick<NodeConfig, 'dev'>>;
 
 const perMwh = (microEurPerKwh: number): string => `${microEurPerKwh / 1000} EUR/MWh`;
 
@@ -14,7 +16,10 @@ export function priceWarnings(
   config: PriceConfig,
   genesis: Genesis,
   market: MarketScalars | null,
+  policy = genesis.policy,
 ): Warning[] {
+  // A founded community on a fixed tariff needs no price source.
+  if (genesis.membersOnly && !followsWholesale(policy.tariff) && policy.networkFeeBps === 0) return [];
   const { params, oracles } = genesis;
   if (oracles.length < MIN_REPORTS) {
     const unused = config.feeds.prices === null ? '' : ', so feeds.prices has no effect on settlement';
@@ -45,8 +50,9 @@ export function priceWarnings(
   ];
 }
 
-export function priceNotices({ feeds, oracle }: PriceConfig, { oracles }: Genesis): Warning[] {
-  if (oracle === null || feeds.prices !== null || oracles.length < MIN_REPORTS) return [];
+export function priceNotices(config: PriceConfig, genesis: Genesis): Warning[] {
+  if (config.oracle === null || config.feeds.prices !== null) return [];
+  if (forbidsSimulation(config, genesis) || genesis.oracles.length < MIN_REPORTS) return [];
   return [
     {
       code: 'PRICES_SIMULATED',
