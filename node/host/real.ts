@@ -1,6 +1,7 @@
 /** The composition root of the daemon: one process, one node. Started in this order, stopped in the reverse. */
 
 import { randomBytes } from 'node:crypto';
+import { readHomeModel } from '../community/model-file.ts';
 import { awaitsAdmission, dataFolder } from '../config/data-folder.ts';
 import { readNodeConfig } from '../config/layers.ts';
 import type { Notice } from '../core/events.ts';
