@@ -1,6 +1,8 @@
 /** Which keys may connect to a members-only chain. */
 import type { Chain } from '../../core/chain.ts';
+import { isProven } from '../../core/light/proven-state.ts';
 import type { KeyStatus } from '../../p2p/interface.ts';
+import { authorityKeys, isKey } from '../../protocol/authorities.ts';
 import type { StateStore } from '../../protocol/state-interface.ts';
 import { toHex } from '../../util/bytes.ts';
 
@@ -9,7 +11,7 @@ const MAX_GRACE_BLOCKS = 120;
 /** Lets the block that finalises the last bill reach the departed member. */
 const DELIVERY_BLOCKS = 2;
 
-export type RosterChain = Pick<Chain, 'rules' | 'tip' | 'final' | 'execution'>;
+export type RosterChain = Pick<Chain, 'rules' | 'tip' | 'final' | 'execution' | 'miners'>;
 
 /** A member's status changes before its last step is metered. A light node's state lacks the cleared steps. */
 function isStillBilled(state: StateStore, member: number): boolean {
@@ -18,11 +20,13 @@ function isStillBilled(state: StateStore, member: number): boolean {
   return unsettled !== null && !unsettled.departed.includes(member);
 }
 
-function serviceKeys(chain: RosterChain): Uint8Array[] {
-  const { miners, oracles, regulators, feederKey } = chain.rules.genesis;
-  const keys = [...miners.map(({ key }) => key), ...oracles, ...regulators];
+/** A removed miner stays in force until its removal is final. A restarted light node knows no authorities yet. */
+function serviceKeys(chain: RosterChain, state: StateStore): Uint8Array[] {
+  const { genesis } = chain.rules;
+  const mining = chain.miners(chain.tip()).map(({ key }) => key);
+  const decreed = isProven(state) ? authorityKeys(genesis, state) : [];
   // Anyone can sign for the all-zero key that stands for "no feeder".
-  return feederKey.some((byte) => byte !== 0) ? [...keys, feederKey] : keys;
+  return [...mining, ...decreed, genesis.feederKey].filter(isKey);
 }
 
 /** Returns the best status among a peer's keys at the tip. */
@@ -30,7 +34,7 @@ export function createRoster(chain: RosterChain): (keys: readonly Uint8Array[]) 
   /** By member: the last height at which it was billed, and the last height at which it may connect. */
   const access = new Map<number, { billedHeight: number; untilHeight: number }>();
   const statuses = new Map<string, KeyStatus>();
-  let readState: StateStore | null = null;
+  let read: { state: StateStore; height: number } | null = null;
 
   function hasAccess(state: StateStore, member: number): boolean {
     const { height } = chain.tip();
@@ -45,12 +49,13 @@ export function createRoster(chain: RosterChain): (keys: readonly Uint8Array[]) 
 
   function refresh(): void {
     const { state } = chain.execution(chain.tip());
-    if (state === readState) return;
+    const { height } = chain.tip();
+    if (state === read?.state && height === read.height) return;
     statuses.clear();
     for (let member = 0; member < state.memberCount(); member++)
       statuses.set(toHex(state.member(member).key), hasAccess(state, member) ? 'current' : 'departed');
-    for (const key of serviceKeys(chain)) statuses.set(toHex(key), 'current');
-    readState = state;
+    for (const key of serviceKeys(chain, state)) statuses.set(toHex(key), 'current');
+    read = { state, height };
   }
 
   return (keys) => {

@@ -1,6 +1,7 @@
 /** `wattmesh member register|status|appeal`. */
 import type { Argv } from 'yargs';
 import { fieldLines } from '../../../reports/terminal/table.ts';
+import { findApplicant } from '../../applicant.ts';
 import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
@@ -15,7 +16,9 @@ function registerCommand(y: Argv): Argv {
         'Register the household created by "wattmesh init --join"',
       ),
     async (args) => {
-      const sent = await (await connectToNode(args)).client.call('member_register');
+      const applicant = await findApplicant(args);
+      const sent = await (applicant?.register() ??
+        (await connectToNode(args)).client.call('member_register'));
       printResult(args.json, sent, () => [
         `registration ${sent.registration}: submitted`,
         `The regulator approves it with: wattmesh regulator admit ${sent.registration}`,
@@ -42,12 +45,18 @@ function statusCommand(y: Argv): Argv {
         .example('$0 member status', 'Prints unknown, submitted, registered or admitted')
         .example('$0 member status --json', 'Print JSON'),
     async (args) => {
-      const status = await (await connectToNode(args)).client.call('member_status');
+      const applicant = await findApplicant(args);
+      const status = await (applicant?.status() ?? (await connectToNode(args)).client.call('member_status'));
       const until = status.memberStatus === 'suspended' ? ` until step ${status.suspendedUntilStep}` : '';
       printResult(args.json, status, () =>
         fieldLines([
           ['status', `${status.status}: ${MEANING[status.status]}`],
-          ['member', status.member === null ? null : `${status.member} (${status.memberStatus}${until})`],
+          [
+            'member',
+            status.member === null
+              ? null
+              : `${status.member} (${status.memberStatus ?? 'not started'}${until})`,
+          ],
           ['key', status.key],
           ['registration', status.registration],
           ['next step', status.nextStep],
