@@ -10,6 +10,7 @@ import { concatBytes, equalBytes } from '../../../node/util/bytes.ts';
 import { propertyOf } from '../arbitraries.ts';
 import { bytesOfTexts, type OpenTarget, promise, type Target, textOf } from '../interface.ts';
 import { createReader } from '../reader.ts';
+import { admissionTarget } from './admission.ts';
 
 const PEER = '12D3KooWGC6TvWhfapngX6wvJHMYvKpDMXPb3ZnCZ6dMoaMtimQ5';
 const ADDRESSES = [
@@ -194,4 +195,5 @@ export const p2pTargets: readonly Target[] = [
     mustReach: ['oversized-0', 'truncated-0', 'truncated-1'],
     open: openFrames,
   },
+  admissionTarget,
 ];
