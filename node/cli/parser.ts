@@ -14,6 +14,7 @@ import { devCommand } from './commands/dev/command.ts';
 import { doctorCommand } from './commands/doctor/command.ts';
 import { exportCommand } from './commands/export/command.ts';
 import { forecastCommand } from './commands/forecast/command.ts';
+import { genesisCommand } from './commands/genesis/command.ts';
 import { inspectCommand } from './commands/inspect/command.ts';
 import { keyCommand } from './commands/key/command.ts';
 import { lessonCommand } from './commands/lesson/command.ts';
@@ -40,6 +41,7 @@ const MAX_WIDTH = 110;
 const COMMANDS: readonly ((y: Argv) => Argv)[] = [
   devCommand,
   initCommand,
+  genesisCommand,
   startCommand,
   statusCommand,
   topCommand,

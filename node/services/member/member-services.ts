@@ -17,6 +17,7 @@ import type { Genesis, Transaction, TransactionBody } from '../../protocol/types
 import { WattmeshError } from '../../util/errors.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
 import { createOracle } from '../oracle/oracle.ts';
+import { requireRealMeter } from '../setup/real-home.ts';
 import { guardAgent } from './agent-guard.ts';
 import { type ExpulsionTracker, trackExpulsion } from './expulsion.ts';
 import { createFeederMeter } from './feeder-meter.ts';
@@ -67,6 +68,7 @@ export function withMember(config: NodeConfig, services: Pick<MemberServices, 'm
 /** Throws the price file's errors before anything runs. */
 export function createMemberServices(options: MemberServicesOptions): MemberServices {
   const { config, genesis, keys, ports } = options;
+  requireRealMeter(config, genesis);
   const root = genesisRoot(genesis);
   const sign = (signer: Signer, body: TransactionBody): Transaction => ({
     body,

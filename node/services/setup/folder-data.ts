@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as z from 'zod';
-import type { DataFolder } from '../../config/data-folder.ts';
+import { awaitsAdmission, type DataFolder } from '../../config/data-folder.ts';
 import { readJsonFile } from '../../config/json-file.ts';
 import { readNodeConfig } from '../../config/layers.ts';
 import { createFiles, writeFileAtomic } from '../../files/atomic-write.ts';
@@ -95,16 +95,21 @@ function writeNew(path: string, value: unknown): void {
 }
 
 /** What `backup` writes; each file as it stands. */
-const Backup = z.strictObject({
-  format: z.literal('wattmesh-backup'),
-  version: z.literal(1),
-  genesis: z.string(),
-  config: z.string(),
-  keys: z.string(),
-  upgrade: z.string().optional(),
-  register: z.string().optional(),
-});
-const SAVED = ['genesis', 'config', 'keys'] as const;
+const Backup = z
+  .strictObject({
+    format: z.literal('wattmesh-backup'),
+    version: z.literal(1),
+    genesis: z.string().optional(),
+    terms: z.string().optional(),
+    config: z.string(),
+    keys: z.string(),
+    upgrade: z.string().optional(),
+    register: z.string().optional(),
+  })
+  .refine(({ genesis, terms }) => (genesis ?? terms) !== undefined, {
+    path: ['genesis'],
+    message: 'missing',
+  });
 const SAVED_IF_PRESENT = ['upgrade', 'register'] as const;
 
 export function folderContents(folder: DataFolder) {
@@ -130,12 +135,11 @@ export async function exportHousehold(
 }
 
 export function writeBackup(folder: DataFolder, path: string): { isEncrypted: boolean } {
-  const [genesis, config, keys] = SAVED.map((name) => readTextFile(folder[name], MAX_BYTES.document));
+  const present = SAVED_IF_PRESENT.filter((name) => existsSync(folder[name]));
+  const names = [awaitsAdmission(folder) ? 'terms' : 'genesis', 'config', 'keys', ...present] as const;
+  const files = names.map((name) => [name, readTextFile(folder[name], MAX_BYTES.document)]);
   const isEncrypted = isKeystoreFile(folder.keys);
-  const [upgrade, register] = SAVED_IF_PRESENT.map((name) =>
-    existsSync(folder[name]) ? readTextFile(folder[name], MAX_BYTES.document) : undefined,
-  );
-  writeNew(path, { format: 'wattmesh-backup', version: 1, genesis, config, keys, upgrade, register });
+  writeNew(path, { format: 'wattmesh-backup', version: 1, ...Object.fromEntries(files) });
   return { isEncrypted };
 }
 
@@ -150,11 +154,10 @@ export function restoreBackup(folder: DataFolder, path: string): { isMiner: bool
     });
   }
   mkdirSync(folder.root, { recursive: true, mode: 0o700 });
-  const files = SAVED.map((name) => ({ path: folder[name], text: backup[name], mode: 0o600 }));
-  for (const name of SAVED_IF_PRESENT) {
+  const files = (['config', 'keys', ...SAVED_IF_PRESENT, 'terms', 'genesis'] as const).flatMap((name) => {
     const text = backup[name];
-    if (text !== undefined) files.push({ path: folder[name], text, mode: 0o600 });
-  }
+    return text === undefined ? [] : [{ path: folder[name], text, mode: 0o600 }];
+  });
   createFiles(files);
   const { config } = readNodeConfig({ path: folder.config, env: {}, settings: [] });
   return { isMiner: config.roles.includes('miner') };

@@ -20,6 +20,7 @@ import type { Genesis } from '../../protocol/types.ts';
 import { readGenesis } from '../../services/chain/open-chain.ts';
 import { homeOf } from '../../services/member/household-meter.ts';
 import { FEEDER_METER, meteringSecret } from '../../services/member/metering.ts';
+import { forbidsSimulation } from '../../services/setup/real-home.ts';
 import { fromHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { listenerUrl } from '../../util/hosts.ts';
@@ -53,6 +54,12 @@ export interface NodeHomes {
 function openHome(root: string, genesis: Genesis): NodeHome | null {
   const folder = dataFolder(root);
   const config = readJsonFile(folder.config, NodeConfig);
+  if (forbidsSimulation(config, genesis)) {
+    throw usageError(
+      `${root} belongs to a founded community, which would bill the simulated readings`,
+      'connect a meter instead (docs/guides/meters.md)',
+    );
+  }
   const keys = readJsonFile(folder.keys, NodeKeys);
   const { member: index, household, metering, feeds } = config;
   const member = index === null ? undefined : genesis.members[index];

@@ -1,0 +1,89 @@
+/** Runs the founding commands and prints their results. */
+import { resolve } from 'node:path';
+import { accountName } from '../../../protocol/accounts.ts';
+import { fieldLines } from '../../../reports/terminal/table.ts';
+import { findPassword } from '../../../services/keys/password.ts';
+import { type AcceptOptions, acceptFounding } from '../../../services/setup/founding/accept.ts';
+import { type BuildOptions, buildFounding } from '../../../services/setup/founding/build.ts';
+import { createRequest } from '../../../services/setup/founding/request.ts';
+import { printResult } from '../../output.ts';
+import { defaultDataDir } from '../../paths.ts';
+import { homeText, summaryLines, summaryOf } from './summary.ts';
+
+interface FolderArgs {
+  dataDir: string | undefined;
+  json: boolean;
+}
+
+interface RequestArgs extends FolderArgs {
+  community: string;
+  member: string;
+  address: string | undefined;
+  mining: boolean;
+  out: string | undefined;
+  passwordFile: string | undefined;
+}
+
+const shellWord = (text: string): string =>
+  /^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+const folderOption = ({ dataDir }: FolderArgs): string =>
+  dataDir === undefined ? '' : ` --data-dir ${shellWord(dataDir)}`;
+
+export async function request(args: RequestArgs): Promise<void> {
+  const result = await createRequest({
+    community: args.community,
+    member: args.member,
+    address: args.address ?? null,
+    mines: args.mining,
+    dataDir: resolve(args.dataDir ?? defaultDataDir()),
+    out: args.out ?? null,
+    password: () => findPassword(args.passwordFile ?? null, 'Password for keys.json: '),
+  });
+  printResult(args.json, result, () => [
+    ...fieldLines([
+      ['community', `${result.terms.name} (terms ${result.termsHash.slice(0, 16)})`],
+      ['member', result.name],
+      ['home', homeText(result.home)],
+      ['address', result.address ?? 'none: this node only dials out'],
+      ['secret keys', `${result.keysFile} (never send this file)`],
+    ]),
+    '',
+    `Send ${result.request} to the founder who runs "wattmesh genesis build". When the founding file arrives:`,
+    `  wattmesh genesis accept founding.json${folderOption(args)}`,
+  ]);
+}
+
+export function build(args: BuildOptions & { json: boolean }): void {
+  const nowMs = Date.now();
+  const { founding, register, absent } = buildFounding(args, nowMs);
+  const summary = summaryOf(founding, nowMs);
+  if (absent.length > 0)
+    summary.warnings.push(`no request from ${absent.join(', ')}: they are left out and can join later`);
+  printResult(args.json, { ...summary, file: args.out, register }, () => [
+    ...summaryLines(founding, summary),
+    '',
+    `Wrote ${args.out} and ${register}. Both contain names.`,
+    `Send ${args.out} to the founders only, for "wattmesh genesis accept", and the hash by another channel.`,
+  ]);
+}
+
+export function accept(args: Omit<AcceptOptions, 'dataDir'> & FolderArgs): void {
+  const dataDir = resolve(args.dataDir ?? defaultDataDir());
+  const { founding, member, outcome } = acceptFounding({ ...args, dataDir });
+  const summary = summaryOf(founding, Date.now());
+  const id = accountName(member);
+  const next = [
+    `${outcome === 'accepted' ? 'Accepted' : 'Already accepted'} in ${dataDir}.`,
+    args.hash === undefined
+      ? 'Compare the hash with the other founders. If it matches:'
+      : 'The hash matches. Next:',
+    `  wattmesh start${folderOption(args)}`,
+    'Connect your meter before billing starts (docs/guides/meters.md).',
+  ];
+  printResult(args.json, { ...summary, dataDir, member: id, outcome }, () => [
+    ...summaryLines(founding, summary),
+    '',
+    `You are ${id}, ${founding.requests[member]!.name}.`,
+    ...(outcome === 'preview' ? ['Nothing was written.'] : next),
+  ]);
+}

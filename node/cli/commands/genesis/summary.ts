@@ -1,0 +1,120 @@
+/** The terms of a founding, for founders to read before they start. */
+import type { HomeConfig } from '../../../config/node-config.ts';
+import { quorumOf } from '../../../consensus/finality.ts';
+import { MIN_REPORTS } from '../../../market/observations.ts';
+import { followsWholesale } from '../../../market/tariff.ts';
+import { deliveryStartMs } from '../../../market/windows.ts';
+import { accountName } from '../../../protocol/accounts.ts';
+import { moneyText, priceText, timeText } from '../../../reports/format.ts';
+import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
+import { founderRoles } from '../../../services/setup/founding/accept.ts';
+import type { Founding } from '../../../services/setup/founding/genesis.ts';
+import { localTimeText } from '../../../services/setup/founding/schedule.ts';
+import { describeTariff } from '../../../tariffs/describe.ts';
+
+export const homeText = ({ connectionW, pvWp, batteryWh }: HomeConfig): string =>
+  [
+    `${connectionW / 1000} kW connection`,
+    ...(pvWp > 0 ? [`${pvWp / 1000} kWp PV`] : []),
+    ...(batteryWh > 0 ? [`${batteryWh / 1000} kWh battery`] : []),
+  ].join(', ');
+
+function warningsOf({ genesis, requests }: Founding, nowMs: number): string[] {
+  const { regulatorThreshold, regulators, policy, params } = genesis;
+  const { currency, location } = requests[0]!.terms;
+  const fallback = `${priceText(params.defaultWholesaleMicroEurPerKwh)} ${currency}/kWh`;
+  const candidates: [applies: boolean, text: string][] = [
+    [regulatorThreshold === 1, 'one regulator key alone can change tariffs, members and balances'],
+    [
+      regulatorThreshold === regulators.length,
+      'losing one regulator key would block all regulator decisions for good',
+    ],
+    [
+      requests.filter(({ address }) => address !== null).length === 1,
+      'only one founder has an address: while that node is down, the others cannot reach each other',
+    ],
+    [
+      followsWholesale(policy.tariff),
+      `the tariff follows wholesale prices. Every oracle needs a price source (docs/guides/prices.md); without ${MIN_REPORTS} reports, bills use the last price for ${params.observationMaxAgeSteps} steps, then ${fallback}`,
+    ],
+    [location === undefined, 'the community file has no location, so PV forecasts may use an estimate'],
+    [
+      nowMs > deliveryStartMs(genesis, 0),
+      'billing has already started; energy counts only from the first reading of a meter',
+    ],
+  ];
+  return candidates.filter(([applies]) => applies).map(([, text]) => text);
+}
+
+export function summaryOf(founding: Founding, nowMs: number) {
+  const { genesis, genesisHash, plan, requests } = founding;
+  const { calendarStartMs, stepMs, spacingMs, sealedOrders } = genesis.params;
+  return {
+    genesisHash,
+    rehearsal: plan.rehearsal !== null,
+    terms: requests[0]!.terms,
+    calendarStartMs,
+    firstStepAtMs: deliveryStartMs(genesis, 0),
+    stepMs,
+    spacingMs,
+    sealedOrders,
+    regulatorThreshold: genesis.regulatorThreshold,
+    members: requests.map(({ name, home, address, keys }, member) => ({
+      member: accountName(member),
+      name,
+      key: keys.account,
+      roles: founderRoles(founding, member),
+      address,
+      home,
+    })),
+    warnings: warningsOf(founding, nowMs),
+  };
+}
+
+export function summaryLines({ genesis }: Founding, summary: ReturnType<typeof summaryOf>): string[] {
+  const { name, timeZone, currency, stepMinutes, policy } = summary.terms;
+  const { miners, regulators, oracles, params } = genesis;
+  const money = (nanoEur: string | bigint) => `${moneyText(String(nanoEur))} ${currency}`;
+  const banner = summary.rehearsal
+    ? [
+        `*** REHEARSAL, NOT FOR REAL BILLS: ${stepMinutes} minutes pass in ${summary.stepMs / 1000} s, from ${timeText(summary.firstStepAtMs)} ***`,
+        '',
+      ]
+    : [];
+  return [
+    ...banner,
+    ...fieldLines([
+      ['community', `${name}, members only`],
+      ['billing starts', `${localTimeText(summary.calendarStartMs, timeZone).replace('T', ' ')} ${timeZone}`],
+      ['steps', `${stepMinutes} minutes, ${summary.rehearsal ? 'rehearsal' : 'real'} calendar`],
+      ...describeTariff(genesis.policy.tariff),
+      ['policy', policy],
+      ['fund grant', money(genesis.grantNanoEur)],
+      [
+        'orders',
+        params.sealedOrders ? `sealed, deposit ${money(params.depositNanoEur)}` : 'open, no deposit',
+      ],
+      ['blocks', `about every ${params.spacingMs / 1000} s, author spacing on`],
+      ['finality', `${quorumOf(miners.length)} of ${miners.length} miners`],
+      ['regulator', `${genesis.regulatorThreshold} of ${regulators.length} keys`],
+      ['oracles', `${oracles.length}, no simulated prices`],
+      ['meters', 'MQTT, never simulated'],
+    ]),
+    '',
+    ...tableLines(
+      ['member', 'name', 'roles', 'home', '>credit limit', 'address'],
+      summary.members.map(({ member, name, roles, home, address }) => [
+        member,
+        name,
+        roles.filter((role) => role !== 'prosumer').join(', '),
+        homeText(home),
+        money(home.creditLimitNanoEur),
+        address ?? '-',
+      ]),
+    ),
+    '',
+    ...summary.warnings.flatMap((text) => [`warning: ${text}`, '']),
+    ...banner,
+    `Genesis hash: ${summary.genesisHash}`,
+  ];
+}

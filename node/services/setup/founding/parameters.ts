@@ -1,0 +1,53 @@
+/** Chain parameters of a founded community (docs/adr/0034-founding-from-signed-requests.md). */
+import { requirePreset } from '../../../community/configured.ts';
+import { CommunityFile } from '../../../community/file/schema.ts';
+import { termsOf } from '../../../community/file/terms.ts';
+import type { Preset } from '../../../protocol/presets/interface.ts';
+import { NO_TARIFF } from '../../../protocol/presets/seed-policy.ts';
+import type { Params } from '../../../protocol/types.ts';
+import type { FoundingRequest, Plan } from './documents.ts';
+
+/** Leaves room for two unpaid winter months of a home with a heat pump. */
+export const CREDIT_LIMIT_NANO_EUR = 1000n * 1_000_000_000n;
+
+const CONSENSUS = {
+  spacingMs: 30_000,
+  authorSpacing: 1,
+  finalityDepth: 12,
+  confirmationDepth: 6,
+  // Hashes per second. Enough to keep ten miners above the minimum difficulty, even with two-second blocks.
+  hashUnit: 1500,
+} satisfies Partial<Params>;
+
+const OPEN_ORDERS = { sealedOrders: false, revealWindowMs: 0, depositNanoEur: 0n } satisfies Partial<Params>;
+
+/** A window of 12 block spacings stays empty with probability e^-12. */
+export function rehearsalWindows(pace: { stepMs: number; spacingMs: number }, sealedOrders: boolean) {
+  const windowMs = Math.max(12 * pace.spacingMs, pace.stepMs);
+  const revealWindowMs = sealedOrders ? windowMs : 0;
+  return { orderWindowMs: windowMs + revealWindowMs, readingWindowMs: windowMs, revealWindowMs };
+}
+
+/** The pilot's market windows, without its tariff and grant. */
+export function basePreset(): Preset {
+  const pilot = requirePreset('pilot-15min');
+  return { ...pilot, policy: { ...pilot.policy, tariff: NO_TARIFF }, grantNanoEur: 0n };
+}
+
+/** The rules that follow from the founders' common terms and the builder's plan. */
+export function foundedPreset(requests: readonly FoundingRequest[], plan: Plan): Preset {
+  const file = CommunityFile.parse({
+    ...requests[0]!.terms,
+    members: requests.map(({ name }) => ({ name })),
+  });
+  const preset = termsOf(file, basePreset(), plan.calendarStartMs);
+  const { rehearsal, sealedOrders } = plan;
+  const timing =
+    rehearsal === null
+      ? { firstStepDelayMs: plan.calendarStartMs - plan.timeMs }
+      : { ...rehearsal, ...rehearsalWindows(rehearsal, sealedOrders) };
+  return {
+    ...preset,
+    params: { ...preset.params, ...CONSENSUS, ...(sealedOrders ? {} : OPEN_ORDERS), ...timing },
+  };
+}
