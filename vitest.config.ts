@@ -41,6 +41,8 @@ const LONG = '**/*.long.test.ts';
 const COMPATIBILITY = 'testnet/compatibility/*.e2e.test.ts';
 /** Runs alone: it signs with the release fixture's keys, which only one process on a machine may hold. */
 const UPGRADE = 'testnet/compatibility/upgrade.long.test.ts';
+/** Runs alone: ten nodes must start and report on time. */
+const WALK_THROUGH = 'testnet/operations/walk-through.long.test.ts';
 /** Half an hour of fault injection, for `npm run test:chaos`. */
 const CHAOS = '**/*.chaos.test.ts';
 
@@ -100,13 +102,17 @@ export default defineConfig({
         test: {
           name: 'long',
           include: [LONG],
-          exclude: [...configDefaults.exclude, UPGRADE],
+          exclude: [...configDefaults.exclude, UPGRADE, WALK_THROUGH],
           ...WITH_PROCESSES,
         },
       },
       {
         extends: true,
         test: { name: 'upgrade', include: [UPGRADE], ...WITH_PROCESSES, sequence: { groupOrder: 3 } },
+      },
+      {
+        extends: true,
+        test: { name: 'operations', include: [WALK_THROUGH], ...WITH_PROCESSES, sequence: { groupOrder: 4 } },
       },
       { extends: true, test: { name: 'chaos', include: [CHAOS] } },
     ],

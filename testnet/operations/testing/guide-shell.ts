@@ -1,0 +1,59 @@
+/** Executes the `sh` blocks of a guide, section by section, in one Bash process. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+
+const CLI = fileURLToPath(new URL('../../../scripts/wattmesh.mjs', import.meta.url));
+
+function sectionsOf(markdown: string): { title: string; script: string }[] {
+  return markdown.split(/^## /m).flatMap((section) => {
+    const script = [...section.matchAll(/^```sh\n(.*?)^```$/gms)].map((match) => match[1]).join('');
+    return script === '' ? [] : [{ title: section.split('\n', 1)[0]!, script }];
+  });
+}
+
+/** Installs this checkout's `wattmesh` under `dir`, and returns a PATH that has it. */
+export function pathWithWattmesh(dir: string): string {
+  const bin = join(dir, 'bin');
+  mkdirSync(bin);
+  writeFileSync(join(bin, 'wattmesh'), `#!/bin/sh\nexec "${process.execPath}" "${CLI}" "$@"\n`, {
+    mode: 0o755,
+  });
+  return `${bin}${delimiter}${process.env.PATH}`;
+}
+
+export function openGuideShell(guide: URL, dir: string, env: NodeJS.ProcessEnv) {
+  const sections = sectionsOf(readFileSync(guide, 'utf8'));
+  const shell = spawn('bash', ['-euo', 'pipefail'], {
+    cwd: dir,
+    env: { ...process.env, NO_COLOR: '1', ...env },
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
+  const exited = once(shell, 'exit');
+  const finished = createInterface(shell.stdout)[Symbol.asyncIterator]();
+  // Also runs when the test process dies, which closes the shell's input.
+  shell.stdin.write(`trap 'set +e; for job in $(jobs -pr); do kill "$job"; done; wait' EXIT\n`);
+  return {
+    remaining: () => sections.map(({ title }) => title),
+    /** Runs the next section, which must have this title, and returns its output. Throws if a command fails. */
+    async run(title: string): Promise<string> {
+      const section = sections.shift();
+      if (section?.title !== title)
+        throw new Error(`the guide continues with "${section?.title}", not "${title}"`);
+      const log = `${title.replace(/\W+/g, '-')}.out`;
+      shell.stdin.write(`{\n${section.script}} < /dev/null > ${log} 2>&1\necho\n`);
+      const { done } = await finished.next();
+      const output = readFileSync(join(dir, log), 'utf8');
+      if (done) throw new Error(`a command of "${title}" failed:\n${output}`);
+      return output;
+    },
+    /** Stops the shell and its background jobs. */
+    async close(): Promise<void> {
+      shell.kill();
+      await exited;
+    },
+  };
+}
