@@ -1,5 +1,5 @@
 # syntax=docker/dockerfile:1
-# Wattmesh node image. Build: docker build -t wattmesh .    Use: docs/guides/operations.md
+# Wattmesh node image. Build: docker build -t wattmesh .    Use: docs/guides/deployment.md
 # Contains only Node.js, the bundles and native packages; runs as an unprivileged user.
 
 FROM node:24-slim AS build

@@ -28,7 +28,7 @@ services:
   n01:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
@@ -58,7 +58,7 @@ services:
   n02:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
@@ -84,7 +84,7 @@ services:
   n03:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
@@ -110,7 +110,7 @@ services:
   n04:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
@@ -136,7 +136,7 @@ services:
   n05:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
@@ -162,7 +162,7 @@ services:
   n06:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
@@ -188,7 +188,7 @@ services:
   n07:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
@@ -214,7 +214,7 @@ services:
   n08:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
@@ -240,7 +240,7 @@ services:
   n09:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
@@ -266,7 +266,7 @@ services:
   n10:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
@@ -292,7 +292,7 @@ services:
   n11:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
@@ -318,7 +318,7 @@ services:
   n12:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:
@@ -344,7 +344,7 @@ services:
   meters:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint: []
     security_opt:

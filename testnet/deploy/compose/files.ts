@@ -17,7 +17,7 @@ const BROKER = 'mqtt://broker:1883';
 const NOTICE = '# Made by `node scripts/compose.mjs` from the preset. Do not edit.\n';
 /** What a variable of the environment must say before anything starts. */
 const GENESIS_TIME =
-  '$' + '{WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/operations.md says}';
+  '$' + '{WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}';
 
 /** Words of a folder command that all services share: the same words give the same chain. */
 function folderWords({ preset, seed }: ComposeOptions): string {

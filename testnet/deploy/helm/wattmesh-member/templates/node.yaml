@@ -1,0 +1,82 @@
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{ include "member.labels" . }}
+spec:
+  serviceName: {{ .Release.Name }}-p2p
+  replicas: 1
+  # Lets an upgrade replace a pod that is not ready.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: {{ include "member.labels" . }}
+  template:
+    metadata:
+      labels: {{ include "member.labels" . }}
+    spec:
+      # Service variables would be read as settings.
+      enableServiceLinks: false
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        seccompProfile: { type: RuntimeDefault }
+      containers:
+        - name: node
+          image: {{ required "set image, such as registry.example.org/wattmesh:TAG" .Values.image | quote }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          command:
+            - sh
+            - -c
+            - |
+              trap exit TERM
+              echo 'waiting for "genesis accept" or "init --join" in /data/node'
+              until [ -f /data/node/genesis.json ] || [ -f /data/node/terms.json ]; do sleep 2; done
+              exec wattmesh start --data-dir /data/node "$@"
+            - sh
+          args:
+            - --password-file=/secrets/password
+            - --set=p2p.host=0.0.0.0
+            - --set=p2p.port=4001
+            - --set=metering.host=0.0.0.0
+            - --set=rpc.port=8645
+            {{- range .Values.settings }}
+            - {{ printf "--set=%s" . | quote }}
+            {{- end }}
+          ports:
+            - { name: p2p, containerPort: 4001 }
+            - { name: mqtt, containerPort: 1883 }
+          # JSON-RPC serves household data and stays on loopback, which an httpGet probe cannot reach.
+          readinessProbe:
+            exec:
+              command: [node, -e, "fetch('http://127.0.0.1:8645/readyz').then((r) => process.exit(r.ok ? 0 : 1))"]
+            periodSeconds: 30
+            timeoutSeconds: 10
+          resources:
+            {{- toYaml .Values.resources | nindent 12 }}
+          volumeMounts:
+            - { name: data, mountPath: /data }
+            - { name: tmp, mountPath: /tmp }
+            - { name: secrets, mountPath: /secrets, readOnly: true }
+      volumes:
+        - name: tmp
+          emptyDir: {}
+        - name: secrets
+          secret:
+            secretName: {{ required "set passwordSecret to a Secret with the entry password" .Values.passwordSecret | quote }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storageClass }}
+        storageClassName: {{ . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ .Values.storage }}

@@ -1,0 +1,67 @@
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, it, onTestFinished } from 'vitest';
+import { parse } from 'yaml';
+import { SETTINGS, variableOf } from '../../../node/config/layers.ts';
+import { readRunningFile } from '../../../node/config/running-file.ts';
+import { buildFounding } from '../../../node/services/setup/founding/build.ts';
+import { createFounders } from '../../../node/services/setup/founding/testing/founders.ts';
+import { freePort } from '../../../node/util/testing/port.ts';
+import { pathWithWattmesh } from '../../operations/testing/guide-shell.ts';
+import { until, wattmesh } from '../../testing/daemon.ts';
+
+const beside = (path: string) => fileURLToPath(new URL(path, import.meta.url));
+const has = (program: string) => spawnSync(program, ['version']).status === 0;
+const rendered = (program: string, ...args: string[]) =>
+  parse(execFileSync(program, args, { encoding: 'utf8' }));
+
+it.runIf(has('docker-compose'))('Compose passes known settings and does not publish JSON-RPC', () => {
+  const { node } = rendered('docker-compose', '-f', beside('compose.yaml'), 'config').services;
+  expect([...SETTINGS.keys()].map(variableOf)).toEqual(expect.arrayContaining(Object.keys(node.environment)));
+  expect(node.ports).toMatchObject([{ target: 4001 }, { target: 1883, host_ip: '127.0.0.1' }]);
+});
+
+it.runIf(has('helm'))(
+  "the chart's command waits for the genesis, then starts with encrypted keys",
+  async () => {
+    const dir = mkdtempSync(join(tmpdir(), 'wattmesh-member-'));
+    const [home, password] = [join(dir, 'home0'), join(dir, 'password')];
+    const founders = await createFounders(dir, await freePort());
+    const { genesisHash } = buildFounding(founders, Date.now()).founding;
+    const loopback = 'p2p.host=127.0.0.1,p2p.port=0,metering.host=127.0.0.1,metering.port=0,rpc.port=0';
+    const values = `--set=image=wattmesh,passwordSecret=keys,settings={${loopback}}`;
+    const { spec } = rendered(
+      'helm',
+      'template',
+      beside('../helm/wattmesh-member'),
+      values,
+      '-s',
+      'templates/node.yaml',
+    );
+    const [{ command, args }] = spec.template.spec.containers;
+    const [program, ...words] = [...command, ...args].map((word: string) =>
+      word.replaceAll('/data/node', home).replace('/secrets/password', password),
+    );
+    const pod = spawn(program!, words, {
+      env: { ...process.env, PATH: pathWithWattmesh(dir) },
+      stdio: 'ignore',
+    });
+    const exited = once(pod, 'exit');
+    onTestFinished(async () => {
+      pod.kill();
+      await exited;
+      rmSync(dir, { recursive: true });
+    });
+
+    writeFileSync(password, 'a password for this test\n');
+    const member = (...argv: string[]) => wattmesh(...argv, '--data-dir', home);
+    expect(await member('key', 'encrypt', '--new-password-file', password)).toMatchObject({ code: 0 });
+    expect(await member('genesis', 'accept', founders.out)).toMatchObject({ code: 0 });
+    await until('the node runs', () => readRunningFile(home) !== null);
+    expect(JSON.parse((await member('chain', 'info', '--json')).out)).toMatchObject({ genesisHash });
+  },
+);
