@@ -6,10 +6,11 @@ import { flatTariff, runSteps } from '../market/sharing/testing/community.ts';
 import { ask, contract, EUR, testVerifier } from '../market/testing/helpers.ts';
 import { upgradeFileBody } from '../market/upgrade.ts';
 import { blockId, decode, encode, encodeTree } from '../protocol/codec.ts';
+import { asciiBytes } from '../protocol/locale.ts';
 import { proveReceipt, verifyBranch } from '../protocol/proof.ts';
 import { Receipts, SettlementLine } from '../protocol/receipts.ts';
 import { State, StateExtension } from '../protocol/state.ts';
-import { Genesis, Header, Transaction } from '../protocol/types.ts';
+import { Genesis, Header, Tariff, Transaction } from '../protocol/types.ts';
 import { toHex } from '../util/bytes.ts';
 import { createGenesisBlock, createGenesisState, genesisRoot } from './genesis.ts';
 import { signTransaction } from './testing/helpers.ts';
@@ -29,6 +30,22 @@ const { header } = createGenesisBlock(genesis, createGenesisState(genesis)).sign
 const { sharing: _, ...baseLine } = receipts.settlements[0]!;
 const mixed = { ...receipts, settlements: [baseLine, ...receipts.settlements] };
 
+const local = {
+  currency: asciiBytes('CAD'),
+  calendar: {
+    timeZone: asciiBytes('America/St_Johns'),
+    offsets: [
+      { fromMs: 0, offsetMinutes: -210 },
+      { fromMs: 1_805_002_200_000, offsetMinutes: -150 },
+    ],
+    holidays: [20_819, 21_000],
+    untilDay: 21_100,
+  },
+  buyIndexBps: 16_500,
+  feedInIndexBps: 15_000,
+  feedInFeeMicroEurPerKwh: 10_000,
+};
+
 function vector<V>(type: Type<V>, value: V) {
   return {
     value: type.toJson(value),
@@ -41,6 +58,7 @@ it('matches the golden vectors', () => {
   const rules = { genesis, genesisRoot: genesisRoot(genesis), verifier: testVerifier };
   const vectors = {
     genesis: vector(Genesis, genesis),
+    localTariff: vector(Tariff, { ...tariff, local }),
     genesisHeader: vector(Header, header),
     upgrade: vector(Transaction, signTransaction(rules, upgradeFileBody({ version: 6, fromStep: 96 }))),
     receipts: vector(Receipts, mixed),

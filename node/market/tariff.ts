@@ -9,7 +9,7 @@ import {
   type SharingTerms,
   type Tariff,
 } from '../protocol/types.ts';
-import { BPS_ONE, scalePriceUp, valueNanoEur } from '../protocol/units.ts';
+import { BPS_ONE, clamp, scalePriceUp, valueNanoEur } from '../protocol/units.ts';
 import { DAY_MS, MINUTE_MS } from '../util/time.ts';
 import { calendarMs } from './windows.ts';
 
@@ -72,7 +72,7 @@ export function stepPrices(
   }
   const { local } = tariff;
   const indexed = Math.floor((given.wholesaleMicroEurPerKwh * (local?.feedInIndexBps ?? 0)) / BPS_ONE);
-  const feedIn = tariff.feedInMicroEurPerKwh + indexed - (local?.feedInFeeMicroEurPerKwh ?? 0);
+  const feedIn = tariff.feedInMicroEurPerKwh + limited(indexed) - (local?.feedInFeeMicroEurPerKwh ?? 0);
   const buy = retailMicroEurPerKwh(tariff, energyPrice(genesis, tariff, given));
   // An indexed purchase price can fall below the feed-in price, which would pay for round trips.
   return { buyMicroEurPerKwh: buy, sellMicroEurPerKwh: Math.min(buy, feedIn) };
@@ -85,7 +85,7 @@ function energyPrice(
   given: { step: number; wholesaleMicroEurPerKwh: number },
 ): number {
   const indexed = scalePriceUp(given.wholesaleMicroEurPerKwh, tariff.local?.buyIndexBps ?? 0);
-  return bandPrice(tariff, calendarMs(genesis, given.step)) + indexed;
+  return bandPrice(tariff, calendarMs(genesis, given.step)) + limited(indexed);
 }
 
 /** Whether either of the aggregator's prices depends on the reference price. */
@@ -95,6 +95,9 @@ export function followsWholesale({ bands, local }: Tariff): boolean {
 
 /** Largest price of a tariff's part: 10 EUR/kWh. */
 const MAX_PART_MICRO_EUR_PER_KWH = 10_000_000;
+
+const limited = (part: number): number =>
+  clamp(part, -MAX_PART_MICRO_EUR_PER_KWH, MAX_PART_MICRO_EUR_PER_KWH);
 
 /** Whether the key exists, charges are in range, and shares sum to at most 1 (above 0 for a static key). */
 export function isSoundSharing(terms: SharingTerms): boolean {
@@ -108,7 +111,8 @@ export function isSoundSharing(terms: SharingTerms): boolean {
   );
 }
 
-const MAX_INDEX_BPS = 2 * BPS_ONE;
+/** An index includes the exchange rate, since wholesale prices are in EUR. */
+const MAX_INDEX_BPS = 100 * BPS_ONE;
 const MAX_OFFSET_MINUTES = 1440;
 /** 9999-12-31 */
 const MAX_DAY = 2_932_896;

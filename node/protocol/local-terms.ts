@@ -7,7 +7,7 @@ import {
   ListCompositeType,
   type ValueOf,
 } from '@chainsafe/ssz';
-import { Int32, Uint16, Uint32, Uint53 } from './ssz-basic.ts';
+import { Int32, Uint32, Uint53 } from './ssz-basic.ts';
 
 /** Local time minus UTC, from a UTC instant on. */
 const UtcOffset = new ContainerType({ fromMs: Uint53, offsetMinutes: Int32 }, { typeName: 'UtcOffset' });
@@ -32,8 +32,8 @@ export const LocalTerms = new ContainerType(
     currency: new ByteVectorType(3),
     calendar: LocalCalendar,
     /** Shares of the reference price that are added to a band's energy price and to the feed-in price. */
-    buyIndexBps: Uint16,
-    feedInIndexBps: Uint16,
+    buyIndexBps: Uint32,
+    feedInIndexBps: Uint32,
     /** Subtracted from the feed-in price. */
     feedInFeeMicroEurPerKwh: Uint32,
   },

@@ -39,3 +39,7 @@ export function offsetMsOf({ offsets }: LocalCalendar, utcMs: number): number {
   while (index + 1 < offsets.length && offsets[index + 1]!.fromMs <= utcMs) index++;
   return offsets[index]!.offsetMinutes * MINUTE_MS;
 }
+
+/** The currency of an RPC result or a summary, which omits the default. */
+export const currencyOf = (source: { readonly currency?: string | undefined } | undefined): string =>
+  source?.currency ?? DEFAULT_LOCALE.currency;

@@ -69,3 +69,8 @@ export function weekOfBands(written: readonly WrittenBand[] = [], otherPerKwh = 
   const rest = coverageOf(written).gap === null ? [] : [{ buyPerKwh: otherPerKwh }];
   return [...written, ...rest].flatMap(chainBandsOf);
 }
+
+/** A band of the RPC, whose weekdays are a list from 0 (Monday). */
+export function bandOfRow({ weekdays, ...band }: Omit<Band, 'weekdays'> & { weekdays: number[] }): Band {
+  return { weekdays: weekdays.reduce((bits, day) => bits | (1 << day), 0), ...band };
+}

@@ -5,6 +5,7 @@ import type { Tariff } from '../protocol/types.ts';
 import { timeOfDay } from './bands.ts';
 import { dateOfDay } from './calendar.ts';
 
+type Charges = Pick<Tariff, 'networkMicroEurPerKwh' | 'leviesMicroEurPerKwh' | 'vatBps'>;
 type Line = [label: string, text: string];
 
 const DAYS = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'];
@@ -16,8 +17,11 @@ function calendarLine({ calendar: { timeZone, holidays, untilDay } }: LocalTerms
   return ['calendar', `${asciiText(timeZone)} until ${lastDate}, with ${holidays.length} holidays`];
 }
 
-export function describeTariff(tariff: Tariff): Line[] {
-  const { bands, local, sharing } = tariff;
+export function describeTariff({
+  sharing,
+  ...tariff
+}: Omit<Tariff, 'sharing'> & { sharing?: Charges | undefined }): Line[] {
+  const { bands, local } = tariff;
   const { currency } = localeOf({ tariff });
   const perKwh = (micro: number) => `${(micro / 1e6).toFixed(micro % 100 === 0 ? 4 : 6)} ${currency}/kWh`;
   const lines = bands.map(({ weekdays, fromMinute, untilMinute, energyMicroEurPerKwh }): Line => {

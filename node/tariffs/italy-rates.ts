@@ -1,4 +1,4 @@
-/** Rates of Italy's incentive for renewable energy communities. Sources: docs/guides/tariffs.md. */
+/** Rates of Italy's incentive for renewable energy communities. See docs/guides/tariffs.md. */
 import type { IncentiveSpec } from './schema.ts';
 
 /** The premium (TIP) in EUR/MWh, by the year from which it applies. */

@@ -11,7 +11,7 @@ const dayOfDate = (date: string): number => Date.parse(date) / DAY_MS;
 export function localRowSchema() {
   const date = z.iso.date().refine((text) => text >= '1970', 'expected a date from 1970 on');
   const offset = z.strictObject({ fromMs: z.int().min(0), offsetMinutes: z.int().min(-1440).max(1440) });
-  const index = z.int().min(0).max(20_000);
+  const index = z.int().min(0).max(1_000_000);
   return z.strictObject({
     currency: currencySchema,
     timeZone: z.string().max(64),

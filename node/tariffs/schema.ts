@@ -80,6 +80,7 @@ const fields = z.strictObject({
     .strictObject({
       buyFactor: factor.optional().describe('multiple added to the energy price; default 1'),
       feedInFactor: factor.optional().describe('multiple added to the feed-in price; default 0'),
+      exchangeRate: z.number().min(0.01).max(50).optional().describe('units of the currency per EUR'),
       feedInFeePerKwh: price.optional().describe('subtracted from the feed-in price'),
     })
     .optional()
@@ -93,9 +94,10 @@ export type IncentiveSpec = z.infer<typeof incentive>;
 
 /** The wholesale index in the chain's units. */
 export function indexOf({ wholesale = { buyFactor: 0 } }: TariffSpec) {
+  const oneBps = (wholesale.exchangeRate ?? 1) * BPS_ONE;
   return {
-    buyIndexBps: Math.round((wholesale.buyFactor ?? 1) * BPS_ONE),
-    feedInIndexBps: Math.round((wholesale.feedInFactor ?? 0) * BPS_ONE),
+    buyIndexBps: Math.round((wholesale.buyFactor ?? 1) * oneBps),
+    feedInIndexBps: Math.round((wholesale.feedInFactor ?? 0) * oneBps),
     feedInFeeMicroEurPerKwh: toMicro(wholesale.feedInFeePerKwh),
   };
 }
@@ -107,7 +109,12 @@ export function needsWholesalePrices(spec: TariffSpec): boolean {
   return buyIndexBps > 0 || feedInIndexBps > 0 || needsZonalPrice;
 }
 
-function inconsistencyOf(spec: TariffSpec): { path: (string | number)[]; message: string } | null {
+interface Problem {
+  path: (string | number)[];
+  message: string;
+}
+
+function inconsistencyOf(spec: TariffSpec): Problem | null {
   const { gap, hidden } = coverageOf(spec.bands ?? []);
   if (hidden !== null) {
     return { path: ['bands', hidden], message: 'earlier bands cover all of this one; move it before them' };
@@ -136,3 +143,18 @@ export const tariffSchema = fields.superRefine((spec, context) => {
   const problem = context.issues.length === 0 ? inconsistencyOf(spec) : null;
   if (problem !== null) context.addIssue({ code: 'custom', ...problem });
 });
+
+/** Checks the parts of a tariff that are tied to the euro. */
+export function currencyProblemOf(spec: TariffSpec, currency: string): Problem | null {
+  const path = ['wholesale', 'exchangeRate'];
+  const rate = spec.wholesale?.exchangeRate;
+  if (currency === 'EUR') {
+    return (rate ?? 1) === 1 ? null : { path, message: 'the currency is EUR; remove the exchange rate' };
+  }
+  if (spec.incentive !== undefined) {
+    return { path: ['incentive'], message: `Italy's incentive is paid in EUR, not ${currency}; remove it` };
+  }
+  return rate === undefined && needsWholesalePrices(spec)
+    ? { path, message: `wholesale prices are in EUR; set exchangeRate to the ${currency} per EUR` }
+    : null;
+}

@@ -11,6 +11,7 @@ import { rpcTargets } from './targets/rpc.ts';
 import { sszTargets } from './targets/ssz.ts';
 import { storageTargets } from './targets/storage.ts';
 import { tableTargets } from './targets/tables.ts';
+import { tariffTargets } from './targets/tariffs.ts';
 import { telemetryTargets } from './targets/telemetry.ts';
 import { transactionTargets } from './targets/transactions.ts';
 
@@ -21,6 +22,7 @@ export const TARGETS: readonly Target[] = [
   ...proofTargets,
   ...fileTargets,
   ...tableTargets,
+  ...tariffTargets,
   ...telemetryTargets,
   ...transactionTargets,
   ...blockTargets,

@@ -5,6 +5,14 @@ import type { Mutant } from './interface.ts';
 import { MARKET } from './market.ts';
 import { STORAGE } from './storage.ts';
 import { SYNC } from './sync.ts';
+import { TARIFFS } from './tariffs.ts';
 import { VERSION_6 } from './version-6.ts';
 
-export const MUTANTS: readonly Mutant[] = [...CONSENSUS, ...MARKET, ...STORAGE, ...SYNC, ...VERSION_6];
+export const MUTANTS: readonly Mutant[] = [
+  ...CONSENSUS,
+  ...MARKET,
+  ...STORAGE,
+  ...SYNC,
+  ...VERSION_6,
+  ...TARIFFS,
+];

@@ -2,6 +2,7 @@
 import { findPreset } from '../../protocol/presets/presets.ts';
 import type { Params, Policy } from '../../protocol/types.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
+import { withRandomLocalTerms } from './local-terms.ts';
 import { withRandomSharing } from './sharing-terms.ts';
 
 /** What the seed of a community decides about its market. */
@@ -34,6 +35,7 @@ export function rulesOf({ seed, members, params, version, upgrades }: RulesOptio
   const rules = drawRules(seed, params);
   if (version !== 6 && !upgrades) return rules;
   const rng = createRng(deriveSeed(seed, 'rules of version 6'));
+  const localRng = createRng(deriveSeed(seed, 'local terms'));
   const tiers = [1, 3].map((threshold) => ({ threshold, factorBps: 10_001 + rng.below(3000) }));
   const policy = { ...rules.policy, bonusTiers: tiers, penaltyTiers: tiers };
   return {
@@ -44,7 +46,14 @@ export function rulesOf({ seed, members, params, version, upgrades }: RulesOptio
       stepNominalMs: PRESET.params.stepNominalMs * [1, 6, 12][rng.below(3)]!,
       trueUpMs: 2 * (params.stepMs ?? PRESET.params.stepMs),
     },
-    policy: version === 6 ? withRandomSharing(rng, policy, members) : policy,
+    policy:
+      version === 6
+        ? withRandomLocalTerms(
+            localRng,
+            withRandomSharing(rng, policy, members),
+            PRESET.params.calendarStartMs,
+          )
+        : policy,
     isRegulated: rules.isRegulated || rng.below(2) === 0,
     outageOneIn: 12 * members,
   };

@@ -6,6 +6,7 @@ import { type Policy, type SharingTerms, TransactionBody } from '../../protocol/
 import { equalBytes } from '../../util/bytes.ts';
 import { waitingOf } from './joining-rules.ts';
 import { isAcceptable } from './keys.ts';
+import { areLocalTermsInRange } from './local-terms.ts';
 import { grossPrice } from './prices.ts';
 import { type Progress, type ReferenceState, versionOfStep, withAction, withMember } from './state.ts';
 import { type Check, orderTiming } from './timing.ts';
@@ -165,7 +166,8 @@ function isPolicyInRange(policy: Policy): boolean {
       band.weekdays <= 127 &&
       band.fromMinute < band.untilMinute &&
       band.untilMinute <= 1440 &&
-      BigInt(tariff.feedInMicroEurPerKwh) <= grossPrice(tariff, band.energyMicroEurPerKwh),
+      ((tariff.local?.buyIndexBps ?? 0) > 0 ||
+        BigInt(tariff.feedInMicroEurPerKwh) <= grossPrice(tariff, band.energyMicroEurPerKwh)),
   );
   return (
     policy.objective <= 4 &&
@@ -173,6 +175,7 @@ function isPolicyInRange(policy: Policy): boolean {
     tiers.every((tier) => tier.factorBps >= 10_000) &&
     parts.every((part) => part <= MOST_PART) &&
     bandsHold &&
+    (tariff.local === undefined || areLocalTermsInRange(tariff.local)) &&
     (tariff.sharing === undefined || areTermsInRange(tariff.sharing))
   );
 }

@@ -4,7 +4,7 @@ import type { FactorBand } from '../../protocol/prediction-params.ts';
 import { type Prediction, PredictionInputs } from '../../protocol/receipts.ts';
 import { getOrInsert } from '../../util/maps.ts';
 import { greatest, least, movedInto, quotientDown, sumOf } from './numbers.ts';
-import { localDate, stepPrices } from './prices.ts';
+import { localDate, localMsOf, stepPrices } from './prices.ts';
 import { bookOf, type Progress, type ReferenceRow, withAccount } from './state.ts';
 
 const TARGETS = 24;
@@ -83,6 +83,9 @@ function pastOf(progress: Progress, settledStep: number) {
     return known === 0n ? null : known;
   };
   const isWeekend = (step: number) => {
+    if (state.policy.tariff.local !== undefined) {
+      return new Date(localMsOf(state.policy, calendarStartMs + step * stepNominalMs)).getUTCDay() % 6 === 0;
+    }
     const winterTime = BigInt(calendarStartMs) + BigInt(step) * BigInt(stepNominalMs) + HOUR_MS;
     return (winterTime / DAY_MS + 3n) % 7n >= 5n;
   };
@@ -120,7 +123,10 @@ function references(progress: Progress, past: Past, newest: number, first: numbe
   const { prediction } = params;
   const { observed, usual } = past;
   const shape = (step: number) => {
-    const { hour, month } = localDate(params.calendarStartMs + step * params.stepNominalMs);
+    const { hour, month } = localDate(
+      progress.state.policy,
+      params.calendarStartMs + step * params.stepNominalMs,
+    );
     return times(listFactor(prediction.factors.hour, hour), listFactor(prediction.factors.season, month - 1));
   };
   const deviations: bigint[] = [];
@@ -184,7 +190,10 @@ function communityOf(progress: Progress, inputs: PredictionInputs): Prediction {
     return least(MOST_PRICE, times(asked, movedInto(0n, 40_000n, share)));
   });
   const season = (step: number) => {
-    const { month } = localDate(params.calendarStartMs + step * params.stepNominalMs);
+    const { month } = localDate(
+      progress.genesis.policy,
+      params.calendarStartMs + step * params.stepNominalMs,
+    );
     return listFactor(prediction.factors.season, month - 1);
   };
   const asked = BigInt(inputs.askedMicroEurPerKwh[0]!);

@@ -1,9 +1,10 @@
 /** Prices of the aggregator and of the network in the reference model: docs/protocol.md, sections 10 and 11. */
 import type { Policy } from '../../protocol/types.ts';
-import { greatest, least, quotientDown, quotientUp } from './numbers.ts';
+import { greatest, least, movedInto, quotientDown, quotientUp } from './numbers.ts';
 import type { Progress, ReferenceState } from './state.ts';
 
 const ONE_BPS = 10_000n;
+const MOST_PART = 10_000_000n;
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
@@ -22,23 +23,31 @@ function lastSundayMs(year: number, month: number): number {
   return Date.UTC(year, month, day, 1);
 }
 
-function localMsOf(utcMs: number): number {
+export function localMsOf({ tariff }: Policy, utcMs: number): number {
+  if (tariff.local !== undefined) {
+    const { offsets } = tariff.local.calendar;
+    return (
+      utcMs + (offsets.findLast(({ fromMs }) => fromMs <= utcMs) ?? offsets[0]!).offsetMinutes * MINUTE_MS
+    );
+  }
   const year = new Date(utcMs).getUTCFullYear();
   const summer = lastSundayMs(year, 2) <= utcMs && utcMs < lastSundayMs(year, 9);
   return utcMs + (summer ? 2 : 1) * HOUR_MS;
 }
 
-/** Month, January 1, and hour of the day in central Europe. */
-export function localDate(utcMs: number): { month: number; hour: number } {
-  const local = new Date(localMsOf(utcMs));
+/** Month, January 1, and hour of the day in local time. */
+export function localDate(policy: Policy, utcMs: number): { month: number; hour: number } {
+  const local = new Date(localMsOf(policy, utcMs));
   return { month: local.getUTCMonth() + 1, hour: local.getUTCHours() };
 }
 
-/** Weekday, Monday 0, and minute of the day in central Europe. */
-function localTime(utcMs: number): { weekday: number; minute: number } {
-  const localMs = localMsOf(utcMs);
+/** Weekday, Monday 0, and minute of the day in local time. */
+function localTime(policy: Policy, utcMs: number): { weekday: number; minute: number } {
+  const localMs = localMsOf(policy, utcMs);
+  const holidays = policy.tariff.local?.calendar.holidays ?? [];
+  const isHoliday = holidays.some((day) => day * DAY_MS <= localMs && localMs < (day + 1) * DAY_MS);
   return {
-    weekday: (new Date(localMs).getUTCDay() + 6) % 7,
+    weekday: isHoliday ? 6 : (new Date(localMs).getUTCDay() + 6) % 7,
     minute: Math.floor((localMs % DAY_MS) / MINUTE_MS),
   };
 }
@@ -57,16 +66,17 @@ export function stepPrices(
     return { buy: reference + margin, sell: reference - margin };
   }
   const { calendarStartMs, stepNominalMs } = progress.genesis.params;
-  const { weekday, minute } = localTime(calendarStartMs + step * stepNominalMs);
+  const { weekday, minute } = localTime(policy, calendarStartMs + step * stepNominalMs);
   const band = tariff.bands.find(
     ({ weekdays, fromMinute, untilMinute }) =>
       Math.floor(weekdays / 2 ** weekday) % 2 === 1 && fromMinute <= minute && minute < untilMinute,
   );
   const dearest = Math.max(...tariff.bands.map(({ energyMicroEurPerKwh }) => energyMicroEurPerKwh));
-  return {
-    buy: grossPrice(tariff, band?.energyMicroEurPerKwh ?? dearest),
-    sell: BigInt(tariff.feedInMicroEurPerKwh),
-  };
+  const { buyIndexBps = 0, feedInIndexBps = 0, feedInFeeMicroEurPerKwh = 0 } = tariff.local ?? {};
+  const onBuy = movedInto(-MOST_PART, MOST_PART, quotientUp(reference * BigInt(buyIndexBps), ONE_BPS));
+  const onSell = movedInto(-MOST_PART, MOST_PART, quotientDown(reference * BigInt(feedInIndexBps), ONE_BPS));
+  const buy = grossPrice(tariff, (band?.energyMicroEurPerKwh ?? dearest) + Number(onBuy));
+  return { buy, sell: least(buy, BigInt(tariff.feedInMicroEurPerKwh - feedInFeeMicroEurPerKwh) + onSell) };
 }
 
 /** A band's energy with network charge and levies, and VAT on all of it. */

@@ -6,11 +6,16 @@ import { withRandomSharing } from '../../engine/sharing-terms.ts';
 import { startMs } from '../timing.ts';
 import { authorityTraffic } from './authority-traffic.ts';
 import { chance, pick, randomGenesis } from './genesis.ts';
+import { withLocalTerms } from './local-terms.ts';
 import { type Before, randomTraffic, type Traffic, unsigned } from './traffic.ts';
 
 export function randomGenesisV6(rng: Rng): Genesis {
   const genesis = randomGenesis(rng);
-  return { ...genesis, version: 6, policy: withRandomSharing(rng, genesis.policy, genesis.members.length) };
+  return {
+    ...genesis,
+    version: 6,
+    policy: withLocalTerms(genesis, withRandomSharing(rng, genesis.policy, genesis.members.length)),
+  };
 }
 
 const INVALID_TERMS = [
@@ -22,9 +27,9 @@ const INVALID_TERMS = [
   { vatBps: 10_001 },
 ];
 
-function withTerms(rng: Rng, body: TransactionBody, members: number): TransactionBody {
+function withTerms(rng: Rng, genesis: Genesis, body: TransactionBody, members: number): TransactionBody {
   const { policy: plain, fromStep } = payloadOf(body, 'policy');
-  const policy = withRandomSharing(rng, plain, members);
+  const policy = withLocalTerms(genesis, withRandomSharing(rng, plain, members), 30);
   const { sharing } = policy.tariff;
   if (sharing !== undefined && chance(rng, 20)) Object.assign(sharing, pick(rng, INVALID_TERMS));
   return createBody({ ...body, kind: 'policy', payload: { policy, fromStep } });
@@ -55,7 +60,7 @@ export function randomTrafficV6(rng: Rng, genesis: Genesis, fromHeight: number):
   return (before) => {
     const { members, extension } = before.state;
     const bodies = traffic(before).map(({ body }) =>
-      kindOf(body) === 'policy' ? withTerms(rng, body, members.length) : body,
+      kindOf(body) === 'policy' ? withTerms(rng, genesis, body, members.length) : body,
     );
     if (before.height >= fromHeight && chance(rng, extension === null ? 100 : 10)) {
       bodies.push(upgradeBody(rng, genesis, before));

@@ -1,0 +1,28 @@
+/** Random calendars and wholesale indices for simulated communities. */
+import { asciiBytes } from '../../protocol/locale.ts';
+import type { Policy } from '../../protocol/types.ts';
+import type { Rng } from '../../util/rng.ts';
+import { DAY_MS, HOUR_MS } from '../../util/time.ts';
+
+/** Clock changes and holidays fall just after `startMs`, so that short runs meet them. Needs sharing terms. */
+export function withRandomLocalTerms(rng: Rng, policy: Policy, startMs: number): Policy {
+  if (policy.tariff.sharing === undefined || rng.below(4) === 0) return policy;
+  const pick = <T>(values: readonly T[]): T => values[rng.below(values.length)]!;
+  const today = Math.floor(startMs / DAY_MS);
+  const local = {
+    currency: asciiBytes('CHF'),
+    calendar: {
+      timeZone: asciiBytes('UTC'),
+      offsets: [1, 2, 6, 12, 24].map((hours) => ({
+        fromMs: startMs + hours * HOUR_MS,
+        offsetMinutes: pick([-480, -210, 0, 345, 780]),
+      })),
+      holidays: [0, 1, 3, 4, 5].filter(() => rng.below(2) === 0).map((days) => today + days),
+      untilDay: today + 6,
+    },
+    buyIndexBps: pick([0, 3333, 10_001]),
+    feedInIndexBps: pick([0, 3333, 10_000]),
+    feedInFeeMicroEurPerKwh: pick([0, 15_001]),
+  };
+  return { ...policy, tariff: { ...policy.tariff, local } };
+}

@@ -1,0 +1,24 @@
+/** Ranges of a tariff's local terms in the reference model: docs/protocol/tariffs.md. */
+import type { LocalTerms } from '../../protocol/local-terms.ts';
+
+const CAPITALS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ';
+const ZONE_CHARACTERS = `${CAPITALS}${CAPITALS.toLowerCase()}0123456789/_+:-`;
+
+const consistsOf = (bytes: Uint8Array, characters: string): boolean =>
+  bytes.length > 0 && bytes.every((byte) => characters.includes(String.fromCharCode(byte)));
+
+export function areLocalTermsInRange(terms: LocalTerms): boolean {
+  const { timeZone, offsets, holidays, untilDay } = terms.calendar;
+  return (
+    consistsOf(terms.currency, CAPITALS) &&
+    consistsOf(timeZone, ZONE_CHARACTERS) &&
+    offsets.length >= 1 &&
+    offsets.every(({ fromMs }, i) => fromMs > (offsets[i - 1]?.fromMs ?? -1)) &&
+    offsets.every(({ offsetMinutes }) => offsetMinutes >= -1440 && offsetMinutes <= 1440) &&
+    holidays.every((day, i) => day < (holidays[i + 1] ?? untilDay)) &&
+    untilDay <= 2_932_896 &&
+    terms.buyIndexBps <= 1_000_000 &&
+    terms.feedInIndexBps <= 1_000_000 &&
+    terms.feedInFeeMicroEurPerKwh <= 10_000_000
+  );
+}

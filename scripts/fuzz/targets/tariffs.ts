@@ -1,0 +1,36 @@
+/** Written tariffs: whatever the schema accepts, the chain accepts. */
+import { JsonTextError, readJsonText } from '../../../node/config/json-text.ts';
+import { isSoundTariff } from '../../../node/market/tariff.ts';
+import { toChainTariff } from '../../../node/tariffs/convert.ts';
+import { tariffSchema } from '../../../node/tariffs/schema.ts';
+import { bytesOfTexts, promise, type Target } from '../interface.ts';
+
+const TEXTS = [
+  '{buyPerKwh:0.3,feedInPerKwh:0.08,bands:[{days:"fri-mon,wed",from:"23:00",until:"8:00",buyPerKwh:0.1}]}',
+  '{wholesale:{buyFactor:1.1},vatPercent:22,holidays:["IT","02-29","2027-03-17","easter-2","05-last-mon"]}',
+  '{bands:[{days:"sun",buyPerKwh:1}]}',
+];
+
+function run(input: Uint8Array): string {
+  try {
+    const { data } = tariffSchema.safeParse(readJsonText(new TextDecoder().decode(input)).value);
+    if (data === undefined) return 'refused';
+    const tariff = toChainTariff(data, { timeZone: 'UTC', currency: 'EUR', startMs: Date.UTC(2027, 0) });
+    promise(isSoundTariff(tariff), 'the chain rejects a tariff that the schema accepts');
+    return 'read';
+  } catch (error) {
+    if (error instanceof JsonTextError) return 'syntax';
+    throw error;
+  }
+}
+
+export const tariffTargets: readonly Target[] = [
+  {
+    name: 'tariff',
+    about: 'days, times and holiday rules: refused, or converted to a valid tariff',
+    maxBytes: 2048,
+    briefRuns: 300,
+    mustReach: ['read', 'refused'],
+    open: () => ({ seeds: bytesOfTexts(TEXTS), words: bytesOfTexts(['24:00', '-', ',', 'sun', '99']), run }),
+  },
+];
