@@ -1,6 +1,7 @@
 /** Handlers of `node_*`. */
 
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import { declaredLocale } from '../services/chain/locale.ts';
 import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf } from '../services/node-access.ts';
 import { protocolStatusOf } from '../services/upgrade/schedule.ts';
@@ -60,6 +61,7 @@ export function nodeHandlers({ access }: Queries): NodeHandlers {
       protocol: protocolStatusOf(access),
       chainName: chainName(access),
       genesisHash: core.chain.genesis.idHex,
+      ...declaredLocale(access),
       peerId: network.peerId,
       member: memberName(access),
       roles: [...config.roles],

@@ -55,7 +55,7 @@ describe('protocol 6', () => {
     expect(new Set(facts.map(({ root }) => toHex(root)))).toEqual(
       new Set(buyer.lines.map((line) => line.receiptId)),
     );
-    expect(facts.map(factText).join()).toContain(
+    expect(facts.map((fact) => factText(fact, 'EUR')).join()).toContain(
       'bought 1.000 kWh by netting at 0.1700 EUR/kWh, charges 0.0600',
     );
 

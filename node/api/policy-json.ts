@@ -8,6 +8,7 @@ import { invalidParams } from '../rpc/errors.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
 import { OBJECTIVE_NAMES } from '../rpc/schema/regulator.ts';
 import { genesisOf, type NodeAccess, tipState } from '../services/node-access.ts';
+import { bandOfRow } from '../tariffs/bands.ts';
 import { localRow, localTermsOf } from '../tariffs/local-row.ts';
 import { isTimeZone } from '../time/time-zone.ts';
 
@@ -21,10 +22,6 @@ const WEEK = [0, 1, 2, 3, 4, 5, 6];
 
 function bandRow({ weekdays, ...band }: Band): PolicyRow['tariff']['bands'][number] {
   return { weekdays: WEEK.filter((day) => (weekdays & (1 << day)) !== 0), ...band };
-}
-
-function bandOf({ weekdays, ...band }: PolicyRow['tariff']['bands'][number]): Band {
-  return { weekdays: weekdays.reduce((bits, day) => bits | (1 << day), 0), ...band };
 }
 
 function tariffRow({ sharing, local, ...tariff }: Tariff): PolicyRow['tariff'] {
@@ -98,7 +95,7 @@ export function changedPolicy(access: NodeAccess, policy: Policy, change: Policy
     tariff: {
       ...policy.tariff,
       ...defined(tariffRest),
-      ...(bands === undefined ? {} : { bands: bands.map(bandOf) }),
+      ...(bands === undefined ? {} : { bands: bands.map(bandOfRow) }),
       ...(sharing === undefined ? {} : { sharing: changedSharing(access, policy.tariff, sharing) }),
       ...(local === undefined ? {} : { local: localTermsOf(local) }),
     },

@@ -1,5 +1,5 @@
 /** What the price of the aggregator was made of, for the reader of a statement. */
-import { retailMicroEurPerKwh, stepPrices } from '../market/tariff.ts';
+import { followsWholesale, retailMicroEurPerKwh, stepPrices } from '../market/tariff.ts';
 import type { Genesis, Policy, Tariff } from '../protocol/types.ts';
 import { BPS_ONE, valueNanoEur } from '../protocol/units.ts';
 
@@ -20,12 +20,27 @@ interface Delivery {
   priceMicroEurPerKwh: number;
 }
 
+/** The first policy's tariff, if it adds the wholesale price to its bands. */
+function indexedTariff([first]: readonly Policy[]): Tariff | null {
+  return first !== undefined && first.tariff.bands.length > 0 && followsWholesale(first.tariff)
+    ? first.tariff
+    : null;
+}
+
 /** The tariff and the band whose price with VAT it is, newest policy first; a catch-up may settle at an older step's. */
 function bandOf(
   genesis: Genesis,
   policies: readonly Policy[],
   { step, priceMicroEurPerKwh: price }: Delivery,
 ): { tariff: Tariff; energyMicroEurPerKwh: number } | null {
+  const indexed = indexedTariff(policies);
+  if (indexed !== null) {
+    // Adding VAT and rounding up maps different prices to different prices, so it can be undone.
+    const net = Math.floor((price * BPS_ONE) / (BPS_ONE + indexed.vatBps));
+    const energyMicroEurPerKwh = net - indexed.networkMicroEurPerKwh - indexed.leviesMicroEurPerKwh;
+    if (retailMicroEurPerKwh(indexed, energyMicroEurPerKwh) === price)
+      return { tariff: indexed, energyMicroEurPerKwh };
+  }
   const banded = policies.filter(({ tariff }) => tariff.bands.length > 0);
   const ofStep = banded.find(
     (policy) => stepPrices(genesis, policy, { step, wholesaleMicroEurPerKwh: 0 }).buyMicroEurPerKwh === price,
@@ -65,9 +80,11 @@ export function retailParts(
 export function feedInParts(policies: readonly Policy[], delivery: Delivery): TariffParts | null {
   const { energyWh, priceMicroEurPerKwh: price } = delivery;
   const isFeedIn = policies.some(
-    ({ tariff }) => tariff.bands.length > 0 && tariff.feedInMicroEurPerKwh === price,
+    ({ tariff }) =>
+      tariff.bands.length > 0 &&
+      tariff.feedInMicroEurPerKwh - (tariff.local?.feedInFeeMicroEurPerKwh ?? 0) === price,
   );
-  if (!isFeedIn) return null;
+  if (!isFeedIn && indexedTariff(policies) === null) return null;
   return {
     energyNanoEur: valueNanoEur(energyWh, price),
     networkNanoEur: 0n,

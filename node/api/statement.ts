@@ -10,6 +10,7 @@ import { jsonOf, moneyToJson } from '../rpc/codec.ts';
 import { limitExceeded, notFound } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { LINE_KINDS, TARIFF_PARTS } from '../rpc/schema/statement.ts';
+import { declaredLocale } from '../services/chain/locale.ts';
 import { genesisOf } from '../services/node-access.ts';
 import { readBlock, sharingOf } from './blocks.ts';
 import { chainName } from './node.ts';
@@ -77,6 +78,7 @@ async function getStatement(
     member: accountName(member),
     community: chainName(access),
     genesisHash: chain.genesis.idHex,
+    ...declaredLocale(access),
     fromStep,
     toStep: until,
     outcome: totalOutcome(settled),

@@ -9,6 +9,7 @@ import { genesisOf, type NodeAccess, tipState } from '../services/node-access.ts
 import { buildCalendar } from '../tariffs/calendar.ts';
 import { toChainTariff } from '../tariffs/convert.ts';
 import { firstStepOfDate } from '../tariffs/periods.ts';
+import { currencyProblemOf } from '../tariffs/schema.ts';
 import { localDateAt, nextDate } from '../time/local-time.ts';
 import { DAY_MS } from '../util/time.ts';
 import { policyAt } from './policy-json.ts';
@@ -77,6 +78,8 @@ export function tariffPayload(access: NodeAccess, proposal: Proposal, openStep: 
       fromStep,
     };
   }
+  const problem = currencyProblemOf(proposal.tariff, locale.currency);
+  if (problem !== null) throw invalidParams(`tariff.${problem.path.join('.')}: ${problem.message}`);
   const sharing = sharingTerms(genesis, base.tariff);
   const tariff = toChainTariff(proposal.tariff, { ...locale, startMs, sharing });
   const { sharedMicroEurPerKwh } = base.tariff;

@@ -1,10 +1,52 @@
 /** Numbers for people: kWh, EUR and ct/kWh from the integers of the RPC, in English notation. */
-import { COMMUNITY_TIME_ZONE } from '../util/time.ts';
+import { DEFAULT_LOCALE, type Locale } from '../protocol/locale.ts';
 
 const WH_PER_KWH = 1000;
 const MICRO_EUR_PER_CENT = 10_000;
 const NANO_EUR_PER_EUR = 1_000_000_000;
 const BPS_PER_PERCENT = 100;
+
+/** What a hundredth of a currency is called. */
+const SUBUNITS: Readonly<Record<string, string>> = {
+  EUR: 'ct',
+  USD: '¢',
+  CAD: '¢',
+  AUD: 'c',
+  NZD: 'c',
+  GBP: 'p',
+  CHF: 'Rp',
+  DKK: 'øre',
+  NOK: 'øre',
+  SEK: 'öre',
+  PLN: 'gr',
+};
+
+function formatsOf({ timeZone, currency }: Locale) {
+  return {
+    timeZone,
+    currency,
+    moneyUnit: currency === 'EUR' ? '€' : currency,
+    priceUnit: currency in SUBUNITS ? `${SUBUNITS[currency]}/kWh` : `${currency}/100 kWh`,
+    calendar: new Intl.DateTimeFormat('en-GB', {
+      timeZone,
+      weekday: 'short',
+      day: 'numeric',
+      month: 'short',
+      hour: '2-digit',
+      minute: '2-digit',
+    }),
+    timeOfDay: new Intl.DateTimeFormat('en-GB', { timeZone, timeStyle: 'short' }),
+  };
+}
+
+/** A tab shows one community; `App` sets its locale before it renders a page. */
+let shown = formatsOf(DEFAULT_LOCALE);
+
+export const communityFormats = () => shown;
+
+export function setCommunityLocale(locale: Locale): void {
+  if (locale.timeZone !== shown.timeZone || locale.currency !== shown.currency) shown = formatsOf(locale);
+}
 
 /** Made once each: making a format takes longer than a thousand numbers with it. */
 const numbers = new Map<number, Intl.NumberFormat>();
@@ -37,14 +79,14 @@ export function power(powerW: number): string {
 /** microEUR/kWh as ct/kWh with two decimals. */
 export function price(priceMicroEurPerKwh: number | null): string {
   if (priceMicroEurPerKwh === null) return '–';
-  return `${grouped(priceMicroEurPerKwh / MICRO_EUR_PER_CENT, 2)} ct/kWh`;
+  return `${grouped(priceMicroEurPerKwh / MICRO_EUR_PER_CENT, 2)} ${shown.priceUnit}`;
 }
 
 /** nanoEUR, given as text because sums pass 2^53, as EUR with two decimals (four below a cent). */
 export function money(amountNanoEur: string): string {
   const euros = Number(amountNanoEur) / NANO_EUR_PER_EUR;
   const digits = euros !== 0 && Math.abs(euros) < 0.01 ? 4 : 2;
-  return `${grouped(euros, digits)} €`;
+  return `${grouped(euros, digits)} ${shown.moneyUnit}`;
 }
 
 /** The bare numbers of columns, whose titles name the unit. */
@@ -78,26 +120,15 @@ export function temperature(centiC: number | null): string {
   return centiC === null ? '–' : `${grouped(centiC / 100, 1)} °C`;
 }
 
-/** Time zone of the community's calendar. */
-export const TIME_ZONE = COMMUNITY_TIME_ZONE;
-const CALENDAR = new Intl.DateTimeFormat('en-GB', {
-  timeZone: TIME_ZONE,
-  weekday: 'short',
-  day: 'numeric',
-  month: 'short',
-  hour: '2-digit',
-  minute: '2-digit',
-});
-const TIME_OF_DAY = new Intl.DateTimeFormat('en-GB', { timeZone: TIME_ZONE, timeStyle: 'short' });
 const CLOCK = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit', second: '2-digit' });
 
 export function calendar(atMs: number): string {
-  return CALENDAR.format(atMs);
+  return shown.calendar.format(atMs);
 }
 
 /** Time of day in the community's calendar. */
 export function timeOfDay(atMs: number): string {
-  return TIME_OF_DAY.format(atMs);
+  return shown.timeOfDay.format(atMs);
 }
 
 /** Time of day of the reader's machine. */

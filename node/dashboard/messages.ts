@@ -192,7 +192,7 @@ export const messages = {
     filled: 'Filled',
     order: 'Order',
     energyWh: 'Energy (Wh)',
-    limitCent: 'Limit (ct/kWh)',
+    limitIn: (unit: string) => `Limit (${unit})`,
     send: 'Submit order',
     sent: 'Submitted, awaiting confirmation:',
   },

@@ -10,6 +10,7 @@ import type { dataFolder } from '../config/data-folder.ts';
 import { writeFileAtomic } from '../files/atomic-write.ts';
 import type { Logger } from '../log/logger.ts';
 import { createRpcServer } from '../rpc/server.ts';
+import { declaredLocale } from '../services/chain/locale.ts';
 import type { NodeAccess } from '../services/node-access.ts';
 import { tipState } from '../services/node-access.ts';
 import { startWarningMonitor, withWarnings } from '../services/warnings/monitor.ts';
@@ -87,5 +88,6 @@ function showFigures(access: NodeAccess): void {
     exportWh: latest?.exportWh ?? null,
     priceMicroEurPerKwh: state.forecastPrice(nextToSettle, 0),
     balanceNanoEur: creditNanoEur - debitNanoEur,
+    currency: declaredLocale(access).currency,
   });
 }

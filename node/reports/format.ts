@@ -1,4 +1,5 @@
 /** Formats energy, prices, money and times for the CLI and reports. */
+import { TZDate } from '@date-fns/tz';
 
 export const kwhText = (wh: number, { decimals = 3 } = {}): string => (wh / 1000).toFixed(decimals);
 export const priceText = (microEurPerKwh: number | null, { decimals = 4 } = {}): string =>
@@ -11,8 +12,10 @@ export function moneyText(nanoEur: string): string {
   return `${negative ? '-' : ''}${digits.slice(0, -9)}.${digits.slice(-9, -5)}`;
 }
 
-/** `2025-08-15 09:00:00Z` */
-export function timeText(utcMs: number): string {
+/** `2025-08-15 09:00:00Z`, or `2025-08-15 11:00:00+02:00` in a time zone. */
+export function timeText(utcMs: number, timeZone?: string): string {
+  if (timeZone !== undefined)
+    return new TZDate(utcMs, timeZone).toISOString().replace('T', ' ').replace(/\.\d+/, '');
   return new Date(utcMs)
     .toISOString()
     .replace('T', ' ')
@@ -20,4 +23,6 @@ export function timeText(utcMs: number): string {
 }
 
 export const withEur = (nanoEur: string | bigint): string => `${moneyText(String(nanoEur))} EUR`;
+export const withCurrency = (nanoEur: string | bigint, currency: string): string =>
+  `${moneyText(String(nanoEur))} ${currency}`;
 export const withKwh = (wh: number): string => `${kwhText(wh)} kWh`;

@@ -1,10 +1,13 @@
 /** Which page is shown, inside the frame that all of them share. */
 import { type ComponentType, lazy, Suspense, useDeferredValue, useEffect, useMemo } from 'react';
 import { usePathname, useSearch } from 'wouter/use-browser-location';
+import { currencyOf, DEFAULT_LOCALE } from '../../protocol/locale.ts';
 import { PAGE_NAMES, type PageName } from '../../rpc/page-names.ts';
+import { setCommunityLocale } from '../format.ts';
 import { messages } from '../messages.ts';
 import { LivePage } from '../pages/live/live-page.tsx';
 import { connectLive } from '../rpc/live.ts';
+import { useRpc } from '../rpc/queries.ts';
 import { Boundary } from './boundary.tsx';
 import { Frame } from './frame.tsx';
 import { RenderedSearch } from './urls.ts';
@@ -22,8 +25,17 @@ const PAGE_OF: Record<PageName, ComponentType> = {
   lab: lazy(() => import('../pages/lab/lab-page.tsx')),
 };
 
+/** Applies the community's time zone and currency, and returns a key that changes with them. */
+function useCommunityLocale(): string {
+  const info = useRpc('node_info', {}, { fresh: 'step' }).data;
+  const locale = { timeZone: info?.timeZone ?? DEFAULT_LOCALE.timeZone, currency: currencyOf(info) };
+  setCommunityLocale(locale);
+  return `${locale.timeZone} ${locale.currency}`;
+}
+
 /** The address and the navigation answer at once; a large page is drawn meanwhile, without holding up what comes next. */
 export function App() {
+  const localeKey = useCommunityLocale();
   const path = usePathname();
   const requested = PAGE_NAMES.find((name) => path === `/${name}`) ?? 'live';
   const page = useDeferredValue(requested);
@@ -44,7 +56,9 @@ export function App() {
   }, [page]);
   return (
     <RenderedSearch value={search}>
-      <Frame page={requested}>{content}</Frame>
+      <Frame key={localeKey} page={requested}>
+        {content}
+      </Frame>
     </RenderedSearch>
   );
 }

@@ -2,7 +2,7 @@
 import type { UseQueryResult } from '@tanstack/react-query';
 import { createContext, type ReactNode, startTransition, useContext, useState } from 'react';
 import { Link } from 'wouter';
-import { cents, euros, kilowattHours } from '../format.ts';
+import { cents, communityFormats, euros, kilowattHours } from '../format.ts';
 import { messages } from '../messages.ts';
 import type { RpcFailure } from '../rpc/client.ts';
 import { useDraft } from './draft.ts';
@@ -141,9 +141,11 @@ export type Column<T> = TextColumn<T> | QuantityColumn<T>;
 
 function Head<T>({ column }: { column: Column<T> }) {
   if ('unit' in column) {
+    const { priceUnit, moneyUnit } = communityFormats();
+    const labels = { kWh: 'kWh', 'ct/kWh': priceUnit, '€': moneyUnit };
     return (
       <th scope="col" className="num">
-        {column.title} <small>{column.unit}</small>
+        {column.title} <small>{labels[column.unit]}</small>
       </th>
     );
   }

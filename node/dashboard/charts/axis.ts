@@ -1,12 +1,24 @@
 /** Axes for the integer units of the RPC. */
 import type { Axis } from '../../charts/spec.ts';
-import { calendar, duration, energy, power, price, TIME_ZONE } from '../format.ts';
+import { calendar, communityFormats, duration, energy, power, price } from '../format.ts';
 
-export const PRICE_AXIS: Axis = { name: 'ct/kWh', divisor: 10_000, format: price };
+export const PRICE_AXIS: Axis = {
+  get name() {
+    return communityFormats().priceUnit;
+  },
+  divisor: 10_000,
+  format: price,
+};
 export const ENERGY_AXIS: Axis = { name: 'kWh', divisor: 1000, format: energy };
 export const POWER_AXIS: Axis = { name: 'kW', divisor: 1000, format: power };
 export const DURATION_AXIS: Axis = { name: 'seconds', divisor: 1000, format: duration };
-export const TIME_AXIS: Axis = { name: '', timeZone: TIME_ZONE, format: calendar };
+export const TIME_AXIS: Axis = {
+  name: '',
+  get timeZone() {
+    return communityFormats().timeZone;
+  },
+  format: calendar,
+};
 
 /** Whole numbers, such as steps or block heights. */
 export const countAxis = (name: string): Axis => ({ name, integer: true });

@@ -1,4 +1,5 @@
 /** The member's own figures for Home Assistant: MQTT discovery (home-assistant.io/integrations/mqtt, sensor.mqtt). */
+import { currencyOf } from '../../protocol/locale.ts';
 
 /** All that Home Assistant shows of a member. Null: not known yet. */
 export interface MemberFigures {
@@ -9,6 +10,8 @@ export interface MemberFigures {
   priceMicroEurPerKwh: number | null;
   /** Of the account, nanoEUR; it may be below 0. */
   balanceNanoEur: bigint | null;
+  /** Default: EUR. */
+  currency?: string | undefined;
 }
 
 export interface RetainedMessage {
@@ -43,7 +46,7 @@ const VALUES = {
     balance === null ? null : decimalText(balance, 9),
 };
 
-const SENSORS: readonly Sensor[] = [
+const sensorsIn = (currency: string): Sensor[] => [
   { id: 'power', name: 'Power', unit: 'W', device_class: 'power', state_class: 'measurement', precision: 0 },
   {
     id: 'import',
@@ -64,7 +67,7 @@ const SENSORS: readonly Sensor[] = [
   {
     id: 'price',
     name: 'Community price',
-    unit: 'EUR/kWh',
+    unit: `${currency}/kWh`,
     state_class: 'measurement',
     icon: 'mdi:cash',
     precision: 4,
@@ -72,7 +75,7 @@ const SENSORS: readonly Sensor[] = [
   {
     id: 'balance',
     name: 'Balance',
-    unit: 'EUR',
+    unit: currency,
     device_class: 'monetary',
     state_class: 'total',
     precision: 2,
@@ -91,10 +94,10 @@ export function availabilityTopic(member: string): string {
 /** One retained `{prefix}/sensor/wattmesh_{member}/{sensor}/config` for each figure; `member` is letters, digits, dashes. */
 export function discoveryMessages(
   member: string,
-  options: { prefix: string; version: string },
+  options: { prefix: string; version: string; currency?: string | undefined },
 ): RetainedMessage[] {
   const node = `wattmesh_${member}`;
-  return SENSORS.map(({ id, unit, precision, ...sensor }) => ({
+  return sensorsIn(currencyOf(options)).map(({ id, unit, precision, ...sensor }) => ({
     topic: `${options.prefix}/sensor/${node}/${id}/config`,
     payload: JSON.stringify({
       ...sensor,

@@ -1,5 +1,6 @@
 /** A statement as one page of HTML, for the screen and the printer: nothing is loaded and no script runs. */
 
+import { currencyOf } from '../../protocol/locale.ts';
 import { kwhText, moneyText } from '../format.ts';
 import { outcomeFields } from './outcome.ts';
 import {
@@ -62,22 +63,22 @@ function blockLink(height: number): Cell {
   return [`<a href="#block-${height}">${height}</a>`, true];
 }
 
-const LINE_TITLES: readonly (string | Cell)[] = [
+const lineTitles = (currency: string, timeZone = 'UTC'): (string | Cell)[] => [
   number('step'),
-  'begin (UTC)',
+  `begin (${escaped(timeZone)})`,
   'line',
   'with',
-  ...['kWh', 'EUR/kWh', 'value', 'fee', 'bonus', 'penalty', 'EUR', 'block'].map(number),
+  ...['kWh', `${currency}/kWh`, 'value', 'fee', 'bonus', 'penalty', currency, 'block'].map(number),
   'remark',
 ];
 
-function lineRows({ lines }: Statement): string[] {
+function lineRows({ lines, timeZone }: Statement): string[] {
   return printedLines(lines).flatMap((printed) => {
     const { line } = printed;
     const [kind, counterparty, ...amounts] = cellsOf(printed);
     const cells = [
       number(String(line.step)),
-      escaped(minuteText(line.calendarMs)),
+      escaped(minuteText(line.calendarMs, timeZone)),
       escaped(kind!),
       escaped(counterparty!),
       ...amounts.map(number),
@@ -93,7 +94,7 @@ function lineRows({ lines }: Statement): string[] {
   });
 }
 
-function readingTable({ readings }: Statement): string {
+function readingTable({ readings }: Statement, currency: string): string {
   const titles = [
     number('step'),
     ...[
@@ -103,7 +104,7 @@ function readingTable({ readings }: Statement): string {
       'sold kWh',
       'corrected kWh',
       'shared kWh',
-      'saving EUR',
+      `saving ${currency}`,
     ].map(number),
     'reading',
     number('block'),
@@ -145,28 +146,29 @@ function fieldList(fields: readonly (readonly [string, string])[]): string {
 /** The whole page. */
 export function statementHtml(statement: Statement): string {
   const { member, community, genesisHash, fromStep, toStep, totals, asOf } = statement;
+  const currency = currencyOf(statement);
   const title = escaped(`Statement for ${member} in ${community}, steps ${fromStep} to ${toStep}`);
   const tariff =
     totals.tariff === null
       ? ''
       : `<h2>Aggregator charges</h2>${fieldList(
-          partsOf(totals.tariff).map(([name, amount]) => [name, `${moneyText(amount)} EUR`]),
+          partsOf(totals.tariff).map(([name, amount]) => [name, `${moneyText(amount)} ${currency}`]),
         )}`;
   return `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${title}</title>
 <style>${STYLE}</style></head><body>
 <h1>${title}</h1>${statement.simulated ? `\n<p><strong>${SIMULATED_TEXT}</strong></p>` : ''}
-${fieldList(outcomeFields(statement.outcome))}
+${fieldList(outcomeFields(statement.outcome, currency))}
 <h2>Balance</h2>
 ${fieldList(balanceFields(statement))}
 <h2>Lines</h2>
-${table(LINE_TITLES, lineRows(statement))}
+${table(lineTitles(currency, statement.timeZone), lineRows(statement))}
 ${tariff}
 <h2>Readings</h2>
-${readingTable(statement)}
+${readingTable(statement, currency)}
 <h2>Blocks</h2>
 ${blockTable(statement)}
-<p><small>Chain <code>${escaped(genesisHash)}</code>, read at block ${asOf.height} <code>${escaped(asOf.hash)}</code>. Amounts in EUR, truncated to four decimals; credits are positive, debits negative.</small></p>
+<p><small>Chain <code>${escaped(genesisHash)}</code>, read at block ${asOf.height} <code>${escaped(asOf.hash)}</code>. Amounts in ${escaped(currency)}, truncated to four decimals; credits are positive, debits negative.</small></p>
 </body></html>
 `;
 }

@@ -1,12 +1,12 @@
 /** The figures that statements and community totals lead with. */
 import type { Outcome } from '../../rpc/schema/outcome.ts';
-import { withEur, withKwh } from '../format.ts';
+import { withCurrency, withKwh } from '../format.ts';
 
-const costText = (nanoEur: string): string =>
-  `${withEur(nanoEur)}${nanoEur.startsWith('-') ? ' (income)' : ''}`;
+const costText = (nanoEur: string, currency: string): string =>
+  `${withCurrency(nanoEur, currency)}${nanoEur.startsWith('-') ? ' (income)' : ''}`;
 
 /** Name and text of each figure; none before the first settled step. */
-export function outcomeFields(outcome: Outcome | undefined): [string, string][] {
+export function outcomeFields(outcome: Outcome | undefined, currency: string): [string, string][] {
   if (outcome === undefined || outcome.members === 0) return [];
   const { savingNanoEur, standAloneNanoEur, members, membersWorseOff, estimatedReadings } = outcome;
   const fields: [string, string][] = [];
@@ -15,15 +15,18 @@ export function outcomeFields(outcome: Outcome | undefined): [string, string][] 
   } else {
     const verdict = savingNanoEur.startsWith('-') ? ' (worse off than stand-alone)' : '';
     fields.push(
-      ['saving', `${withEur(savingNanoEur)}${verdict}`],
+      ['saving', `${withCurrency(savingNanoEur, currency)}${verdict}`],
       [
         'stand-alone cost',
-        `${costText(standAloneNanoEur)}, the same metered flows at the aggregator's prices`,
+        `${costText(standAloneNanoEur, currency)}, the same metered flows at the aggregator's prices`,
       ],
     );
   }
   fields.push(
-    ['actual cost', `${costText(outcome.costNanoEur)} in settled steps, without mining income and deposits`],
+    [
+      'actual cost',
+      `${costText(outcome.costNanoEur, currency)} in settled steps, without mining income and deposits`,
+    ],
     ['shared energy', withKwh(outcome.sharedWh)],
   );
   if (members > 1 && membersWorseOff !== null)

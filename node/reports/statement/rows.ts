@@ -1,8 +1,9 @@
 /** A statement as people read it: which rows it has and what stands in them. */
 
+import { currencyOf } from '../../protocol/locale.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
 import { partyOf } from '../../rpc/statement-kinds.ts';
-import { kwhText, moneyText, priceText, timeText, withEur } from '../format.ts';
+import { kwhText, moneyText, priceText, timeText, withCurrency } from '../format.ts';
 
 export type Statement = Result<'prosumer_getStatement'>;
 export type Line = Statement['lines'][number];
@@ -38,7 +39,8 @@ const PART_TEXTS: Readonly<Record<keyof Parts, string>> = {
 };
 
 /** `2025-08-15 09:00` in UTC. */
-export const minuteText = (utcMs: number): string => timeText(utcMs).slice(0, 16);
+export const minuteText = (utcMs: number, timeZone?: string): string =>
+  timeText(utcMs, timeZone).slice(0, 16);
 
 export const kindText = (kind: Line['kind']): string => KIND_TEXTS[kind];
 
@@ -120,18 +122,19 @@ export function cellsOf({ line, count }: { line: Line; count: number }): string[
 /** The sums that a statement begins and ends with, as name and text. */
 export function balanceFields(statement: Statement): [string, string][] {
   const { totals, laterNanoEur, residualNanoEur } = statement;
+  const currency = currencyOf(statement);
   return [
-    ['opening balance', withEur(statement.openingNanoEur)],
+    ['opening balance', withCurrency(statement.openingNanoEur, currency)],
     ...totals.kinds.map(({ kind, lines, energyWh, amountNanoEur }): [string, string] => [
       kindText(kind),
-      `${withEur(amountNanoEur)} (${lines} ${lines === 1 ? 'line' : 'lines'}${energyWh === 0 ? '' : `, ${kwhText(energyWh)} kWh`})`,
+      `${withCurrency(amountNanoEur, currency)} (${lines} ${lines === 1 ? 'line' : 'lines'}${energyWh === 0 ? '' : `, ${kwhText(energyWh)} kWh`})`,
     ]),
-    ['total of all lines', withEur(totals.amountNanoEur)],
-    ['closing balance', withEur(statement.closingNanoEur)],
-    ['residual', `${residualNanoEur} nanoEUR`],
+    ['total of all lines', withCurrency(totals.amountNanoEur, currency)],
+    ['closing balance', withCurrency(statement.closingNanoEur, currency)],
+    ['residual', `${residualNanoEur} nano${currency}`],
     ...(laterNanoEur === '0'
       ? []
-      : ([['posted for later steps', withEur(laterNanoEur)]] satisfies [string, string][])),
-    [`account balance at block ${statement.asOf.height}`, withEur(statement.balanceNanoEur)],
+      : ([['posted for later steps', withCurrency(laterNanoEur, currency)]] satisfies [string, string][])),
+    [`account balance at block ${statement.asOf.height}`, withCurrency(statement.balanceNanoEur, currency)],
   ];
 }

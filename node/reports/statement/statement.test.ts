@@ -91,7 +91,7 @@ describe('proofs out of a node', () => {
     const { items } = await fixture.call('market_listTrades', { limit: 1 });
     const trade = await prove({ tradeId: items[0]!.id });
     expect(toHex(trade.facts[0]!.root)).toBe(items[0]!.id);
-    expect(factText(trade.facts[0]!)).toContain(items[0]!.seller);
+    expect(factText(trade.facts[0]!, 'EUR')).toContain(items[0]!.seller);
     const height = fixture.core.chain.tip().height - 1;
     const { state } = fixture.core.chain.execution(fixture.core.chain.mainChainAt(height)!);
     const balance = await prove({ balance: { account: 'p-0002', height } });
@@ -105,7 +105,7 @@ describe('proofs out of a node', () => {
     expect(policy.facts[0]).toMatchObject({ subject: 'policy', value: { objective: 1 } });
     const line = await prove({ settlement: { step: 2, member: '4' } });
     expect(line.facts[0]).toMatchObject({ subject: 'settlement', value: { step: 2, member: 4 } });
-    expect(provenLines(line).join('\n')).toContain('settlement of step 2: p-0004');
+    expect(provenLines(line, 'EUR').join('\n')).toContain('settlement of step 2: p-0004');
     expect([...SCHEMA_SUBJECTS]).toEqual([...PROOF_SUBJECTS]);
   });
 

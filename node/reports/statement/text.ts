@@ -1,6 +1,7 @@
 /** A statement as text and as comma-separated values. */
 
 import { csvText } from '../../files/csv-output.ts';
+import { currencyOf } from '../../protocol/locale.ts';
 import { TARIFF_PARTS } from '../../rpc/schema/statement.ts';
 import { kwhText, moneyText } from '../format.ts';
 import { fieldLines, tableLines } from '../terminal/table.ts';
@@ -20,30 +21,31 @@ import {
   sourceText,
 } from './rows.ts';
 
-const TITLES = [
+const lineTitles = (currency: string, timeZone = 'UTC') => [
   'STEP',
-  '>UTC',
+  `>${timeZone}`,
   'LINE',
   'WITH',
   '>kWh',
-  '>EUR/kWh',
+  `>${currency}/kWh`,
   '>VALUE',
   '>FEE',
   '>BONUS',
   '>PENALTY',
-  '>EUR',
+  `>${currency}`,
 ];
 
 /** The statement for a terminal or a printer, in lines. */
 export function statementLines(statement: Statement): string[] {
   const { member, community, fromStep, toStep, lines, readings, totals } = statement;
-  const outcome = outcomeFields(statement.outcome);
+  const currency = currencyOf(statement);
+  const outcome = outcomeFields(statement.outcome, currency);
   const printed = printedLines(lines);
   const [titles, ...rows] = tableLines(
-    [...TITLES, '>BLOCK', ''],
+    [...lineTitles(currency, statement.timeZone), '>BLOCK', ''],
     printed.map((row) => [
       String(row.line.step),
-      minuteText(row.line.calendarMs),
+      minuteText(row.line.calendarMs, statement.timeZone),
       ...cellsOf(row),
       String(row.line.blockHeight),
       notesOf(row.line),

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { accountName, hash, ms, text, uint32 } from './common.ts';
+import { localeFields } from './locale.ts';
 import { method } from './method.ts';
 import { protocolStatus } from './upgrade.ts';
 import { warningFields } from './warnings.ts';
@@ -29,6 +30,7 @@ export const nodeMethods = {
         protocol: protocolStatus().optional().describe('absent: the node only implements protocol 5'),
         chainName: text(64),
         genesisHash: hash(),
+        ...localeFields(),
         peerId: text(100),
         member: accountName().nullable(),
         roles: z.array(z.enum(NODE_ROLES)),

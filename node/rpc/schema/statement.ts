@@ -15,6 +15,7 @@ import {
   uint,
   uint32,
 } from './common.ts';
+import { localeFields } from './locale.ts';
 import { method } from './method.ts';
 import { outcome, SAMPLE_OUTCOME } from './outcome.ts';
 import { SAMPLE_AS_OF, SAMPLE_HASH, SAMPLE_ID } from './samples.ts';
@@ -125,6 +126,7 @@ function statement() {
     member: accountName(),
     community: text(64),
     genesisHash: hash(),
+    ...localeFields(),
     fromStep: uint32(),
     toStep: uint32(),
     outcome: outcome().optional().describe('over the settled steps of the range'),

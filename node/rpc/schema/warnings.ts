@@ -15,6 +15,8 @@ export const WARNING_CODES = [
   'MEMBER_EXPELLED',
   'PROTOCOL_UNSUPPORTED',
   'UPGRADE_FILE',
+  'CALENDAR_EXPIRING',
+  'CALENDAR_MISMATCH',
 ] as const;
 
 /** Labels of simulated input: normal on a testnet, so they are kept apart from warnings. */

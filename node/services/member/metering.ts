@@ -194,8 +194,12 @@ function createShow(
   const { homeAssistant: prefix } = metering;
   if (prefix === null) return () => {};
   const { member, publish } = given;
-  const discovery = discoveryMessages(member, { prefix, version: options.version });
   return (figures) => {
+    const discovery = discoveryMessages(member, {
+      prefix,
+      version: options.version,
+      currency: figures.currency,
+    });
     // Repeated: another broker may have been emptied since.
     for (const { topic, payload } of discovery) publish(topic, payload, { retain: true });
     const { topic, payload } = figuresMessage(member, figures);

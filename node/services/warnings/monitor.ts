@@ -9,6 +9,7 @@ import { WattmeshError } from '../../util/errors.ts';
 import { calendarNow } from '../member/metering.ts';
 import type { NodeAccess } from '../node-access.ts';
 import { genesisOf, tipState } from '../node-access.ts';
+import { calendarWarnings } from './calendar.ts';
 import { type MeterWarning, meteringWarnings, trackRefusals } from './gateway.ts';
 import { priceNotices, priceWarnings } from './prices.ts';
 import { readingWarnings, type SubmittedReading } from './readings.ts';
@@ -56,6 +57,7 @@ function currentReport(access: NodeAccess, periods: Periods, refused: MeterWarni
   const own = gateway.find(({ meterId }) => meterId === metering?.meterId);
   const warnings = [
     ...(isProven(state) ? upgradeWarnings(access) : []),
+    ...(isProven(state) ? calendarWarnings(genesis, state) : []),
     ...gateway,
     ...(isProven(state) ? memberWarnings(access, state, own) : []),
     ...(access.priceProblems?.() ?? []),

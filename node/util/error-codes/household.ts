@@ -3,6 +3,8 @@ import type { ErrorTable } from './categories.ts';
 /** Meters, prices, weather and the trading agent. */
 export const HOUSEHOLD_ERRORS = {
   AGENT_FAILED: ['failure', 'The trading agent failed; metering and settlement continue.'],
+  CALENDAR_EXPIRING: ['failure', "The chain's calendar is running out; the regulator must extend it."],
+  CALENDAR_MISMATCH: ['failure', "The chain's UTC offsets differ from the system's time-zone database."],
   HOME_SIMULATED: ['failure', 'The home is simulated, so its billed energy is not measured.'],
   HOUSEHOLD_FILE: ['failure', "The simulated meter's state file is corrupt; move it away."],
   HOUSEHOLD_GAP_TOO_LONG: ['failure', 'A simulated home was advanced by too many intervals.'],

@@ -3,7 +3,7 @@ import type { Argv } from 'yargs';
 import { kwhText, priceText, timeText } from '../../../reports/format.ts';
 import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import { WattmeshError } from '../../../util/errors.ts';
-import { connectToNode } from '../../connect.ts';
+import { connectToNode, nodeLocale } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
@@ -57,6 +57,7 @@ function blockCommand(y: Argv): Argv {
         args.id.length < 12 && /^\d+$/.test(args.id) ? { height: Number(args.id) } : { hash: args.id };
       const block = await client.call('chain_getBlock', { ...id, transactions: args.full ? 'full' : 'ids' });
       const trades = block.receipts?.trades ?? [];
+      const { currency } = await nodeLocale(client);
       printResult(args.json, block, () => [
         ...fieldLines([
           ['height', block.height],
@@ -73,7 +74,7 @@ function blockCommand(y: Argv): Argv {
         ...(trades.length === 0
           ? []
           : tableLines(
-              ['TRADE', 'KIND', 'SELLER', 'BUYER', '>kWh', '>EUR/kWh'],
+              ['TRADE', 'KIND', 'SELLER', 'BUYER', '>kWh', `>${currency}/kWh`],
               trades.map((trade) => [
                 trade.id.slice(0, 16),
                 trade.kind,

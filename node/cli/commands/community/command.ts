@@ -4,6 +4,7 @@ import type { Argv } from 'yargs';
 import { kwhText, moneyText, priceText } from '../../../reports/format.ts';
 import { outcomeFields } from '../../../reports/statement/outcome.ts';
 import { fieldLines } from '../../../reports/terminal/table.ts';
+import { nodeLocale } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
@@ -25,9 +26,10 @@ function kpisCommand(y: Argv): Argv {
         ...(args.toStep === undefined ? {} : { toStep: args.toStep }),
       });
       const { energy, balances } = kpis;
+      const { currency } = await nodeLocale(client);
       printResult(args.json, kpis, () =>
         fieldLines([
-          ...outcomeFields(kpis.outcome),
+          ...outcomeFields(kpis.outcome, currency),
           ['steps', `${kpis.fromStep} to ${kpis.toStep}, ${kpis.settledSteps} of them settled`],
           ['trades', kpis.trades],
           ['local market', `${kwhText(energy.auctionWh)} kWh`],
@@ -36,12 +38,12 @@ function kpisCommand(y: Argv): Argv {
           ['bought from aggregator', `${kwhText(energy.gridBuyWh)} kWh`],
           ['sold to aggregator', `${kwhText(energy.gridSellWh)} kWh`],
           ['local share', kpis.localShareBps === null ? null : `${(kpis.localShareBps / 100).toFixed(1)} %`],
-          ['community price', `${priceText(kpis.communityPriceMicroEurPerKwh)} EUR/kWh`],
-          ['network fees', `${moneyText(kpis.feesNanoEur)} EUR`],
-          ['bonuses', `${moneyText(kpis.bonusesNanoEur)} EUR`],
-          ['penalties', `${moneyText(kpis.penaltiesNanoEur)} EUR`],
-          ['fund', `${moneyText(balances.fundNanoEur)} EUR`],
-          ['residuals', `${kpis.residualWh} Wh, ${balances.residualNanoEur} nanoEUR`],
+          ['community price', `${priceText(kpis.communityPriceMicroEurPerKwh)} ${currency}/kWh`],
+          ['network fees', `${moneyText(kpis.feesNanoEur)} ${currency}`],
+          ['bonuses', `${moneyText(kpis.bonusesNanoEur)} ${currency}`],
+          ['penalties', `${moneyText(kpis.penaltiesNanoEur)} ${currency}`],
+          ['fund', `${moneyText(balances.fundNanoEur)} ${currency}`],
+          ['residuals', `${kpis.residualWh} Wh, ${balances.residualNanoEur} nano${currency}`],
           [
             'blocks',
             kpis.blocksPerMiner.map(({ member, blocks }) => `${member} ${blocks}`).join('  ') || null,

@@ -7,6 +7,7 @@ import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { TRADE_KIND_NAMES } from '../../../rpc/schema/shared.ts';
 import { WattmeshError } from '../../../util/errors.ts';
+import { nodeLocale } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { marketReplayCommand } from './replay.ts';
@@ -35,15 +36,16 @@ function stepCommand(y: Argv): Argv {
       const prices = step.zonePrices.map(
         (zone) => `zone ${zone.zone}: ${priceText(zone.priceMicroEurPerKwh)}`,
       );
+      const { currency, timeZone } = await nodeLocale(client);
       printResult(args.json, step, () =>
         fieldLines([
           ['step', `${step.step} ${step.phase}`],
-          ['calendar', timeText(step.calendarMs)],
-          ...outcomeFields(step.outcome),
+          ['calendar', timeText(step.calendarMs, timeZone)],
+          ...outcomeFields(step.outcome, currency),
           ['orders', step.orders],
           ['trades', step.trades],
           ['wholesale', `${priceText(step.wholesaleMicroEurPerKwh)} EUR/kWh`],
-          ['local prices', prices.length === 0 ? null : `${prices.join(', ')} EUR/kWh`],
+          ['local prices', prices.length === 0 ? null : `${prices.join(', ')} ${currency}/kWh`],
           ['local market', `${kwhText(step.energy.auctionWh)} kWh`],
           ['contracts', `${kwhText(step.energy.p2pWh)} kWh`],
           ['netted', step.outcome ? `${kwhText(step.outcome.nettedWh)} kWh` : null],
@@ -77,10 +79,11 @@ function bookCommand(y: Argv): Argv {
           kwhText(level.energyWh),
           String(level.orders),
         ]);
+      const { currency } = await nodeLocale(client);
       printResult(args.json, book, () => [
         `step ${book.step}`,
         ...tableLines(
-          ['SIDE', '>EUR/kWh', '>kWh', '>ORDERS'],
+          ['SIDE', `>${currency}/kWh`, '>kWh', '>ORDERS'],
           [...rows('sell', [...book.asks].reverse()), ...rows('buy', book.bids)],
         ),
       ]);
@@ -111,9 +114,10 @@ function tradesCommand(y: Argv): Argv {
         ...(args.member === undefined ? {} : { member: args.member }),
         ...(args.cursor === undefined ? {} : { cursor: args.cursor }),
       });
+      const { currency } = await nodeLocale(client);
       printResult(args.json, page, () => [
         ...tableLines(
-          ['TRADE', '>STEP', 'KIND', 'SELLER', 'BUYER', '>kWh', '>EUR/kWh', '>BLOCK', ''],
+          ['TRADE', '>STEP', 'KIND', 'SELLER', 'BUYER', '>kWh', `>${currency}/kWh`, '>BLOCK', ''],
           page.items.map((trade) => [
             trade.id,
             String(trade.step),
@@ -159,21 +163,22 @@ function orderCommand(y: Argv): Argv {
           alias: ['max', 'min'],
           type: 'number',
           demandOption: true,
-          describe: 'Limit price in EUR/kWh: maximum to buy, minimum to sell',
+          describe: 'Limit price per kWh: maximum to buy, minimum to sell',
         })
         .option('step', { type: 'number', describe: 'Delivery step (default: latest step open for orders)' })
         .example('$0 market order buy --kwh 1 --max 0.25', 'Buy in the next open step')
         .example('$0 market order sell --kwh 0.5 --min 0.1 --node n03', 'Sell as the member of n03'),
     async (args) => {
       const energyWh = scaled(args.kwh, 1000, 'energy in kWh', true);
-      const limitMicroEurPerKwh = scaled(args.price, 1_000_000, 'price in EUR/kWh', false);
+      const limitMicroEurPerKwh = scaled(args.price, 1_000_000, 'price per kWh', false);
       const { findNode } = await import('../../target.ts');
       const { client } = await findNode(args);
       const step = args.step === undefined ? {} : { step: args.step };
       const order = { side: args.side, energyWh, limitMicroEurPerKwh, ...step };
       const result = await client.call('market_submitOrder', order);
+      const { currency } = await nodeLocale(client);
       printResult(args.json, result, () => [
-        `${result.account} ${args.side}s ${kwhText(energyWh)} kWh at ${priceText(limitMicroEurPerKwh)} EUR/kWh in step ${result.step}: ${result.status}`,
+        `${result.account} ${args.side}s ${kwhText(energyWh)} kWh at ${priceText(limitMicroEurPerKwh)} ${currency}/kWh in step ${result.step}: ${result.status}`,
         `transaction ${result.id}`,
       ]);
     },

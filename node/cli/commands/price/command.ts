@@ -2,7 +2,7 @@
 import type { Argv } from 'yargs';
 import { kwhText, priceText, timeText } from '../../../reports/format.ts';
 import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
-import { connectToNode } from '../../connect.ts';
+import { connectToNode, nodeLocale } from '../../connect.ts';
 import { type NodeOptions, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
@@ -37,20 +37,21 @@ function nowCommand(y: Argv): Argv {
       const explained = args.explain
         ? await client.call('price_explain', { ...ofMember(args), step: now.step, issuedStep })
         : null;
+      const { currency, timeZone } = await nodeLocale(client);
       printResult(args.json, explained === null ? current : { ...current, explained }, () => [
         ...fieldLines([
-          ['price', `${priceText(now.priceMicroEurPerKwh)} EUR/kWh for ${whoseText(member)}`],
-          ['step', `${now.step}, from ${timeText(now.calendarMs)}`],
+          ['price', `${priceText(now.priceMicroEurPerKwh)} ${currency}/kWh for ${whoseText(member)}`],
+          ['step', `${now.step}, from ${timeText(now.calendarMs, timeZone)}`],
           ['confidence', `${percent(now.confidenceBps)}, measured on past predictions`],
           ['predicted', `after step ${issuedStep} was settled`],
-          ['last settled', `step ${settled.step}: ${priceText(settled.priceMicroEurPerKwh)} EUR/kWh`],
+          ['last settled', `step ${settled.step}: ${priceText(settled.priceMicroEurPerKwh)} ${currency}/kWh`],
         ]),
         ...(explained === null
           ? []
           : [
               '',
               ...tableLines(
-                ['FACTOR', '>MULTIPLIER', '>EUR/kWh', 'REASON'],
+                ['FACTOR', '>MULTIPLIER', `>${currency}/kWh`, 'REASON'],
                 [
                   ['', '', priceText(explained.baseMicroEurPerKwh), 'the latest reference price'],
                   ...explained.factors.map(({ factor, factorBps, priceMicroEurPerKwh, reason }) => [
@@ -87,13 +88,14 @@ function cheapestCommand(y: Argv): Argv {
       );
       const untilMs = lastMs! + nextMs! - fromMs!;
       const hours = (untilMs - fromMs!) / 3_600_000;
+      const { currency, timeZone } = await nodeLocale(client);
       printResult(args.json, forecast, () => [
-        `cheapest steps for ${whoseText(forecast.member)} in the ${hours} h from ${timeText(fromMs!)} to ${timeText(untilMs)}; the highest price is ${priceText(dearest)} EUR/kWh`,
+        `cheapest steps for ${whoseText(forecast.member)} in the ${hours} h from ${timeText(fromMs!, timeZone)} to ${timeText(untilMs, timeZone)}; the highest price is ${priceText(dearest)} ${currency}/kWh`,
         ...tableLines(
-          ['>STEP', 'FROM', '>EUR/kWh', '>CONFIDENCE'],
+          ['>STEP', 'FROM', `>${currency}/kWh`, '>CONFIDENCE'],
           forecast.cheapest.map((point) => [
             String(point.step),
-            timeText(point.calendarMs),
+            timeText(point.calendarMs, timeZone),
             priceText(point.priceMicroEurPerKwh),
             percent(point.confidenceBps),
           ]),
@@ -116,12 +118,13 @@ function historyCommand(y: Argv): Argv {
       const { client } = await connectToNode(args);
       const to = args.to === undefined ? {} : { toStep: args.to };
       const page = await client.call('price_getHistory', { ...ofMember(args), ...to, limit: args.limit });
+      const { currency, timeZone } = await nodeLocale(client);
       printResult(args.json, page, () => [
         ...tableLines(
-          ['>STEP', 'FROM', '>EUR/kWh', '>PREDICTED', '>WHOLESALE', '>°C', '>kWh'],
+          ['>STEP', 'FROM', `>${currency}/kWh`, '>PREDICTED', '>WHOLESALE', '>°C', '>kWh'],
           page.items.map((item) => [
             String(item.step),
-            timeText(item.calendarMs),
+            timeText(item.calendarMs, timeZone),
             priceText(item.priceMicroEurPerKwh),
             priceText(item.predictedMicroEurPerKwh),
             priceText(item.wholesaleMicroEurPerKwh),
@@ -151,8 +154,9 @@ function accuracyCommand(y: Argv): Argv {
     async (args) => {
       const { client } = await connectToNode(args);
       const accuracy = await client.call('price_getAccuracy', { ...ofMember(args), steps: args.steps });
+      const { currency } = await nodeLocale(client);
       printResult(args.json, accuracy, () => [
-        `${whoseText(accuracy.member)}, steps ${accuracy.fromStep ?? '-'} to ${accuracy.toStep ?? '-'}; mean absolute error in EUR/kWh and as a share of the price`,
+        `${whoseText(accuracy.member)}, steps ${accuracy.fromStep ?? '-'} to ${accuracy.toStep ?? '-'}; mean absolute error in ${currency}/kWh and as a share of the price`,
         ...tableLines(
           ['>HORIZON', '>N', '>MODEL', '>%', '>LAST VALUE', '>%', '>N', '>DAY BEFORE', '>%', '>MODEL'],
           accuracy.horizons

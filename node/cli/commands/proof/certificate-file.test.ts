@@ -40,7 +40,7 @@ describe("a step's certificate", () => {
   it('holds by headers alone, and says what follows from how many orders', () => {
     const checked = check(text)!;
     expect(checked.certificate.tradedWh).toBe(answer.tradedWh);
-    expect(certificateLines(checked)[0]).toMatch(
+    expect(certificateLines(checked, 'EUR')[0]).toMatch(
       /^auction of step \d+: .* kWh at .* verified against \d+ orders$/,
     );
   });

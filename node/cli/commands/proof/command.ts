@@ -2,6 +2,7 @@
 import type { Argv } from 'yargs';
 import type { ParamsInput } from '../../../rpc/schema/methods.ts';
 import { ACTION_NAMES } from '../../../rpc/schema/regulator.ts';
+import { nodeLocale } from '../../connect.ts';
 import { type NodeOptions, withNodeOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 
@@ -35,7 +36,8 @@ async function exportProof(args: ExportOptions, asked: ParamsInput<'chain_getPro
   const text = proofTextOf([await client.call('chain_getProof', { ...asked, headers: args.headers })]);
   const proven = requireProof(text);
   writeText(args.out, text);
-  for (const line of provenLines(proven)) printNote(line);
+  const { currency } = await nodeLocale(client);
+  for (const line of provenLines(proven, currency)) printNote(line);
   if (args.out !== undefined)
     printNote(`written to ${args.out}; check it with: wattmesh proof verify ${args.out}`);
 }
@@ -169,7 +171,8 @@ function clearingCommand(y: Argv): Argv {
       const text = certificateText(await client.call('market_getCertificate', asked));
       const checked = requireCertificate(text)!;
       writeText(args.out, text);
-      for (const line of certificateLines(checked)) printNote(line);
+      const { currency } = await nodeLocale(client);
+      for (const line of certificateLines(checked, currency)) printNote(line);
       if (args.out !== undefined)
         printNote(`written to ${args.out}; check it with: wattmesh proof verify ${args.out}`);
     },
@@ -186,6 +189,11 @@ function verifyCommand(y: Argv): Argv {
         .option('genesis', {
           type: 'string',
           describe: 'Trusted genesis.json, or genesis root in hex',
+        })
+        .option('currency', {
+          type: 'string',
+          default: 'EUR',
+          describe: 'Label of amounts; a proof does not name its currency',
         })
         .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
         .example('$0 proof verify trade.json', 'On failure, show the location and exit with code 7')
@@ -219,7 +227,9 @@ function verifyCommand(y: Argv): Argv {
       const proven = certified?.proven ?? requireProof(text, trusted, rules);
       const tookMs = performance.now() - startedMs;
       printResult(args.json, jsonOf({ ...proven, ...certified }), () => [
-        ...(certified === null ? provenLines(proven) : certificateLines(certified)),
+        ...(certified === null
+          ? provenLines(proven, args.currency)
+          : certificateLines(certified, args.currency)),
         `checked in ${tookMs.toFixed(1)} ms`,
         trusted === null
           ? 'valid for the genesis root shown; compare it with yours, or pass --genesis'

@@ -5,7 +5,7 @@ import { accountName, NOBODY } from '../../../protocol/accounts.ts';
 import { kindOf } from '../../../protocol/codec.ts';
 import type { ProvenFact, ProvenFile } from '../../../protocol/proof-check.ts';
 import { type Sharing, TRADE_KINDS } from '../../../protocol/receipts.ts';
-import { kwhText, priceText, timeText, withEur } from '../../../reports/format.ts';
+import { kwhText, priceText, timeText, withCurrency } from '../../../reports/format.ts';
 import { toHex } from '../../../util/bytes.ts';
 
 /** A Merkle branch as `chain_getProof` gives it, in hex. */
@@ -33,8 +33,8 @@ export function proofRoot({ leaf, gindex, branch }: Branch): string | null {
 const nameOf = (account: number): string => (account === NOBODY ? 'everybody' : accountName(account));
 
 /** The netting and the payments of a settlement line that are not zero. */
-function sharingText(sharing: Sharing): string {
-  const price = `${priceText(sharing.poolMicroEurPerKwh)} EUR/kWh`;
+function sharingText(sharing: Sharing, currency: string): string {
+  const price = `${priceText(sharing.poolMicroEurPerKwh)} ${currency}/kWh`;
   const netted = Object.entries({ bought: sharing.nettedBoughtWh, sold: sharing.nettedSoldWh })
     .filter(([, wh]) => wh > 0)
     .map(([verb, wh]) => `, ${verb} ${kwhText(wh)} kWh by netting at ${price}`);
@@ -47,16 +47,16 @@ function sharingText(sharing: Sharing): string {
     refund: sharing.refundNanoEur,
   })
     .filter(([, amount]) => amount > 0n)
-    .map(([name, amount]) => `, ${name} ${withEur(amount)}`);
+    .map(([name, amount]) => `, ${name} ${withCurrency(amount, currency)}`);
   return [...netted, ...payments].join('');
 }
 
 /** What a proven fact says, in one line for people. */
-export function factText(fact: ProvenFact): string {
+export function factText(fact: ProvenFact, currency: string): string {
   switch (fact.subject) {
     case 'trade': {
       const { step, kind, seller, buyer, energyWh, priceMicroEurPerKwh } = fact.value;
-      const price = `${priceText(priceMicroEurPerKwh)} EUR/kWh`;
+      const price = `${priceText(priceMicroEurPerKwh)} ${currency}/kWh`;
       return `trade ${toHex(fact.root)}: ${nameOf(seller)} sold ${nameOf(buyer)} ${kwhText(energyWh)} kWh at ${price} in step ${step} (${TRADE_KINDS[kind] ?? kind})`;
     }
     case 'transaction':
@@ -64,7 +64,7 @@ export function factText(fact: ProvenFact): string {
     case 'settlement': {
       const { step, member, importWh, exportWh, flags, sharing } = fact.value;
       const how = (flags & 1) === 0 ? 'metered' : 'substituted';
-      return `settlement of step ${step}: ${nameOf(member)} imported ${kwhText(importWh)} kWh and exported ${kwhText(exportWh)} kWh (${how})${sharing ? sharingText(sharing) : ''}`;
+      return `settlement of step ${step}: ${nameOf(member)} imported ${kwhText(importWh)} kWh and exported ${kwhText(exportWh)} kWh (${how})${sharing ? sharingText(sharing, currency) : ''}`;
     }
     case 'action': {
       const { kind, member, fromStep, untilStep } = fact.value;
@@ -73,16 +73,16 @@ export function factText(fact: ProvenFact): string {
     }
     case 'prediction': {
       const { issuedStep, member, firstTargetStep, pricesMicroEurPerKwh } = fact.value;
-      return `prediction after step ${issuedStep} for ${nameOf(member)}: ${priceText(pricesMicroEurPerKwh[0] ?? 0)} EUR/kWh in step ${firstTargetStep}, and ${pricesMicroEurPerKwh.length - 1} more`;
+      return `prediction after step ${issuedStep} for ${nameOf(member)}: ${priceText(pricesMicroEurPerKwh[0] ?? 0)} ${currency}/kWh in step ${firstTargetStep}, and ${pricesMicroEurPerKwh.length - 1} more`;
     }
     case 'prediction-inputs': {
       const { issuedStep, settled, boughtWh } = fact.value;
-      return `inputs of the prediction after step ${issuedStep}: members paid ${priceText(settled.priceMicroEurPerKwh)} EUR/kWh for ${kwhText(boughtWh)} kWh`;
+      return `inputs of the prediction after step ${issuedStep}: members paid ${priceText(settled.priceMicroEurPerKwh)} ${currency}/kWh for ${kwhText(boughtWh)} kWh`;
     }
     case 'balance':
     case 'system-balance': {
       const { creditNanoEur, debitNanoEur } = fact.value;
-      return `balance of ${nameOf(fact.index)} after block ${fact.height}: ${withEur(creditNanoEur - debitNanoEur)} (credit ${creditNanoEur}, debit ${debitNanoEur} nanoEUR)`;
+      return `balance of ${nameOf(fact.index)} after block ${fact.height}: ${withCurrency(creditNanoEur - debitNanoEur, currency)} (credit ${creditNanoEur}, debit ${debitNanoEur} nano${currency})`;
     }
     case 'policy': {
       const { objective, networkFeeBps, aggregatorFeeBps, tariff } = fact.value;
@@ -104,8 +104,14 @@ export function factText(fact: ProvenFact): string {
 }
 
 /** What a checked file proves, in lines for people; of a long file the first facts. */
-export function provenLines({ headers, facts, genesisRoot, tip }: ProvenFile, limit = 20): string[] {
-  const shown = facts.slice(0, limit).map((fact) => `proven: ${factText(fact)}, block ${fact.height}`);
+export function provenLines(
+  { headers, facts, genesisRoot, tip }: ProvenFile,
+  currency: string,
+  limit = 20,
+): string[] {
+  const shown = facts
+    .slice(0, limit)
+    .map((fact) => `proven: ${factText(fact, currency)}, block ${fact.height}`);
   const [first] = headers;
   return [
     ...shown,
@@ -121,14 +127,14 @@ export function provenLines({ headers, facts, genesisRoot, tip }: ProvenFile, li
 }
 
 /** What a checked file says, in lines for people. */
-export function certificateLines({ proven, certificate }: CheckedCertificate): string[] {
+export function certificateLines({ proven, certificate }: CheckedCertificate, currency: string): string[] {
   const { step, orders, tradedWh, zones } = certificate;
   const prices = zones.flatMap(({ priceMicroEurPerKwh }, zone) =>
-    priceMicroEurPerKwh === null ? [] : [`${priceText(priceMicroEurPerKwh)} EUR/kWh in zone ${zone}`],
+    priceMicroEurPerKwh === null ? [] : [`${priceText(priceMicroEurPerKwh)} ${currency}/kWh in zone ${zone}`],
   );
   const outcome = prices.length === 0 ? 'nothing traded' : `${kwhText(tradedWh)} kWh at ${prices.join(', ')}`;
   return [
     `auction of step ${step}: ${outcome}; verified against ${orders.length} orders`,
-    ...provenLines(proven),
+    ...provenLines(proven, currency),
   ];
 }

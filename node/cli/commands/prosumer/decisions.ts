@@ -3,6 +3,7 @@ import type { Argv } from 'yargs';
 import { kwhText, priceText, timeText } from '../../../reports/format.ts';
 import { tableLines } from '../../../reports/terminal/table.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
+import { nodeLocale } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
@@ -36,7 +37,7 @@ function stepLines(steps: Decisions['steps']): string[] {
   return tableLines(titles, rows);
 }
 
-function negotiationLines(negotiations: Decisions['negotiations']): string[] {
+function negotiationLines(negotiations: Decisions['negotiations'], currency: string): string[] {
   const rows = negotiations.flatMap((decision) => [
     [
       String(decision.step),
@@ -49,18 +50,18 @@ function negotiationLines(negotiations: Decisions['negotiations']): string[] {
     ],
     ...decision.others.map(({ member, reason }) => ['', '', '  not', member, '', '', reason]),
   ]);
-  return tableLines(['>step', 'time', 'action', 'counterparty', '>kWh', '>EUR/kWh', 'reason'], rows);
+  return tableLines(['>step', 'time', 'action', 'counterparty', '>kWh', `>${currency}/kWh`, 'reason'], rows);
 }
 
-function linesOf({ steps, negotiations, complete }: Decisions): string[] {
+function linesOf({ steps, negotiations, complete }: Decisions, currency: string): string[] {
   if (steps.length + negotiations.length === 0)
     return ['No decisions yet; the history is cleared when the node restarts.'];
   return [
-    'Steps: forecast, battery and planned trades (kWh, EUR/kWh)',
+    `Steps: forecast, battery and planned trades (kWh, ${currency}/kWh)`,
     ...stepLines(steps),
     '',
     'Negotiations',
-    ...(negotiations.length === 0 ? ['  none'] : negotiationLines(negotiations)),
+    ...(negotiations.length === 0 ? ['  none'] : negotiationLines(negotiations, currency)),
     ...(complete ? [] : ['', 'More results are available: use --step or --limit.']),
   ];
 }
@@ -81,7 +82,8 @@ export function decisionsCommand(y: Argv): Argv {
       const { step, limit } = args;
       const wanted = step === undefined ? { limit } : { fromStep: step, untilStep: step + 1, limit: 500 };
       const result = await client.call('prosumer_getDecisions', wanted);
-      printResult(args.json, result, () => linesOf(result));
+      const { currency } = await nodeLocale(client);
+      printResult(args.json, result, () => linesOf(result, currency));
     },
   );
 }

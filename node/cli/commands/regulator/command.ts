@@ -2,52 +2,44 @@
 
 import type { Argv } from 'yargs';
 import { accountName } from '../../../protocol/accounts.ts';
-import { moneyText, priceText } from '../../../reports/format.ts';
+import { currencyOf } from '../../../protocol/locale.ts';
+import { moneyText } from '../../../reports/format.ts';
 import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { ACTION_NAMES } from '../../../rpc/schema/regulator.ts';
+import { bandOfRow } from '../../../tariffs/bands.ts';
+import { describeTariff } from '../../../tariffs/describe.ts';
+import { localTermsOf } from '../../../tariffs/local-row.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { simulatePolicyCommand } from './simulate.ts';
+import { tariffCommands } from './tariff.ts';
 import { actCommands } from './transactions.ts';
 
 type Policy = Result<'regulator_getPolicy'>;
 type Tariff = Policy['tariff'];
 
-const DAYS = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'];
 const percent = (bps: number): string => `${(bps / 100).toFixed(2)} %`;
-const perKwh = (microEur: number) => `${priceText(microEur)} EUR/kWh`;
-const timeOfDay = (minute: number): string =>
-  [Math.floor(minute / 60), minute % 60].map((part) => String(part).padStart(2, '0')).join(':');
 
-function tariffFields(tariff: Tariff): [string, string][] {
-  const { bands, vatBps } = tariff;
-  if (bands.length === 0) return [['tariff', 'wholesale price plus margin']];
-  return [
-    ...bands.map((band): [string, string] => [
-      'tariff',
-      `${band.weekdays.map((day) => DAYS[day]).join(' ')} ${timeOfDay(band.fromMinute)}-${timeOfDay(band.untilMinute)} ${perKwh(band.energyMicroEurPerKwh)}`,
-    ]),
-    ['network charge', perKwh(tariff.networkMicroEurPerKwh)],
-    ['levies', perKwh(tariff.leviesMicroEurPerKwh)],
-    ['VAT', percent(vatBps)],
-    ['feed-in', perKwh(tariff.feedInMicroEurPerKwh)],
-    ['shared energy', perKwh(tariff.sharedMicroEurPerKwh)],
-  ];
+function tariffFields({ bands, local, ...prices }: Tariff): [string, string][] {
+  return describeTariff({
+    ...prices,
+    bands: bands.map(bandOfRow),
+    ...(local && { local: localTermsOf(local) }),
+  });
 }
 
-function sharingFields({ sharing }: Tariff): [string, string][] {
+function sharingFields({ sharing, local }: Tariff): [string, string][] {
   if (sharing === undefined) return [];
-  const { key, networkMicroEurPerKwh: network, leviesMicroEurPerKwh: levies, vatBps } = sharing;
+  const { key } = sharing;
   const shares = key === 'dynamic' ? [] : sharing.sharesBps;
   return [
     ['sharing key', key],
     ...shares.flatMap((bps, member): [string, string][] =>
       bps === 0 ? [] : [[`share of ${accountName(member)}`, percent(bps)]],
     ),
-    ['sharing charges', `network ${perKwh(network)}, levies ${perKwh(levies)}, VAT ${percent(vatBps)}`],
     ['loss protection', sharing.lossProtection ? 'on' : 'off'],
-    ['fund reserve', `${moneyText(sharing.fundReserveNanoEur)} EUR`],
+    ['fund reserve', `${moneyText(sharing.fundReserveNanoEur)} ${currencyOf(local)}`],
   ];
 }
 
@@ -90,7 +82,7 @@ function policyCommand(y: Argv): Argv {
       printResult(args.json, policy, () => [
         ...fieldLines([
           ...policyFields(policy),
-          ['fund', `${moneyText(policy.fundNanoEur)} EUR`],
+          ['fund', `${moneyText(policy.fundNanoEur)} ${currencyOf(policy.tariff.local)}`],
           ['signatures', `${policy.regulatorThreshold} of ${policy.regulators.length} regulators`],
           ['next step', policy.nextStep],
           ['time lock', `${policy.timeLockSteps} steps`],
@@ -196,11 +188,12 @@ export function regulatorCommand(y: Argv): Argv {
       actionsCommand,
       simulatePolicyCommand,
       ...actCommands,
+      ...tariffCommands,
     ];
     for (const register of commands) register(group);
     return group.demandCommand(
       1,
-      'expected a subcommand: policy, registrations, actions, simulate-policy, admit, suspend, lift, expel, rotate-key, set-policy, cosign',
+      'expected a subcommand: policy, registrations, actions, simulate-policy, admit, suspend, lift, expel, rotate-key, set-policy, set-tariff, extend-calendar, cosign',
     );
   });
 }

@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 import { readRunningFile } from '../../../config/running-file.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../files/read-file.ts';
+import { currencyOf } from '../../../protocol/locale.ts';
 import { kwhText, moneyText } from '../../../reports/format.ts';
 import { tableLines } from '../../../reports/terminal/table.ts';
 import type { ParamsInput, Result } from '../../../rpc/schema/methods.ts';
@@ -46,44 +47,54 @@ export function policyChangeOf(argument: string): Change {
 
 const textOf = (value: Value): string | null => (value === null ? null : String(value));
 
-function valueText(unit: string, value: Pair['actual']): string {
+function valueText(unit: string, value: Pair['actual'], currency: string): string {
   if (value === null) return '-';
-  if (unit === 'nanoEUR') return `${moneyText(value)} EUR`;
+  if (unit === 'nanoEUR') return `${moneyText(value)} ${currency}`;
   if (unit === 'Wh') return `${kwhText(Number(value))} kWh`;
   return unit === 'share' || unit === 'ratio' ? Number(value).toFixed(4) : value;
 }
 
-function differenceText(unit: string, { actual, simulated }: Pick<Pair, 'actual' | 'simulated'>): string {
+function differenceText(
+  unit: string,
+  { actual, simulated }: Pick<Pair, 'actual' | 'simulated'>,
+  currency: string,
+): string {
   if (actual === null || simulated === null || actual === simulated) return '';
   const isExact = unit === 'nanoEUR' || unit === 'Wh';
   return valueText(
     unit,
     isExact ? String(BigInt(simulated) - BigInt(actual)) : String(Number(simulated) - Number(actual)),
+    currency,
   );
 }
 
-function rowOf(name: string, unit: string, pair: { actual: Value; simulated: Value }): string[] {
+function rowOf(
+  name: string,
+  unit: string,
+  pair: { actual: Value; simulated: Value },
+  currency: string,
+): string[] {
   const [actual, simulated] = [textOf(pair.actual), textOf(pair.simulated)];
   return [
     name,
-    valueText(unit, actual),
-    valueText(unit, simulated),
-    differenceText(unit, { actual, simulated }),
+    valueText(unit, actual, currency),
+    valueText(unit, simulated, currency),
+    differenceText(unit, { actual, simulated }, currency),
   ];
 }
 
-function sumRows(answer: Answer): string[][] {
+function sumRows(answer: Answer, currency: string): string[][] {
   const { suspensions } = answer;
   const suspended = { actual: suspensions.actual.length, simulated: suspensions.simulated.length };
   return [
     ['objective', answer.policy.actual.objective, answer.policy.simulated.objective, ''],
-    rowOf('fund', 'nanoEUR', answer.fundNanoEur),
-    rowOf('bonuses', 'nanoEUR', answer.bonusesNanoEur),
-    rowOf('penalties', 'nanoEUR', answer.penaltiesNanoEur),
-    rowOf('members with a bonus', 'count', answer.rewarded),
-    rowOf('members with a penalty', 'count', answer.penalised),
-    rowOf('suspensions', 'count', suspended),
-    ...answer.kpis.map((row) => rowOf(row.key.replace(/(Wh|NanoEur)$/, ''), row.unit, row)),
+    rowOf('fund', 'nanoEUR', answer.fundNanoEur, currency),
+    rowOf('bonuses', 'nanoEUR', answer.bonusesNanoEur, currency),
+    rowOf('penalties', 'nanoEUR', answer.penaltiesNanoEur, currency),
+    rowOf('members with a bonus', 'count', answer.rewarded, currency),
+    rowOf('members with a penalty', 'count', answer.penalised, currency),
+    rowOf('suspensions', 'count', suspended, currency),
+    ...answer.kpis.map((row) => rowOf(row.key.replace(/(Wh|NanoEur)$/, ''), row.unit, row, currency)),
   ];
 }
 
@@ -107,6 +118,7 @@ function memberRows({ members }: Answer): string[][] {
 
 function linesOf(answer: Answer): string[] {
   const { settledSteps, fromStep, toStep, blocks, exact, refused } = answer;
+  const currency = currencyOf(answer.policy.actual.tariff.local);
   const steps = toStep === null ? 'no step is settled yet' : `steps ${fromStep} to ${toStep}`;
   return [
     `${steps}: ${settledSteps} settled steps, ${blocks} blocks replayed`,
@@ -115,10 +127,18 @@ function linesOf(answer: Answer): string[] {
       : 'WARNING: replay with the actual policy does not match the state root of the chain',
     'Orders, contracts and readings are replayed unchanged: members do not react to the simulated policy.',
     '',
-    ...tableLines(['', '>ACTUAL', '>SIMULATED', '>DIFFERENCE'], sumRows(answer)),
+    ...tableLines(['', '>ACTUAL', '>SIMULATED', '>DIFFERENCE'], sumRows(answer, currency)),
     '',
     ...tableLines(
-      ['MEMBER', '>BILL EUR', '>SIMULATED', '>DIFFERENCE', '>COUNTS, FACTORS', '>SIMULATED', '>SUSPENDED'],
+      [
+        'MEMBER',
+        `>BILL ${currency}`,
+        '>SIMULATED',
+        '>DIFFERENCE',
+        '>COUNTS, FACTORS',
+        '>SIMULATED',
+        '>SUSPENDED',
+      ],
       memberRows(answer),
     ),
     ...(answer.members.length > SHOWN_MEMBERS ? [`all ${answer.members.length} members: --json`] : []),

@@ -5,7 +5,7 @@ import type { ParamsInput, Result } from '../../../rpc/schema/methods.ts';
 import { OBJECTIVE_NAMES } from '../../../rpc/schema/regulator.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { type NodeOptions, withNodeOptions } from '../../options.ts';
-import { printResult } from '../../output.ts';
+import { printNote, printResult } from '../../output.ts';
 
 type Proposal = ParamsInput<'regulator_propose'>['action'];
 type PolicyChange = Extract<Proposal, { kind: 'policy' }>['change'];
@@ -35,8 +35,17 @@ function actLines(act: Result<'regulator_propose'>): string[] {
 
 export async function propose(args: NodeOptions, action: Proposal): Promise<void> {
   const { findNode } = await import('../../target.ts');
-  const act = await (await findNode(args)).client.call('regulator_propose', { action });
+  const { client } = await findNode(args);
+  const act = await client.call('regulator_propose', { action });
   printResult(args.json, act, () => actLines(act));
+  if (act.kind !== 'policy') return;
+  const { pending } = await client.call('regulator_getPolicy');
+  for (const step of new Set(pending.map(({ fromStep }) => fromStep))) {
+    if (step <= act.fromStep!) continue;
+    printNote(
+      `warning: the policy scheduled for step ${step} replaces this change; to keep it, repeat the command with --from-step ${step}`,
+    );
+  }
 }
 
 function admitCommand(y: Argv): Argv {

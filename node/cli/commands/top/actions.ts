@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { createScreen } from '../../../../testnet/launcher/view.ts';
 import { colorsOf } from '../../../reports/terminal/colors.ts';
 import type { RpcClient } from '../../../rpc/client.ts';
+import { nodeLocale } from '../../connect.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine } from '../../output.ts';
 import { findNode } from '../../target.ts';
@@ -34,7 +35,8 @@ export async function readTop(client: RpcClient): Promise<TopData> {
     readForecast(client),
     ...wanted.map((step) => client.call('market_getStep', { step })),
   ]);
-  return { chain, kpis, trades, blocks, peers: peers.length, forecast, steps };
+  const { currency } = await nodeLocale(client);
+  return { chain, currency, kpis, trades, blocks, peers: peers.length, forecast, steps };
 }
 
 interface TopOptions {

@@ -1,5 +1,6 @@
 /** The live picture of the dashboard as text: pure lines out of what a node answered. */
 import type pc from 'picocolors';
+import { currencyOf } from '../../../protocol/locale.ts';
 import { kwhText, moneyText, priceText } from '../../../reports/format.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
 
@@ -15,6 +16,7 @@ export interface TopData {
   /** Newest first. */
   readonly blocks: Result<'chain_getBlocks'>['items'];
   readonly peers: number;
+  readonly currency?: string;
   /** Predicted prices from the delivering step on; empty before the first step is settled. */
   readonly forecast: Result<'price_getForecast'>['points'];
 }
@@ -44,13 +46,13 @@ export function flowLines(step: Result<'market_getStep'>, colors: Colors): strin
   ];
 }
 
-function stepLines(steps: TopData['steps'], delivering: number, colors: Colors): string[] {
+function stepLines(steps: TopData['steps'], delivering: number, colors: Colors, currency: string): string[] {
   return [
     colors.bold('Steps'),
     ...steps.map((step) => {
       const mark = step.step === delivering ? '>' : ' ';
       const prices = step.zonePrices.map(({ priceMicroEurPerKwh }) => priceMicroEurPerKwh);
-      const price = prices.length === 0 ? '-' : `${priceText(Math.min(...prices))} EUR/kWh`;
+      const price = prices.length === 0 ? '-' : `${priceText(Math.min(...prices))} ${currency}/kWh`;
       const counts = `${step.orders} orders, ${step.trades} trades`;
       return `${mark} ${String(step.step).padStart(5)}  ${step.phase.padEnd(10)}  ${counts.padEnd(26)} ${price}`;
     }),
@@ -74,42 +76,42 @@ function minerLines({ kpis }: TopData, colors: Colors): string[] {
   ];
 }
 
-function tradeLines(trades: TopData['trades'], colors: Colors): string[] {
+function tradeLines(trades: TopData['trades'], colors: Colors, currency: string): string[] {
   const rows = trades.map((trade) => {
     const parties = `${trade.seller} > ${trade.buyer}`;
     const price = priceText(trade.priceMicroEurPerKwh);
-    return `  ${String(trade.step).padStart(5)}  ${trade.kind.padEnd(9)} ${parties.padEnd(26)} ${kwhText(trade.energyWh).padStart(8)} kWh  ${price} EUR/kWh`;
+    return `  ${String(trade.step).padStart(5)}  ${trade.kind.padEnd(9)} ${parties.padEnd(26)} ${kwhText(trade.energyWh).padStart(8)} kWh  ${price} ${currency}/kWh`;
   });
   return [colors.bold('Newest trades'), ...(rows.length === 0 ? ['  none yet'] : rows)];
 }
 
 /** What a kWh costs in the delivering step and in the next, as the chain predicts. */
-function priceWords({ chain, forecast }: TopData): string {
+function priceWords({ chain, forecast }: TopData, currency: string): string {
   const of = (step: number) => forecast.find((point) => point.step === step)?.priceMicroEurPerKwh;
   const [now, next] = [of(chain.step), of(chain.step + 1)];
   if (now === undefined || next === undefined) return 'price not predicted yet';
-  return `price now ${priceText(now)}, next ${priceText(next)} EUR/kWh`;
+  return `price now ${priceText(now)}, next ${priceText(next)} ${currency}/kWh`;
 }
 
-function outcomeLines({ outcome }: TopData['kpis']): string[] {
+function outcomeLines({ outcome }: TopData['kpis'], currency: string): string[] {
   if (outcome === undefined || outcome.members === 0) return [];
   const { savingNanoEur, sharedWh, membersWorseOff, members, estimatedReadings } = outcome;
   const shared = `shared ${kwhText(sharedWh)} kWh`;
   if (savingNanoEur === null) return [`saving unknown  ${shared}`];
-  const saving = `${estimatedReadings > 0 ? 'estimated saving' : 'saving'} ${moneyText(savingNanoEur)} EUR`;
+  const saving = `${estimatedReadings > 0 ? 'estimated saving' : 'saving'} ${moneyText(savingNanoEur)} ${currency}`;
   return [`${saving}  ${shared}  worse off ${membersWorseOff} of ${members} members`];
 }
 
-function headLines(data: TopData, colors: Colors): string[] {
+function headLines(data: TopData, colors: Colors, currency: string): string[] {
   const { chain, kpis, peers } = data;
   const final = chain.finality.reached ? String(chain.finalHeight) : `${chain.finalHeight} (no quorum)`;
   const share = kpis.localShareBps === null ? '-' : `${(kpis.localShareBps / 100).toFixed(1)} %`;
   const sound = kpis.residualWh === 0 && kpis.balances.residualNanoEur === '0';
-  const residual = `${kpis.residualWh} Wh, ${kpis.balances.residualNanoEur} nanoEUR`;
+  const residual = `${kpis.residualWh} Wh, ${kpis.balances.residualNanoEur} nano${currency}`;
   return [
     `${colors.bold(chain.chainName)}  step ${chain.step} ${chain.phase}  height ${chain.height}  final ${final}  peers ${peers}`,
-    ...outcomeLines(kpis),
-    `between members ${share}  ${priceWords(data)}  fund ${moneyText(kpis.balances.fundNanoEur)} EUR`,
+    ...outcomeLines(kpis, currency),
+    `between members ${share}  ${priceWords(data, currency)}  fund ${moneyText(kpis.balances.fundNanoEur)} ${currency}`,
     `residual ${sound ? residual : colors.red(residual)}`,
     ...(chain.safeMode === null ? [] : [colors.red(`safe mode: ${chain.safeMode}`)]),
   ];
@@ -117,6 +119,7 @@ function headLines(data: TopData, colors: Colors): string[] {
 
 /** The whole picture, one string per line. */
 export function topLines(data: TopData, colors: Colors): string[] {
+  const currency = currencyOf(data);
   const { chain, steps } = data;
   // The newest step whose meters are read shows all of its energy, the delivering one only what is agreed.
   const current =
@@ -124,13 +127,13 @@ export function topLines(data: TopData, colors: Colors): string[] {
     steps.find(({ step }) => step === Math.max(0, chain.step)) ??
     steps[0];
   return [
-    ...headLines(data, colors),
+    ...headLines(data, colors, currency),
     colors.dim(blockStrip(data.blocks)),
     '',
     ...(current === undefined ? [] : [...flowLines(current, colors), '']),
-    ...stepLines(steps, chain.step, colors),
+    ...stepLines(steps, chain.step, colors, currency),
     '',
-    ...tradeLines(data.trades, colors),
+    ...tradeLines(data.trades, colors, currency),
     '',
     ...minerLines(data, colors),
   ];

@@ -3,6 +3,7 @@ import { type FormEvent, useState } from 'react';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { Failure, HashLink } from '../../app/parts.tsx';
 import { TokenField } from '../../app/token-field.tsx';
+import { communityFormats } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { call, type RpcFailure } from '../../rpc/client.ts';
 
@@ -42,7 +43,7 @@ export function OrderForm() {
         <input name="energy" type="number" min={1} step={1} required defaultValue={500} />
       </label>
       <label>
-        {text.limitCent}
+        {text.limitIn(communityFormats().priceUnit)}
         <input name="limit" type="number" step="0.01" required defaultValue={15} />
       </label>
       <TokenField />
