@@ -91,7 +91,8 @@ function unitOf(
 function signOf(column: Column, { channel, notify }: Conversion): number {
   const values = valuesOf(column);
   const negative = values.findIndex((value) => value < 0);
-  if (negative < 0) return 1;
+  const isNet = column.isSigned && channel !== 'pv' && column.role !== 'export' && column.role !== 'pv';
+  if (negative < 0) return isNet && channel === 'export' ? -1 : 1;
   const line = column.timeline.line[negative]!;
   if (channel === 'load' || (/^-9{3,}$/.test(String(values[negative])) && /^k/.test(column.unit ?? 'k'))) {
     throw new TableError(
@@ -100,7 +101,7 @@ function signOf(column: Column, { channel, notify }: Conversion): number {
       'correct or empty the cell; read a net flow as import and export',
     );
   }
-  if (channel !== 'pv' && column.role !== 'export' && column.role !== 'pv') {
+  if (isNet) {
     notify(
       `"${column.name}" is read as a net flow: positive is import, negative (from line ${line}) is export`,
     );

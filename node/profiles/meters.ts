@@ -14,8 +14,6 @@ type ChannelColumns = Record<Channel, readonly Column[]>;
 type Selection = Pick<ProfileSource, 'column' | 'meter'>;
 
 const namesOf = (columns: readonly Column[]): string => listOf([...new Set(columns.map(({ name }) => name))]);
-const isSigned = ({ values }: Column): boolean =>
-  values instanceof Float64Array && values.some((value) => value < 0);
 
 function candidates(file: ProfileFile, wanted: string | undefined): readonly Column[] {
   const choose = `choose among ${namesOf(file.columns)}`;
@@ -75,7 +73,7 @@ function channelsOf(file: ProfileFile, columns: readonly Column[]): ChannelColum
   const imports = load.length > 0 ? first('import') : first('import', 'consumption', 'unnamed', 'other');
   return {
     import: imports,
-    export: has('export') ? first('export') : imports.filter(isSigned),
+    export: has('export') ? first('export') : imports.filter(({ isSigned }) => isSigned),
     load,
     pv: first('pv'),
   };

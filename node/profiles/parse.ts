@@ -27,6 +27,8 @@ export interface Column {
   readonly unit: ProfileUnit | undefined;
   /** Text in the place of a unit that is not one of ours. */
   readonly unknownUnit: string | undefined;
+  /** Whether it has negative values, here or in another file of the same source. */
+  readonly isSigned: boolean;
   readonly timeline: Timeline;
   /** In the order of the timeline, NaN where missing. A faulty column fails only when it is used. */
   readonly values: Float64Array | TableError;
@@ -123,7 +125,8 @@ export function parseProfile(path: string, options: ParseOptions, timeZone: stri
       if (values instanceof Float64Array && values.every(Number.isNaN)) return [];
       const heading = table.names[index] || `column ${index + 1}`;
       const name = (valueColumns.length === 1 && group.register) || `${group.register} ${heading}`.trim();
-      return [{ ...describe(heading, name, group, layout, table.titles, path), timeline, values }];
+      const isSigned = values instanceof Float64Array && values.some((value) => value < 0);
+      return [{ ...describe(heading, name, group, layout, table.titles, path), isSigned, timeline, values }];
     });
   });
   if (columns.length === 0) {

@@ -6,6 +6,7 @@ import { WattmeshError } from '../util/errors.ts';
 import { getOrInsert } from '../util/maps.ts';
 import { HOUR_MS } from '../util/time.ts';
 import { convert } from './convert.ts';
+import type { Role } from './headings.ts';
 import { findChannel, findMeters } from './meters.ts';
 import { type Column, type ProfileFile, parseProfile } from './parse.ts';
 import { CHANNELS, type Channel, mergeSeries, resolutionsOf, type Series, sumSeries } from './series.ts';
@@ -25,6 +26,7 @@ interface MeterChannel {
   readonly series: Series;
   readonly unit: ProfileUnit;
   readonly columns: readonly string[];
+  readonly role: Role;
   /** False if the file names no direction. */
   readonly isDirected: boolean;
 }
@@ -40,6 +42,13 @@ export interface Meter {
 interface Part {
   readonly file: ProfileFile;
   readonly columns: readonly Column[];
+}
+
+/** A net flow is still one in a month without export. */
+function withSharedSigns(files: readonly ProfileFile[]): ProfileFile[] {
+  const keyOf = ({ meter, name }: Column) => `${meter}\n${name}`;
+  const signed = new Set(files.flatMap(({ columns }) => columns.filter(({ isSigned }) => isSigned).map(keyOf)));
+  return files.map((file) => ({ ...file, columns: file.columns.map((column) => ({ ...column, isSigned: signed.has(keyOf(column)) })) }));
 }
 
 /** Parses each file once. Methods throw PROFILE_FILE_MISSING and PROFILE_FILE_INVALID. */
@@ -135,6 +144,7 @@ export class ProfileReader {
       series,
       unit: converted[0]![0]!.unit,
       columns: [...new Set(all.map(({ name }) => name))],
+      role: all[0]!.role,
       isDirected,
     };
   }
@@ -142,7 +152,7 @@ export class ProfileReader {
   #open({ file, stamp, timeZone, dateOrder, decimalMark, sheet }: ProfileSource): ProfileFile[] {
     const options = { stamp, timeZone, dateOrder, decimalMark, sheet };
     const { folder = '.', timeZone: usualZone } = this.#options;
-    return [file].flat().map((name) => {
+    const files = [file].flat().map((name) => {
       const path = isAbsolute(name) ? name : join(folder, name);
       return this.#within(path, () => {
         if (usualZone !== undefined && !isTimeZone(usualZone)) {
@@ -158,6 +168,7 @@ export class ProfileReader {
         );
       });
     });
+    return withSharedSigns(files);
   }
 
   #within<T>(path: string, read: () => T): T {

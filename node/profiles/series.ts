@@ -106,15 +106,16 @@ export const sumSeries = (parts: readonly Series[]): Series =>
     : combine(parts, (values) => values.reduce<number>((sum, wh) => sum + (wh ?? 0), 0));
 
 /** Joins downloads of one meter. Where they overlap, the one that ends later counts. */
-export function mergeSeries(parts: readonly Series[]): { series: Series; conflicts: number } {
-  if (parts.length === 1) return { series: parts[0]!, conflicts: 0 };
-  let conflicts = 0;
+export function mergeSeries(parts: readonly Series[]): { series: Series; overlaps: number; conflicts: number } {
+  if (parts.length === 1) return { series: parts[0]!, overlaps: 0, conflicts: 0 };
+  let [overlaps, conflicts] = [0, 0];
   const oldestFirst = parts.toSorted((a, b) => periodOf(a).endMs - periodOf(b).endMs);
   const series = combine(oldestFirst, (values) => {
     const known = values.filter((wh) => wh !== null);
+    if (known.length > 1) overlaps++;
     // Rounding alone can differ by 1 Wh.
     if (Math.max(...known) - Math.min(...known) > 1) conflicts++;
     return known.at(-1)!;
   });
-  return { series, conflicts };
+  return { series, overlaps, conflicts };
 }

@@ -1,5 +1,5 @@
 /** Where a measured series comes from, as a community file gives it. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { DATE_ORDERS } from '../tables/timestamps.ts';
 import { PROFILE_UNITS } from './units.ts';
 

@@ -49,7 +49,7 @@ const CLOCK = /^(\d\d?):([0-5]\d)(?::([0-5]\d(?:[.,]\d+)?))?(?: ?([ap])\.?m\.?| 
 let monthNames: string[][] | undefined;
 
 /** 1 to 12 for the name of a month or its abbreviation; otherwise 0. */
-function monthOf(name: string): number {
+export function monthOf(name: string): number {
   monthNames ??= LANGUAGES.map((language) => {
     const { format } = new Intl.DateTimeFormat(language, { month: 'long', timeZone: 'UTC' });
     return Array.from({ length: 12 }, (_, month) => wordsOf(format(Date.UTC(2000, month))));

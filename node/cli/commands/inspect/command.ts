@@ -2,6 +2,7 @@
 import type { Argv } from 'yargs';
 import { PAYLOAD_MAPS } from '../../../metering/mqtt/devices.ts';
 import { priceReadOptions, withPriceReadOptions } from '../../price-options.ts';
+import { profileReadOptions, withProfileReadOptions } from '../../profile-options.ts';
 
 function pricesCommand(y: Argv): Argv {
   return y.command(
@@ -16,6 +17,24 @@ function pricesCommand(y: Argv): Argv {
     async (args) => {
       const { inspectPrices } = await import('./prices.ts');
       await inspectPrices(args.file, priceReadOptions(args), args.json);
+    },
+  );
+}
+
+function profileCommand(y: Argv): Argv {
+  return y.command(
+    'profile <file>',
+    'Show the layout, meters, energy and gaps of a meter export',
+    (options) =>
+      withProfileReadOptions(options)
+        .positional('file', { type: 'string', demandOption: true, describe: 'CSV, workbook or XML file' })
+        .option('time-zone', { type: 'string', describe: 'IANA zone of timestamps without an offset' })
+        .option('meter', { type: 'string', describe: 'Meter to read (default: all)' })
+        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .example('$0 inspect profile meter.csv --time-zone Europe/Rome', 'Check a download before a study'),
+    async (args) => {
+      const { inspectProfile } = await import('./profile.ts');
+      inspectProfile({ file: args.file, meter: args.meter, ...profileReadOptions(args) }, args.timeZone, args.json);
     },
   );
 }
@@ -61,6 +80,6 @@ function telemetryCommand(y: Argv): Argv {
 
 export function inspectCommand(y: Argv): Argv {
   return y.command('inspect', 'Show how an input file is parsed (offline)', (group) =>
-    telemetryCommand(pricesCommand(group)).demandCommand(1, 'missing command').strict(),
+    telemetryCommand(profileCommand(pricesCommand(group))).demandCommand(1, 'missing command').strict(),
   );
 }

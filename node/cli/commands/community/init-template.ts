@@ -1,0 +1,59 @@
+/** The text of a new community file. */
+import type { FoundMeter } from '../../../profiles/folder.ts';
+import { gapsOf, periodOf, periodText, totalWh } from '../../../profiles/series.ts';
+import { kwhText } from '../../../reports/format.ts';
+
+interface Draft {
+  readonly name: string;
+  readonly timeZone: string;
+  readonly currency: string;
+  readonly stepMinutes: number;
+  readonly meters: readonly FoundMeter[];
+  /** The path of an export as the community file must give it. */
+  pathOf(file: string): string;
+}
+
+const literal = (value: unknown): string => JSON.stringify(value);
+
+export function flowText({ channel, series, needsKwp }: FoundMeter['flows'][number]): string {
+  const gaps = gapsOf(series).length + series.interpolated.length;
+  const gapsText = gaps === 0 ? '' : ` (${gaps} ${gaps === 1 ? 'gap' : 'gaps'})`;
+  return `${channel} ${kwhText(totalWh(series))} kWh${needsKwp ? '/kWp' : ''}${gapsText}`;
+}
+
+function memberText({ name, id, layout, flows }: FoundMeter, pathOf: Draft['pathOf']): string {
+  const flowLines = flows.flatMap((flow) => {
+    const { file, ...options } = flow.source;
+    const files =
+      typeof file === 'string' ? literal(pathOf(file)) : `[\n${file.map((part) => `        ${literal(pathOf(part))},\n`).join('')}      ]`;
+    const rest = Object.entries(options).map(([key, value]) => `, ${key}: ${literal(value)}`).join('');
+    return [
+      `// ${flowText(flow)}, ${periodText(periodOf(flow.series))}`,
+      ...(flow.needsKwp ? ['// PLACEHOLDER: set kwp to the size of the plant.'] : []),
+      `${flow.channel}: { ${flow.needsKwp ? 'kwp: 1, ' : ''}file: ${files}${rest} },`,
+    ];
+  });
+  const lines = [`name: ${literal(name)}, // ${layout}${id === '' ? '' : `, meter ${id}`}`, ...flowLines];
+  return `    {\n${lines.map((line) => `      ${line}\n`).join('')}    },`;
+}
+
+export const communityText = (draft: Draft): string => `// A Wattmesh community (JSON5). Paths are relative to this file.
+{
+  name: ${literal(draft.name)},
+  // Also applies to timestamps without a UTC offset.
+  timeZone: ${literal(draft.timeZone)},
+  // Used for the map and the position of the sun; estimated from the time zone if absent.
+  // location: { latitude: 45.07, longitude: 7.68 },
+  currency: ${literal(draft.currency)},
+  // Energy is shared within steps of 15, 30 or 60 minutes.
+  stepMinutes: ${draft.stepMinutes},
+  // PLACEHOLDER: enter what members pay their supplier and earn for feed-in. Every saving depends on it.
+  tariff: { buyPerKwh: 0.3, feedInPerKwh: 0.08 },
+  // No rewards or penalties.
+  policy: "none",
+  // One member per meter. To try a battery, add to a member: battery: { kwh: 10, kw: 5 },
+  members: [
+${draft.meters.map((meter) => memberText(meter, draft.pathOf)).join('\n')}
+  ],
+}
+`;

@@ -1,0 +1,25 @@
+/** Command-line options shared by the commands that read meter exports. */
+import type { Argv } from 'yargs';
+import type { ProfileSource } from '../profiles/source.ts';
+import { PROFILE_UNITS } from '../profiles/units.ts';
+
+const READ_KEYS = ['column', 'unit', 'cumulative', 'stamp', 'dateOrder', 'decimalMark', 'sheet'] as const;
+export type ProfileReadOptions = Pick<ProfileSource, (typeof READ_KEYS)[number]>;
+
+export const profileFlag = (key: string): string => `--${key.replace(/[A-Z]/g, '-$&').toLowerCase()}`;
+
+/** Adds the options that override what is detected in a meter export. */
+export function withProfileReadOptions<T>(y: Argv<T>) {
+  return y
+    .option('column', { type: 'string', describe: 'Heading of the column to read' })
+    .option('unit', { type: 'string', choices: PROFILE_UNITS, describe: 'Unit of the values' })
+    .option('cumulative', { type: 'boolean', describe: 'The values are register readings (default: detected)' })
+    .option('stamp', { type: 'string', choices: ['start', 'end'] as const, describe: 'Which end of its interval a timestamp marks' })
+    .option('date-order', { type: 'string', choices: ['dmy', 'mdy', 'ymd'] as const, describe: 'Field order of dates such as 01/02/2025' })
+    .option('decimal-mark', { type: 'string', choices: ['point', 'comma'] as const, describe: 'Decimal mark of numbers such as 1,234' })
+    .option('sheet', { type: 'string', describe: 'Name of the workbook sheet' });
+}
+
+/** The read options given on the command line; the others are absent. */
+export const profileReadOptions = (args: ProfileReadOptions): ProfileReadOptions =>
+  Object.fromEntries(READ_KEYS.filter((key) => args[key] !== undefined).map((key) => [key, args[key]]));
