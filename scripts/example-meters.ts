@@ -14,12 +14,17 @@ const QUARTERS = Array.from({ length: 96 }, (_, quarter) => quarter);
 const rng = createRng(1n);
 const peak = (hour: number, at: number, width: number) => Math.exp(-((((hour % 24) - at) / width) ** 2));
 const varied = (watts: number) => Math.round((watts * between(rng, 75, 125)) / 100);
-const homeW = (hour: number) => varied(160 + 350 * peak(hour, 7, 1.2) + 300 * peak(hour, 13, 2) + 750 * peak(hour, 20, 2));
+const homeW = (hour: number) =>
+  varied(160 + 350 * peak(hour, 7, 1.2) + 300 * peak(hour, 13, 2) + 750 * peak(hour, 20, 2));
 const bakeryW = (hour: number) => varied(600 + 3500 * peak(hour, 5, 2) + 2200 * peak(hour, 12, 4));
-const pvW = (hour: number, kwp: number) => Math.round(kwp * CLEARNESS[Math.floor(hour / 24)]! * Math.max(0, 850 * peak(hour, 13, 4.2) - 60));
+const pvW = (hour: number, kwp: number) =>
+  Math.round(kwp * CLEARNESS[Math.floor(hour / 24)]! * Math.max(0, 850 * peak(hour, 13, 4.2) - 60));
 
 const iso = (ms: number) => new Date(ms).toISOString();
-const localTime = (hour: number) => iso(START_MS + hour * HOUR_MS).slice(0, 16).replace('T', ' ');
+const localTime = (hour: number) =>
+  iso(START_MS + hour * HOUR_MS)
+    .slice(0, 16)
+    .replace('T', ' ');
 const kwh = (wh: number) => (wh / 1000).toFixed(3);
 
 function write(name: string, header: string, rows: readonly string[]): void {
@@ -30,16 +35,32 @@ function write(name: string, header: string, rows: readonly string[]): void {
 function writeDayRows(name: string, days: readonly number[]): void {
   const clock = (quarter: number) => iso(quarter * QUARTER_MS).slice(11, 16);
   const rows = days.map((day) => {
-    const date = iso(START_MS + day * DAY_MS).slice(0, 10).split('-').reverse().join('/');
+    const date = iso(START_MS + day * DAY_MS)
+      .slice(0, 10)
+      .split('-')
+      .reverse()
+      .join('/');
     const values = QUARTERS.map((quarter) => kwh(homeW(quarter / 4) / 4).replace('.', ','));
     return [date, ...values].map((cell) => `"${cell}"`).join(';');
   });
-  write(name, ['Giorno', ...QUARTERS.map((quarter) => `${clock(quarter)}-${clock(quarter + 1)}`)].join(';'), rows);
+  write(
+    name,
+    ['Giorno', ...QUARTERS.map((quarter) => `${clock(quarter)}-${clock(quarter + 1)}`)].join(';'),
+    rows,
+  );
 }
 
 mkdirSync(FOLDER, { recursive: true });
-write('bakery.csv', 'Time,Consumption (kW)', HOURS.map((hour) => `${localTime(hour)},${kwh(bakeryW(hour))}`));
-write('corner-house.csv', 'time,load_kwh,pv_kwh', HOURS.map((hour) => `${localTime(hour)},${kwh(homeW(hour))},${kwh(pvW(hour, 4))}`));
+write(
+  'bakery.csv',
+  'Time,Consumption (kW)',
+  HOURS.map((hour) => `${localTime(hour)},${kwh(bakeryW(hour))}`),
+);
+write(
+  'corner-house.csv',
+  'time,load_kwh,pv_kwh',
+  HOURS.map((hour) => `${localTime(hour)},${kwh(homeW(hour))},${kwh(pvW(hour, 4))}`),
+);
 write(
   'farm.csv',
   'Start;Import (Wh);Export (Wh)',

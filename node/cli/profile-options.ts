@@ -13,10 +13,25 @@ export function withProfileReadOptions<T>(y: Argv<T>) {
   return y
     .option('column', { type: 'string', describe: 'Heading of the column to read' })
     .option('unit', { type: 'string', choices: PROFILE_UNITS, describe: 'Unit of the values' })
-    .option('cumulative', { type: 'boolean', describe: 'The values are register readings (default: detected)' })
-    .option('stamp', { type: 'string', choices: ['start', 'end'] as const, describe: 'Which end of its interval a timestamp marks' })
-    .option('date-order', { type: 'string', choices: ['dmy', 'mdy', 'ymd'] as const, describe: 'Field order of dates such as 01/02/2025' })
-    .option('decimal-mark', { type: 'string', choices: ['point', 'comma'] as const, describe: 'Decimal mark of numbers such as 1,234' })
+    .option('cumulative', {
+      type: 'boolean',
+      describe: 'The values are register readings (default: detected)',
+    })
+    .option('stamp', {
+      type: 'string',
+      choices: ['start', 'end'] as const,
+      describe: 'Which end of its interval a timestamp marks',
+    })
+    .option('date-order', {
+      type: 'string',
+      choices: ['dmy', 'mdy', 'ymd'] as const,
+      describe: 'Field order of dates such as 01/02/2025',
+    })
+    .option('decimal-mark', {
+      type: 'string',
+      choices: ['point', 'comma'] as const,
+      describe: 'Decimal mark of numbers such as 1,234',
+    })
     .option('sheet', { type: 'string', describe: 'Name of the workbook sheet' });
 }
 

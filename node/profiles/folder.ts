@@ -5,6 +5,7 @@ import { wordsOf } from '../tables/table.ts';
 import { monthOf } from '../tables/timestamps.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { getOrInsert } from '../util/maps.ts';
+import { HOUR_MS } from '../util/time.ts';
 import { roleNamedIn, withoutDirection } from './headings.ts';
 import type { Meter, ProfileReader } from './reader.ts';
 import { CHANNELS, type Channel, mergeSeries, periodOf, type Series } from './series.ts';
@@ -18,7 +19,12 @@ export interface FoundMeter {
   readonly id: string;
   readonly layout: string;
   /** Import and export, or load and PV. */
-  readonly flows: readonly { readonly channel: Channel; readonly source: ProfileSource; readonly series: Series; readonly needsKwp: boolean }[];
+  readonly flows: readonly {
+    readonly channel: Channel;
+    readonly source: ProfileSource;
+    readonly series: Series;
+    readonly needsKwp: boolean;
+  }[];
 }
 
 /** One meter in one file. */
@@ -34,7 +40,8 @@ type ReadOptions = Omit<ProfileSource, 'file'>;
 const DATA_FILE = /(?:\.(?:csv|tsv|txt|xlsx?|xml|gz|zip))+$/i;
 const NOT_METER_DATA = /^(?:readme|licen[cs]e|notes?|prices|weather|tariffs?)\b/i;
 const FEED_IN = /imm[ei]ss|einspeis|inje[ck]t|feed in|teruglever/;
-const DATE_OR_COPY = /(?<!\d)(?:(?:\d\d[-_.]?){0,2}20[1-3]\d(?:[-_.]?\d\d?){0,2})(?!\d)|\(\d+\)|(?<![a-z])(?:q[1-4]|(?:part|week|day|month)[-_ ]?\d+|copy)(?![a-z\d])/gi;
+const DATE_OR_COPY =
+  /(?<!\d)(?:(?:\d\d[-_.]?){0,2}20[1-3]\d(?:[-_.]?\d\d?){0,2})(?!\d)|\(\d+\)|(?<![a-z])(?:q[1-4]|(?:part|week|day|month)[-_ ]?\d+|copy)(?![a-z\d])/gi;
 const MAX_DEPTH = 4;
 const MAX_NAME_LENGTH = 60;
 
@@ -43,16 +50,23 @@ function listFiles(folder: string, below = '', depth = 0): string[] {
     .filter((name) => !/^(?:\.|~\$|__MACOSX$|node_modules$)/.test(name))
     .sort(new Intl.Collator('en', { numeric: true }).compare)
     .map((name) => join(below, name))
-    .flatMap((file) => (statSync(join(folder, file)).isDirectory() && depth < MAX_DEPTH ? listFiles(folder, file, depth + 1) : [file]));
+    .flatMap((file) =>
+      statSync(join(folder, file)).isDirectory() && depth < MAX_DEPTH
+        ? listFiles(folder, file, depth + 1)
+        : [file],
+    );
 }
 
 const stemOf = (file: string): string => basename(file).replace(DATA_FILE, '');
-const undated = (name: string): string => withoutDirection(name.replace(DATE_OR_COPY, '').replace(/\p{L}{3,}/gu, (word) => (monthOf(word) > 0 ? '' : word)));
+const undated = (name: string): string =>
+  withoutDirection(
+    name.replace(DATE_OR_COPY, '').replace(/\p{L}{3,}/gu, (word) => (monthOf(word) > 0 ? '' : word)),
+  );
 
 /** Downloads with the same key may be of one meter. */
 function keyOf({ id, isStated, isAlone, file }: Download): string {
   if (isStated || (!isAlone && id !== '')) return `meter ${id}`;
-  return `file ${undated(dirname(file))}/${undated(stemOf(file)).replace(/^\d\d$/, '')}`.toLowerCase();
+  return `file ${undated(dirname(file))}/${undated(stemOf(file))}`.toLowerCase();
 }
 
 /** "Export" or "PV" in a file name is a direction only beside a file of the same meter without that word. */
@@ -60,9 +74,12 @@ function directed(download: Download, siblings: readonly Download[], notices: Se
   const { file, channels } = download;
   if (channels.import?.isDirected !== false || Object.keys(channels).length > 1) return download;
   const role = roleNamedIn(stemOf(file));
-  const isMeant = FEED_IN.test(wordsOf(stemOf(file))) || siblings.some((other) => roleNamedIn(stemOf(other.file)) !== role);
+  const isMeant =
+    FEED_IN.test(wordsOf(stemOf(file))) || siblings.some((other) => roleNamedIn(stemOf(other.file)) !== role);
   const channel = isMeant ? CHANNELS.find((name) => name === role) : undefined;
-  notices.add(`${file} names no direction and is read as ${channel === undefined ? 'import' : `${channel}, after its file name`}`);
+  notices.add(
+    `${file} names no direction and is read as ${channel === undefined ? 'import' : `${channel}, after its file name`}`,
+  );
   return { ...download, channels: { [channel ?? 'import']: channels.import } };
 }
 
@@ -77,10 +94,33 @@ function contradict(a: Download, b: Download): boolean {
   });
 }
 
+const unnumbered = (name: string): string => name.replace(/[-_ ]*(?<!\d)\d{1,3}$/, '');
+
+/** Numbered files are parts of one series if each starts where the one before it ends. */
+function areConsecutive(downloads: readonly Download[]): boolean {
+  const periods = downloads.map(({ channels }) => periodOf(Object.values(channels)[0]!.series));
+  return (
+    periods.length > 1 &&
+    periods
+      .slice(1)
+      .every(
+        ({ startMs }, i) => Math.abs(startMs - periods[i]!.endMs) <= HOUR_MS && startMs > periods[i]!.startMs,
+      )
+  );
+}
+
+function groupBy(downloads: readonly Download[], key: (download: Download) => string): Download[][] {
+  const groups = new Map<string, Download[]>();
+  for (const download of downloads) getOrInsert(groups, key(download), () => []).push(download);
+  return [...groups.values()];
+}
+
 function groupDownloads(downloads: readonly Download[], notices: Set<string>): Download[][] {
-  const byKey = new Map<string, Download[]>();
-  for (const download of downloads) getOrInsert(byKey, keyOf(download), () => []).push(download);
-  return [...byKey.values()].flatMap((siblings) => {
+  const alike = groupBy(downloads, (download) =>
+    download.isStated || !download.isAlone ? keyOf(download) : unnumbered(keyOf(download)),
+  );
+  const candidates = alike.flatMap((group) => (areConsecutive(group) ? [group] : groupBy(group, keyOf)));
+  return candidates.flatMap((siblings) => {
     const groups: Download[][] = [];
     for (const download of siblings.map((sibling) => directed(sibling, siblings, notices))) {
       const group = groups.find((others) => !others.some((other) => contradict(download, other)));
@@ -88,29 +128,53 @@ function groupDownloads(downloads: readonly Download[], notices: Set<string>): D
       else group.push(download);
     }
     if (groups.length > 1) {
-      notices.add(`${groups.map(([first]) => first!.file).join(', ')} differ for the same times and are read as different meters`);
+      notices.add(
+        `${groups.map(([first]) => first!.file).join(', ')} differ for the same times and are read as different meters`,
+      );
     }
     return groups;
   });
 }
 
-function flowsOf(group: readonly Download[], reader: ProfileReader, options: ReadOptions, notices: Set<string>): FoundMeter['flows'] {
-  const having = (...names: Channel[]) => group.filter(({ channels }) => names.some((name) => channels[name]));
+function flowsOf(
+  group: readonly Download[],
+  reader: ProfileReader,
+  options: ReadOptions,
+  notices: Set<string>,
+): FoundMeter['flows'] {
+  const having = (...names: Channel[]) =>
+    group.filter(({ channels }) => names.some((name) => channels[name]));
   const has = (channel: Channel) => having(channel).length > 0;
   const isGridImport = group.some(({ channels }) => channels.import?.role === 'import');
-  const isNet = group.some(({ channels }) => channels.export && channels.export.columns[0] === channels.import?.columns[0]);
-  const isGross = (has('load') && has('pv')) || (!has('export') && !isGridImport && (has('load') || has('pv')));
+  const isNet = group.some(
+    ({ channels }) => channels.export && channels.export.columns[0] === channels.import?.columns[0],
+  );
+  const isGross =
+    (has('load') && has('pv')) || (!has('export') && !isGridImport && (has('load') || has('pv')));
   const draw = having(has('load') && (isGross || !has('import')) ? 'load' : 'import');
   const downloads: [Channel, Download[]][] = isGross
-    ? [['load', draw], ['pv', having('pv')]]
-    : [['import', draw], ['export', isNet ? having('import', 'export') : having('export')]];
-  if (!isGross && has('pv')) notices.add(`${having('pv')[0]!.file}: PV is not used, because the flows to and from the grid are measured`);
+    ? [
+        ['load', draw],
+        ['pv', having('pv')],
+      ]
+    : [
+        ['import', draw],
+        ['export', isNet ? having('import', 'export') : having('export')],
+      ];
+  if (!isGross && has('pv'))
+    notices.add(
+      `${having('pv')[0]!.file}: PV is not used, because the flows to and from the grid are measured`,
+    );
   return downloads
     .filter(([, parts]) => parts.length > 0)
     .map(([channel, parts]) => {
       const files = parts.map(({ file }) => file);
       const meter = parts.find(({ isAlone }) => !isAlone)?.id;
-      const source = { file: files.length === 1 ? files[0]! : files, ...(meter === undefined ? {} : { meter }), ...options };
+      const source = {
+        file: files.length === 1 ? files[0]! : files,
+        ...(meter === undefined ? {} : { meter }),
+        ...options,
+      };
       const read = reader.series(source, channel, 1);
       for (const notice of read.notices) notices.add(notice);
       return { channel, source, series: read.series, needsKwp: isPerKwp(parts[0]!.channels[channel]?.unit) };
@@ -123,13 +187,17 @@ function namesOf(groups: readonly Download[][]): string[] {
     const { file, id, isAlone } = group[0]!;
     const stem = stemOf(file);
     const short = group.length > 1 ? undated(stem) : stem;
-    return (isAlone ? [undated(dirname(file)), short, id, stem] : [id, `${stem} ${id}`]).map((name) =>
-      name.normalize().replace(/\p{C}/gu, ' ').slice(0, MAX_NAME_LENGTH).trim(),
-    );
+    const isNumbered = new Set(group.map(keyOf)).size > 1;
+    return (
+      isAlone
+        ? [undated(dirname(file)), isNumbered ? unnumbered(short) : short, id, stem]
+        : [id, `${stem} ${id}`]
+    ).map((name) => name.normalize().replace(/\p{C}/gu, ' ').slice(0, MAX_NAME_LENGTH).trim());
   });
   const taken = new Set<string>();
   return choices.map((own) => {
-    const isUnique = (name: string) => name !== '' && choices.every((other) => other === own || !other.includes(name));
+    const isUnique = (name: string) =>
+      name !== '' && choices.every((other) => other === own || !other.includes(name));
     const base = own.find(isUnique) ?? (own.at(-1) || 'meter');
     let name = base;
     for (let count = 2; taken.has(name); count++) name = `${base} ${count}`;
@@ -141,7 +209,11 @@ function namesOf(groups: readonly Download[][]): string[] {
 /** `reader` must resolve paths against `folder`. Throws PROFILE_FILE_MISSING, PROFILE_FILE_INVALID. */
 export function findFolderMeters(folder: string, reader: ProfileReader, options: ReadOptions = {}) {
   const missing = (problem: string) =>
-    new WattmeshError({ code: 'PROFILE_FILE_MISSING', message: `${folder} ${problem}`, remedy: 'name a folder of CSV, .xlsx or Green Button XML files' });
+    new WattmeshError({
+      code: 'PROFILE_FILE_MISSING',
+      message: `${folder} ${problem}`,
+      remedy: 'name a folder of CSV, .xlsx or Green Button XML files',
+    });
   if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) throw missing('is not a folder');
   const notices = new Set<string>();
   const downloads = listFiles(folder).flatMap((file): Download[] => {
@@ -151,14 +223,24 @@ export function findFolderMeters(folder: string, reader: ProfileReader, options:
     }
     const profile = reader.meters({ file, ...options });
     for (const notice of profile.notices) notices.add(notice);
-    return profile.meters.map((meter) => ({ ...meter, file, layout: profile.layout, isAlone: profile.meters.length === 1 }));
+    return profile.meters.map((meter) => ({
+      ...meter,
+      file,
+      layout: profile.layout,
+      isAlone: profile.meters.length === 1,
+    }));
   });
   if (downloads.length === 0) throw missing('holds no meter exports');
   const groups = groupDownloads(downloads, notices);
   const names = namesOf(groups);
   const meters = groups.map((group, i): FoundMeter => {
     const { id, isStated, layout } = group[0]!;
-    return { name: names[i]!, id: isStated ? id : '', layout, flows: flowsOf(group, reader, options, notices) };
+    return {
+      name: names[i]!,
+      id: isStated ? id : '',
+      layout,
+      flows: flowsOf(group, reader, options, notices),
+    };
   });
   return { meters, notices: [...notices] };
 }

@@ -12,7 +12,7 @@ const OTHER = anyOf(
   'costs?|coste|costo|kosten|price|\\w*preis|prezzo|precio|prix|eur|gbp|usd|chf|co2',
   'temp|temperatur\\w*|humidity|irradiance|m2|m3|gas|water|therms?|btu|[kmg]j|voltage|spannung|frequency|factor',
   'k? ?va ?r? ?h|k ?va ?r?|rea[ck]ti\\w+|reattiva|blind\\w+|capacitief|inductief',
-  'batter\\w+|soc|charge|discharge|forecast|max|self|autocons\\w*|eigen\\w+|restnetz\\w+|anteil',
+  'batter\\w+|soc|charge|discharge|forecast|max(?:imum)? (?:k? ?w|power|demand|leistung)|l[1-3] max|self|autocons\\w*|eigen\\w+|restnetz\\w+|anteil',
   'status|qualit\\w+|flag|serial|duration|unnamed',
 );
 const CALENDAR = /^(?:year|month|week|weekday|day of \w+|minutes?|step|row|nr|no|interval length)$/;

@@ -8,7 +8,7 @@ import { WattmeshError } from '../util/errors.ts';
 import { matchRole, meterNamedIn, type Role, roleNamedIn } from './headings.ts';
 import { greenButtonGrid } from './layouts/green-button.ts';
 import { detectLayout, GREEN_BUTTON, type Layout } from './layouts/layouts.ts';
-import { dayRowsToTimes } from './layouts/reshape.ts';
+import { dayRowsToTimes, splitCellUnits } from './layouts/reshape.ts';
 import { groupRows, type RowGroup } from './row-groups.ts';
 import type { ParseOptions } from './source.ts';
 import { readTimeline, type Timeline } from './timeline.ts';
@@ -95,7 +95,10 @@ function describe(
   };
 }
 
-function readTable(path: string, sheet: string | undefined): { table: Table; layout: Layout } {
+function readTable(
+  path: string,
+  sheet: string | undefined,
+): { table: Table; layout: Layout; units?: Map<number, string> } {
   const content = readDataFile(path, {
     sheet,
     defaultSheet: 'Energiedaten',
@@ -110,12 +113,13 @@ function readTable(path: string, sheet: string | undefined): { table: Table; lay
   });
   if ('xml' in content) return { table: findTable(greenButtonGrid(content.xml)), layout: GREEN_BUTTON };
   const layout = detectLayout(content);
-  return { table: findTable((layout.reshape ?? dayRowsToTimes)(content)), layout };
+  const { grid, units } = splitCellUnits((layout.reshape ?? dayRowsToTimes)(content));
+  return { table: findTable(grid), layout, units };
 }
 
 /** `timeZone` applies unless the options or the file name one. Throws TableError, PROFILE_FILE_MISSING. */
 export function parseProfile(path: string, options: ParseOptions, timeZone: string | undefined): ProfileFile {
-  const { table, layout } = readTable(path, options.sheet);
+  const { table, layout, units } = readTable(path, options.sheet);
   const { groups, valueColumns } = groupRows(table);
   const columns = groups.flatMap((group) => {
     const part = { ...table, rows: group.rows };
@@ -126,7 +130,21 @@ export function parseProfile(path: string, options: ParseOptions, timeZone: stri
       const heading = table.names[index] || `column ${index + 1}`;
       const name = (valueColumns.length === 1 && group.register) || `${group.register} ${heading}`.trim();
       const isSigned = values instanceof Float64Array && values.some((value) => value < 0);
-      return [{ ...describe(heading, name, group, layout, table.titles, path), isSigned, timeline, values }];
+      return [
+        {
+          ...describe(
+            heading,
+            name,
+            { ...group, unit: units?.get(index) ?? group.unit },
+            layout,
+            table.titles,
+            path,
+          ),
+          isSigned,
+          timeline,
+          values,
+        },
+      ];
     });
   });
   if (columns.length === 0) {

@@ -47,8 +47,13 @@ interface Part {
 /** A net flow is still one in a month without export. */
 function withSharedSigns(files: readonly ProfileFile[]): ProfileFile[] {
   const keyOf = ({ meter, name }: Column) => `${meter}\n${name}`;
-  const signed = new Set(files.flatMap(({ columns }) => columns.filter(({ isSigned }) => isSigned).map(keyOf)));
-  return files.map((file) => ({ ...file, columns: file.columns.map((column) => ({ ...column, isSigned: signed.has(keyOf(column)) })) }));
+  const signed = new Set(
+    files.flatMap(({ columns }) => columns.filter(({ isSigned }) => isSigned).map(keyOf)),
+  );
+  return files.map((file) => ({
+    ...file,
+    columns: file.columns.map((column) => ({ ...column, isSigned: signed.has(keyOf(column)) })),
+  }));
 }
 
 /** Parses each file once. Methods throw PROFILE_FILE_MISSING and PROFILE_FILE_INVALID. */

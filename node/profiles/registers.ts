@@ -71,16 +71,19 @@ export function registerIntervals(
   const steps = readings
     .slice(1)
     .map(({ atMs, wh }, i) => ({ startMs: readings[i]!.atMs, endMs: atMs, wh: wh - readings[i]!.wh }));
-  const resets = steps.filter(({ wh }) => wh < 0);
-  if (resets.length > 0)
-    notify(`register resets: ${resets.length}, the first at ${isoTime(resets[0]!.endMs)}`);
-  const largestWh = steps.reduce((most, { wh }) => Math.max(most, wh), 0);
-  // After a restart from zero the reading is the energy since then. After any other fall the energy is unknown.
-  const intervals = steps
-    .map((step, i) => (step.wh < 0 ? { ...step, wh: readings[i + 1]!.wh } : step))
-    .filter(({ wh }) => wh >= 0 && wh <= largestWh);
   const times = distinct.map(({ atMs }) => atMs);
   const usualMs = usualDistance(times);
+  const limitWh = jumpLimitWh(readings);
+  const isReset = ({ startMs, endMs, wh }: Interval) =>
+    wh < 0 || wh > limitWh * Math.max(1, (endMs - startMs) / Math.max(HOUR_MS, usualMs));
+  const resets = steps.filter(isReset);
+  if (resets.length > 0)
+    notify(`register resets or meter changes: ${resets.length}, the first at ${isoTime(resets[0]!.endMs)}`);
+  const largestWh = steps.reduce((most, step) => (isReset(step) ? most : Math.max(most, step.wh)), 0);
+  // After a restart from zero the reading is the energy since then. After any other jump the energy is unknown.
+  const intervals = steps
+    .map((step, i) => (isReset(step) ? { ...step, wh: readings[i + 1]!.wh } : step))
+    .filter(({ wh }) => wh >= 0 && wh <= largestWh);
   const isRegular = !isIrregular(times) && usualMs >= 5 * MINUTE_MS;
   const binMs = usualMs < 2 * QUARTER_MS ? QUARTER_MS : HOUR_MS;
   const longestMs =

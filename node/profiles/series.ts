@@ -106,7 +106,11 @@ export const sumSeries = (parts: readonly Series[]): Series =>
     : combine(parts, (values) => values.reduce<number>((sum, wh) => sum + (wh ?? 0), 0));
 
 /** Joins downloads of one meter. Where they overlap, the one that ends later counts. */
-export function mergeSeries(parts: readonly Series[]): { series: Series; overlaps: number; conflicts: number } {
+export function mergeSeries(parts: readonly Series[]): {
+  series: Series;
+  overlaps: number;
+  conflicts: number;
+} {
   if (parts.length === 1) return { series: parts[0]!, overlaps: 0, conflicts: 0 };
   let [overlaps, conflicts] = [0, 0];
   const oldestFirst = parts.toSorted((a, b) => periodOf(a).endMs - periodOf(b).endMs);

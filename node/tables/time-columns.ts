@@ -78,9 +78,16 @@ export function findTimeColumns(table: Table): TimeColumns {
   const date = best(columns.filter(({ hasDate }) => hasDate))!;
   const clock = date.hasClock ? undefined : best(columns.filter(({ isTime, hasDate }) => isTime && !hasDate));
   const start = clock ?? date;
-  const ends = columns.filter(
-    ({ isTime, isEnd, hasClock, hasOffset, zone = start.zone }) =>
-      isTime && isEnd && hasClock === start.hasClock && hasOffset === start.hasOffset && zone === start.zone,
+  const ends = narrow(
+    columns.filter(
+      ({ isTime, isEnd, hasClock, hasOffset, zone = start.zone }) =>
+        isTime &&
+        isEnd &&
+        hasClock === start.hasClock &&
+        hasOffset === start.hasOffset &&
+        zone === start.zone,
+    ),
+    ({ hasDate }) => hasDate === start.hasDate,
   );
   const numbered = (pattern: RegExp) =>
     columns.findIndex(({ words, isNumber }) => isNumber && pattern.test(words) && !QUANTITY.test(words));

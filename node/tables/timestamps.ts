@@ -75,6 +75,8 @@ function leadingDate(text: string): [DateReadings, number] | null {
   const numeric = NUMERIC_DATE.exec(text);
   if (numeric !== null) {
     const [{ length }, a = '', , b = '', c = ''] = numeric;
+    // No year has one digit: `1.8.0` is an OBIS code.
+    if (a.length === 1 && c.length === 1) return null;
     const ymd = midnightOf(a, b, c);
     return [
       a.length === 4 ? inAnyOrder(ymd) : { dmy: midnightOf(c, b, a), mdy: midnightOf(c, a, b), ymd },

@@ -129,3 +129,28 @@ export function dayRowsToTimes(grid: Grid): Grid {
     rows: [...titles, { line: header.line, cells: [...keysOf(header), 'time', 'value'] }, ...rows],
   };
 }
+
+const VALUE_WITH_UNIT = /^([-+]?[\d.,]+) ?([km]?wh?)$/i;
+
+/** Removes the unit from cells such as `0.4 kWh`, and returns it by column. Throws TableError if it varies. */
+export function splitCellUnits(grid: Grid): { grid: Grid; units: Map<number, string> } {
+  const units = new Map<number, string>();
+  const hasUnit = ({ cells }: Row) =>
+    cells.some((cell) => VALUE_WITH_UNIT.test(String(cell))) && cells.some(isDated);
+  if (2 * grid.rows.slice(0, 100).filter(hasUnit).length < Math.min(100, grid.rows.length))
+    return { grid, units };
+  const split = (row: Row) =>
+    row.cells.map((cell, column) => {
+      const [, value = cell, unit] = VALUE_WITH_UNIT.exec(String(cell)) ?? [];
+      if (unit === undefined || getOrInsert(units, column, () => unit) === unit) return value;
+      throw new TableError(
+        row.line,
+        `the unit changes from ${units.get(column)} to ${unit}`,
+        'use one unit per column',
+      );
+    });
+  return {
+    grid: { ...grid, rows: grid.rows.map((row) => (hasUnit(row) ? { ...row, cells: split(row) } : row)) },
+    units,
+  };
+}

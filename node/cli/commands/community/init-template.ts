@@ -25,19 +25,26 @@ function memberText({ name, id, layout, flows }: FoundMeter, pathOf: Draft['path
   const flowLines = flows.flatMap((flow) => {
     const { file, ...options } = flow.source;
     const files =
-      typeof file === 'string' ? literal(pathOf(file)) : `[\n${file.map((part) => `        ${literal(pathOf(part))},\n`).join('')}      ]`;
-    const rest = Object.entries(options).map(([key, value]) => `, ${key}: ${literal(value)}`).join('');
+      typeof file === 'string'
+        ? literal(pathOf(file))
+        : `[\n${file.map((part) => `        ${literal(pathOf(part))},\n`).join('')}      ]`;
+    const rest = Object.entries(options)
+      .map(([key, value]) => `, ${key}: ${literal(value)}`)
+      .join('');
     return [
       `// ${flowText(flow)}, ${periodText(periodOf(flow.series))}`,
       ...(flow.needsKwp ? ['// PLACEHOLDER: set kwp to the size of the plant.'] : []),
       `${flow.channel}: { ${flow.needsKwp ? 'kwp: 1, ' : ''}file: ${files}${rest} },`,
     ];
   });
+  if (flows.every(({ channel }) => channel === 'pv')) flowLines.push('load: null, // A plant without consumption.');
   const lines = [`name: ${literal(name)}, // ${layout}${id === '' ? '' : `, meter ${id}`}`, ...flowLines];
   return `    {\n${lines.map((line) => `      ${line}\n`).join('')}    },`;
 }
 
-export const communityText = (draft: Draft): string => `// A Wattmesh community (JSON5). Paths are relative to this file.
+export const communityText = (
+  draft: Draft,
+): string => `// A Wattmesh community (JSON5). Paths are relative to this file.
 {
   name: ${literal(draft.name)},
   // Also applies to timestamps without a UTC offset.

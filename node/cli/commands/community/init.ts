@@ -31,7 +31,10 @@ function checkArguments({ timeZone, currency, out, force }: InitArguments): void
     throw usageError(`"${timeZone}" is not a time zone`, 'give a name such as Europe/Rome with --time-zone');
   }
   if (!currencySchema.safeParse(currency).success) {
-    throw usageError(`"${currency}" is not a currency code`, 'give a code such as EUR or GBP with --currency');
+    throw usageError(
+      `"${currency}" is not a currency code`,
+      'give a code such as EUR or GBP with --currency',
+    );
   }
   if (!force && existsSync(out)) {
     throw usageError(`${out} already exists`, 'choose another file with --out, or replace it with --force');
@@ -46,7 +49,12 @@ function readFolder(args: InitArguments) {
   } catch (error) {
     if (!(error instanceof WattmeshError) || error.code !== 'PROFILE_FILE_INVALID') throw error;
     const { code, message, remedy, details } = error;
-    throw new WattmeshError({ code, message, details, remedy: `${remedy}; or move the file out of the folder` });
+    throw new WattmeshError({
+      code,
+      message,
+      details,
+      remedy: `${remedy}; or move the file out of the folder`,
+    });
   }
 }
 
@@ -63,17 +71,26 @@ function planSteps(meters: readonly FoundMeter[]) {
     const { filledSteps } = resample(series, grid);
     return filledSteps === 0 ? [] : [`${name}: ${filledSteps} of ${grid.steps} steps will be estimated`];
   });
-  const isCut = flows.map(({ series }) => periodOf(series)).some(({ startMs, endMs }) => endMs - startMs >= grid.steps * grid.stepMs + DAY_MS);
+  const isCut = flows
+    .map(({ series }) => periodOf(series))
+    .some(({ startMs, endMs }) => endMs - startMs >= grid.steps * grid.stepMs + DAY_MS);
   const notices = [
-    ...(isCut ? ['the meters cover different periods, listed in the community file; a study uses their overlap'] : []),
-    ...flows.filter(({ needsKwp }) => needsKwp).map(({ name }) => `${name} is per kWp: replace the placeholder of 1 kWp`),
-    ...(flows.some(({ channel }) => channel === 'export' || channel === 'pv') ? [] : ['no meter has export or PV, so there is no energy to share']),
+    ...(isCut
+      ? ['the meters cover different periods, listed in the community file; a study uses their overlap']
+      : []),
+    ...flows
+      .filter(({ needsKwp }) => needsKwp)
+      .map(({ name }) => `${name} is per kWp: replace the placeholder of 1 kWp`),
+    ...(flows.some(({ channel }) => channel === 'export' || channel === 'pv')
+      ? []
+      : ['no meter has export or PV, so there is no energy to share']),
     ...(filled.length > 0 ? [...filled, FILL_RULE] : []),
   ];
   return { stepMinutes, period, notices };
 }
 
-const shellWord = (text: string): string => (/^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`);
+const shellWord = (text: string): string =>
+  /^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 
 /** Reads every export before it writes. Throws USAGE, PROFILE_FILE_MISSING, PROFILE_FILE_INVALID. */
 export function initCommunity(args: InitArguments): void {
@@ -84,10 +101,16 @@ export function initCommunity(args: InitArguments): void {
   const pathOf = (file: string) => relative(dirname(out), join(from, file)).replaceAll(sep, '/');
   const name = basename(resolve(from)).slice(0, 60) || 'community';
   mkdirSync(dirname(out), { recursive: true });
-  writeFileAtomic(out, communityText({ name, timeZone, currency, stepMinutes, meters, pathOf }), { exclusive: !args.force });
+  writeFileAtomic(out, communityText({ name, timeZone, currency, stepMinutes, meters, pathOf }), {
+    exclusive: !args.force,
+  });
   if (!args.json) {
     const more = readNotices.length - MAX_NOTICES_SHOWN;
-    const shown = [...readNotices.slice(0, MAX_NOTICES_SHOWN), ...(more > 0 ? [`${more} more; --json lists all`] : []), ...stepNotices];
+    const shown = [
+      ...readNotices.slice(0, MAX_NOTICES_SHOWN),
+      ...(more > 0 ? [`${more} more; --json lists all`] : []),
+      ...stepNotices,
+    ];
     for (const notice of shown) printNote(`notice: ${notice}`);
   }
   const result = {

@@ -34,7 +34,11 @@ function profileCommand(y: Argv): Argv {
         .example('$0 inspect profile meter.csv --time-zone Europe/Rome', 'Check a download before a study'),
     async (args) => {
       const { inspectProfile } = await import('./profile.ts');
-      inspectProfile({ file: args.file, meter: args.meter, ...profileReadOptions(args) }, args.timeZone, args.json);
+      inspectProfile(
+        { file: args.file, meter: args.meter, ...profileReadOptions(args) },
+        args.timeZone,
+        args.json,
+      );
     },
   );
 }
@@ -80,6 +84,8 @@ function telemetryCommand(y: Argv): Argv {
 
 export function inspectCommand(y: Argv): Argv {
   return y.command('inspect', 'Show how an input file is parsed (offline)', (group) =>
-    telemetryCommand(profileCommand(pricesCommand(group))).demandCommand(1, 'missing command').strict(),
+    telemetryCommand(profileCommand(pricesCommand(group)))
+      .demandCommand(1, 'missing command')
+      .strict(),
   );
 }

@@ -19,18 +19,27 @@ function summaryFields(summary: ReturnType<typeof summarizeMeters>): Field[] {
   const more = gaps.length > MAX_GAPS_SHOWN ? ' (--json lists all)' : '';
   return [
     ['period', `${summary.firstStart} to ${summary.lastEnd}`],
-    ['intervals', resolutions.map(({ count, minutes }) => `${count} x ${Number(minutes.toFixed(2))} min`).join(', ')],
+    [
+      'intervals',
+      resolutions.map(({ count, minutes }) => `${count} x ${Number(minutes.toFixed(2))} min`).join(', '),
+    ],
     ['import', `${kwhText(summary.importWh)} kWh`],
     ['export', `${kwhText(summary.exportWh)} kWh`],
-    ...series.map(({ meter, channel, wh, unit, columns }, i): Field => [
-      i === 0 ? 'series' : '',
-      `${meter} ${channel}: ${kwhText(wh)} kWh${isPerKwp(unit) ? '/kWp' : ''} from ${listOf(columns)} in ${unit}`.trim(),
-    ]),
+    ...series.map(
+      ({ meter, channel, wh, unit, columns }, i): Field => [
+        i === 0 ? 'series' : '',
+        `${meter} ${channel}: ${kwhText(wh)} kWh${isPerKwp(unit) ? '/kWp' : ''} from ${listOf(columns)} in ${unit}`.trim(),
+      ],
+    ),
     ['gaps', gaps.length === 0 ? 'none' : `${gaps.length}${more}`],
-    ...gaps.slice(0, MAX_GAPS_SHOWN).map(({ meter, channel, start, end, isTotalKnown }): Field => [
-      '',
-      `${meter} ${channel}: ${start} to ${end}${isTotalKnown ? " (the register's increase is spread evenly)" : ''}`.trim(),
-    ]),
+    ...gaps
+      .slice(0, MAX_GAPS_SHOWN)
+      .map(
+        ({ meter, channel, start, end, isTotalKnown }): Field => [
+          '',
+          `${meter} ${channel}: ${start} to ${end}${isTotalKnown ? " (the register's increase is spread evenly)" : ''}`.trim(),
+        ],
+      ),
   ];
 }
 
@@ -42,7 +51,8 @@ export function inspectProfile(source: ProfileSource, givenZone: string | undefi
   if (meters.some(({ channels }) => channels.import?.isDirected === false)) {
     notices.push('The file names no direction and is read as import.');
   }
-  if (summary.gaps.some(({ isTotalKnown }) => !isTotalKnown)) notices.push(`The totals exclude the gaps. ${FILL_RULE}`);
+  if (summary.gaps.some(({ isTotalKnown }) => !isTotalKnown))
+    notices.push(`The totals exclude the gaps. ${FILL_RULE}`);
   const timeZone = profile.timeZone ?? givenZone ?? null;
   printResult(json, { layout, format, timeZone, ...summary, notices }, () =>
     fieldLines([

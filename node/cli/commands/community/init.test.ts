@@ -1,0 +1,123 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import JSON5 from 'json5';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { loadCommunity } from '../../../community/file/load.ts';
+import { table } from '../../../profiles/testing/export-variants.ts';
+import { initCommunity } from './init.ts';
+
+let folder: string;
+let out: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'wattmesh-init-'));
+  out = join(folder, 'community.json5');
+  vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+});
+afterEach(() => {
+  vi.restoreAllMocks();
+  rmSync(folder, { recursive: true });
+});
+
+const day = (date: number, values: string | number, headings = 'kWh') =>
+  table(`time,${headings}`, new Array(24).fill(values), 60, date);
+
+/** The members written, after checking that the file loads. */
+function init(files: Record<string, string>, options = {}): { name: string }[] {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
+  initCommunity({
+    from: folder,
+    out,
+    timeZone: 'Europe/Rome',
+    currency: 'EUR',
+    force: false,
+    json: true,
+    ...options,
+  });
+  loadCommunity(out);
+  return JSON5.parse(readFileSync(out, 'utf8')).members;
+}
+
+describe('wattmesh community init', () => {
+  it('turns the example into a week of five members', () => {
+    const members = init(
+      {},
+      { from: fileURLToPath(new URL('../../../../docs/examples/meters', import.meta.url)) },
+    );
+    expect(members.map(({ name }) => name)).toEqual([
+      'bakery',
+      'corner-house',
+      'farm',
+      'lower-flat',
+      'upper-flat',
+    ]);
+    expect((loadCommunity(out)).plan.steps).toBe(168);
+  });
+
+  it('merges the files of one meter, by number or by name', () => {
+    const members = init({
+      'a.csv': day(15, 'IT1,1', 'POD,kWh'),
+      'b.csv': day(16, 'IT1,2', 'POD,kWh'),
+      'mill_01.csv': day(15, 1),
+      'mill_02.csv': day(16, 2),
+      'shop/ExportData_2025-01-15.csv': day(15, 1),
+      'shop/ExportData_2025-01-16.csv': day(16, 2),
+      'README.txt': 'Our meters',
+    });
+    expect(members).toEqual([
+      { name: 'a', import: { file: ['a.csv', 'b.csv'] } },
+      { name: 'mill', import: { file: ['mill_01.csv', 'mill_02.csv'] } },
+      {
+        name: 'shop',
+        import: { file: ['shop/ExportData_2025-01-15.csv', 'shop/ExportData_2025-01-16.csv'] },
+      },
+    ]);
+  });
+
+  it('keeps similar names apart if the readings differ or cover the same days', () => {
+    const files = {
+      'export.csv': day(15, 1),
+      'export (1).csv': day(15, 2),
+      'flat_01.csv': day(15, 1),
+      'flat_02.csv': day(15, 1),
+    };
+    expect(init(files)).toHaveLength(4);
+  });
+
+  it('pairs directions, splits wide files and keeps names as text', () => {
+    const members = init({
+      'Müller & "Söhne" export.csv': day(15, 2),
+      'Müller & "Söhne" import.csv': day(15, 1),
+      'wide.csv': day(15, '1,2,0.5', '=1+1 load kWh,<b>x</b> load kWh,<b>x</b> PV kW/kWp'),
+    });
+    expect(members).toMatchObject([
+      {
+        name: 'Müller & "Söhne"',
+        import: { file: 'Müller & "Söhne" import.csv' },
+        export: { file: 'Müller & "Söhne" export.csv' },
+      },
+      { name: '=1+1', load: { meter: '=1+1' } },
+      { name: '<b>x</b>', load: { meter: '<b>x</b>' }, pv: { kwp: 1 } },
+    ]);
+  });
+
+  it('gives a PV plant no synthetic load', () => {
+    expect(init({ 'roof.csv': day(15, 1, 'PV kWh') })).toEqual([{ name: 'roof', load: null, pv: { file: 'roof.csv' } }]);
+  });
+
+  it.each([
+    [{ 'a.csv': day(15, 1) }, { force: false }, /already exists/],
+    [{ 'a.csv': day(15, 1) }, { timeZone: 'Europe/Turin' }, /not a time zone/],
+    [{ 'a.csv': day(15, 1), 'b.csv': day(20, 1) }, {}, /do not overlap.*a\.csv.*b\.csv/],
+    [{ 'a.csv': table('time,kWh', [1, 'x']) }, {}, /a\.csv, line 3/],
+    [{}, {}, /holds no meter exports/],
+  ])('leaves an existing file untouched after fault %#', (files, options, message) => {
+    writeFileSync(out, 'mine');
+    expect(() => init(files, { force: true, ...options })).toThrow(message);
+    expect(readFileSync(out, 'utf8')).toBe('mine');
+  });
+});

@@ -1,0 +1,33 @@
+import { fileURLToPath } from 'node:url';
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import yargs from 'yargs';
+import { table } from '../../../profiles/testing/export-variants.ts';
+import expected from '../../../profiles/testing/fixtures/expected.json' with { type: 'json' };
+import { tempFiles } from '../../../tables/testing/temp-files.ts';
+import { inspectCommand } from './command.ts';
+
+const fileWith = tempFiles();
+afterEach(() => void vi.restoreAllMocks());
+
+async function inspect(...args: string[]): Promise<string> {
+  const out = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  await inspectCommand(yargs(['inspect', 'profile', ...args]).fail(false)).parseAsync();
+  return out.mock.calls.map(([text]) => text).join('');
+}
+
+describe('wattmesh inspect profile', () => {
+  it.each(Object.entries(expected))('gives the expected result for %s', async (name, result) => {
+    const path = fileURLToPath(new URL(`../../../profiles/testing/fixtures/${name}`, import.meta.url));
+    expect(JSON.parse(await inspect(path, '--time-zone', result.timeZone, '--json'))).toMatchObject(result);
+  });
+
+  it('applies the options, and reports gaps and the assumed direction', async () => {
+    const text = await inspect(
+      fileWith(table('time,value', [400, '', 100])),
+      ...'--time-zone UTC --unit W --stamp end'.split(' '),
+    );
+    expect(text).toMatch(/import +0.500 kWh/);
+    expect(text).toMatch(/gaps +1\n +import: 2025-01-15T00:00:00Z to 2025-01-15T01:00:00Z/);
+    expect(text).toMatch(/names no direction.*\n.*A gap is filled/);
+  });
+});
