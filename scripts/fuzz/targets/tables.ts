@@ -1,8 +1,11 @@
-/** Price and PV files in every format: each is read or refused with a named error. */
+/** Price, PV and meter files in every format: each is read or refused with a named error. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readPriceFile } from '../../../node/feeds/wholesale/load.ts';
+import { ProfileReader } from '../../../node/profiles/reader.ts';
+import { intervalsOf } from '../../../node/profiles/series.ts';
+import { EXPORT_VARIANTS } from '../../../node/profiles/testing/export-variants.ts';
 import { readPvFile } from '../../../node/studies/forecast/pv-file.ts';
 import { workbook } from '../../../node/tables/testing/workbook.ts';
 import { WattmeshError } from '../../../node/util/errors.ts';
@@ -55,7 +58,21 @@ function checkPv(path: string): void {
   );
 }
 
-function open(check: (path: string) => void, code: string): OpenTarget {
+function checkProfile(file: string): void {
+  const { meters } = new ProfileReader({ timeZone: 'Europe/Rome' }).meters({ file });
+  const channels = meters.flatMap((meter) => Object.values(meter.channels));
+  promise(channels.length > 0, 'a file was read without any series');
+  for (const { series } of channels) {
+    let previousMs = Number.NEGATIVE_INFINITY;
+    for (const { startMs, endMs, wh } of intervalsOf(series)) {
+      promise(Number.isSafeInteger(wh) && wh >= 0, 'energy is negative or not an integer');
+      promise(startMs >= previousMs && endMs > startMs, 'intervals overlap or are out of order');
+      previousMs = endMs;
+    }
+  }
+}
+
+function open(check: (path: string) => void, code: string, texts = TEXTS): OpenTarget {
   const folder = mkdtempSync(join(tmpdir(), 'wattmesh-fuzz-'));
   const path = join(folder, 'table');
   const sheet = [
@@ -63,7 +80,7 @@ function open(check: (path: string) => void, code: string): OpenTarget {
     ['2025-01-15 00:00', 1.5],
   ];
   return {
-    seeds: [...bytesOfTexts(TEXTS), new Uint8Array(workbook([['Sheet1', sheet]]))],
+    seeds: [...bytesOfTexts(texts), new Uint8Array(workbook([['Sheet1', sheet]]))],
     words: bytesOfTexts(WORDS),
     run(input) {
       writeFileSync(path, input);
@@ -94,5 +111,16 @@ export const tableTargets: readonly Target[] = [
     name: 'table-pv',
     about: 'tables of PV output: read or PV_FILE_FORMAT',
     open: () => open(checkPv, 'PV_FILE_FORMAT'),
+  },
+  {
+    ...SHARED,
+    name: 'table-profile',
+    about: 'meter exports: read or PROFILE_FILE_INVALID',
+    open: () =>
+      open(
+        checkProfile,
+        'PROFILE_FILE_INVALID',
+        EXPORT_VARIANTS.map(([, text]) => text),
+      ),
   },
 ];

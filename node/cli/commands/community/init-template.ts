@@ -37,7 +37,8 @@ function memberText({ name, id, layout, flows }: FoundMeter, pathOf: Draft['path
       `${flow.channel}: { ${flow.needsKwp ? 'kwp: 1, ' : ''}file: ${files}${rest} },`,
     ];
   });
-  if (flows.every(({ channel }) => channel === 'pv')) flowLines.push('load: null, // A plant without consumption.');
+  if (flows.every(({ channel }) => channel === 'pv'))
+    flowLines.push('load: null, // A plant without consumption.');
   const lines = [`name: ${literal(name)}, // ${layout}${id === '' ? '' : `, meter ${id}`}`, ...flowLines];
   return `    {\n${lines.map((line) => `      ${line}\n`).join('')}    },`;
 }

@@ -55,7 +55,7 @@ describe('wattmesh community init', () => {
       'lower-flat',
       'upper-flat',
     ]);
-    expect((loadCommunity(out)).plan.steps).toBe(168);
+    expect(loadCommunity(out).plan.steps).toBe(168);
   });
 
   it('merges the files of one meter, by number or by name', () => {
@@ -106,7 +106,9 @@ describe('wattmesh community init', () => {
   });
 
   it('gives a PV plant no synthetic load', () => {
-    expect(init({ 'roof.csv': day(15, 1, 'PV kWh') })).toEqual([{ name: 'roof', load: null, pv: { file: 'roof.csv' } }]);
+    expect(init({ 'roof.csv': day(15, 1, 'PV kWh') })).toEqual([
+      { name: 'roof', load: null, pv: { file: 'roof.csv' } },
+    ]);
   });
 
   it.each([
