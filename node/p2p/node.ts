@@ -1,5 +1,6 @@
 import '../util/polyfill.ts';
 import { noise } from '@chainsafe/libp2p-noise';
+import type { circuitRelayServer, circuitRelayTransport } from '@libp2p/circuit-relay-v2';
 import type { Identify } from '@libp2p/identify';
 import { identify } from '@libp2p/identify';
 import type { Connection, ConnectionGater, Libp2p, StreamMiddleware } from '@libp2p/interface';
@@ -14,7 +15,6 @@ import { gossipService } from './gossip.ts';
 import { decodePrivateKey } from './identity.ts';
 import type { Names } from './names.ts';
 import type { Penalties } from './penalties.ts';
-import type { Relay } from './relay.ts';
 import type { Settings } from './settings.ts';
 import type { TrafficCounter } from './traffic.ts';
 import { watchedTcp } from './watched-tcp.ts';
@@ -28,6 +28,11 @@ interface Internals {
       options: { signal: AbortSignal; maxOutboundStreams: number },
     ): Promise<Connection>;
   };
+}
+
+export interface RelayModules {
+  transport: ReturnType<typeof circuitRelayTransport>;
+  services: Record<string, ReturnType<typeof circuitRelayServer>>;
 }
 
 export type Node = Libp2p<{ identify: Identify; ping: Ping; gossip: GossipRouter; internals: Internals }>;
@@ -44,7 +49,7 @@ export async function createNode(
     gater: ConnectionGater;
     traffic: TrafficCounter;
     faults: LinkFaults | null;
-    relay: Relay | null;
+    relay: RelayModules | null;
   },
 ): Promise<Node> {
   const { names, penalties, gater, traffic, faults, relay } = parts;

@@ -7,7 +7,7 @@ import type { AddressBook } from './address-book.ts';
 import { relayedAddress } from './addresses.ts';
 import type { Admission } from './admission.ts';
 import { withDeadline } from './frames.ts';
-import type { Node } from './node.ts';
+import type { Node, RelayModules } from './node.ts';
 import type { Settings } from './settings.ts';
 
 const TIMEOUT_MS = 20_000;
@@ -35,9 +35,7 @@ interface ClientParts {
   stopping: AbortSignal;
 }
 
-export interface Relay {
-  transport: ReturnType<typeof circuitRelayTransport>;
-  services: Record<string, ReturnType<typeof circuitRelayServer>>;
+interface Relay extends RelayModules {
   /** Call after the node has been created and before it starts. */
   createClient(parts: ClientParts): RelayClient;
 }

@@ -201,7 +201,7 @@ function configOf(
     member: null,
     p2p: { host: p2pHost, port: p2pPort, seeds: [seed], ...(membersOnly ? { membersOnly } : {}) },
     rpc: { port: rpcPort },
-    mining: { enabled: false },
+    mining: {},
     feeds: {},
     household: { seed: String(randomBytes(7).readUIntBE(0, 6)), home },
     ...(membersOnly ? realHomeSettings(home) : {}),

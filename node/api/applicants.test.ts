@@ -1,0 +1,75 @@
+import { beforeAll, expect, test } from 'vitest';
+import { createTestMember, testSigner } from '../market/testing/helpers.ts';
+import { KeyProofs, proveKeys } from '../p2p/credentials.ts';
+import { createBody, encode } from '../protocol/codec.ts';
+import { type Signer, transactionMessage } from '../protocol/signing.ts';
+import { Transaction, type TransactionBody } from '../protocol/types.ts';
+import { type ApplicantServer, answerApplicant } from '../services/admission/applicant-server.ts';
+import { encodeMessage } from '../services/admission/messages.ts';
+import { registrationBody } from '../services/admission/registration.ts';
+import { createRoster } from '../services/admission/roster.ts';
+import { toHex } from '../util/bytes.ts';
+import { createFixture, type Fixture } from './testing/access.ts';
+
+const applicant = testSigner('applicant');
+let fixture: Fixture;
+let server: ApplicantServer;
+
+beforeAll(async () => {
+  fixture = await createFixture(1);
+  await fixture.run(10_000);
+  const { core, submit } = fixture.access;
+  const offer = encodeMessage({ genesis: true });
+  server = {
+    ...core.chain.rules,
+    core,
+    submit,
+    offer,
+    isLight: false,
+    peerId: 'node',
+    statusOf: createRoster(core.chain),
+  };
+});
+
+const answer = async (bytes: Uint8Array, from = 'guest') =>
+  new TextDecoder().decode((await answerApplicant(server, from, bytes))!);
+
+async function ask(signer: Signer, request: object, from?: string) {
+  const proofs = toHex(
+    encode(KeyProofs, proveKeys([signer], server.genesisRoot, { from: 'guest', to: 'node' })),
+  );
+  return JSON.parse(await answer(encodeMessage({ ...request, proofs }), from));
+}
+
+function register(body: TransactionBody) {
+  const signatures = [applicant.sign(transactionMessage(server.genesisRoot, body))];
+  return ask(applicant, { type: 'register', transaction: toHex(encode(Transaction, { body, signatures })) });
+}
+
+test('the public terms hold no key or household attribute', async () => {
+  const text = await answer(new Uint8Array());
+  expect(text.match(/[0-9a-f]{64}/g)).toEqual([fixture.core.chain.genesis.idHex, toHex(server.genesisRoot)]);
+  expect(text).not.toMatch(/residents|pvWp|areaM2/);
+  expect(JSON.parse(text).defaults.latitudeMicroDeg % 100_000).toBe(0);
+});
+
+test('the genesis goes to a member, but not to its meter or to a peer that replays its proof', async () => {
+  const { account, meter } = fixture.community.members[0]!;
+  expect(await ask(account, { type: 'genesis' })).toEqual({ genesis: true });
+  expect(await ask(meter, { type: 'genesis' })).toEqual({ refused: 'the genesis is for members only' });
+  expect(await ask(account, { type: 'genesis' }, 'other')).toEqual({
+    refused: expect.stringContaining('not signed'),
+  });
+});
+
+test('an applicant submits only its own registration, which gives it no access', async () => {
+  const { openStep: step } = await ask(applicant, { type: 'status' });
+  const cancel = createBody({ kind: 'cancel', step, account: 0, sequence: 0, payload: { orderSequence: 0 } });
+  expect((await register(cancel)).refused).toContain('only submit a registration');
+  expect((await register(registrationBody(createTestMember(9), step))).refused).toContain('another key');
+  const own = registrationBody(createTestMember(9, { key: applicant.publicKey }), step);
+  expect((await register(own)).status).toBe('submitted');
+  await fixture.run(20_000);
+  expect((await ask(applicant, { type: 'status' })).status).toBe('registered');
+  expect(await ask(applicant, { type: 'genesis' })).toEqual({ refused: 'the genesis is for members only' });
+});
