@@ -1,4 +1,4 @@
-/** `wattmesh community kpis`. */
+/** `wattmesh community init` and `kpis`. */
 
 import type { Argv } from 'yargs';
 import { kwhText, moneyText, priceText } from '../../../reports/format.ts';
@@ -7,6 +7,32 @@ import { fieldLines } from '../../../reports/terminal/table.ts';
 import { nodeLocale } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
+import { withProfileReadOptions } from '../../profile-options.ts';
+
+function initCommand(y: Argv): Argv {
+  return y.command(
+    'init',
+    'Write a community file for a folder of meter exports (offline)',
+    (options) =>
+      withProfileReadOptions(
+        options
+          .option('from', { type: 'string', demandOption: true, describe: 'Folder of meter exports' })
+          .option('time-zone', {
+            type: 'string',
+            demandOption: true,
+            describe: 'IANA zone, such as Europe/Rome',
+          })
+          .option('currency', { type: 'string', default: 'EUR', describe: 'ISO 4217 code' })
+          .option('out', { type: 'string', default: 'community.json5', describe: 'File to write' })
+          .option('force', { type: 'boolean', default: false, describe: 'Replace an existing file' })
+          .option('json', { type: 'boolean', default: false, describe: 'Print JSON' }),
+      ).example('$0 community init --from docs/examples/meters --time-zone Europe/Rome', 'Use the example'),
+    async (args) => {
+      const { initCommunity } = await import('./init.ts');
+      initCommunity(args);
+    },
+  );
+}
 
 function kpisCommand(y: Argv): Argv {
   return y.command(
@@ -55,7 +81,7 @@ function kpisCommand(y: Argv): Argv {
 }
 
 export function communityCommand(y: Argv): Argv {
-  return y.command('community', 'Show community metrics', (group) =>
-    kpisCommand(group).demandCommand(1, 'expected a subcommand: kpis'),
+  return y.command('community', 'Create a community file or show community metrics', (group) =>
+    kpisCommand(initCommand(group)).demandCommand(1, 'expected a subcommand: init or kpis'),
   );
 }
