@@ -5,7 +5,6 @@ import { FILL_RULE, resample } from '../../profiles/resample.ts';
 import { periodOf } from '../../profiles/series.ts';
 import { listOf } from '../../tables/table.ts';
 import { needsWholesalePrices } from '../../tariffs/schema.ts';
-import { HOUR_MS } from '../../util/time.ts';
 import { usageError } from '../../util/usage-error.ts';
 import type { Home } from '../community.ts';
 import { placeOf, statedLocation } from './homes.ts';
@@ -71,7 +70,8 @@ export function loadCommunity(path: string, run: RunOptions = {}): LoadedCommuni
   );
   const hours = readWeather(source);
   if (hours !== null) {
-    const range = { startMs: hours[0]!.startMs, endMs: hours.at(-1)!.startMs + HOUR_MS };
+    // Irradiance is stamped at the end of its hour, so the last hour has none.
+    const range = { startMs: hours[0]!.startMs, endMs: hours.at(-1)!.startMs };
     inputs.push({ name: `the weather (${file.weather!.file})`, keyPath: ['weather'], ...range });
   }
   const grid = stepGridOf(source, inputs, warn);

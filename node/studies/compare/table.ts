@@ -310,9 +310,10 @@ function worseOffTable({ schemes, seeds, members }: CompareDocument): string[] {
 /** The same as Markdown: measures down, schemes across. */
 export function compareMarkdown(document: CompareDocument): string {
   const { preset, seeds, steps, members, forecast, sizing, battery, pricing, reference, study } = document;
+  const title = preset.replace(/[\\`*_[\]<>&]/g, '\\$&');
   const range = `${seeds[0]} to ${seeds.at(-1)}`;
   return `${[
-    `# ${preset}: ${document.schemes.length} schemes on ${seeds.length} communities`,
+    `# ${title}: ${document.schemes.length} schemes on ${seeds.length} communities`,
     '',
     `${members} members, ${steps} steps; seeds ${range}; forecasts ${forecast}, orders ${sizing}, batteries ${battery}, pricing ${pricing}; the fund starts at zero.`,
     ...(study === null ? [] : [`Study mode "${study}": not available on real nodes.`]),

@@ -1,0 +1,46 @@
+/** A community file is refused with a line, or gives a valid genesis. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { registeredHome } from '../../../node/community/file/homes.ts';
+import { readCommunityFile } from '../../../node/community/file/read.ts';
+import { drawCommunity } from '../../../node/studies/community/drawn-community.ts';
+import { WattmeshError } from '../../../node/util/errors.ts';
+import { bytesOfTexts, type OpenTarget, promise, type Target } from '../interface.ts';
+
+const SEED = `{name: 'c', timeZone: 'UTC', stepMinutes: 30, location: {latitude: 45, longitude: 7}, grant: 5,
+tariff: {buyPerKwh: 0.3}, members: [{name: 'a', load: {file: 'a.csv', unit: 'kWh'}, connectionKw: 3}, // comment
+{name: 'b', pv: {kwp: 4}, battery: {kwh: 5}, home: {areaM2: 90}, neighbourhood: 'n'}]}`;
+
+function open(): OpenTarget {
+  const folder = mkdtempSync(join(tmpdir(), 'wattmesh-fuzz-'));
+  const path = join(folder, 'community.json5');
+  return {
+    seeds: bytesOfTexts([SEED]),
+    words: bytesOfTexts(['null', 'NaN', '1e9', '-', '999', '[]', '{}', '__proto__: 1,', '\n']),
+    run(input) {
+      writeFileSync(path, input);
+      try {
+        const { file } = readCommunityFile(path);
+        const homes = file.members.map((_, index) => registeredHome(file, index));
+        const plan = { file, homes, startMs: Date.UTC(2025, 0), steps: 1 };
+        drawCommunity('demo', '1', null, { community: { plan, models: [], site: {}, warnings: [] } });
+        return 'read';
+      } catch (error) {
+        if (!(error instanceof WattmeshError) || error.code !== 'CONFIG_INVALID') throw error;
+        promise(/, line \d+: /.test(error.message) && error.remedy !== '', 'the error has no line or remedy');
+        return 'refused';
+      }
+    },
+    close: () => rmSync(folder, { recursive: true, force: true }),
+  };
+}
+
+export const communityTarget: Target = {
+  name: 'community-file',
+  about: 'community files: a valid genesis, or CONFIG_INVALID with a line',
+  maxBytes: 4096,
+  briefRuns: 300,
+  mustReach: ['read', 'refused'],
+  open,
+};
