@@ -1,4 +1,5 @@
 /** Resolves a preset, a `config.json` of the Prosumers project or a community file to one model. */
+
 import { parseSeedConfig, type SeedConfig } from '../config/seed-config.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../files/read-file.ts';
 import type { Preset } from '../protocol/presets/interface.ts';
@@ -6,6 +7,7 @@ import { findPreset, PRESETS } from '../protocol/presets/presets.ts';
 import { BASE_VERSION } from '../protocol/versions.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { basePresetOf, type CommunityPlan, plannedPreset } from './file/plan.ts';
+import { isInFittedClimate } from './fitted-climate.ts';
 import { fittedParams } from './params.ts';
 
 /** The preset under a configuration file when none is named. */
@@ -55,6 +57,19 @@ export function readConfig(path: string | undefined): string | null {
       cause,
     });
   }
+}
+
+/** A `config.json` cannot set the clock or the climate, so neighbourhoods far from Turin get a warning. */
+export function configWarnings(config: string | null): string[] {
+  const pool = config === null ? [] : parseSeedConfig(config).neighbourhoodPool;
+  const far = pool.find(
+    ({ latitude, longitude }) =>
+      !isInFittedClimate({ latitudeMicroDeg: latitude[0], longitudeMicroDeg: longitude[0] }),
+  );
+  if (far === undefined) return [];
+  return [
+    `neighbourhood "${far.name}" is far from Turin, but --config uses Turin's time zone and climate; use --community for other places`,
+  ];
 }
 
 function configured(preset: Preset, config: SeedConfig): Preset {

@@ -5,7 +5,8 @@ import { meterCsv, writeCommunity } from './testing/files.ts';
 const A = { file: 'a.csv', column: 'energy_kwh' };
 const B = { file: 'b.csv', column: 'energy_kwh' };
 const FILES = { 'a.csv': meterCsv([1, 2, 3]), 'b.csv': meterCsv([0.5, 0, 4]) };
-const load = (members: object[], files = {}, terms = {}) => loadCommunity(writeCommunity(members, { ...FILES, ...files }, terms));
+const load = (members: object[], files = {}, terms = {}) =>
+  loadCommunity(writeCommunity(members, { ...FILES, ...files }, terms));
 
 describe('members', () => {
   it.each([
@@ -25,7 +26,13 @@ describe('members', () => {
     const battery = { kwh: 10, kw: 3, roundTripEfficiency: 0.81, initialKwh: 2, wearPerKwh: 0.01 };
     const { models, plan } = load([{ name: 'a', battery }]);
     expect(plan.homes[0]!.batteryWh).toBe(10_000);
-    expect(models[0]!.battery).toEqual({ capacityWh: 9000, initialWh: 1800, powerW: 3000, efficiencyBps: 8100, wearMicroEurPerKwh: 10_000 });
+    expect(models[0]!.battery).toEqual({
+      capacityWh: 9000,
+      initialWh: 1800,
+      powerW: 3000,
+      efficiencyBps: 8100,
+      wearMicroEurPerKwh: 10_000,
+    });
   });
 
   it('raises a connection that the data exceed, and says so', () => {
@@ -43,28 +50,46 @@ describe('members', () => {
 
 describe('period', () => {
   it('is the overlap of data of different resolutions', () => {
-    const members = [{ name: 'a', load: A }, { name: 'b', load: B }];
-    const { plan, models, warnings } = load(members, { 'b.csv': meterCsv([1, 2, 3, 4, 5], 15) }, { stepMinutes: 30 });
+    const members = [
+      { name: 'a', load: A },
+      { name: 'b', load: B },
+    ];
+    const { plan, models, warnings } = load(
+      members,
+      { 'b.csv': meterCsv([1, 2, 3, 4, 5], 15) },
+      { stepMinutes: 30 },
+    );
     expect(plan.startMs).toBe(Date.parse('2024-06-10T07:00Z'));
-    expect(models.map(({ series }) => series!.loadWh)).toEqual([[500, 500], [3000, 7000]]);
+    expect(models.map(({ series }) => series!.loadWh)).toEqual([
+      [500, 500],
+      [3000, 7000],
+    ]);
     expect(warnings.join()).toContain('only 2024-06-10 00:00 to 2024-06-10 01:15 is used');
   });
 
   it('follows local days and hours', () => {
     const period = { from: '2024-11-03', to: '2024-11-03' };
     expect(load([{ name: 'a' }], {}, { period }).plan.steps).toBe(25);
-    expect(load([{ name: 'a', load: A }], {}, { timeZone: 'Asia/Kolkata' }).plan).toMatchObject({ startMs: Date.parse('2024-06-09T18:30Z'), steps: 3 });
+    expect(load([{ name: 'a', load: A }], {}, { timeZone: 'Asia/Kolkata' }).plan).toMatchObject({
+      startMs: Date.parse('2024-06-09T18:30Z'),
+      steps: 3,
+    });
   });
 
   it('refuses more steps than the data have', () => {
-    expect(() => loadCommunity(writeCommunity([{ name: 'a', load: A }], FILES), { steps: 4 })).toThrow('covers 3 steps');
+    expect(() => loadCommunity(writeCommunity([{ name: 'a', load: A }], FILES), { steps: 4 })).toThrow(
+      'covers 3 steps',
+    );
   });
 });
 
 describe('weather', () => {
   const withWeather = (values: object) => {
     const time = ['18', '19', '20'].map((hour) => `2024-06-10T${hour}:00`);
-    const text = JSON.stringify({ utc_offset_seconds: 0, hourly: { time, temperature_2m: [30, 31, 32], ...values } });
+    const text = JSON.stringify({
+      utc_offset_seconds: 0,
+      hourly: { time, temperature_2m: [30, 31, 32], ...values },
+    });
     return load([{ name: 'a', pv: { kwp: 1 } }], { 'w.json': text }, { weather: { file: 'w.json' } });
   };
 
@@ -78,7 +103,10 @@ describe('weather', () => {
     const { models, warnings } = withWeather({ shortwave_radiation: [900, 0, 500] });
     expect(warnings).toEqual([]);
     // A clear June noon at this latitude gives about 1,000 W/m2.
-    expect(models[0]!.series).toMatchObject({ temperatureCentiC: [3000, 3100], clearnessBps: [0, expect.closeTo(5000, -3)] });
+    expect(models[0]!.series).toMatchObject({
+      temperatureCentiC: [3000, 3100],
+      clearnessBps: [0, expect.closeTo(5000, -3)],
+    });
   });
 
   it('needs irradiance', () => {
@@ -101,8 +129,14 @@ it.each([
   [{}, { tariff: undefined }, /line 1: tariff: is missing/, /buyPerKwh/],
   [{}, { period: { from: '2030-01-01' } }, /line 1: period: does not overlap/, /within the data/],
 ])('names the file, the line and the fix for %j %j', (entry, terms, problem, remedy) => {
-  const members = [{ name: 'a', load: A }, { name: 'b', ...entry }];
+  const members = [
+    { name: 'a', load: A },
+    { name: 'b', ...entry },
+  ];
   expect(() => load(members, { 'later.csv': meterCsv([1, 1], 60, '2025-01-01') }, terms)).toThrow(
-    expect.objectContaining({ message: expect.stringMatching(new RegExp(`community.json5, ${problem.source}`)), remedy: expect.stringMatching(remedy) }),
+    expect.objectContaining({
+      message: expect.stringMatching(new RegExp(`community.json5, ${problem.source}`)),
+      remedy: expect.stringMatching(remedy),
+    }),
   );
 });

@@ -1,4 +1,5 @@
 /** Loads a community file with all its data. */
+
 import { dirname, resolve } from 'node:path';
 import type { HomeModel } from '../../household/model.ts';
 import { FILL_RULE, resample } from '../../profiles/resample.ts';
@@ -7,6 +8,7 @@ import { listOf } from '../../tables/table.ts';
 import { needsWholesalePrices } from '../../tariffs/schema.ts';
 import { usageError } from '../../util/usage-error.ts';
 import type { Home } from '../community.ts';
+import { climateShiftMs, isInFittedClimate } from '../fitted-climate.ts';
 import { placeOf, statedLocation } from './homes.ts';
 import { type Measurement, readMeasurements, type Warn } from './measurements.ts';
 import { type ChannelEnergy, resolveMember } from './member-model.ts';
@@ -14,7 +16,7 @@ import { type Coverage, type StepGrid, stepGridOf } from './period.ts';
 import type { LoadedCommunity } from './plan.ts';
 import { priceOptionsOf } from './prices.ts';
 import { type CommunitySource, readCommunityFile } from './read.ts';
-import { climateShiftMs, isInFittedClimate, readWeather, weatherSeries } from './weather.ts';
+import { readWeather, weatherSeries } from './weather.ts';
 
 function energyByMember(measurements: readonly Measurement[], grid: StepGrid, warn: Warn) {
   const energy = new Map<number, ChannelEnergy>();

@@ -3,32 +3,18 @@ import { dirname, resolve } from 'node:path';
 import { readWeatherFile } from '../../feeds/weather/file.ts';
 import type { WeatherHour } from '../../feeds/weather/open-meteo.ts';
 import { hourClearness } from '../../forecast/hour-clearness.ts';
-import type { Place } from '../../forecast/solar.ts';
 import type { HomeSeries } from '../../household/model.ts';
 import { BPS_ONE } from '../../protocol/units.ts';
-import { DAY_MS, HOUR_MS } from '../../util/time.ts';
+import { HOUR_MS } from '../../util/time.ts';
 import { placeOf } from './homes.ts';
 import { readAt, type Warn } from './measurements.ts';
 import type { StepGrid } from './period.ts';
 import type { CommunitySource } from './read.ts';
 
-/** The synthetic climate is fitted to Turin and accepted within about 150 km of it. */
-const TURIN = { latitude: 45.07, longitude: 7.68 };
-const FITTED_DEG = { latitude: 1.4, longitude: 1.9 };
 const MAX_CLEARNESS = 1.2;
 const KEY = ['weather', 'file'];
 const REMEDY =
   'save an hourly Open-Meteo response with temperature_2m and shortwave_radiation for the period';
-
-export const isInFittedClimate = (place: Place): boolean =>
-  Math.abs(place.latitudeMicroDeg / 1e6 - TURIN.latitude) <= FITTED_DEG.latitude &&
-  Math.abs(place.longitudeMicroDeg / 1e6 - TURIN.longitude) <= FITTED_DEG.longitude;
-
-/** Whole hours of solar time ahead of Turin, plus half a year in the southern hemisphere. */
-export function climateShiftMs(place: Place): number {
-  const hours = Math.round((place.longitudeMicroDeg / 1e6 - TURIN.longitude) / 15);
-  return hours * HOUR_MS + (place.latitudeMicroDeg < 0 ? 182 * DAY_MS : 0);
-}
 
 /** Consecutive hours; null without a weather file. Throws WEATHER_FILE_MISSING, WEATHER_FILE_FORMAT. */
 export function readWeather(source: CommunitySource): WeatherHour[] | null {

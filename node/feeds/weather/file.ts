@@ -23,6 +23,7 @@ export function readWeatherFile(path: string, remedies = WEATHER_OPTION_REMEDIES
     });
   }
   try {
+    if (/(?:°|\\u00b0)F"/i.test(text)) throw new Error('temperatures are in °F, expected °C');
     return parseHourly(text);
   } catch (cause) {
     throw new WattmeshError({

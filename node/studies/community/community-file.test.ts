@@ -49,9 +49,18 @@ it('settles the measured energy of the households alone', { timeout: 120_000 }, 
 
 it('gives a synthetic home in Sydney its local sun and winter', () => {
   const week = (from: string) => {
-    const terms = { timeZone: 'Australia/Sydney', location: { latitude: -33.87, longitude: 151.21 }, period: { from } };
-    const community = loadCommunity(writeCommunity([{ name: 'a', pv: { kwp: 1 }, home: { heating: 'electric' } }], {}, terms));
-    const { document: { genesis }, nodes } = communityOf('demo', '1', null, { community });
+    const terms = {
+      timeZone: 'Australia/Sydney',
+      location: { latitude: -33.87, longitude: 151.21 },
+      period: { from },
+    };
+    const community = loadCommunity(
+      writeCommunity([{ name: 'a', pv: { kwp: 1 }, home: { heating: 'electric' } }], {}, terms),
+    );
+    const {
+      document: { genesis },
+      nodes,
+    } = communityOf('demo', '1', null, { community });
     return pastOf({ ...nodes[0]!, genesis, member: genesis.members[0]! }, 0);
   };
   const [july, january] = [week('2025-07-15'), week('2025-01-15')];

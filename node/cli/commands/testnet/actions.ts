@@ -19,7 +19,7 @@ import {
 import { createScreen, plainLine, renderFrame } from '../../../../testnet/launcher/view.ts';
 import { downLine, runTestnet } from '../../../../testnet/run/run.ts';
 import type { RunOutput } from '../../../../testnet/run/watch.ts';
-import { readConfig } from '../../../community/configured.ts';
+import { configWarnings, readConfig } from '../../../community/configured.ts';
 import { colorsOf } from '../../../reports/terminal/colors.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { usageError } from '../../../util/usage-error.ts';
@@ -64,9 +64,11 @@ async function upOptions(
   args: LaunchArguments,
   more: Pick<UpOptions, 'steps' | 'fresh' | 'meters'>,
 ): Promise<UpOptions> {
+  const config = readConfig(args.config);
+  for (const warning of configWarnings(config)) printNote(`warning: ${warning}`);
   return {
     preset: args.preset,
-    config: readConfig(args.config),
+    config,
     community: await loadCommunityOption(args),
     dir: args.dir,
     seed: args.seed,

@@ -9,7 +9,11 @@ export function meterCsv(values: readonly (number | null)[], minutes = 60, date 
 }
 
 /** Writes a community in California with its data files. Line 1 has the terms; each member has its own line after it. */
-export function writeCommunity(members: readonly object[], files: Record<string, string> = {}, terms: object = {}): string {
+export function writeCommunity(
+  members: readonly object[],
+  files: Record<string, string> = {},
+  terms: object = {},
+): string {
   const { dir } = scratchFile();
   const head = JSON.stringify({
     name: 'Elm Street',

@@ -44,6 +44,6 @@ describe('zones', () => {
     const zones = zonesOf([
       { neighbourhood: 2, latitudeMicroDeg: 52_520_000, longitudeMicroDeg: 13_400_000 },
     ]);
-    expect(zones.get(2)).toMatchObject({ name: '2', area: null });
+    expect(zones.get(2)).toMatchObject({ name: 'Neighbourhood 2', area: null });
   });
 });
