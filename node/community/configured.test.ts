@@ -6,7 +6,7 @@ import { checkGenesis } from '../consensus/genesis.ts';
 import { calendarMs } from '../market/windows.ts';
 import { PRESETS } from '../protocol/presets/presets.ts';
 import { centralEuropeanTime } from '../util/calendar.ts';
-import { CONFIGURED_PRESET, presetOf, readConfig, requirePreset } from './configured.ts';
+import { CONFIGURED_PRESET, configWarnings, presetOf, readConfig, requirePreset } from './configured.ts';
 import { buildGenesis } from './genesis.ts';
 import { createManifest, parseManifest } from './manifest.ts';
 
@@ -38,6 +38,11 @@ const withMembers = (count: number, more = '') =>
   configured(`{"community": {"num_prosumers": ${count}${more}}}`);
 
 describe('a preset under a configuration', () => {
+  it('warns about neighbourhoods far from Turin', () => {
+    expect(configWarnings('{}')).toEqual([]);
+    expect(configWarnings(OTHER.replace('46.0, 46.01', '34.0, 34.01')).join()).toContain('"North" is far');
+  });
+
   it('is itself without one', () => {
     expect(presetOf({ preset: 'demo', config: null })).toBe(requirePreset('demo'));
   });

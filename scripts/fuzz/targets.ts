@@ -3,6 +3,7 @@ import type { Target } from './interface.ts';
 import { PLANTED } from './planted.ts';
 import { blockTargets } from './targets/blocks.ts';
 import { cliTargets } from './targets/cli.ts';
+import { communityTarget } from './targets/community.ts';
 import { coreTargets } from './targets/core.ts';
 import { fileTargets } from './targets/files.ts';
 import { p2pTargets } from './targets/p2p.ts';
@@ -21,6 +22,7 @@ export const TARGETS: readonly Target[] = [
   ...p2pTargets,
   ...proofTargets,
   ...fileTargets,
+  communityTarget,
   ...tableTargets,
   ...tariffTargets,
   ...telemetryTargets,

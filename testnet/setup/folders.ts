@@ -61,7 +61,7 @@ export function configOf(manifest: Manifest, node: ManifestNode, seeds: readonly
       ...(node.roles.includes('light') ? { targetPeers: LIGHT_TARGET_PEERS } : {}),
     },
     rpc: { port: node.rpcPort },
-    mining: { enabled: node.roles.includes('miner'), hashPower: node.hashPower },
+    mining: { hashPower: node.hashPower },
     feeds: {
       prices: manifest.prices?.file ?? null,
       pricesFromMs: manifest.prices?.fromMs ?? null,

@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { OBJECTIVE_RULES } from '../../market/policies/objectives.ts';
 import { MAX_ZONES } from '../../protocol/types.ts';
-import { currencySchema, tariffSchema, timeZoneSchema } from '../../tariffs/schema.ts';
+import { currencyProblemOf, currencySchema, tariffSchema, timeZoneSchema } from '../../tariffs/schema.ts';
 import { amount, issueReporter, Location, label } from './fields.ts';
 import { MemberSection } from './member-schema.ts';
 import { PricesSection } from './prices.ts';
@@ -70,6 +70,11 @@ export const CommunityFile = z
       .max(MAX_LISTED_MEMBERS)
       .superRefine(checkMembers)
       .describe('The members in order, such as [{name: "Home 1"}]; the first is p-0000.'),
+  })
+  .superRefine(({ tariff, currency }, context) => {
+    const problem = currencyProblemOf(tariff, currency);
+    if (problem)
+      context.addIssue({ code: 'custom', message: problem.message, path: ['tariff', ...problem.path] });
   })
   .meta({ title: 'Wattmesh community file' });
 export type CommunityFile = z.infer<typeof CommunityFile>;
