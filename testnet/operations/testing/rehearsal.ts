@@ -40,10 +40,12 @@ export async function connectHome(dir: string, n: number): Promise<RpcClient> {
   return clientOf({ url, token: readToken(dataDir), timeoutMs: 60_000 });
 }
 
-/** The time limit applies to each step, so only a stalled chain exceeds it. */
-export async function untilSettled(node: RpcClient, lastStep: number): Promise<void> {
-  for (let step = 0; step <= lastStep; step++) {
-    await until(`step ${step} is settled`, async () => (await node.call('market_getStep', { step })).settled);
+/** The time limit applies to each block, so only a stalled chain exceeds it. */
+export async function untilSettled(node: RpcClient, step: number): Promise<void> {
+  const height = async () => (await node.call('chain_getInfo', {})).height;
+  while (!(await node.call('market_getStep', { step })).settled) {
+    const last = await height();
+    await until(`a block above ${last}`, async () => (await height()) > last);
   }
 }
 
