@@ -6,6 +6,7 @@ import { cliTargets } from './targets/cli.ts';
 import { communityTarget } from './targets/community.ts';
 import { coreTargets } from './targets/core.ts';
 import { fileTargets } from './targets/files.ts';
+import { foundingTargets } from './targets/founding.ts';
 import { p2pTargets } from './targets/p2p.ts';
 import { proofTargets } from './targets/proof.ts';
 import { rpcTargets } from './targets/rpc.ts';
@@ -22,6 +23,7 @@ export const TARGETS: readonly Target[] = [
   ...p2pTargets,
   ...proofTargets,
   ...fileTargets,
+  ...foundingTargets,
   communityTarget,
   ...tableTargets,
   ...tariffTargets,

@@ -61,7 +61,9 @@ function currentReport(access: NodeAccess, periods: Periods, refused: MeterWarni
     ...gateway,
     ...(isProven(state) ? memberWarnings(access, state, own) : []),
     ...(access.priceProblems?.() ?? []),
-    ...priceWarnings(config, genesis, isProven(state) ? state.market() : null),
+    ...(isProven(state)
+      ? priceWarnings(config, genesis, state.market(), state.policy())
+      : priceWarnings(config, genesis, null)),
   ];
   return {
     warnings: warnings.map(({ code, message, remedy }) => ({ code, message, remedy })),
