@@ -46,7 +46,7 @@ const MAY_IMPORT: Record<string, string> = {
     'agent analytics api community config consensus core crypto feeds files forecast host household market metering miner p2p reports rpc services storage',
   studies:
     'agent analytics charts community config consensus crypto feeds files forecast household market p2p reports services simulation tables time',
-  library: 'agent consensus market proofs rpc',
+  library: 'agent community consensus market proofs rpc studies',
   dashboard: 'charts consensus market rpc',
   'testnet/setup': 'community config feeds files p2p services',
   'testnet/launcher': 'community config feeds files p2p reports rpc services testnet/setup',

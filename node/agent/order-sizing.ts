@@ -2,8 +2,8 @@
 import { legFeeMicroEurPerKwh } from '../market/fees.ts';
 import { type AggregatorPrices, stepPrices } from '../market/tariff.ts';
 import { calendarMs } from '../market/windows.ts';
+import { localClock } from '../protocol/locale.ts';
 import type { Genesis } from '../protocol/types.ts';
-import { centralEuropeanTime } from '../util/calendar.ts';
 import type { ExpectedStep } from './forecast-errors.ts';
 import type { ChainNews, MarketView } from './interface.ts';
 import { createPriceMemory } from './price-memory.ts';
@@ -40,7 +40,8 @@ export function createOrderSizing(given: {
   const tariffs = new Map<number, AggregatorPrices>();
   const cleared = new Map<number, number>();
 
-  const hourOf = (step: number) => centralEuropeanTime(calendarMs(genesis, step)).hour;
+  const clock = localClock(genesis.policy);
+  const hourOf = (step: number) => clock(calendarMs(genesis, step)).hour;
   const keep = <T>(map: Map<number, T>, step: number, value: T) => {
     map.set(step, value);
     if (map.size > MAX_WAITING) map.delete(map.keys().next().value!);

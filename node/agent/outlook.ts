@@ -7,8 +7,8 @@ import { createPriceForecaster, type PriceForecaster } from '../forecast/prices/
 import { cloudlessHours } from '../forecast/pv/forecaster.ts';
 import type { Place } from '../forecast/solar.ts';
 import { calendarMs, stepAt } from '../market/windows.ts';
+import { localClock } from '../protocol/locale.ts';
 import type { Genesis } from '../protocol/types.ts';
-import { centralEuropeanTime } from '../util/calendar.ts';
 import { getOrInsert } from '../util/maps.ts';
 import { HOUR_MS, QUARTER_MS } from '../util/time.ts';
 import type { MarketView } from './interface.ts';
@@ -116,6 +116,7 @@ export function createOutlook(options: OutlookOptions): Outlook {
   const prices = createPrices(options);
   const usualPrice = byStep((step) => usual.priceEurPerMwh(calendarMs(genesis, step)));
   const usualTemperature = byStep((step) => usual.temperatureCentiC(calendarMs(genesis, step)));
+  const clock = localClock(genesis.policy);
   const skies = new Map<string, (step: number) => number>();
   /** Null: the chain has shown nothing yet. */
   let last: { step: number; wholesaleMicroEurPerKwh: number; temperatureCentiC: number } | null = null;
@@ -137,7 +138,7 @@ export function createOutlook(options: OutlookOptions): Outlook {
       const usually = usualTemperature(step);
       return last === null ? usually : last.temperatureCentiC + usually - usualTemperature(last.step);
     },
-    localTime: byStep((step) => centralEuropeanTime(calendarMs(genesis, step))),
+    localTime: byStep((step) => clock(calendarMs(genesis, step))),
     cloudlessAt({ latitudeMicroDeg, longitudeMicroDeg }) {
       const place = { latitudeMicroDeg, longitudeMicroDeg };
       const create = () =>

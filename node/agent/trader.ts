@@ -1,6 +1,7 @@
 /** What a member trades in a step and at which limit. Nodes and market-only studies decide with the same code. */
+import { followsWholesale } from '../market/tariff.ts';
 import { calendarMs, connectionLimitWh } from '../market/windows.ts';
-import { centralEuropeanTime } from '../util/calendar.ts';
+import { localClock } from '../protocol/locale.ts';
 import type { Rng } from '../util/rng.ts';
 import {
   type BatteryControl,
@@ -43,7 +44,8 @@ export function createTrader(options: TraderOptions): Trader {
   const sizing = createOrderSizing(options);
   const control = createBatteryControl(options);
   const connectionWh = connectionLimitWh(genesis, options.connectionW);
-  const hourOf = (step: number) => centralEuropeanTime(calendarMs(genesis, step)).hour;
+  const clock = localClock(genesis.policy);
+  const hourOf = (step: number) => clock(calendarMs(genesis, step)).hour;
   warmUp(
     { battery, durationMs: genesis.params.stepNominalMs, forecast, hourOf, learn: sizing.learn },
     options.past,
@@ -56,7 +58,7 @@ export function createTrader(options: TraderOptions): Trader {
     if (leftWh < MIN_ORDER_WH) return noOrder(`the battery balances all but ${leftWh} Wh`);
     // A limit based on an older wholesale price can lie outside this step's spread; the pool never does.
     const isPriceLate = reportedStep < step && step - reportedStep <= MAX_LATE_STEPS;
-    if (isPriceLate && view.isNetted(step) && view.policy.tariff.bands.length === 0) {
+    if (isPriceLate && view.isNetted(step) && followsWholesale(view.policy.tariff)) {
       return noOrder(`the wholesale price is not reported yet, so ${leftWh} Wh are left to netting`);
     }
     if (plan.offer !== null) {

@@ -1,6 +1,10 @@
 /** The public API of the `wattmesh` package: docs/guides/library.md. Every export is a compatibility promise. */
+
+export type { MemberSavings, SavingsReport, SavingsRow, StudyProgress } from '../studies/savings/types.ts';
 export { WattmeshError } from '../util/errors.ts';
 export { type Client, type ClientOptions, createClient, type Subscription } from './client.ts';
 export type { ClearingRule, NegotiationStrategy } from './plugins.ts';
 export { type ProvenFact, type VerifiedProof, type VerifyOptions, verifyProof } from './proof.ts';
 export type { RpcEvents, RpcMethods } from './rpc-types.ts';
+export { simulate } from './simulate.ts';
+export type { SimulateOptions } from './simulate-options.ts';

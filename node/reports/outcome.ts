@@ -1,5 +1,7 @@
 /** The headline of every run: savings, members who are worse off, and shared energy. */
+
 import type { KpiTable } from '../analytics/kpi/kpi-table.ts';
+import { DEFAULT_LOCALE, type Locale } from '../protocol/locale.ts';
 import { kwhText, moneyText } from './format.ts';
 
 /** Money is decimal nanoEUR. */
@@ -17,10 +19,11 @@ export interface Outcome {
   fundChangeNanoEur: string;
   /** Final battery charge minus that of the stand-alone baseline. */
   storedDifferenceWh: number;
+  locale: Locale;
 }
 
 /** Null if nothing was settled. */
-export function outcomeOf(kpis: KpiTable): Outcome | null {
+export function outcomeOf(kpis: KpiTable, locale = DEFAULT_LOCALE): Outcome | null {
   if (kpis.members === 0) return null;
   const isSimulated = kpis.standAloneStoredWh !== null;
   return {
@@ -34,6 +37,7 @@ export function outcomeOf(kpis: KpiTable): Outcome | null {
     sharedWh: Number(kpis.sharedWh),
     fundChangeNanoEur: String(BigInt(kpis.fundInNanoEur!) - BigInt(kpis.fundOutNanoEur!)),
     storedDifferenceWh: isSimulated ? Number(kpis.storedWh) - Number(kpis.standAloneStoredWh) : 0,
+    locale,
   };
 }
 
@@ -43,12 +47,13 @@ const BASES = {
 };
 
 const isNegative = (nanoEur: string): boolean => nanoEur.startsWith('-');
-const amount = (nanoEur: string): string => `${moneyText(nanoEur.replace('-', ''))} EUR`;
-const bill = (nanoEur: string): string => `${isNegative(nanoEur) ? 'earned' : 'paid'} ${amount(nanoEur)}`;
 
 export function outcomeSentences(outcome: Outcome | null): string[] {
   if (outcome === null) return ['No settled step is available.'];
   const { savingsNanoEur: savings, leastSavingNanoEur: least, fundChangeNanoEur: fund } = outcome;
+  const amount = (nanoEur: string): string =>
+    `${moneyText(nanoEur.replace('-', ''))} ${outcome.locale.currency}`;
+  const bill = (nanoEur: string): string => `${isNegative(nanoEur) ? 'earned' : 'paid'} ${amount(nanoEur)}`;
   const stored = outcome.storedDifferenceWh;
   const sentences = [
     `Members ${isNegative(savings) ? 'lost' : 'saved'} ${amount(savings)}: they ${bill(outcome.costNanoEur)}, and stand-alone would have ${bill(outcome.standAloneCostNanoEur)}.`,

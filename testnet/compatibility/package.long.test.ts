@@ -133,9 +133,15 @@ it('declares the same RPC types as the server', async () => {
   expect(await compile({ 'same.ts': same }, options)).toBe('');
 });
 
-it('exports three values, also to require(), and keeps the file paths of the release', async () => {
+it('simulates with the bundled worker and solver', async () => {
+  const program = `import { simulate } from 'wattmesh';
+    console.log((await simulate({ preset: 'demo', steps: 24 })).capture);`;
+  expect(await node(['--input-type=module', '-e', program])).toMatch(/^0\.\d+\n$/);
+});
+
+it('exports four values, also to require(), and keeps the file paths of the release', async () => {
   const exported = await node(['--input-type=commonjs', '-p', "Object.keys(require('wattmesh')).join()"]);
-  expect(exported).toBe('WattmeshError,createClient,verifyProof\n');
+  expect(exported).toBe('WattmeshError,createClient,simulate,verifyProof\n');
   const { resolve } = createRequire(join(project, 'package.json'));
   for (const path of [
     'package.json',

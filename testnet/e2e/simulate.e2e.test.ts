@@ -17,7 +17,14 @@ import type { SimulationSummary } from '../../node/studies/community/run.ts';
 
 const COMMAND = fileURLToPath(new URL('../../scripts/wattmesh.mjs', import.meta.url));
 const LIMIT_MS = 300_000;
-const FILES = ['blockchain_stats.csv', 'kpis.csv', 'prosumer_stats.csv', 'summary.json'];
+const FILES = [
+  'blockchain_stats.csv',
+  'kpis.csv',
+  'prosumer_stats.csv',
+  'savings.csv',
+  'shared_energy.csv',
+  'summary.json',
+];
 
 let home: string;
 beforeAll(() => {

@@ -6,6 +6,7 @@ import { memberNames } from '../../node/community/file/plan.ts';
 import { buildGenesis } from '../../node/community/genesis.ts';
 import { readHomes } from '../../node/community/home-flows.ts';
 import { writeFileAtomic } from '../../node/files/atomic-write.ts';
+import { localeOf } from '../../node/protocol/locale.ts';
 import { type ChainData, collectChain } from '../../node/reports/chain/collect.ts';
 import {
   blockchainCsv,
@@ -143,7 +144,12 @@ export async function judge(watch: Watch, finished: Check): Promise<Summary> {
     checks.push(staleCheck(figures, preset.maxStaleBps / 10_000));
   }
   const summary = summarise({
-    outcome: data && outcomeOf(runKpis(data, { genesis: buildGenesis(testnet.manifest), flowsOf }).kpis),
+    outcome:
+      data &&
+      outcomeOf(
+        runKpis(data, { genesis: buildGenesis(testnet.manifest), flowsOf }).kpis,
+        localeOf(preset.policy),
+      ),
     preset: preset.name,
     seed: testnet.manifest.seed,
     steps,

@@ -43,7 +43,7 @@ const BEHIND_THE_METER = [
 ] as const satisfies readonly (keyof KpiTable)[];
 
 /** The settled steps of a chain, under the policy of its genesis. */
-function stepsOf(
+export function pricedSteps(
   data: ChainData,
   { genesis, flowsOf }: { genesis: Genesis; flowsOf: FlowsOf },
 ): SettledStep[] {
@@ -59,7 +59,7 @@ export function runKpis(
   given: { genesis: Genesis; flowsOf: FlowsOf; references?: KpiReferences },
 ): RunKpis {
   const { genesis, flowsOf, references } = given;
-  const steps = stepsOf(data, given);
+  const steps = pricedSteps(data, given);
   const quality = emptyTradeQuality();
   for (const { trades, prices } of steps) addTradeQuality(quality, trades, breakEvenPrices(genesis, prices));
   const kpis = kpisOf(steps.map(communityStepOf), {

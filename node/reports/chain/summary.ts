@@ -1,6 +1,7 @@
 /** What a run of a testnet amounted to, as a document and as text. */
 
 import { sharedEnergyWh } from '../../market/sharing/savings.ts';
+import { DEFAULT_LOCALE } from '../../protocol/locale.ts';
 import { TRADE_KINDS, type TradeKind } from '../../protocol/receipts.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
 import { kwhText, moneyText, priceText } from '../format.ts';
@@ -170,7 +171,7 @@ const TIER_NAMES: Record<TradeKind, string> = {
   GRID_SELL: 'sold to the aggregator',
 };
 
-function stepLines(steps: readonly StepSummary[]): string[] {
+function stepLines(steps: readonly StepSummary[], currency: string): string[] {
   const rows = steps.map((step) => [
     String(step.step),
     ...[step.wholesaleMicroEurPerKwh, step.localMicroEurPerKwh].map((price) => priceText(price)),
@@ -178,8 +179,8 @@ function stepLines(steps: readonly StepSummary[]): string[] {
   ]);
   const columns = [
     '>step',
-    '>wholesale EUR/kWh',
-    '>local EUR/kWh',
+    `>wholesale ${currency}/kWh`,
+    `>local ${currency}/kWh`,
     '>agreed kWh',
     '>netted kWh',
     '>shared kWh',
@@ -209,13 +210,14 @@ function propagationLines({ propagationMs, meanBlockMs }: Summary): string[] {
 
 /** Lines for people. */
 export function summaryLines(summary: Summary): string[] {
+  const { currency } = summary.outcome?.locale ?? DEFAULT_LOCALE;
   const tiers = TRADE_KINDS.map((kind) => {
     const { trades, energyWh, valueNanoEur } = summary.tiers[kind];
     const eur = eurText(BigInt(valueNanoEur)).slice(0, -5);
-    return `  ${TIER_NAMES[kind].padEnd(28)}${String(trades).padStart(6)} trades ${kwhText(energyWh).padStart(11)} kWh ${eur.padStart(11)} EUR`;
+    return `  ${TIER_NAMES[kind].padEnd(28)}${String(trades).padStart(6)} trades ${kwhText(energyWh).padStart(11)} kWh ${eur.padStart(11)} ${currency}`;
   });
   const { energyWh: nettedWh, valueNanoEur: nettedValue } = summary.netted;
-  const netted = `  ${'netted after metering'.padEnd(42)}${kwhText(nettedWh).padStart(11)} kWh ${moneyText(nettedValue).padStart(11)} EUR`;
+  const netted = `  ${'netted after metering'.padEnd(42)}${kwhText(nettedWh).padStart(11)} kWh ${moneyText(nettedValue).padStart(11)} ${currency}`;
   const miners = Object.entries(summary.blocksPerMiner).map(([member, blocks]) => `${member} ${blocks}`);
   const spacing =
     summary.meanBlockMs === null ? '' : `, one every ${(summary.meanBlockMs / 1000).toFixed(2)} s`;
@@ -226,7 +228,7 @@ export function summaryLines(summary: Summary): string[] {
     netted,
     ...tiers.slice(2),
     'Price per step',
-    ...stepLines(summary.priceByStep),
+    ...stepLines(summary.priceByStep, currency),
     `Blocks: ${summary.blocks}${spacing}; stale rate ${(100 * summary.staleRate).toFixed(1)} % (${summary.blocksStale} of ${summary.blocksMined} mined)`,
     `  ${minedText(summary)}`,
     `  ${miners.join('  ')}`,

@@ -1,4 +1,5 @@
 /** What the figures are drawn from, wherever it came from. Figures are for the eye: money is a float in nanoEUR here. */
+import { DEFAULT_LOCALE, type Locale } from '../../protocol/locale.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { mean } from '../../util/statistics.ts';
 
@@ -67,6 +68,8 @@ export interface FigureBlock {
 export interface FigureData {
   /** What was run. */
   title: string;
+  /** Missing in files of release 0.1.0. */
+  locale?: Locale | undefined;
   stepMs: number;
   steps: FigureStep[];
   members: FigureMember[];
@@ -77,6 +80,8 @@ export interface FigureData {
   /** A study mines nothing: its miners raced for these blocks for the figures alone. */
   areBlocksRaced: boolean;
 }
+
+export const currencyOf = ({ locale = DEFAULT_LOCALE }: FigureData): string => locale.currency;
 
 /** Local hours into which a long run is folded. */
 const FOLD_ABOVE_STEPS = 96;

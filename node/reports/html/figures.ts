@@ -1,10 +1,10 @@
 /** Figures of a run, numbered as in the Prosumers project's notebook. Every trade is counted once. */
 import type { ChartSpec, Series, XyChart } from '../../charts/spec.ts';
 import { renderSvg } from '../../charts/svg.ts';
+import { DEFAULT_LOCALE } from '../../protocol/locale.ts';
 import { localTimeAt } from '../../time/local-time.ts';
-import { COMMUNITY_TIME_ZONE } from '../../util/time.ts';
 import type { FigureData, FigureMember, FigureStep } from './data.ts';
-import { meanOf, slotAxis, slotsOf, sumOf } from './data.ts';
+import { currencyOf, meanOf, slotAxis, slotsOf, sumOf } from './data.ts';
 
 export interface Figure {
   /** File name without extension. */
@@ -33,7 +33,6 @@ const PALETTE = Object.entries({
 });
 
 const colourAt = (i: number): string => PALETTE[i % PALETTE.length]![1];
-const hourOf = (utcMs: number): number => localTimeAt(utcMs, COMMUNITY_TIME_ZONE).hour;
 
 export function figure(name: string, title: string, caption: string, chart: ChartSpec): Figure {
   return { name, title, caption, chart, svg: renderSvg(name, title, chart) };
@@ -54,7 +53,8 @@ function categoryChart(
 
 /** The time axis of a run, with sums and means per time slot. */
 function timeline(data: FigureData) {
-  const slots = slotsOf(data, hourOf);
+  const { timeZone } = data.locale ?? DEFAULT_LOCALE;
+  const slots = slotsOf(data, (utcMs) => localTimeAt(utcMs, timeZone).hour);
   type Field = (step: FigureStep) => number | null;
   return {
     x: { name: slotAxis(data), categories: slots.map(({ label }) => label) },
@@ -81,13 +81,13 @@ function dayFigure(data: FigureData): Figure[] {
   return [figure('00-day', 'Energy over the day', caption, chart)];
 }
 
-function savingsFigure({ members }: FigureData): Figure[] {
-  const savings = members
+function savingsFigure(data: FigureData): Figure[] {
+  const savings = data.members
     .flatMap(({ id, savingNanoEur }) => (savingNanoEur === undefined ? [] : { id, eur: savingNanoEur / EUR }))
     .sort((a, b) => a.eur - b.eur);
   if (savings.length === 0) return [];
   const x = { name: 'member', categories: savings.map(({ id }) => id) };
-  const chart = categoryChart('bar', x, 'EUR', { saving: savings.map(({ eur }) => eur) });
+  const chart = categoryChart('bar', x, currencyOf(data), { saving: savings.map(({ eur }) => eur) });
   const caption = 'Stand-alone cost minus actual cost. Members below zero are worse off.';
   return [figure('00-savings', 'Saving per member', caption, chart)];
 }
@@ -102,7 +102,7 @@ function energyFigures(data: FigureData): Figure[] {
     'sold to the grid': sums((step) => step.gridSoldWh, KWH),
     'netted after metering': sums((step) => step.nettedWh ?? 0, KWH),
   });
-  const prices = categoryChart('line', x, 'EUR/kWh', {
+  const prices = categoryChart('line', x, `${currencyOf(data)}/kWh`, {
     local: localKwh.map((kwh, i) => (kwh === 0 ? null : localEur[i]! / kwh)),
     reference: means((step) => step.wholesaleMicroEurPerKwh, MICRO),
     'grid import': means((step) => step.gridBuyMicroEurPerKwh, MICRO),
@@ -125,7 +125,8 @@ function energyFigures(data: FigureData): Figure[] {
   ];
 }
 
-function balanceFigure({ members, neighbourhoods }: FigureData): Figure {
+function balanceFigure(data: FigureData): Figure {
+  const { members, neighbourhoods } = data;
   const zoneOf = (member: FigureMember) => neighbourhoods.indexOf(member.neighbourhood);
   const ordered = [...members].sort((a, b) => zoneOf(a) - zoneOf(b) || (a.id < b.id ? -1 : 1));
   const points = ordered.map((member, x) => ({
@@ -141,7 +142,7 @@ function balanceFigure({ members, neighbourhoods }: FigureData): Figure {
     {
       kind: 'xy',
       x: { name: 'member', categories: ordered.map(({ id }) => id) },
-      y: { name: 'EUR' },
+      y: { name: currencyOf(data) },
       series: [{ name: 'balance', shape: 'bar', colour: colourAt(0), points }],
       zero: true,
     },
@@ -176,7 +177,7 @@ function householdFigures(data: FigureData): Figure[] {
 function regulatorFigure(data: FigureData): Figure[] {
   if (data.steps.every(({ bonusNanoEur }) => bonusNanoEur === null)) return [];
   const { x, sums } = timeline(data);
-  const chart = categoryChart('bar', x, 'EUR', {
+  const chart = categoryChart('bar', x, currencyOf(data), {
     bonuses: sums((step) => step.bonusNanoEur, EUR),
     penalties: sums((step) => step.penaltyNanoEur, EUR),
     refunds: sums((step) => step.refundNanoEur ?? 0, EUR),

@@ -5,6 +5,8 @@ import type { Preset } from '../../protocol/presets/interface.ts';
 import type { ChainData } from '../../reports/chain/collect.ts';
 import type { Check, NodeVerdict } from '../../reports/chain/verdict.ts';
 import type { HouseholdRun } from '../../simulation/engine/household-run.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import type { StudyProgress } from '../savings/types.ts';
 
 /** Several times what a simulated disk takes for a block. */
 const DISK_REST_MS = 50;
@@ -28,10 +30,17 @@ async function restDisks({ simulation }: HouseholdRun): Promise<void> {
   }
 }
 
+export interface RunLimits {
+  preset: Preset;
+  steps: number;
+  signal: AbortSignal;
+  onProgress?: ((progress: StudyProgress) => void) | undefined;
+}
+
 /** Lets time pass until the last step is settled in a block that is final on every node; says what is missing. */
 export async function runUntilFinal(
   run: HouseholdRun,
-  { preset, steps, signal }: { preset: Preset; steps: number; signal: AbortSignal },
+  { preset, steps, signal, onProgress }: RunLimits,
 ): Promise<Check> {
   const name = `step ${steps - 1} settled and final`;
   const limitMs = 2 * expectedMs(preset, steps) + 180_000;
@@ -41,6 +50,8 @@ export async function runUntilFinal(
   while (run.simulation.nowMs() < limitMs) {
     signal.throwIfAborted();
     await run.simulation.run(spacingMs);
+    const delivered = Math.floor((run.simulation.nowMs() - firstStepDelayMs) / stepMs);
+    onProgress?.({ completedSteps: Math.max(0, Math.min(steps, delivered)), steps });
     // Before the end of the last delivery there is nothing to ask.
     if (run.simulation.nowMs() < firstStepDelayMs + steps * stepMs) continue;
     await restDisks(run);
@@ -113,4 +124,15 @@ export function settlementCheck(data: ChainData, steps: number): Check {
   const open = all.filter((step) => !settled.has(step) && !isEmpty(step));
   const detail = open.length === 0 ? `${steps} steps` : `unsettled: ${open.join(' ')}`;
   return { name: 'the final blocks settle every step', ok: data.complete && open.length === 0, detail };
+}
+
+/** Throws CHECK_FAILED. */
+export function requireChecks(summary: { checks: readonly Check[]; seed: string }): void {
+  const failed = summary.checks.filter((check) => !check.ok);
+  if (failed.length === 0) return;
+  throw new WattmeshError({
+    code: 'CHECK_FAILED',
+    message: failed.map((check) => `${check.name}: ${check.detail}`).join('; '),
+    remedy: `to reproduce the failure, run the same command again (seed ${summary.seed})`,
+  });
 }

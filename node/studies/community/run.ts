@@ -1,18 +1,20 @@
 /** Simulates a community of full nodes and builds its result files. */
 
 import type { KpiTable } from '../../analytics/kpi/kpi-table.ts';
-import { createStandAloneHomes } from '../../analytics/kpi/stand-alone.ts';
+import { communityStepOf } from '../../analytics/kpi/settled-step.ts';
+import { createStandAloneHomes, homeBatteries } from '../../analytics/kpi/stand-alone.ts';
 import { type LoadedCommunity, memberNames } from '../../community/file/plan.ts';
 import type { PriceReplay } from '../../community/prices.ts';
 import { FLOOR_TARGET, workOf } from '../../consensus/target.ts';
 import { installHasher } from '../../crypto/hasher.ts';
 import { accountName } from '../../protocol/accounts.ts';
+import { localeOf } from '../../protocol/locale.ts';
 import type { Preset } from '../../protocol/presets/interface.ts';
 import type { Genesis } from '../../protocol/types.ts';
-import { collectFrom } from '../../reports/chain/collect.ts';
+import { type ChainData, collectFrom } from '../../reports/chain/collect.ts';
 import { blockchainCsv, type MinerPower, prosumerCsv } from '../../reports/chain/csv.ts';
 import { askCalendar } from '../../reports/chain/export.ts';
-import { kpisCsv, runKpis } from '../../reports/chain/kpis.ts';
+import { kpisCsv, pricedSteps, runKpis } from '../../reports/chain/kpis.ts';
 import { auditProofs } from '../../reports/chain/kpis-proofs.ts';
 import { askReferences } from '../../reports/chain/kpis-queries.ts';
 import type { FlowsOf } from '../../reports/chain/steps.ts';
@@ -25,13 +27,17 @@ import { createHouseholdRun, type HouseholdRun } from '../../simulation/engine/h
 import type { HouseholdNode } from '../../simulation/engine/members.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { deriveSeed } from '../../util/rng.ts';
-import { checksOf, runUntilFinal, settlementCheck, verdictsOf } from './checks.ts';
+import { createSavingsReporter } from '../savings/reporter.ts';
+import { savingsFiles } from '../savings/text.ts';
+import type { SavingsReport } from '../savings/types.ts';
+import { checksOf, type RunLimits, runUntilFinal, settlementCheck, verdictsOf } from './checks.ts';
 import { communityOf } from './simulated-community.ts';
 
 /** The summary of a testnet's run, and what only a simulation can say. */
 export interface SimulationSummary extends Summary {
   /** Present with `--prices`. */
   priceSource?: PriceReplay['source'];
+  savings: SavingsReport;
   simulation: {
     /** Virtual time that passed. */
     durationMs: number;
@@ -139,19 +145,46 @@ export interface SimulatedBooks {
   files: Record<string, string>;
 }
 
+interface SimulationOptions extends Pick<RunLimits, 'onProgress'> {
+  preset: string;
+  /** Text of a configuration file. */
+  config?: string | null;
+  protocol?: number | undefined;
+  steps: number | undefined;
+  seed: string;
+  strategy?: MemberStrategy | null;
+  prices?: PriceReplay | null;
+  community?: LoadedCommunity | null;
+  /** Default: true. */
+  optimum?: boolean | undefined;
+}
+
+async function savingsOf(
+  name: string,
+  data: ChainData,
+  homes: { genesis: Genesis; flowsOf: FlowsOf },
+  { community = null, optimum }: SimulationOptions,
+): Promise<SavingsReport> {
+  const { genesis } = homes;
+  const batteries = homeBatteries(genesis, undefined, community?.models);
+  const reporter = await createSavingsReporter({ name, genesis, batteries, community, optimum });
+  for (const settled of pricedSteps(data, homes)) reporter.add(settled, communityStepOf(settled));
+  return reporter.report();
+}
+
+async function referencesOf(run: HouseholdRun, data: ChainData, period: { steps: number; stepMs: number }) {
+  const { call } = run.nodes[0]!;
+  const audit = await auditProofs(call, data, null);
+  return {
+    ...(await askReferences(call, period)),
+    ...(audit === null ? {} : { audit }),
+    negotiation: run.negotiation(),
+  };
+}
+
 /** Simulates a preset's community until its steps are settled and final; the same arguments give the same books. */
 export async function simulateCommunity(
-  given: {
-    preset: string;
-    /** Text of a configuration file. */
-    config?: string | null;
-    protocol?: number | undefined;
-    steps: number | undefined;
-    seed: string;
-    strategy?: MemberStrategy | null;
-    prices?: PriceReplay | null;
-    community?: LoadedCommunity | null;
-  },
+  given: SimulationOptions,
   signal: AbortSignal,
 ): Promise<SimulatedBooks> {
   await installHasher();
@@ -165,7 +198,7 @@ export async function simulateCommunity(
   const hashesPerSecond = floorHashesPerSecond(preset);
   const seed = deriveSeed(BigInt(given.seed), 'simulation');
   const run = await createHouseholdRun({ seed, document, nodes, hashesPerSecond });
-  const finished = await runUntilFinal(run, { preset, steps, signal });
+  const finished = await runUntilFinal(run, { preset, steps, signal, onProgress: given.onProgress });
   const verdicts = await verdictsOf(run);
   const { name, call } = run.nodes[0]!;
   const data = await collectFrom({ url: name, call }, { height: verdicts[0]!.height, steps });
@@ -184,17 +217,11 @@ export async function simulateCommunity(
   const miners = await minersOf(run, preset);
   const calendar = await askCalendar(call);
   const homes = { genesis: document.genesis, flowsOf: flowsOf(run, nodes, document.genesis) };
-  const { stepNominalMs: stepMs } = document.genesis.params;
-  const audit = await auditProofs(call, data, null);
-  const references = {
-    ...(await askReferences(call, { steps, stepMs })),
-    ...(audit === null ? {} : { audit }),
-    negotiation: run.negotiation(),
-  };
+  const references = await referencesOf(run, data, { steps, stepMs: preset.params.stepNominalMs });
   const measured = runKpis(data, { ...homes, references });
   const summary: SimulationSummary = {
     ...summarise({
-      outcome: outcomeOf(measured.kpis),
+      outcome: outcomeOf(measured.kpis, localeOf(preset.policy)),
       preset: preset.name,
       seed: given.seed,
       steps,
@@ -204,6 +231,7 @@ export async function simulateCommunity(
       blocksStale: miners.stale,
     }),
     ...(given.prices && { priceSource: given.prices.source }),
+    savings: await savingsOf(preset.name, data, homes, given),
     simulation: {
       durationMs: run.simulation.nowMs(),
       traceHash: run.simulation.traceHash(),
@@ -223,6 +251,7 @@ export async function simulateCommunity(
         ...homes,
         names: memberNames(given.community?.plan),
       }),
+      ...savingsFiles(summary.savings),
       'kpis.csv': kpisCsv(measured),
       'blockchain_stats.csv': blockchainCsv(data, calendar, miners.powers),
       ...(given.strategy?.member == null ? {} : await decisionsOf(run, nodes, given.strategy.member)),

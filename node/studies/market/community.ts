@@ -1,8 +1,11 @@
 /** The community of a testnet as an economic study sees it: the same homes, weather and prices, other terms at will. */
+
 import { PRICING, type PricingStrategy } from '../../agent/pricing.ts';
 import { SIZINGS, type SizingName } from '../../agent/sizing.ts';
+import type { LoadedCommunity } from '../../community/file/plan.ts';
 import { expectedLoadW } from '../../forecast/load-profile.ts';
 import { householdPeakW } from '../../household/home/thermal.ts';
+import type { HomeModel } from '../../household/model.ts';
 import { AUCTION_RULES } from '../../market/clearing/auction-rules.ts';
 import { OBJECTIVE_RULES } from '../../market/policies/objectives.ts';
 import { calendarMs } from '../../market/windows.ts';
@@ -31,6 +34,9 @@ export interface StudiedCommunity {
   readonly genesis: Genesis;
   readonly exogenous: ExogenousSeries;
   readonly agentSeeds: readonly bigint[];
+  /** Null and empty for a preset. */
+  readonly source: LoadedCommunity | null;
+  readonly models: readonly HomeModel[];
 }
 
 /** What a study changes of the preset; null: as the preset says. */
@@ -55,10 +61,15 @@ export interface StudyChoice extends CommunityOptions {
  * Throws PRESET_UNKNOWN, CONFIG_KEY_UNKNOWN, CONFIG_INVALID.
  */
 export function studyCommunity(
-  { preset: name, config, seed, steps, prices, protocol }: StudyChoice,
+  { preset: name, config, seed, steps, prices, protocol, community = null }: StudyChoice,
   draw: (options: ExogenousOptions) => ExogenousSeries = drawExogenousSeries,
 ): StudiedCommunity {
-  const { preset, manifest, genesis: drawn } = drawCommunity(name, seed, config, { protocol, prices });
+  const {
+    preset,
+    manifest,
+    genesis: drawn,
+  } = drawCommunity(name, seed, config, { protocol, prices, community, householdsOnly: true });
+  const models = community?.models ?? [];
   const householdSeeds = manifest.nodes
     .filter(({ member }) => member !== null)
     .map(({ name }) => deriveSeed(BigInt(seed), `household ${name}`));
@@ -68,6 +79,7 @@ export function studyCommunity(
     pastSteps: pastStepsOf(drawn),
     feedsSeed: deriveSeed(BigInt(seed), 'weather'),
     householdSeeds,
+    models,
   });
   if (prices) {
     for (let step = 0; step < exogenous.steps; step++) {
@@ -80,14 +92,16 @@ export function studyCommunity(
     ...drawn,
     // Nobody of a study looks at another's order, so sealing it would change nothing but the number of blocks.
     params: { ...drawn.params, sealedOrders: false, revealWindowMs: 0 },
-    members: drawn.members.map((member) => ({
-      ...member,
-      connectionW: connectionFor(member),
-      creditLimitNanoEur: CREDIT_LIMIT_NANO_EUR,
-    })),
+    members: community
+      ? drawn.members
+      : drawn.members.map((member) => ({
+          ...member,
+          connectionW: connectionFor(member),
+          creditLimitNanoEur: CREDIT_LIMIT_NANO_EUR,
+        })),
   };
   const agentSeeds = householdSeeds.map((household) => deriveSeed(household, 'agent'));
-  return { preset, seed, genesis, exogenous, agentSeeds };
+  return { preset, seed, genesis, exogenous, agentSeeds, source: community, models };
 }
 
 /** The community's genesis under other terms. Throws USAGE where the policy is unknown. */

@@ -1,22 +1,35 @@
 /** What time brings to a community whatever its members do: load and PV of every home, weather, wholesale prices. */
+
+import type { HomeEnergy } from '../../agent/home-forecast.ts';
 import { createClearness } from '../../feeds/clearness.ts';
 import { createClimate } from '../../feeds/climate.ts';
 import { createSyntheticYear } from '../../feeds/synthetic-year.ts';
 import { expectedLoadW, type HomeAttributes } from '../../forecast/load-profile.ts';
 import { clearSkyPvW, solarPosition, sunAt } from '../../forecast/solar.ts';
-import { createHousehold, type Household } from '../../household/household.ts';
+import { createHousehold } from '../../household/household.ts';
+import { type HomeModel, isMeasured, localWeather } from '../../household/model.ts';
 import type { HouseholdWorld } from '../../household/options.ts';
 import { calendarMs } from '../../market/windows.ts';
+import { localClock } from '../../protocol/locale.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { homeOf } from '../../services/member/household-meter.ts';
-import { centralEuropeanTime } from '../../util/calendar.ts';
 import { meanBy } from '../../util/statistics.ts';
 
-/** Realised values; those of member m in step s stand at m x steps + s. */
+/** Realised values in one ring buffer per member. */
 interface Series {
   readonly steps: number;
+  /** Length of each buffer; equal to `steps` if the whole series is held. */
+  readonly heldSteps: number;
   readonly loadWh: Uint32Array;
   readonly pvWh: Uint32Array;
+}
+
+const indexOf = ({ heldSteps }: Series, member: number, step: number) =>
+  member * heldSteps + (step % heldSteps);
+
+export function energyAt(series: Series, member: number, step: number): HomeEnergy {
+  const at = indexOf(series, member, step);
+  return { loadWh: series.loadWh[at]!, pvWh: series.pvWh[at]! };
 }
 
 export interface ExogenousSeries extends Series {
@@ -36,28 +49,28 @@ export interface ExogenousOptions {
   readonly feedsSeed: bigint;
   /** By member: habits, absences and appliances follow from it. */
   readonly householdSeeds: readonly bigint[];
+  /** By member; empty for a preset. */
+  readonly models: readonly HomeModel[];
 }
 
 /** Instants that a household asks about: hours, and the middles of its five-minute ticks. */
 const GRID_MS = 150_000;
-/** A household looks back some hours. */
-const BEFORE_MS = 86_400_000;
+/** Each home is simulated for this many steps before the next one's turn. */
+export const STRIDE = 168;
+/** Covers a stride of hourly steps and the hours that a household looks back; a power of two. */
+const CACHED_INSTANTS = 8192;
 
-/** A pure function of an instant, computed once for every instant of the study's grid. */
-function remembered<T>(fromMs: number, of: (utcMs: number) => T): (utcMs: number) => T {
-  const known: (T | undefined)[] = [];
-  const originMs = fromMs - BEFORE_MS;
+/** Caches a pure function for recent instants of the grid. */
+function once<T>(of: (utcMs: number) => T): (utcMs: number) => T {
+  const instants = new Float64Array(CACHED_INSTANTS).fill(Number.NaN);
+  const values = new Array<T>(CACHED_INSTANTS);
   return (utcMs) => {
-    const at = (utcMs - originMs) / GRID_MS;
-    if (at < 0 || !Number.isInteger(at)) return of(utcMs);
-    let value = known[at];
-    if (value === undefined) {
-      value = of(utcMs);
-      // Without holes, or the array would become a table.
-      while (known.length < at) known.push(undefined);
-      known[at] = value;
+    const at = (utcMs / GRID_MS) & (CACHED_INSTANTS - 1);
+    if (instants[at] !== utcMs) {
+      values[at] = of(utcMs);
+      instants[at] = utcMs;
     }
-    return value;
+    return values[at]!;
   };
 }
 
@@ -66,7 +79,7 @@ const DEG_PER_MICRO_DEG = 1e-6;
 const NIGHT_DEG = 1;
 
 /** Instants at which no roof of the community sees the sun: their PV is 0 and need not be computed. */
-function createNight({ members }: Genesis, fromMs: number): (utcMs: number) => boolean {
+function createNight({ members }: Genesis): (utcMs: number) => boolean {
   const centre = {
     latitudeMicroDeg: meanBy(members, (member) => member.latitudeMicroDeg),
     longitudeMicroDeg: meanBy(members, (member) => member.longitudeMicroDeg),
@@ -77,17 +90,16 @@ function createNight({ members }: Genesis, fromMs: number): (utcMs: number) => b
     return Math.max(most, north + east);
   }, 0);
   const below = -NIGHT_DEG - spread * DEG_PER_MICRO_DEG;
-  return remembered(fromMs, (utcMs) => solarPosition({ ...centre, utcMs }).elevationDeg < below);
+  return once((utcMs) => solarPosition({ ...centre, utcMs }).elevationDeg < below);
 }
 
-/** The world of the daemon's households, each instant of it from `fromMs` on computed once for all of them. */
-function createWorld(genesis: Genesis, feedsSeed: bigint, fromMs: number): HouseholdWorld<HomeAttributes> {
-  const isNight = createNight(genesis, fromMs);
-  const once = <T>(of: (utcMs: number) => T) => remembered(fromMs, of);
+/** The world of the daemon's households, each instant of it computed once for all of them. */
+function createWorld(genesis: Genesis, feedsSeed: bigint): HouseholdWorld<HomeAttributes> {
+  const isNight = createNight(genesis);
   const sun = once(sunAt);
   return {
     expectedLoadW,
-    localTime: once(centralEuropeanTime),
+    localTime: once(localClock(genesis.policy)),
     clearSkyPvW: (system) => (isNight(system.utcMs) ? 0 : clearSkyPvW(system, sun(system.utcMs))),
     clearnessBpsAt: once(createClearness(feedsSeed, genesis.params.calendarStartMs).clearnessBpsAt),
     temperatureAt: once(createClimate(feedsSeed).temperatureAt),
@@ -104,18 +116,25 @@ function createWorld(genesis: Genesis, feedsSeed: bigint, fromMs: number): House
 export function emptyExogenousSeries(
   options: ExogenousOptions,
   allocate: (length: number) => Uint32Array = (length) => new Uint32Array(length),
+  heldSteps = options.steps,
 ): ExogenousSeries {
   const { genesis, steps, pastSteps, feedsSeed } = options;
   const seriesOf = (length: number) => ({
     steps: length,
+    heldSteps: length,
     loadWh: allocate(genesis.members.length * length),
     pvWh: allocate(genesis.members.length * length),
   });
   const prices = createSyntheticYear(feedsSeed);
-  const { temperatureAt } = createClimate(feedsSeed);
+  const temperatureAt = localWeather(
+    options.models[0] ?? {},
+    'temperatureCentiC',
+    createClimate(feedsSeed).temperatureAt,
+  );
   const instants = Array.from({ length: steps }, (_, step) => calendarMs(genesis, step));
   return {
-    ...seriesOf(steps),
+    ...seriesOf(heldSteps),
+    steps,
     past: seriesOf(pastSteps),
     wholesaleMicroEurPerKwh: Int32Array.from(instants, (utcMs) => prices.at(utcMs)!),
     temperatureCentiC: Int32Array.from(instants, temperatureAt),
@@ -131,38 +150,52 @@ export function createHomes(
   options: ExogenousOptions,
   exogenous: ExogenousSeries,
 ): (untilStep: number) => void {
-  const { genesis, pastSteps, feedsSeed, householdSeeds } = options;
-  const world = createWorld(genesis, feedsSeed, calendarMs(genesis, -pastSteps));
+  const { genesis, pastSteps, feedsSeed, householdSeeds, models } = options;
+  const world = createWorld(genesis, feedsSeed);
   const durationMs = genesis.params.stepNominalMs;
   const homes = genesis.members.map((member, m) => {
     const { attributes, pvWp, latitudeMicroDeg, longitudeMicroDeg } = homeOf(member);
     // With the shape of what the house asks the sky about: spreading it into that then costs a third (V8 of Node 20).
     const utcMs = genesis.params.calendarStartMs + 0.5;
     const location = { latitudeMicroDeg, longitudeMicroDeg, utcMs, pvWp, temperatureCentiC: 0 };
-    return { attributes, location, pvWp, batteryWh: 0, batteryPowerW: 0, seed: householdSeeds[m]! };
+    return {
+      attributes,
+      location,
+      pvWp,
+      batteryWh: 0,
+      batteryPowerW: 0,
+      seed: householdSeeds[m]!,
+      model: models[m],
+    };
   });
-  const live = (house: Household, step: number, into: Series, at: number): void => {
-    const { loadWh, pvWh } = house.deliver({ startMs: calendarMs(genesis, step), durationMs });
+  const sourceOf = (home: (typeof homes)[number]): ((step: number) => HomeEnergy) => {
+    const { loadWh, pvWh } = home.model?.series ?? {};
+    if (loadWh && (pvWh || home.pvWp === 0))
+      return (step) => ({ loadWh: loadWh[step]!, pvWh: pvWh?.[step] ?? 0 });
+    const house = createHousehold(home, world);
+    return (step) => house.deliver({ startMs: calendarMs(genesis, step), durationMs });
+  };
+  const store = (into: Series, member: number, step: number, { loadWh, pvWh }: HomeEnergy): void => {
+    const at = indexOf(into, member, step);
     into.loadWh[at] = loadWh;
     into.pvWh[at] = pvWh;
   };
-  const { past } = exogenous;
   for (const [m, home] of homes.entries()) {
-    const house = createHousehold(home, world);
-    for (let i = 0; i < pastSteps; i++) {
-      live(house, i - pastSteps, past, m * pastSteps + i);
-    }
+    if (isMeasured(home.model)) continue;
+    const source = sourceOf(home);
+    for (let i = 0; i < pastSteps; i++) store(exogenous.past, m, i, source(i - pastSteps));
   }
   // Meters that count from the first step on round as those of the nodes do.
-  const houses = homes.map((home) => createHousehold(home, world));
+  const sources = homes.map(sourceOf);
   let drawn = 0;
   return (untilStep) => {
-    for (const [m, house] of houses.entries()) {
-      for (let step = drawn; step < untilStep; step++) {
-        live(house, step, exogenous, m * exogenous.steps + step);
+    while (drawn < untilStep) {
+      const end = Math.min(untilStep, drawn + STRIDE);
+      for (const [m, source] of sources.entries()) {
+        for (let step = drawn; step < end; step++) store(exogenous, m, step, source(step));
       }
+      drawn = end;
     }
-    drawn = Math.max(drawn, untilStep);
   };
 }
 

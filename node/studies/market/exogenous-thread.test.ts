@@ -1,7 +1,9 @@
 /** Homes that live in the real thread. */
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bundleWorker } from '../../services/member/testing/worker.ts';
 import { studyCommunity } from './community.ts';
+import { energyAt } from './exogenous-series.ts';
 import { createExogenousThread, type ExogenousThread } from './exogenous-thread.ts';
 
 const CHOICE = { preset: 'demo', config: null, seed: '5', steps: 700 };
@@ -18,19 +20,18 @@ afterAll(() => {
 });
 
 describe('exogenous series in a worker thread', () => {
-  it('is the same as in this one, to a step that was waited for and to the end', async () => {
+  it('gives the same values as this thread while holding only a part of them', async () => {
     const whole = studyCommunity(CHOICE);
     const growing = studyCommunity(CHOICE, thread.draw);
     expect(growing.genesis).toEqual(whole.genesis);
-    await thread.reached(100);
-    const first = ({ exogenous }: typeof whole) => [
-      exogenous.past,
-      exogenous.loadWh.slice(0, 100),
-      exogenous.pvWh.slice(0, 100),
-    ];
-    expect(first(growing)).toEqual(first(whole));
-    await thread.reached(CHOICE.steps + 72);
-    expect(growing.exogenous).toEqual(whole.exogenous);
+    expect(growing.exogenous.loadWh.length).toBeLessThan(whole.exogenous.loadWh.length);
+    for (let step = 0; step < CHOICE.steps; step++) {
+      await thread.reached(step + 100);
+      const read = ({ exogenous, genesis }: typeof whole) =>
+        genesis.members.map((_, member) => energyAt(exogenous, member, step));
+      expect(read(growing)).toEqual(read(whole));
+    }
+    expect(growing.exogenous.past).toEqual(whole.exogenous.past);
   });
 
   it('says what stopped it', async () => {

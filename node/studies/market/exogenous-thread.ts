@@ -1,15 +1,27 @@
 /** Nature drawn in a thread of its own, ahead of the market: on two cores a long study waits for the market alone. */
+
 import { Worker } from 'node:worker_threads';
-import { type ExogenousOptions, type ExogenousSeries, emptyExogenousSeries } from './exogenous-series.ts';
+import { isMeasured } from '../../household/model.ts';
+import { stepsPerDay } from '../../market/windows.ts';
+import {
+  createHomes,
+  type ExogenousOptions,
+  type ExogenousSeries,
+  emptyExogenousSeries,
+  STRIDE,
+} from './exogenous-series.ts';
 import type { ExogenousThreadData } from './exogenous-worker.ts';
 
 export interface ExogenousThread {
   /** Begins to draw; loads and PV are 0 until they are reached, those of the past too. Called once. */
   draw(options: ExogenousOptions): ExogenousSeries;
-  /** Waits until the past and all steps before `step` are drawn; throws what stopped the thread. */
+  /** Waits until the past and the `KEPT_DAYS` before `step` can be read; throws what stopped the thread. */
   reached(step: number): Promise<void>;
   close(): void;
 }
+
+/** A study reads from a few steps back to three days ahead. Older steps are overwritten. */
+const KEPT_DAYS = 5;
 
 const shared = (length: number): Uint32Array =>
   new Uint32Array(new SharedArrayBuffer(length * Uint32Array.BYTES_PER_ELEMENT));
@@ -21,15 +33,28 @@ export function createExogenousThread(
   let worker: Worker | null = null;
   let steps = 0;
   let drawn = 0;
+  let requested = 0;
+  let request = (untilStep: number): void => worker!.postMessage(untilStep);
   let failure: unknown = null;
   let wake = (): void => {};
   return {
     draw(options) {
-      const exogenous = emptyExogenousSeries(options, shared);
       steps = options.steps;
+      const heldSteps = Math.min(steps, KEPT_DAYS * stepsPerDay(options.genesis) + 2 * STRIDE);
+      const exogenous = emptyExogenousSeries(options, shared, heldSteps);
+      // A thread would need its own copy of the measured series.
+      if (options.models.some(isMeasured)) {
+        const draw = createHomes(options, exogenous);
+        request = (untilStep) => {
+          draw(untilStep);
+          drawn = untilStep;
+        };
+        return exogenous;
+      }
       worker = new Worker(workerUrl, {
         workerData: { options, exogenous } satisfies ExogenousThreadData,
         execArgv: [],
+        resourceLimits: { maxYoungGenerationSizeMb: 4 },
       });
       worker.on('message', (step: number) => {
         drawn = step;
@@ -42,6 +67,10 @@ export function createExogenousThread(
       return exogenous;
     },
     async reached(step) {
+      while (requested < Math.min(step + STRIDE, steps)) {
+        requested = Math.min(steps, requested + STRIDE);
+        request(requested);
+      }
       while (drawn < Math.min(step, steps)) {
         if (failure !== null) throw failure;
         await new Promise<void>((resolve) => {

@@ -8,13 +8,9 @@ export interface ExogenousThreadData {
   readonly exogenous: ExogenousSeries;
 }
 
-/** Each home lives through so many steps before the next one's turn. */
-const STRIDE = 336;
-
 const { options, exogenous } = workerData as ExogenousThreadData;
 const draw = createHomes(options, exogenous);
-for (let step = 0; step < options.steps; ) {
-  step = Math.min(options.steps, step + STRIDE);
-  draw(step);
-  parentPort!.postMessage(step);
-}
+parentPort!.on('message', (untilStep: number) => {
+  draw(untilStep);
+  parentPort!.postMessage(untilStep);
+});

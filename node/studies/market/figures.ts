@@ -6,6 +6,7 @@ import { communityStepOf, isBetweenMembers } from '../../analytics/kpi/settled-s
 import { sharedEnergyWh } from '../../market/sharing/savings.ts';
 import { calendarMs, stepsPerDay } from '../../market/windows.ts';
 import { accountName } from '../../protocol/accounts.ts';
+import { localeOf } from '../../protocol/locale.ts';
 import type { Preset } from '../../protocol/presets/interface.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import type { FigureData, FigureMember, FigureStep } from '../../reports/html/data.ts';
@@ -14,8 +15,8 @@ import { raceForBlocks } from '../compare/mining.ts';
 import type { SettledStep } from './run.ts';
 
 export interface FigureCollector {
-  add(settled: SettledStep, community: CommunityStep): void;
-  data(title: string): FigureData;
+  add(settled: SettledStep, community: CommunityStep): FigureStep;
+  data(title: string): Omit<FigureData, 'steps'>;
 }
 
 /** The community, and the seed that it was drawn from. */
@@ -32,7 +33,6 @@ export function createFigureCollector({ genesis, preset, seed }: FigureSource): 
   const nameOf = (number: number) => preset.community.pool[number]?.name ?? `zone ${number}`;
   const rowOf = (member: number) => numbers.indexOf(genesis.members[member]!.neighbourhood);
   const betweenWh = numbers.map(() => numbers.map(() => 0));
-  const steps: FigureStep[] = [];
   const firstDay: SettledStep[] = [];
   const members = genesis.members.map(
     ({ neighbourhood, pvWp, batteryWh }, account): FigureMember => ({
@@ -51,7 +51,6 @@ export function createFigureCollector({ genesis, preset, seed }: FigureSource): 
   );
   return {
     add(settled, community) {
-      steps.push(stepOf(settled, community, calendarMs(genesis, settled.step)));
       if (firstDay.length < stepsPerDay(genesis)) firstDay.push(settled);
       for (const line of community.members) addMember(members[line.member]!, line, community);
       for (const bill of memberBills([community]))
@@ -59,11 +58,12 @@ export function createFigureCollector({ genesis, preset, seed }: FigureSource): 
       for (const trade of settled.trades) {
         if (isBetweenMembers(trade)) betweenWh[rowOf(trade.seller)]![rowOf(trade.buyer)]! += trade.energyWh;
       }
+      return stepOf(settled, community, calendarMs(genesis, settled.step));
     },
     data: (title) => ({
       title,
+      locale: localeOf(genesis.policy),
       stepMs: genesis.params.stepNominalMs,
-      steps,
       members,
       neighbourhoods: numbers.map(nameOf),
       betweenWh,
@@ -125,6 +125,6 @@ function stepOf(settled: SettledStep, community: CommunityStep, startMs: number)
 /** Adds up settled steps that are at hand. */
 export function figureDataOf(source: FigureSource, steps: readonly SettledStep[], title: string): FigureData {
   const book = createFigureCollector(source);
-  for (const settled of steps) book.add(settled, communityStepOf(settled));
-  return book.data(title);
+  const added = steps.map((settled) => book.add(settled, communityStepOf(settled)));
+  return { ...book.data(title), steps: added };
 }

@@ -1,8 +1,10 @@
 /** Folders and files of studies. */
+
 import { mkdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { openAtomicFile, writeFileAtomic } from '../../files/atomic-write.ts';
+import { type AtomicFile, openAtomicFile, writeFileAtomic } from '../../files/atomic-write.ts';
 import { WattmeshError } from '../../util/errors.ts';
+import { getOrInsert } from '../../util/maps.ts';
 
 function outFolderError(path: string, cause: unknown): WattmeshError {
   return new WattmeshError({
@@ -39,25 +41,28 @@ export function writeOutFiles(folder: string, files: Readonly<Record<string, str
   });
 }
 
-/** Writes a file piece by piece; it replaces the old one only if `produce` succeeds. Throws OUT_FOLDER. */
-export async function streamOutFile<T>(
-  path: string,
-  produce: (write: (text: string) => void) => Promise<T>,
-): Promise<T> {
-  const guarded = <R>(action: () => R): R => {
+/** Appends text to the named result file. */
+export type WriteResult = (name: string, text: string) => void;
+
+/** Writes files piece by piece; they replace the old ones only if `produce` succeeds. Throws OUT_FOLDER. */
+export async function streamOutFiles<T>(
+  folder: string,
+  produce: (write: WriteResult) => Promise<T>,
+): Promise<{ result: T; paths: string[] }> {
+  const files = new Map<string, AtomicFile>();
+  const use = (path: string, action: (file: AtomicFile) => void): void => {
     try {
-      return action();
+      action(getOrInsert(files, path, () => openAtomicFile(path)));
     } catch (cause) {
       throw outFolderError(path, cause);
     }
   };
-  const file = guarded(() => openAtomicFile(path));
   try {
-    const result = await produce((text) => guarded(() => file.write(text)));
-    guarded(file.commit);
-    return result;
+    const result = await produce((name, text) => use(join(folder, name), (file) => file.write(text)));
+    for (const path of files.keys()) use(path, (file) => file.commit());
+    return { result, paths: [...files.keys()] };
   } finally {
-    file.close();
+    for (const file of files.values()) file.close();
   }
 }
 

@@ -3,7 +3,7 @@ import { createHomeForecast, type HomeForecast } from '../../agent/home-forecast
 import type { Outlook } from '../../agent/outlook.ts';
 import type { Genesis, Member } from '../../protocol/types.ts';
 import { homeOf } from '../../services/member/household-meter.ts';
-import type { ExogenousSeries } from './exogenous-series.ts';
+import { type ExogenousSeries, energyAt } from './exogenous-series.ts';
 
 /** The daemon's own forecasts; roofs of one neighbourhood count as standing in one place, so that they share its sun. */
 export function createOwnForecast(given: {
@@ -27,8 +27,7 @@ export function createPerfectForecast(exogenous: ExogenousSeries, member: number
     learn: () => {},
     forecast(step) {
       // Beyond the study a plan needs some value: the last one.
-      const at = member * exogenous.steps + Math.min(step, exogenous.steps - 1);
-      return { loadWh: exogenous.loadWh[at]!, pvWh: exogenous.pvWh[at]! };
+      return energyAt(exogenous, member, Math.min(step, exogenous.steps - 1));
     },
   };
 }

@@ -1,13 +1,16 @@
 import { expect, it } from 'vitest';
+import { homeBatteries } from '../../analytics/kpi/stand-alone.ts';
 import { greedyBattery } from '../../household/battery.ts';
-import { NODE_BATTERY, type StudyBattery, studyBatteryOf } from './planner.ts';
+import type { Genesis } from '../../protocol/types.ts';
+import { NODE_BATTERY, type StudyBattery } from './planner.ts';
 
 const durationMs = 3_600_000;
+const genesis = { members: [{ batteryWh: 1000 }], params: { stepNominalMs: durationMs } } as Genesis;
 
 it("a study's battery takes two hours and loses a tenth, or takes one step, or loses nothing", () => {
   const charged = (change: Partial<StudyBattery>) =>
     greedyBattery({
-      ...studyBatteryOf({ ...NODE_BATTERY, ...change }, 1000, durationMs),
+      ...homeBatteries(genesis, { ...NODE_BATTERY, ...change })[0]!,
       netLoadWh: -4000,
       storedWh: 0,
       durationMs,

@@ -4,17 +4,9 @@ import type { HomeEnergy } from '../../agent/home-forecast.ts';
 import type { ChainNews, MarketView } from '../../agent/interface.ts';
 import type { Dispatcher } from '../../agent/planning.ts';
 import { createTrader, type TraderOptions } from '../../agent/trader.ts';
-import {
-  type Battery,
-  DEFAULT_EFFICIENCY_BPS,
-  DEFAULT_WEAR_MICRO_EUR_PER_KWH,
-  greedyBattery,
-} from '../../household/battery.ts';
+import { DEFAULT_EFFICIENCY_BPS, greedyBattery } from '../../household/battery.ts';
 import { ASK, BID } from '../../market/clearing/interface.ts';
-import { batteryPowerW } from '../../protocol/households.ts';
 import type { Payloads } from '../../protocol/types.ts';
-import { BPS_ONE } from '../../protocol/units.ts';
-import { HOUR_MS } from '../../util/time.ts';
 import { flowOf, type HouseFlow } from './runner.ts';
 
 /** The batteries of a study and how they are run. */
@@ -33,16 +25,6 @@ export const NODE_BATTERY: StudyBattery = {
   isPowerLimited: true,
 };
 
-export function studyBatteryOf(
-  { efficiencyBps, isPowerLimited }: StudyBattery,
-  capacityWh: number,
-  durationMs: number,
-): Battery {
-  const fillingWh = Math.ceil((capacityWh * BPS_ONE) / efficiencyBps);
-  const powerW = isPowerLimited ? batteryPowerW(capacityWh) : Math.ceil((fillingWh * HOUR_MS) / durationMs);
-  return { capacityWh, powerW, efficiencyBps, wearMicroEurPerKwh: DEFAULT_WEAR_MICRO_EUR_PER_KWH };
-}
-
 export interface StudyMember {
   /** Null: nothing is worth an order, or the member is suspended. */
   order(step: number, view: MarketView): Payloads['order'] | null;
@@ -55,7 +37,7 @@ export function createStudyMember(options: TraderOptions): StudyMember {
   const trader = createTrader(options);
   const { capacityWh, powerW, efficiencyBps } = options.battery;
   const durationMs = options.genesis.params.stepNominalMs;
-  let storedWh = 0;
+  let storedWh = options.battery.initialWh ?? 0;
   return {
     news: trader.news,
     order(step, view) {

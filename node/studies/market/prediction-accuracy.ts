@@ -51,47 +51,58 @@ function mean({ apart, share }: Sum, count: number): MeanError {
 /** Of the community's price; `stepsPerDay` as the genesis has it. The first day, without a day before it, is left out. */
 export function createPredictionTracker(stepsPerDay: number): PredictionTracker {
   const realised: number[] = [];
-  const issued: Prediction[] = [];
+  /** The first price of each prediction, by target step. */
+  const firsts: number[] = [];
+  let pending: Prediction[] = [];
+  const horizons = Array.from({ length: PREDICTION_STEPS }, () => ({
+    predictions: 0,
+    confidence: 0,
+    model: nothing(),
+    last: nothing(),
+    sameTime: nothing(),
+  }));
+  const score = (target: number, price: number): void => {
+    pending = pending.filter((each) => target < each.firstTargetStep + each.pricesMicroEurPerKwh.length);
+    for (const { issuedStep, firstTargetStep, pricesMicroEurPerKwh, confidencesBps } of pending) {
+      const i = target - firstTargetStep;
+      const sums = horizons[i];
+      const before = realised[target - stepsPerDay * Math.ceil((target - issuedStep) / stepsPerDay)];
+      if (sums === undefined || before === undefined) continue;
+      sums.predictions++;
+      sums.confidence += confidencesBps[i]!;
+      add(sums.model, pricesMicroEurPerKwh[i]!, price);
+      add(sums.last, realised[issuedStep]!, price);
+      add(sums.sameTime, before, price);
+    }
+  };
   return {
     add({ predictions, predictionInputs }) {
+      for (const prediction of predictions.filter(({ member }) => member === NOBODY)) {
+        pending.push(prediction);
+        firsts[prediction.firstTargetStep] = prediction.pricesMicroEurPerKwh[0]!;
+      }
       for (const { issuedStep, settled } of predictionInputs) {
         realised[issuedStep] = settled.priceMicroEurPerKwh;
+        score(issuedStep, settled.priceMicroEurPerKwh);
       }
-      issued.push(...predictions.filter(({ member }) => member === NOBODY));
     },
     pairs: () =>
-      issued.flatMap(({ firstTargetStep, pricesMicroEurPerKwh: [first] }) => {
-        const price = realised[firstTargetStep];
-        if (price === undefined || first === undefined) return [];
-        const naiveMicroEurPerKwh = realised[firstTargetStep - stepsPerDay] ?? null;
-        const forecast = { forecastMicroEurPerKwh: first, naiveMicroEurPerKwh, quantiles: [] };
-        return { realisedMicroEurPerKwh: price, ...forecast };
+      firsts.flatMap((forecastMicroEurPerKwh, step) => {
+        const price = realised[step];
+        if (price === undefined) return [];
+        const naiveMicroEurPerKwh = realised[step - stepsPerDay] ?? null;
+        return { realisedMicroEurPerKwh: price, forecastMicroEurPerKwh, naiveMicroEurPerKwh, quantiles: [] };
       }),
-    accuracy() {
-      return Array.from({ length: PREDICTION_STEPS }, (_, i) => {
-        const [model, last, sameTime] = [nothing(), nothing(), nothing()];
-        let predictions = 0;
-        let confidence = 0;
-        for (const { issuedStep, firstTargetStep, pricesMicroEurPerKwh, confidencesBps } of issued) {
-          const target = firstTargetStep + i;
-          const price = realised[target];
-          const before = realised[target - stepsPerDay * Math.ceil((target - issuedStep) / stepsPerDay)];
-          if (price === undefined || before === undefined) continue;
-          predictions++;
-          confidence += confidencesBps[i]!;
-          add(model, pricesMicroEurPerKwh[i]!, price);
-          add(last, realised[issuedStep]!, price);
-          add(sameTime, before, price);
-        }
-        return {
+    accuracy: () =>
+      horizons
+        .map(({ predictions, confidence, model, last, sameTime }, i) => ({
           horizon: i + 1,
           predictions,
           model: mean(model, predictions),
           last: mean(last, predictions),
           sameTime: mean(sameTime, predictions),
           confidenceBps: Math.round(confidence / predictions),
-        };
-      }).filter(({ predictions }) => predictions > 0);
-    },
+        }))
+        .filter(({ predictions }) => predictions > 0),
   };
 }

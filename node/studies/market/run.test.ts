@@ -64,7 +64,7 @@ describe('a study of the market alone', () => {
       expect(lines.every(({ flags }) => flags === 0)).toBe(true);
       expect(flows.map(({ importWh }) => importWh)).toEqual(lines.map(({ importWh }) => importWh));
     }
-    expect(result.refusals).toEqual([]);
+    expect(result.refused).toEqual({});
     expect(steps.some(({ clearing }) => clearing.tradedWh > 0)).toBe(true);
   });
 

@@ -6,17 +6,26 @@ import { createOutlook, type Outlook } from '../../agent/outlook.ts';
 import type { PricingStrategy } from '../../agent/pricing.ts';
 import type { SizingName } from '../../agent/sizing.ts';
 import type { PastStep } from '../../agent/warm-up.ts';
-import type { HomeStep, SettledStep as MarketStep } from '../../analytics/kpi/settled-step.ts';
-import { createStandAloneHomes, type StandAloneHomes } from '../../analytics/kpi/stand-alone.ts';
+import {
+  billedPrices,
+  type HomeStep,
+  type SettledStep as MarketStep,
+} from '../../analytics/kpi/settled-step.ts';
+import {
+  createStandAloneHomes,
+  homeBatteries,
+  type StandAloneHomes,
+} from '../../analytics/kpi/stand-alone.ts';
 import { executeBody, isViolation } from '../../consensus/apply-block.ts';
 import { createGenesisState } from '../../consensus/genesis.ts';
+import { type HomeModel, isMeasured } from '../../household/model.ts';
 import { forecastReference } from '../../market/observations.ts';
 import { stepPrices } from '../../market/tariff.ts';
 import { openSteps, stepsPerDay } from '../../market/windows.ts';
 import type { ClearingReceipt, Receipts, SettlementLine, Trade } from '../../protocol/receipts.ts';
 import type { OrderEntry } from '../../protocol/state.ts';
 import type { StateStore } from '../../protocol/state-interface.ts';
-import type { Genesis } from '../../protocol/types.ts';
+import type { Genesis, TransactionBody } from '../../protocol/types.ts';
 import { rulesOfStep } from '../../protocol/versions.ts';
 import { clearedNews, homesOf } from '../../services/member/market-events.ts';
 import { PRIORS } from '../../services/member/priors.ts';
@@ -24,15 +33,9 @@ import { toHex } from '../../util/bytes.ts';
 import { assert } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/maps.ts';
 import { createRng } from '../../util/rng.ts';
-import type { ExogenousSeries } from './exogenous-series.ts';
+import { type ExogenousSeries, energyAt } from './exogenous-series.ts';
 import { createOwnForecast, createPerfectForecast } from './forecast.ts';
-import {
-  createStudyMember,
-  NODE_BATTERY,
-  type StudyBattery,
-  type StudyMember,
-  studyBatteryOf,
-} from './planner.ts';
+import { createStudyMember, NODE_BATTERY, type StudyBattery, type StudyMember } from './planner.ts';
 import {
   BLOCKS_AFTER,
   BLOCKS_BEFORE,
@@ -55,10 +58,16 @@ export interface StudyOptions {
   readonly sizing: SizingName;
   /** Absent: as the nodes have it. */
   readonly battery?: StudyBattery;
+  /** By member; overrides the batteries' defaults. */
+  readonly models?: readonly HomeModel[];
   /** Executes every block again as a node would, and compares state roots once a day and at the end. */
   readonly replay: boolean;
   /** Told of every settled step, in order. */
   readonly onStep: (step: SettledStep) => void;
+  /** Awaited after `onStep`; the transactions go into the next block. It must not change the state. */
+  readonly afterStep?:
+    | ((step: SettledStep, state: StateStore) => Promise<readonly TransactionBody[]>)
+    | undefined;
   /** Told of the receipts of every block. */
   readonly onReceipts?: (receipts: Receipts) => void;
 }
@@ -74,7 +83,8 @@ export interface SettledStep extends MarketStep {
 export interface StudyResult {
   readonly blocks: number;
   readonly transactions: number;
-  readonly refusals: StudyBlock['refusals'];
+  /** Rejected transactions by code. */
+  readonly refused: Record<string, number>;
   /** After the last block, and at the end of every day, by height. */
   readonly stateRoot: string;
   readonly dailyRoots: readonly { height: number; stateRoot: string }[];
@@ -98,6 +108,7 @@ interface Study {
   readonly outlook: Outlook;
   readonly community: CommunityForecast;
   readonly open: Map<number, OpenStep>;
+  readonly submitted: TransactionBody[];
 }
 
 function createStudy(options: StudyOptions): Study {
@@ -107,7 +118,8 @@ function createStudy(options: StudyOptions): Study {
   assert(params.orderWindowMs >= BLOCKS_BEFORE * params.stepMs, 'orders are open for two steps');
   const outlook = createOutlook({ genesis, usual: PRIORS });
   const state = createGenesisState(genesis);
-  const { battery = NODE_BATTERY } = options;
+  const { battery = NODE_BATTERY, models = [] } = options;
+  const batteries = homeBatteries(genesis, battery, models);
   const realPrice = (step: number) => exogenous.wholesaleMicroEurPerKwh[Math.min(step, exogenous.steps - 1)]!;
   const community = createCommunityForecast({
     genesis,
@@ -125,25 +137,25 @@ function createStudy(options: StudyOptions): Study {
       neighbourhood: member.neighbourhood,
       connectionW: member.connectionW,
       forecast: own,
-      past: forecast === 'perfect' ? [] : pastOf(exogenous, account),
+      past: forecast === 'perfect' || isMeasured(models[account]) ? [] : pastOf(exogenous, account),
       pricing,
       sizing: options.sizing,
-      battery: studyBatteryOf(battery, member.batteryWh, params.stepNominalMs),
+      battery: batteries[account]!,
       dispatcher: battery.dispatcher,
       trading: { reserveWh: 0 },
       community,
       rng: createRng(agentSeeds[account]!),
     });
   });
-  return { options, state, members, outlook, community, open: new Map() };
+  return { options, state, members, outlook, community, open: new Map(), submitted: [] };
 }
 
 /** What a member knows of its home from before the study. */
 function pastOf({ past }: ExogenousSeries, account: number): PastStep[] {
-  return Array.from({ length: past.steps }, (_, i) => {
-    const at = account * past.steps + i;
-    return { step: i - past.steps, loadWh: past.loadWh[at]!, pvWh: past.pvWh[at]! };
-  });
+  return Array.from({ length: past.steps }, (_, i) => ({
+    step: i - past.steps,
+    ...energyAt(past, account, i),
+  }));
 }
 
 /** What the chain shows before a block; members differ in their factors and suspensions. */
@@ -193,10 +205,8 @@ function participantsOf(study: Study): Participants {
     }),
     orders: (step) => members.map((member, account) => member.order(step, memberView(study, view, account))),
     deliver: (step) =>
-      members.map((member, account) => {
-        const at = account * exogenous.steps + step;
-        return member.deliver(step, { loadWh: exogenous.loadWh[at]!, pvWh: exogenous.pvWh[at]! });
-      }),
+      members.map((member, account) => member.deliver(step, energyAt(exogenous, account, step))),
+    submitted: () => study.submitted.splice(0),
   };
 }
 
@@ -212,7 +222,7 @@ function inform({ members, community }: Study, receipts: Receipts): void {
 }
 
 /** Sorts what a block decided into the steps that are still open; hands over those that it settled. */
-function record(study: Study, block: StudyBlock, standAlone: StandAloneHomes): void {
+function* record(study: Study, block: StudyBlock, standAlone: StandAloneHomes): Generator<SettledStep> {
   const { options, open, state } = study;
   const { receipts, bonusesDueNanoEur, flows } = block;
   if (flows.length > 0)
@@ -243,11 +253,12 @@ function record(study: Study, block: StudyBlock, standAlone: StandAloneHomes): v
     assert(clearing !== null, `step ${step} is settled before it is cleared`);
     const { policy } = options.genesis;
     const { wholesaleMicroEurPerKwh } = clearing;
-    const prices = stepPrices(options.genesis, policy, { step, wholesaleMicroEurPerKwh });
+    const prices =
+      billedPrices(lines) ?? stepPrices(options.genesis, policy, { step, wholesaleMicroEurPerKwh });
     open.delete(step);
     // Version 6 pays rewards at settlement instead of at clearing.
     if (lines[0]!.sharing) rest.bonusesDueNanoEur = bonusesDueNanoEur;
-    options.onStep({ step, clearing, prices, lines, ...rest });
+    yield { step, clearing, prices, lines, ...rest };
   }
 }
 
@@ -277,15 +288,18 @@ export async function runStudy(options: StudyOptions, signal?: AbortSignal): Pro
   const study = createStudy(options);
   let replayed = options.replay ? createGenesisState(options.genesis) : null;
   const dailyRoots: { height: number; stateRoot: string }[] = [];
-  const refusals: StudyBlock['refusals'][number][] = [];
-  const standAlone = createStandAloneHomes(options.genesis, options.battery);
+  const refused: Record<string, number> = {};
+  const standAlone = createStandAloneHomes(options.genesis, options.battery, options.models);
   let transactions = 0;
   for (const block of runBlocks(options.genesis, study.state, participantsOf(study))) {
     const { step, height } = block;
     inform(study, block.receipts);
-    record(study, block, standAlone);
+    for (const settled of record(study, block, standAlone)) {
+      options.onStep(settled);
+      if (options.afterStep) study.submitted.push(...(await options.afterStep(settled, study.state)));
+    }
     options.onReceipts?.(block.receipts);
-    refusals.push(...block.refusals);
+    for (const { code } of block.refusals) refused[code] = (refused[code] ?? 0) + 1;
     transactions += block.bodies.length;
     replayed &&= replayBlock(options.genesis, replayed, block);
     if ((step + 1) % perDay !== 0 && step !== steps + BLOCKS_AFTER - 1) continue;
@@ -299,5 +313,5 @@ export async function runStudy(options: StudyOptions, signal?: AbortSignal): Pro
     signal?.throwIfAborted();
   }
   const { height: blocks, stateRoot } = dailyRoots.at(-1)!;
-  return { blocks, transactions, refusals, stateRoot, dailyRoots, replayedBlocks: replayed ? blocks : 0 };
+  return { blocks, transactions, refused, stateRoot, dailyRoots, replayedBlocks: replayed ? blocks : 0 };
 }

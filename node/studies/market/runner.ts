@@ -9,7 +9,7 @@ import type { HomeEnergy } from '../../agent/home-forecast.ts';
 import { MIN_ORDER_WH } from '../../agent/trader.ts';
 import { executeBlock } from '../../market/pipeline.ts';
 import { connectionLimitWh, deliveryStartMs } from '../../market/windows.ts';
-import { createBody } from '../../protocol/codec.ts';
+import { compareTransactions, createBody } from '../../protocol/codec.ts';
 import type { Receipts } from '../../protocol/receipts.ts';
 import type { StateStore } from '../../protocol/state-interface.ts';
 import type { Genesis, Payloads, TransactionBody } from '../../protocol/types.ts';
@@ -51,6 +51,8 @@ export interface Participants {
   /** Null: no order. The runner caps each order at the member's connection limit. */
   orders(step: number): (Payloads['order'] | null)[];
   deliver(step: number): HouseFlow[];
+  /** Other transactions for the next block, such as the regulator's. */
+  submitted?(): readonly TransactionBody[];
 }
 
 export interface StudyBlock {
@@ -109,6 +111,11 @@ export function* runBlocks(
     const flows = during(step - 1, participants.deliver);
     const readings = flows.map((flow, account) => reading(step - 1, account, flow));
     const candidates = [...during(step + 2, observations), ...during(step + 1, orders), ...readings];
+    const submitted = participants.submitted?.() ?? [];
+    if (submitted.length > 0) {
+      candidates.push(...submitted);
+      candidates.sort((a, b) => compareTransactions({ body: a }, { body: b }));
+    }
     const author = genesis.miners[(height - 1) % genesis.miners.length]!.member;
     const input = { genesis, genesisRoot: state.genesisRoot, state, clockMs, height, author };
     const { receipts, bonusesDueNanoEur, outcome } = executeBlock(input, (apply) => candidates.map(apply));

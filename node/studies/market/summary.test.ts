@@ -1,24 +1,28 @@
 import { parse } from 'csv-parse/sync';
 import { expect, it } from 'vitest';
 import { installHasher } from '../../crypto/hasher.ts';
+import type { FigureData } from '../../reports/html/data.ts';
+import { getOrInsert } from '../../util/maps.ts';
 import { studyCommunity } from './community.ts';
 import { summariseStudy } from './summary.ts';
 
 it.each([5, 6])('streams rows that balance and add up to the outcome under protocol %i', async (protocol) => {
   await installHasher();
-  const pieces: string[] = [];
-  const { summary, figures } = await summariseStudy(
+  const files = new Map<string, string[]>();
+  const summary = await summariseStudy(
     studyCommunity({ preset: 'demo', config: null, seed: '7', steps: 24, protocol }),
     {
       forecast: 'own',
       sizing: undefined,
       battery: 'greedy',
       replay: false,
-      reached: async () => {},
-      writeProsumerStats: (text) => pieces.push(text),
+      write: (name, text) => getOrInsert(files, name, () => []).push(text),
     },
     new AbortController().signal,
   );
+  const pieces = files.get('prosumer_stats.csv')!;
+  const figures: FigureData = JSON.parse(files.get('figures.json')!.join(''));
+  expect(figures.steps).toHaveLength(24);
   expect(pieces).toHaveLength(1 + 24);
   const rows = parse<Record<string, number>>(pieces.join(''), { columns: true, cast: true });
   const total = (column: string) => rows.reduce((sum, row) => sum + row[column]!, 0);

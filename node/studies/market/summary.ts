@@ -1,11 +1,10 @@
-/** Summary and result files of a market-only study. */
+/** Runs a market-only study and summarises it without keeping its steps. */
 
 import type { SizingName } from '../../agent/sizing.ts';
-import { type MemberBill, memberBills } from '../../analytics/kpi/bills.ts';
-import type { CommunityStep } from '../../analytics/kpi/community-step.ts';
 import { emptyKpis } from '../../analytics/kpi/empty-kpis.ts';
-import { type KpiTable, kpisOf } from '../../analytics/kpi/kpi-table.ts';
+import { type KpiTable, kpisOfTotals } from '../../analytics/kpi/kpi-table.ts';
 import { createReferenceBook } from '../../analytics/kpi/references.ts';
+import { createRunTotals } from '../../analytics/kpi/run-totals.ts';
 import {
   addTradeQuality,
   breakEvenPrices,
@@ -13,28 +12,26 @@ import {
   emptyTradeQuality,
   type TradeQuality,
 } from '../../analytics/kpi/settled-step.ts';
+import { homeBatteries } from '../../analytics/kpi/stand-alone.ts';
 import type { PriceReplay } from '../../community/prices.ts';
-import { csvText } from '../../files/csv-output.ts';
-import { calendarMs, stepsPerDay } from '../../market/windows.ts';
-import { accountName } from '../../protocol/accounts.ts';
-import { createProsumerRows, PROSUMER_HEADER } from '../../reports/chain/csv.ts';
-import type { FigureData } from '../../reports/html/data.ts';
+import { stepsPerDay } from '../../market/windows.ts';
+import { localeOf } from '../../protocol/locale.ts';
 import { type Outcome, outcomeOf } from '../../reports/outcome.ts';
-import { createSavingsTracker, type SavingParts } from './bill-breakdown.ts';
+import { createSavingsReporter } from '../savings/reporter.ts';
+import { savingsFiles } from '../savings/text.ts';
+import type { SavingsReport, StudyProgress } from '../savings/types.ts';
 import {
   type DispatcherName,
-  genesisUnder,
   knowledgeOf,
   POLICY_NAMES,
   pricingOf,
   RULE_NAMES,
   type StudiedCommunity,
 } from './community.ts';
-import type { ExogenousThread } from './exogenous-thread.ts';
-import { createFigureCollector } from './figures.ts';
-import { jsonText } from './files.ts';
+import { jsonText, type WriteResult } from './files.ts';
 import { createPredictionTracker, type HorizonAccuracy } from './prediction-accuracy.ts';
-import { runStudy, type StudyResult } from './run.ts';
+import { createResultFiles } from './result-files.ts';
+import { runStudy, type StudyOptions, type StudyResult } from './run.ts';
 
 export interface MarketOnlyOptions {
   /** Undefined: as the preset's studies have it. */
@@ -42,6 +39,8 @@ export interface MarketOnlyOptions {
   sizing: SizingName | undefined;
   battery: DispatcherName | undefined;
   replay: boolean;
+  /** Default: true. */
+  optimum?: boolean | undefined;
 }
 
 /** What the folder's summary.json says; money is decimal nanoEUR. */
@@ -78,68 +77,66 @@ export interface MarketOnlySummary {
   trades: TradeQuality;
   /** Members whose bill is at most their stand-alone cost. */
   membersNotWorse: number;
+  savings: SavingsReport;
 }
 
-interface StudyOutput {
-  summary: MarketOnlySummary;
-  bills: MemberBill[];
-  parts: readonly SavingParts[];
-  figures: FigureData;
+export interface StudyRun extends MarketOnlyOptions, Pick<StudyOptions, 'reached' | 'afterStep'> {
+  /** Absent: no files. */
+  write?: WriteResult | undefined;
+  prices?: PriceReplay | null | undefined;
+  onProgress?: ((progress: StudyProgress) => void) | undefined;
 }
 
-function countCodes(codes: readonly string[]): Record<string, number> {
-  const counts: Record<string, number> = {};
-  for (const code of codes) counts[code] = (counts[code] ?? 0) + 1;
-  return counts;
-}
-
-export async function summariseStudy(
-  community: StudiedCommunity,
-  options: MarketOnlyOptions & Pick<ExogenousThread, 'reached'> & { writeProsumerStats(text: string): void },
-  signal: AbortSignal,
-): Promise<StudyOutput> {
-  const { preset, seed, exogenous, agentSeeds } = community;
-  const { forecast, sizing, battery, label } = knowledgeOf(community, options);
-  const genesis = genesisUnder(community, { rule: null, policy: null, grantNanoEur: null });
-  const pricing = pricingOf(community, null);
-  const steps: CommunityStep[] = [];
+async function measureStudy(community: StudiedCommunity, options: StudyRun, signal: AbortSignal) {
+  const { genesis, preset, models, source, exogenous } = community;
+  const knowledge = knowledgeOf(community, options);
+  const totals = createRunTotals();
   const quality = emptyTradeQuality();
-  const savings = createSavingsTracker(genesis.members.length);
   const references = createReferenceBook(genesis);
-  const book = createFigureCollector({ genesis, preset, seed });
   const predicted = createPredictionTracker(stepsPerDay(genesis));
-  const calendar = { startMs: calendarMs(genesis, 0), stepMs: genesis.params.stepNominalMs };
-  const rowsOf = createProsumerRows((member) => genesis.members[member], calendar, preset.community.pool);
-  options.writeProsumerStats(PROSUMER_HEADER);
+  const files = options.write && createResultFiles(community, options.write);
+  const savings = await createSavingsReporter({
+    name: preset.name,
+    genesis,
+    batteries: homeBatteries(genesis, knowledge.battery, models),
+    community: source,
+    optimum: options.optimum,
+  });
   const result = await runStudy(
     {
-      genesis,
-      exogenous,
-      reached: options.reached,
-      agentSeeds,
-      forecast,
-      pricing,
-      sizing,
-      battery,
-      replay: options.replay,
+      ...options,
+      ...community,
+      ...knowledge,
+      pricing: pricingOf(community, null),
       onReceipts: predicted.add,
       onStep(settled) {
         const step = communityStepOf(settled);
-        steps.push(step);
+        totals.add(step);
         addTradeQuality(quality, settled.trades, breakEvenPrices(genesis, settled.prices));
-        savings.add(settled);
         references.add(settled);
-        book.add(settled, step);
-        options.writeProsumerStats(rowsOf(settled));
+        savings.add(settled, step);
+        files?.add(settled, step);
+        options.onProgress?.({ completedSteps: settled.step + 1, steps: exogenous.steps });
       },
     },
     signal,
   );
-  const bills = memberBills(steps);
-  const kpis = kpisOf(steps, { ...references.references(), priceForecasts: predicted.pairs() });
+  files?.finish(totals.bills());
+  const kpis = kpisOfTotals(totals, { ...references.references(), priceForecasts: predicted.pairs() });
+  return { result, kpis, quality, predictions: predicted.accuracy(), savings: savings.report() };
+}
+
+export async function summariseStudy(
+  community: StudiedCommunity,
+  options: StudyRun,
+  signal: AbortSignal,
+): Promise<MarketOnlySummary> {
+  const { genesis, preset, seed, exogenous } = community;
+  const { forecast, sizing, battery, label } = knowledgeOf(community, options);
+  const { result, kpis, quality, predictions, savings } = await measureStudy(community, options, signal);
   const summary: MarketOnlySummary = {
     kind: 'market-only',
-    outcome: outcomeOf(kpis),
+    outcome: outcomeOf(kpis, localeOf(genesis.policy)),
     preset: preset.name,
     seed,
     steps: exogenous.steps,
@@ -148,124 +145,24 @@ export async function summariseStudy(
     sizing,
     battery: battery.dispatcher,
     study: label,
-    pricing: pricing.name,
+    pricing: pricingOf(community, null).name,
     rule: RULE_NAMES[genesis.params.clearingRule]!,
     policy: POLICY_NAMES[genesis.policy.objective]!,
     blocks: result.blocks,
     transactions: result.transactions,
-    refused: countCodes(result.refusals.map(({ code }) => code)),
+    refused: result.refused,
     stateRoot: result.stateRoot,
     dailyRoots: result.dailyRoots,
     replayedBlocks: result.replayedBlocks,
     kpis,
     emptyKpis: emptyKpis(kpis),
-    predictions: predicted.accuracy(),
+    predictions,
     trades: quality,
-    membersNotWorse: bills.filter(({ savingsNanoEur }) => savingsNanoEur >= 0n).length,
+    membersNotWorse: Number(kpis.members) - Number(kpis.membersWorseOff),
+    ...(options.prices && { priceSource: options.prices.source }),
+    savings,
   };
-  return {
-    summary,
-    bills,
-    parts: savings.parts(),
-    figures: book.data(`${preset.name}, seed ${seed}, ${exogenous.steps} steps`),
-  };
-}
-
-const MEMBER_COLUMNS = [
-  'member',
-  'neighbourhood',
-  'pv_wp',
-  'battery_wh',
-  'cost_nano_eur',
-  'grid_only_nano_eur',
-  'savings_nano_eur',
-  'without_battery_nano_eur',
-  'market_gain_nano_eur',
-  'forecast_loss_nano_eur',
-  'bonus_nano_eur',
-  'penalty_nano_eur',
-  'bought_from_members_wh',
-  'bought_from_aggregator_wh',
-  'sold_to_aggregator_wh',
-  'stand_alone_cost_nano_eur',
-  'netting_gain_nano_eur',
-  'sharing_charges_nano_eur',
-  'loss_protection_nano_eur',
-  'refund_nano_eur',
-  'battery_cost_nano_eur',
-] as const;
-
-const STEP_COLUMNS = [
-  'step',
-  'step_start_utc',
-  'local_wh',
-  'grid_bought_wh',
-  'grid_sold_wh',
-  'wholesale_micro_eur_per_kwh',
-  'grid_buy_micro_eur_per_kwh',
-  'grid_sell_micro_eur_per_kwh',
-  'bonus_nano_eur',
-  'penalty_nano_eur',
-  'mean_stored_wh',
-  'mean_pv_wh',
-  'mean_load_wh',
-  'netted_wh',
-  'shared_wh',
-] as const;
-
-export function resultFiles({ summary, bills, parts, figures }: StudyOutput): Record<string, string> {
-  const members = bills.map((bill) => {
-    const { neighbourhood, pvWp, batteryWh, localBoughtWh, gridBoughtWh, gridSoldWh } =
-      figures.members[bill.member]!;
-    const { costNanoEur, gridOnlyNanoEur, savingsNanoEur, withoutBatteryNanoEur } = bill;
-    const part = parts[bill.member]!;
-    const { marketGainNanoEur, forecastLossNanoEur, bonusNanoEur, penaltyNanoEur } = part;
-    const money = [
-      costNanoEur,
-      gridOnlyNanoEur,
-      savingsNanoEur,
-      withoutBatteryNanoEur,
-      marketGainNanoEur,
-      forecastLossNanoEur,
-      bonusNanoEur,
-      penaltyNanoEur,
-    ];
-    const home = [accountName(bill.member), neighbourhood, pvWp, batteryWh];
-    return [
-      ...home,
-      ...money,
-      localBoughtWh,
-      gridBoughtWh,
-      gridSoldWh,
-      bill.standAloneNanoEur,
-      part.nettingGainNanoEur,
-      part.chargesNanoEur,
-      part.lossProtectionNanoEur,
-      part.refundNanoEur,
-      part.batteryCostNanoEur,
-    ];
-  });
-  const steps = figures.steps.map((at) => [
-    at.step,
-    new Date(at.startMs).toISOString(),
-    at.localWh,
-    at.gridBoughtWh,
-    at.gridSoldWh,
-    at.wholesaleMicroEurPerKwh,
-    at.gridBuyMicroEurPerKwh,
-    at.gridSellMicroEurPerKwh,
-    at.bonusNanoEur,
-    at.penaltyNanoEur,
-    Math.round(at.storedWh?.mean ?? 0),
-    Math.round(at.pvMeanWh ?? 0),
-    Math.round(at.loadMeanWh ?? 0),
-    at.nettedWh ?? null,
-    at.balance?.sharedWh ?? null,
-  ]);
-  return {
-    'summary.json': jsonText(summary),
-    'members.csv': csvText(MEMBER_COLUMNS, members),
-    'steps.csv': csvText(STEP_COLUMNS, steps),
-    'figures.json': jsonText(figures),
-  };
+  const files = { 'summary.json': jsonText(summary), ...savingsFiles(savings) };
+  for (const [name, text] of Object.entries(files)) options.write?.(name, text);
+  return summary;
 }

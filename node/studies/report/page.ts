@@ -6,8 +6,8 @@ import { KPI_CATALOGUE, KPI_KEYS } from '../../analytics/kpi/kpi-table.ts';
 import type { Table } from '../../charts/spec.ts';
 import { chartTable, escapeText, numberText } from '../../charts/text.ts';
 import { minedText } from '../../reports/chain/summary.ts';
-import { withEur, withKwh } from '../../reports/format.ts';
-import type { FigureData } from '../../reports/html/data.ts';
+import { moneyText, withKwh } from '../../reports/format.ts';
+import { currencyOf, type FigureData } from '../../reports/html/data.ts';
 import { type Figure, notebookFigures } from '../../reports/html/figures.ts';
 import { outcomeSentences } from '../../reports/outcome.ts';
 import { compareFigures } from '../compare/figures.ts';
@@ -19,16 +19,22 @@ import {
   type SchemeTable,
   summaryText,
 } from '../compare/table.ts';
+import { sharedEnergyFigures, withNames } from '../savings/figures.ts';
+import { savingsSentences, savingsTable, savingsTitle } from '../savings/text.ts';
+import type { SavingsReport } from '../savings/types.ts';
 import type { KpiRow, ReportInput } from './read.ts';
 
 const STYLE = `body{font:16px/1.5 sans-serif;max-width:60rem;margin:2rem auto;padding:0 1rem;color:#222;overflow-wrap:break-word}
 figure{margin:2rem 0}figcaption{color:#555;font-size:.9rem}svg{max-width:100%;height:auto}
 table{border-collapse:collapse;font-size:.85rem}td,th{border:1px solid #ccc;padding:.2rem .5rem;text-align:right}
-td:first-child,th:first-child{text-align:left}.wide,.plot{overflow-x:auto}
+td:first-child,th:first-child{text-align:left}.wide,.plot{overflow-x:auto}.totals tr:last-child{font-weight:bold}
 .outcome{border-left:4px solid #0072b2;padding-left:1rem}.outcome p{margin:.25rem 0}.outcome p:nth-child(-n+3){font-weight:bold}
 @media screen{.plot+svg{display:none}}@media print{.plot{display:none}}`;
 
-const eur = (nanoEur: number | bigint): string => withEur(String(Math.round(Number(nanoEur))));
+const money = (nanoEur: number, data: FigureData): string =>
+  `${moneyText(String(Math.round(nanoEur)))} ${currencyOf(data)}`;
+const unitText = (unit: string, data: FigureData): string =>
+  readable(unit).unit.replace('EUR', currencyOf(data));
 const percent = (part: number, whole: number): string =>
   whole === 0 ? 'none' : `${((100 * part) / whole).toFixed(1)} %`;
 
@@ -36,7 +42,8 @@ const HOMES_UNKNOWN =
   'Load, PV and battery figures are unavailable: behind-the-meter data is not on the chain. Use wattmesh simulate run to include them.';
 
 /** Summary derived from the figure data. */
-function energySentences({ steps, members, blocks, areBlocksRaced }: FigureData): string[] {
+function energySentences(data: FigureData): string[] {
+  const { steps, members, blocks, areBlocksRaced } = data;
   const sum = (of: (step: FigureData['steps'][number]) => number) =>
     steps.reduce((total, step) => total + of(step), 0);
   const localWh = sum(({ localWh: wh }) => wh);
@@ -50,7 +57,8 @@ function energySentences({ steps, members, blocks, areBlocksRaced }: FigureData)
   const never = members.filter(
     ({ localBoughtWh, nettedBoughtWh = 0 }) => localBoughtWh + nettedBoughtWh === 0,
   ).length;
-  const price = localWh === 0 ? '' : ` at ${(value / localWh / 1e6).toFixed(4)} EUR/kWh on average`;
+  const price =
+    localWh === 0 ? '' : ` at ${(value / localWh / 1e6).toFixed(4)} ${currencyOf(data)}/kWh on average`;
   const miners = new Set(blocks.map(({ winner }) => winner)).size;
   const mined =
     blocks.length === 0 || areBlocksRaced
@@ -60,7 +68,7 @@ function energySentences({ steps, members, blocks, areBlocksRaced }: FigureData)
   return [
     `${members.length} members traded ${withKwh(localWh)} with each other${price}, netted ${withKwh(nettedWh)} after metering, bought ${withKwh(gridWh)} from the grid and sold ${withKwh(soldWh)} to it.`,
     `${percent(insideWh, insideWh + gridWh)} of purchased energy came from members; ${percent(insideWh, insideWh + soldWh)} of sold energy went to members.`,
-    `Member balances total ${eur(total)} and range from ${eur(balances[0] ?? 0)} to ${eur(balances.at(-1) ?? 0)}; ${never} members made no local purchases.`,
+    `Member balances total ${money(total, data)} and range from ${money(balances[0] ?? 0, data)} to ${money(balances.at(-1) ?? 0, data)}; ${never} members made no local purchases.`,
     ...mined,
     ...(isHomeKnown ? [] : [HOMES_UNKNOWN]),
   ];
@@ -76,13 +84,13 @@ function runSentences(input: ReportInput): string[] {
       `The chain has ${blocks} blocks${spacing}; ${minedText(input.summary)}.`,
     ];
   }
-  if (input.kind === 'compare') return compareSentences(input.document);
+  if (input.kind === 'compare') return compareSentences(input.document, input.figures);
   const { summary } = input;
   const { trades } = summary;
   const again =
     summary.replayedBlocks === 0 ? '' : `; replaying ${summary.replayedBlocks} blocks gave the same result`;
   return [
-    `Preset ${summary.preset}, seed ${summary.seed}, ${summary.steps} steps: rule ${summary.rule}, policy ${summary.policy}, pricing ${summary.pricing}, forecast ${summary.forecast}, orders ${summary.sizing}; single node, without mining or networking.`,
+    `Community ${summary.preset}, seed ${summary.seed}, ${summary.steps} steps: rule ${summary.rule}, policy ${summary.policy}, pricing ${summary.pricing}, forecast ${summary.forecast}, orders ${summary.sizing}; single node, without mining or networking.`,
     `${trades.goodForBoth} of ${trades.trades} trades between members were at least as good as the tariff for both sides.`,
     `The state root after ${summary.blocks} blocks is ${summary.stateRoot}${again}.`,
   ];
@@ -92,10 +100,10 @@ function measureOf({ measures }: SchemeTable, key: string) {
   return measures.find((measure) => measure.key === key)!;
 }
 
-function schemeSentence(scheme: SchemeTable, { seeds, members }: CompareDocument): string {
+function schemeSentence(scheme: SchemeTable, { seeds, members }: CompareDocument, data: FigureData): string {
   const text = (key: string) => {
     const { summary, unit } = measureOf(scheme, key);
-    return `${summaryText(summary, unit)} ${readable(unit).unit}`;
+    return `${summaryText(summary, unit)} ${unitText(unit, data)}`;
   };
   // A comparison of release 0.1.0 has only the saving against the metered flows.
   const saved = scheme.measures.some(({ key }) => key === 'membersSavingsNanoEur')
@@ -115,19 +123,19 @@ function schemeSentence(scheme: SchemeTable, { seeds, members }: CompareDocument
   return `${scheme.name}: ${saved}; costs including the fund exceeded the baseline in ${scheme.seedsDearerThanGrid} of ${seeds.length} communities.${losers}`;
 }
 
-function compareSentences(document: CompareDocument): string[] {
+function compareSentences(document: CompareDocument, data: FigureData): string[] {
   const { preset, seeds, steps, members, schemes, forecast, sizing, pricing } = document;
   return [
     `Preset ${preset}: ${schemes.length} schemes on ${seeds.length} communities of ${members} members over ${steps} steps; forecasts ${forecast}, orders ${sizing}, pricing ${pricing}, no grant to the fund. Intervals are 95 % confidence intervals of the mean.`,
-    ...schemes.map((scheme) => schemeSentence(scheme, document)),
+    ...schemes.map((scheme) => schemeSentence(scheme, document, data)),
   ];
 }
 
-function compareTable(document: CompareDocument): string {
+function compareTable(document: CompareDocument, data: FigureData): string {
   const { schemes } = document;
   const columns = ['metric', ...schemes.map(({ name }) => name)];
   const rows = schemes[0]!.measures.map(({ key, unit }) => [
-    `${key} (${readable(unit).unit})`,
+    `${key} (${unitText(unit, data)})`,
     ...schemes.map((scheme) => summaryText(measureOf(scheme, key).summary, unit)),
   ]);
   const notes = emptyNotes(document).map((note) => `<li>${escapeText(note)}</li>`);
@@ -159,7 +167,7 @@ function headline(input: ReportInput): string[] {
   const members = kpis.get('members');
   if (members === undefined) return [];
   return [
-    `Members saved ${eur(kpis.get('gridOnlyCostNanoEur')! - kpis.get('membersCostNanoEur')!)} against the same metered flows at the aggregator's prices.`,
+    `Members saved ${money(kpis.get('gridOnlyCostNanoEur')! - kpis.get('membersCostNanoEur')!, input.figures)} against the same metered flows at the aggregator's prices.`,
     `Worse off than stand-alone: ${Math.round(members * (1 - kpis.get('participationShare')!))} of ${members} members.`,
   ];
 }
@@ -168,9 +176,9 @@ function kpisTable(input: ReportInput): string {
   const kpis = kpiRows(input);
   if (kpis.length === 0) return '';
   const rows = kpis.map(({ kpi, value, unit }) => {
-    const { unit: shown, divisor } = readable(unit);
+    const { divisor } = readable(unit);
     const text = value === '' ? whyEmpty(kpi) : numberText(Number(value) / divisor);
-    return [`${kpi} (${shown})`, text];
+    return [`${kpi} (${unitText(unit, input.figures)})`, text];
   });
   return `<h2>All metrics</h2>${tableHtml({ columns: ['metric', 'value'], rows })}`;
 }
@@ -193,10 +201,24 @@ function figureHtml({ title, caption, chart, svg }: Figure): string {
 
 const paragraphs = (texts: string[]): string => texts.map((text) => `<p>${escapeText(text)}</p>`).join('\n');
 
+function savingsHtml(savings: SavingsReport | undefined): string {
+  if (savings === undefined) return '';
+  const warnings =
+    savings.warnings.length === 0 ? '' : `<h2>Notes on the input</h2>${paragraphs(savings.warnings)}`;
+  return `<h2>${escapeText(savingsTitle(savings))}</h2>
+<div class="totals">${tableHtml(savingsTable(savings))}</div>
+<p>Negative costs are income. Self-sufficiency is the share of the load covered from within the community.</p>
+${paragraphs(savingsSentences(savings))}
+${sharedEnergyFigures(savings).map(figureHtml).join('\n')}
+${warnings}
+<h2>Market</h2>`;
+}
+
 /** `viewer` is the bundled script that adds tooltips and zoom; the page's CSP allows no other. */
 export function reportPage(input: ReportInput, viewer: string): string {
   const hash = createHash('sha256').update(viewer).digest('base64');
-  const { figures } = input;
+  const savings = input.kind === 'compare' ? undefined : input.summary.savings;
+  const figures = savings === undefined ? input.figures : withNames(input.figures, savings);
   const isComparison = input.kind === 'compare';
   const compared = isComparison ? compareFigures(input.document) : [];
   const sentences = [...runSentences(input), ...(isComparison ? [] : energySentences(figures))];
@@ -213,12 +235,13 @@ export function reportPage(input: ReportInput, viewer: string): string {
 <body>
 <h1>${escapeText(heading)}</h1>
 <section class="outcome">${paragraphs(headline(input))}</section>
+${savingsHtml(savings)}
 ${paragraphs(sentences)}
 ${compared.map(figureHtml).join('\n')}
 <h2>${isComparison ? `Sample run: ${escapeText(figures.title)}` : 'Figures'}</h2>
 ${isComparison ? paragraphs(energySentences(figures)) : ''}
 ${notebookFigures(figures).map(figureHtml).join('\n')}
-${isComparison ? compareTable(input.document) : checksTable(input)}
+${isComparison ? compareTable(input.document, figures) : checksTable(input)}
 ${kpisTable(input)}
 <!-- Includes Apache ECharts (Apache-2.0, The Apache Software Foundation), ZRender (BSD-3-Clause, Baidu Inc.) and @date-fns/tz (MIT). -->
 <script>${viewer}</script>

@@ -9,12 +9,15 @@ import type { Outcome } from '../../reports/outcome.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import type { CompareDocument } from '../compare/table.ts';
 import type { MarketOnlySummary } from '../market/summary.ts';
+import type { SavingsReport } from '../savings/types.ts';
 
 /** What a testnet's summary.json says, as far as the report tells it. */
 export interface RunSummary {
   ok: boolean;
   /** Missing in a summary of release 0.1.0. */
   outcome?: Outcome | null;
+  /** Only simulations have it. */
+  savings?: SavingsReport;
   preset: string;
   seed: string;
   steps: number;
@@ -82,5 +85,10 @@ export function readReportInput(path: string): ReportInput {
     prosumers: { path: join(folder, 'prosumer_stats.csv'), text: readText(folder, 'prosumer_stats.csv') },
     blocks: { path: join(folder, 'blockchain_stats.csv'), text: readText(folder, 'blockchain_stats.csv') },
   });
-  return { kind: 'run', summary, figures, kpis: readKpis(folder) };
+  return {
+    kind: 'run',
+    summary,
+    figures: { ...figures, locale: summary.outcome?.locale },
+    kpis: readKpis(folder),
+  };
 }

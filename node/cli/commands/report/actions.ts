@@ -10,13 +10,17 @@ import { nodeScriptPath } from '../../paths.ts';
 const bundledViewer = (): string =>
   readFileSync(join(dirname(nodeScriptPath()), 'report-viewer.mjs'), 'utf8');
 
-/** Throws REPORT_NOT_FOUND, REPORT_INPUT, OUT_FOLDER, BUILD_MISSING. */
-export async function report(
-  args: { folder: string; out: string | undefined },
+/** Returns the file's path. Throws REPORT_NOT_FOUND, REPORT_INPUT, OUT_FOLDER, BUILD_MISSING. */
+export function writeReport(
+  args: { folder: string; out?: string | undefined },
   readViewer = bundledViewer,
-): Promise<void> {
+): string {
   const page = reportPage(readReportInput(args.folder), readViewer());
   const path = resolve(args.out ?? join(args.folder, 'report.html'));
   const [written] = writeOutFiles(makeOutFolder(dirname(path)), { [basename(path)]: page });
-  printLine(written!);
+  return written!;
+}
+
+export async function report(...args: Parameters<typeof writeReport>): Promise<void> {
+  printLine(writeReport(...args));
 }

@@ -10,8 +10,8 @@ import { objectivesCommand } from './objectives.ts';
 import { PROTOCOL_OPTION } from './protocol-option.ts';
 import { replayCommand, swarmCommand } from './swarm.ts';
 
-/** Options of the market alone. */
-function withMarketOnly<T>(y: Argv<T>) {
+/** Options of studies. */
+function withStudyOptions<T>(y: Argv<T>) {
   return y
     .option('market-only', {
       type: 'boolean',
@@ -35,6 +35,11 @@ function withMarketOnly<T>(y: Argv<T>) {
       describe:
         'Battery control, with --market-only: day-ahead planning, or self-consumption first (default: from the preset)',
     })
+    .option('optimum', {
+      type: 'boolean',
+      default: true,
+      describe: 'Compute the optimum and capture; --no-optimum skips them',
+    })
     .option('replay', {
       type: 'boolean',
       implies: 'market-only',
@@ -47,7 +52,7 @@ function runCommand(y: Argv): Argv {
     'run',
     'Simulate a community in virtual time; deterministic for a given seed',
     (options) =>
-      withMarketOnly(
+      withStudyOptions(
         withPriceReplayOptions(options)
           .option('preset', {
             type: 'string',

@@ -1,38 +1,32 @@
 /** What `simulate run --market-only` does; loaded when it is called. */
 
-import { join } from 'node:path';
 import type { KpiTable } from '../../../analytics/kpi/kpi-table.ts';
-import { installHasher } from '../../../crypto/hasher.ts';
 import { priceText, withKwh } from '../../../reports/format.ts';
 import { outcomeLines } from '../../../reports/outcome.ts';
 import { fieldLines } from '../../../reports/terminal/table.ts';
-import { studyCommunity } from '../../../studies/market/community.ts';
-import { createExogenousThread } from '../../../studies/market/exogenous-thread.ts';
-import { jsonText, makeOutFolder, streamOutFile, writeOutFiles } from '../../../studies/market/files.ts';
+import { jsonText } from '../../../studies/market/files.ts';
 import type { HorizonAccuracy } from '../../../studies/market/prediction-accuracy.ts';
-import {
-  type MarketOnlyOptions,
-  type MarketOnlySummary,
-  resultFiles,
-  summariseStudy,
-} from '../../../studies/market/summary.ts';
+import { simulateMarket } from '../../../studies/market/simulate.ts';
+import type { MarketOnlyOptions, MarketOnlySummary } from '../../../studies/market/summary.ts';
+import { savingsLines } from '../../../studies/savings/text.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { loadSimulateInput, type SimulateArguments } from './input.ts';
+import { withProgress } from './progress.ts';
 
 export type MarketOnlyArguments = SimulateArguments & MarketOnlyOptions;
 
 /** Errors of the price prediction at some horizons, beside naive ones. */
-function predictionFields(horizons: readonly HorizonAccuracy[]): [string, string][] {
+function predictionFields(horizons: readonly HorizonAccuracy[], currency: string): [string, string][] {
   const shown = horizons.filter(({ horizon }) => [1, 2, 3, 6, 12, 24].includes(horizon));
   const percent = (bps: number) => `${(bps / 100).toFixed(1)} %`;
   return shown.map(({ horizon, model, last, sameTime, confidenceBps }) => [
     `price, ${horizon} ahead`,
-    `MAE ${priceText(model.maeMicroEurPerKwh)} EUR/kWh (${percent(model.errorBps)}; expected ${percent(10_000 - confidenceBps)}); last-value baseline ${priceText(last.maeMicroEurPerKwh)}, previous-day baseline ${priceText(sameTime.maeMicroEurPerKwh)}`,
+    `MAE ${priceText(model.maeMicroEurPerKwh)} ${currency}/kWh (${percent(model.errorBps)}; expected ${percent(10_000 - confidenceBps)}); last-value baseline ${priceText(last.maeMicroEurPerKwh)}, previous-day baseline ${priceText(sameTime.maeMicroEurPerKwh)}`,
   ]);
 }
 
-function summaryLines(summary: MarketOnlySummary): string[] {
+function summaryLines(summary: MarketOnlySummary, isPreset: boolean): string[] {
   const { kpis, trades } = summary;
   const kwh = (key: keyof KpiTable) => withKwh(Number(kpis[key]));
   return fieldLines([
@@ -47,7 +41,7 @@ function summaryLines(summary: MarketOnlySummary): string[] {
     ['bought from the grid', kwh('boughtGridWh')],
     ['sold to the grid', kwh('soldGridWh')],
     ['trades as good as the tariff', `${trades.goodForBoth} of ${trades.trades}, for both sides`],
-    ...predictionFields(summary.predictions),
+    ...(isPreset ? predictionFields(summary.predictions, summary.savings.currency) : []),
     ['refused', JSON.stringify(summary.refused)],
     ['re-executed', `${summary.replayedBlocks} blocks`],
     ['state root', summary.stateRoot],
@@ -56,32 +50,25 @@ function summaryLines(summary: MarketOnlySummary): string[] {
 
 /** `simulate run --market-only`. Throws OUT_FOLDER, PRESET_UNKNOWN, CONFIG_*, PRICE_*, USAGE. */
 export async function runMarketOnly(args: MarketOnlyArguments): Promise<void> {
-  const { preset, config, prices } = await loadSimulateInput(args);
-  const folder = makeOutFolder(args.out);
+  const input = await loadSimulateInput(args);
+  const isPreset = input.community === null;
   const startedMs = performance.now();
-  await installHasher();
-  const exogenous = createExogenousThread();
-  const community = studyCommunity({ ...args, preset, config, prices }, exogenous.draw);
-  const statsPath = join(folder, 'prosumer_stats.csv');
-  const studied = await withInterrupt((signal) =>
-    streamOutFile(statsPath, (writeProsumerStats) =>
-      summariseStudy(community, { ...args, reached: exogenous.reached, writeProsumerStats }, signal),
-    ),
-  ).finally(exogenous.close);
-  if (prices !== null) studied.summary.priceSource = prices.source;
+  const { summary, paths } = await withInterrupt((signal) =>
+    withProgress((onProgress) => simulateMarket({ ...args, ...input, onProgress }, signal)),
+  );
   const print = args.json ? printNote : printLine;
-  const paths = writeOutFiles(folder, resultFiles(studied));
   for (const line of [
-    ...outcomeLines(studied.summary.outcome),
-    ...summaryLines(studied.summary),
+    ...outcomeLines(summary.outcome),
+    ...savingsLines(summary.savings, { listMembers: !isPreset }),
+    ...summaryLines(summary, isPreset),
     ...paths,
-    statsPath,
   ])
     print(line);
+  if (!isPreset) print((await import('../report/actions.ts')).writeReport({ folder: args.out }));
   const cpu = process.cpuUsage();
   const seconds = (ms: number) => (ms / 1000).toFixed(1);
   printNote(
-    `${studied.summary.steps} steps in ${seconds(performance.now() - startedMs)} s, ${seconds((cpu.user + cpu.system) / 1000)} s of CPU`,
+    `${summary.steps} steps in ${seconds(performance.now() - startedMs)} s, ${seconds((cpu.user + cpu.system) / 1000)} s of CPU`,
   );
-  if (args.json) printJson(JSON.parse(jsonText(studied.summary)));
+  if (args.json) printJson(JSON.parse(jsonText(summary)));
 }

@@ -3,6 +3,7 @@
 import { accountFromName } from '../../../protocol/accounts.ts';
 import { summaryLines } from '../../../reports/chain/summary.ts';
 import { loadSimulatedStrategy } from '../../../services/member/strategy-file.ts';
+import { requireChecks } from '../../../studies/community/checks.ts';
 import {
   type MemberStrategy,
   noMember,
@@ -10,11 +11,12 @@ import {
   simulateCommunity,
 } from '../../../studies/community/run.ts';
 import { makeOutFolder, writeOutFiles } from '../../../studies/market/files.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import { savingsLines } from '../../../studies/savings/text.ts';
 import { defaultSteps } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { loadSimulateInput, type SimulateArguments } from './input.ts';
+import { withProgress } from './progress.ts';
 
 /** Mining a whole year of a community file would take hours. */
 const MAX_DEFAULT_STEPS = 192;
@@ -42,25 +44,21 @@ export async function run(args: SimulateRunArguments): Promise<void> {
   const startedMs = performance.now();
   const strategy = strategyOf(args);
   const given = { ...args, preset, config, community, steps, strategy, prices };
-  const { summary, files } = await withInterrupt((signal) => simulateCommunity(given, signal)).finally(() =>
-    strategy?.use.close(),
-  );
+  const { summary, files } = await withInterrupt((signal) =>
+    withProgress((onProgress) => simulateCommunity({ ...given, onProgress }, signal)),
+  ).finally(() => strategy?.use.close());
   const print = args.json ? printNote : printLine;
   const paths = writeOutFiles(folder, files);
-  for (const line of [...simulationLines(summary), ...paths]) print(line);
+  const savings = savingsLines(summary.savings, { listMembers: community !== null });
+  for (const line of [...simulationLines(summary), ...savings, ...paths]) print(line);
+  if (community !== null && summary.ok) print((await import('../report/actions.ts')).writeReport({ folder }));
   const cpu = process.cpuUsage();
   const seconds = (ms: number) => (ms / 1000).toFixed(1);
   printNote(
     `${seconds(summary.simulation.durationMs)} s simulated in ${seconds(performance.now() - startedMs)} s, ${seconds((cpu.user + cpu.system) / 1000)} s of CPU`,
   );
   if (args.json) printJson(summary);
-  const failed = summary.checks.filter((check) => !check.ok);
-  if (failed.length === 0) return;
-  throw new WattmeshError({
-    code: 'CHECK_FAILED',
-    message: failed.map((check) => `${check.name}: ${check.detail}`).join('; '),
-    remedy: `to reproduce the failure, run the same command again (seed ${summary.seed})`,
-  });
+  requireChecks(summary);
 }
 
 function simulationLines(summary: SimulationSummary): string[] {

@@ -1,0 +1,26 @@
+/** Progress of a long simulation on stderr: one updating line on a terminal, an occasional line in a log. */
+import type { StudyProgress } from '../../../studies/savings/types.ts';
+
+const CLEAR_LINE = '\r\u001b[K';
+
+export async function withProgress<T>(
+  run: (onProgress: (progress: StudyProgress) => void) => Promise<T>,
+): Promise<T> {
+  const { stderr } = process;
+  const intervalMs = stderr.isTTY ? 500 : 5000;
+  const startedMs = performance.now();
+  let shownMs = startedMs;
+  try {
+    return await run(({ completedSteps, steps }) => {
+      const nowMs = performance.now();
+      if (completedSteps === 0 || nowMs - shownMs < intervalMs) return;
+      shownMs = nowMs;
+      const seconds = Math.ceil(((nowMs - startedMs) / 1000) * (steps / completedSteps - 1));
+      const left = seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
+      const text = `step ${completedSteps} of ${steps} (${Math.floor((100 * completedSteps) / steps)} %), about ${left} left`;
+      stderr.write(stderr.isTTY ? `${CLEAR_LINE}${text}` : `${text}\n`);
+    });
+  } finally {
+    if (stderr.isTTY) stderr.write(CLEAR_LINE);
+  }
+}

@@ -1,0 +1,28 @@
+/** Implements `simulate()` for validated options. */
+import { impliedPreset, presetOf } from '../community/configured.ts';
+import { loadCommunity } from '../community/file/load.ts';
+import { loadRunPrices } from '../community/prices.ts';
+import { requireChecks } from '../studies/community/checks.ts';
+import { makeOutFolder, writeOutFiles } from '../studies/market/files.ts';
+import { simulateMarket } from '../studies/market/simulate.ts';
+import type { SavingsReport } from '../studies/savings/types.ts';
+import type { SimulateOptions } from './simulate-options.ts';
+
+export async function runSimulation(options: SimulateOptions): Promise<SavingsReport> {
+  const { steps, out, seed = 42, marketOnly = true, signal = new AbortController().signal } = options;
+  const community = options.community === undefined ? null : loadCommunity(options.community, { steps });
+  const preset = options.preset ?? impliedPreset(null, community?.plan) ?? 'turin-100';
+  const terms = presetOf({ preset, config: null, community: community?.plan });
+  const prices = await loadRunPrices(terms, { community, steps });
+  const input = { ...options, preset, config: null, community, prices, steps, seed: String(seed) };
+  if (marketOnly) {
+    const defaults = { forecast: undefined, sizing: undefined, battery: undefined, replay: false };
+    return (await simulateMarket({ ...input, ...defaults }, signal)).summary.savings;
+  }
+  const folder = out === undefined ? null : makeOutFolder(out);
+  const { simulateCommunity } = await import('../studies/community/run.ts');
+  const { summary, files } = await simulateCommunity(input, signal);
+  if (folder !== null) writeOutFiles(folder, files);
+  requireChecks(summary);
+  return summary.savings;
+}

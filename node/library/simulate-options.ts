@@ -1,0 +1,20 @@
+import type { StudyProgress } from '../studies/savings/types.ts';
+
+export interface SimulateOptions {
+  /** Path of a community file. */
+  community?: string | undefined;
+  /** Default without a community file: turin-100. */
+  preset?: string | undefined;
+  /** Default: true. False also simulates mining, networking and negotiation, which is far slower. */
+  marketOnly?: boolean | undefined;
+  /** Default: the whole period of the data, or the preset's. */
+  steps?: number | undefined;
+  /** A non-negative integer; default 42. */
+  seed?: number | string | undefined;
+  /** False skips the optimum and capture. */
+  optimum?: boolean | undefined;
+  /** Directory for the JSON and CSV files. Default: nothing is written. */
+  out?: string | undefined;
+  signal?: AbortSignal | undefined;
+  onProgress?: ((progress: StudyProgress) => void) | undefined;
+}

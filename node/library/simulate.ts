@@ -1,0 +1,33 @@
+/** `wattmesh simulate run` as a function. The simulator is loaded on the first call. */
+import * as z from 'zod';
+import type { SavingsReport } from '../studies/savings/types.ts';
+import { usageError } from '../util/usage-error.ts';
+import type { SimulateOptions } from './simulate-options.ts';
+
+const Options = z
+  .strictObject({
+    community: z.string().min(1),
+    preset: z.string(),
+    marketOnly: z.boolean(),
+    steps: z.int().min(1),
+    seed: z.union([z.int().min(0), z.string().regex(/^\d{1,18}$/)]),
+    optimum: z.boolean(),
+    out: z.string().min(1),
+    signal: z.instanceof(AbortSignal),
+    onProgress: z.function(),
+  })
+  .partial();
+
+/** Deterministic for the same input. Rejects with a `WattmeshError` or the signal's reason, and prints nothing. */
+export async function simulate(options: SimulateOptions = {}): Promise<SavingsReport> {
+  const [issue] = Options.safeParse(options).error?.issues ?? [];
+  if (issue !== undefined) {
+    throw usageError(
+      `invalid simulate() ${issue.path.join('.') || 'options'}: ${issue.message}`,
+      `pass an object with any of: ${Object.keys(Options.shape).join(', ')}`,
+    );
+  }
+  options.signal?.throwIfAborted();
+  const { runSimulation } = await import('./run-simulation.ts');
+  return runSimulation(options);
+}

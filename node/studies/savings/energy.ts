@@ -1,0 +1,79 @@
+/** Totals of load, imports and shared energy by member, local month and local hour. */
+import type { CommunityStep } from '../../analytics/kpi/community-step.ts';
+import type { SettledStep } from '../../analytics/kpi/settled-step.ts';
+import { calendarMs } from '../../market/windows.ts';
+import { localClock } from '../../protocol/locale.ts';
+import type { Genesis } from '../../protocol/types.ts';
+import type { SavingsReport } from './types.ts';
+
+const emptyDay = () => new Array<number>(24).fill(0);
+
+const emptyMember = () => ({
+  loadWh: 0,
+  pvWh: 0,
+  importWh: 0,
+  standAloneImportWh: 0,
+  receivedWh: 0,
+  suppliedWh: 0,
+  sharedByMonthWh: [] as number[],
+  sharedByHourWh: emptyDay(),
+});
+
+export type MemberEnergy = ReturnType<typeof emptyMember>;
+
+const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0);
+
+/** Shared energy in total and by line. Version 5 does not allocate it, so it is split pro rata. */
+function sharedOf({ lines }: SettledStep, { members }: CommunityStep) {
+  const netsWh = members.map((line) => (line.inexact ? 0 : line.importWh - line.exportWh));
+  const importWh = sum(netsWh.filter((wh) => wh > 0));
+  const exportWh = importWh - sum(netsWh);
+  const totalWh = Math.min(importWh, exportWh);
+  const proRata = (wh: number) =>
+    wh === 0 ? 0 : Math.round((totalWh * wh) / (wh > 0 ? importWh : -exportWh));
+  return { totalWh, byLineWh: netsWh.map((wh, i) => lines[i]!.sharing?.sharedWh ?? proRata(wh)) };
+}
+
+export function createEnergyTally(genesis: Genesis) {
+  const clock = localClock(genesis.policy);
+  const localTime = (step: number) => {
+    const utcMs = calendarMs(genesis, step);
+    const { hour, offsetMs } = clock(utcMs);
+    return { hour, date: new Date(utcMs + offsetMs).toISOString().slice(0, 10) };
+  };
+  const members = genesis.members.map(emptyMember);
+  const sharedEnergy: SavingsReport['sharedEnergy'] = [];
+  const from = localTime(0).date;
+  let to = from;
+  return {
+    members,
+    add(settled: SettledStep, step: CommunityStep): void {
+      const { hour, date } = localTime(step.step);
+      const month = date.slice(0, 7);
+      to = date;
+      if (sharedEnergy.at(-1)?.month !== month) {
+        sharedEnergy.push({ month, byHourWh: emptyDay() });
+        for (const member of members) member.sharedByMonthWh.push(0);
+      }
+      const { totalWh, byLineWh } = sharedOf(settled, step);
+      sharedEnergy.at(-1)!.byHourWh[hour]! += totalWh;
+      for (const [i, line] of step.members.entries()) {
+        const member = members[line.member]!;
+        const netWh = line.importWh - line.exportWh;
+        member.loadWh += line.loadWh;
+        member.pvWh += line.pvWh;
+        member.importWh += Math.max(0, netWh);
+        member.standAloneImportWh += Math.max(0, line.standAloneWh ?? netWh);
+        member[netWh > 0 ? 'receivedWh' : 'suppliedWh'] += byLineWh[i]!;
+        member.sharedByMonthWh[sharedEnergy.length - 1]! += byLineWh[i]!;
+        member.sharedByHourWh[hour]! += byLineWh[i]!;
+      }
+    },
+    result: () => ({
+      from,
+      to,
+      sharedWh: sum(sharedEnergy.flatMap(({ byHourWh }) => byHourWh)),
+      sharedEnergy,
+    }),
+  };
+}
