@@ -82,6 +82,12 @@ export function price(priceMicroEurPerKwh: number | null): string {
   return `${grouped(priceMicroEurPerKwh / MICRO_EUR_PER_CENT, 2)} ${shown.priceUnit}`;
 }
 
+/** Wholesale prices are in EUR, whatever the community's currency. */
+export function wholesalePrice(priceMicroEurPerKwh: number | null): string {
+  if (priceMicroEurPerKwh === null || shown.currency === 'EUR') return price(priceMicroEurPerKwh);
+  return `${grouped(priceMicroEurPerKwh / 1000, 2)} €/MWh`;
+}
+
 /** nanoEUR, given as text because sums pass 2^53, as EUR with two decimals (four below a cent). */
 export function money(amountNanoEur: string): string {
   const euros = Number(amountNanoEur) / NANO_EUR_PER_EUR;
@@ -169,6 +175,7 @@ export function fieldName(name: string): string {
 
 /** Value of a field of the protocol with its unit. */
 export function fieldValue(name: string, value: string | number): string {
+  if (name === 'wholesaleMicroEurPerKwh') return wholesalePrice(Number(value));
   const measure = MEASURES.find(([end]) => name.endsWith(end));
   if (measure !== undefined) return measure[1](value);
   return typeof value === 'number' ? count(value) : value;

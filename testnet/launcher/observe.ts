@@ -25,6 +25,8 @@ export interface CommunityView {
   /** Step that delivers now, -1 before the first. */
   step: number;
   phase: string;
+  /** Absent: EUR. */
+  currency?: string | undefined;
   marketClockMs: number;
   height: number;
   finalHeight: number;
@@ -106,6 +108,7 @@ async function viewCommunity(call: RpcCall, info: Result<'chain_getInfo'>): Prom
       gridBuyWh,
       gridSellWh,
       prices,
+      currency: (await call('node_info')).currency,
     };
   } catch {
     return null;

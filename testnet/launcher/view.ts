@@ -1,5 +1,6 @@
 /** The live view of a testnet: pure text from what was observed, and the terminal that shows it in place. */
 import type pc from 'picocolors';
+import { currencyOf } from '../../node/protocol/locale.ts';
 import { kwhText, priceText } from '../../node/reports/format.ts';
 import type { CommunityView, NodeView, TestnetView } from './observe.ts';
 
@@ -54,7 +55,7 @@ function pricesText(community: CommunityView): string {
     low === high
       ? priceText(low, { decimals: 3 })
       : `${priceText(low, { decimals: 3 })}-${priceText(high, { decimals: 3 })}`;
-  return `step ${community.prices.step} at ${range} EUR/kWh`;
+  return `step ${community.prices.step} at ${range} ${currencyOf(community)}/kWh`;
 }
 
 /** Reorganisations that any node saw. */

@@ -15,11 +15,16 @@ import { blockchainCsv, prosumerCsv, type StepCalendar } from './csv.ts';
 
 /** When the steps happen, as a node states it. */
 export async function askCalendar(call: RpcCall): Promise<StepCalendar> {
-  const [first, second] = await Promise.all([
+  const [first, second, { tariff }] = await Promise.all([
     call('market_getStep', { step: 0 }),
     call('market_getStep', { step: 1 }),
+    call('regulator_getPolicy'),
   ]);
-  return { startMs: first.calendarMs, stepMs: second.calendarMs - first.calendarMs };
+  return {
+    startMs: first.calendarMs,
+    stepMs: second.calendarMs - first.calendarMs,
+    ...(tariff.local && { timeZone: tariff.local.timeZone }),
+  };
 }
 
 /** Neighbourhood and member names from the node's testnet, if its folder is at hand; else the shipped neighbourhoods. */

@@ -1,6 +1,7 @@
 /** Figures of a comparison: intervals of the main measures, and how savings are spread over the members. */
 
 import type { IntervalRow } from '../../charts/spec.ts';
+import { currencyOf } from '../../protocol/locale.ts';
 import { type Figure, figure } from '../../reports/html/figures.ts';
 import { type CompareDocument, readable, type SchemeTable } from './table.ts';
 
@@ -22,7 +23,7 @@ function rowsOf(document: CompareDocument, key: string): { unit: string; rows: I
   let unit = '';
   const rows = document.schemes.flatMap(({ name, measures }): IntervalRow[] => {
     const row = measures.find((measure) => measure.key === key)!;
-    const { unit: text, divisor } = readable(row.unit);
+    const { unit: text, divisor } = readable(row.unit, document.currency);
     unit = text;
     const { mean, ci95Low, ci95High } = row.summary;
     if (mean === null) return [];
@@ -54,7 +55,11 @@ function spreadFigure(document: CompareDocument): Figure {
   });
   const caption =
     'Stand-alone cost minus actual cost per member, averaged over seeds. Line: 5th to 95th percentile; bar: interquartile range; dot: median.';
-  return figure('compare-savings-spread', title, caption, { kind: 'intervals', unit: 'EUR', rows });
+  return figure('compare-savings-spread', title, caption, {
+    kind: 'intervals',
+    unit: currencyOf(document),
+    rows,
+  });
 }
 
 function kebab(key: string): string {

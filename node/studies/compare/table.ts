@@ -6,6 +6,7 @@ import { type Summary, summarise, summarisePairs } from '../../analytics/kpi/sta
 import { numberText } from '../../charts/text.ts';
 import { type CsvCell, csvText } from '../../files/csv-output.ts';
 import { accountName } from '../../protocol/accounts.ts';
+import { DEFAULT_LOCALE } from '../../protocol/locale.ts';
 import { getOrInsert } from '../../util/maps.ts';
 import type { DispatcherName } from '../market/community.ts';
 import {
@@ -101,6 +102,8 @@ export interface WorseOffRow {
 
 export interface CompareDocument {
   kind: 'compare';
+  /** Absent: EUR. */
+  currency?: string;
   preset: string;
   seeds: string[];
   steps: number;
@@ -169,6 +172,7 @@ export function compareDocument(
   const reference = resultsOf(REFERENCE_RULE);
   return {
     kind: 'compare',
+    ...(given.community && { currency: given.community.plan.file.currency }),
     preset: given.community?.plan.file.name ?? given.preset,
     seeds: [...given.seeds],
     steps,
@@ -246,14 +250,13 @@ export function compareCsv({ schemes }: CompareDocument): string {
   return csvText(CSV_COLUMNS, rows);
 }
 
-/** Units for people: kWh and EUR. */
-const READABLE: Record<string, { unit: string; divisor: number }> = {
-  Wh: { unit: 'kWh', divisor: 1000 },
-  nanoEUR: { unit: 'EUR', divisor: 1e9 },
-};
-
-export function readable(unit: string): { unit: string; divisor: number } {
-  return READABLE[unit] ?? { unit, divisor: 1 };
+/** Units for people: kWh and the community's currency. */
+export function readable(
+  unit: string,
+  currency = DEFAULT_LOCALE.currency,
+): { unit: string; divisor: number } {
+  if (unit === 'nanoEUR') return { unit: currency, divisor: 1e9 };
+  return unit === 'Wh' ? { unit: 'kWh', divisor: 1000 } : { unit, divisor: 1 };
 }
 
 /** `mean ± half of the interval`, in units for people; `n/a` where there is none. */
@@ -265,11 +268,11 @@ export function summaryText({ mean, ci95Low, ci95High }: Summary, unit: string):
   return `${middle} ± ${numberText((ci95High - ci95Low) / 2 / divisor)}`;
 }
 
-function markdownTable({ schemes }: CompareDocument, of: (row: MeasureRow) => Summary): string[] {
+function markdownTable({ schemes, currency }: CompareDocument, of: (row: MeasureRow) => Summary): string[] {
   const names = schemes.map(({ name }) => name);
   const rows = schemes[0]!.measures.map(({ key, unit }, i) => {
     const cells = schemes.map(({ measures }) => summaryText(of(measures[i]!), unit));
-    return `| ${key} (${readable(unit).unit}) | ${cells.join(' | ')} |`;
+    return `| ${key} (${readable(unit, currency).unit}) | ${cells.join(' | ')} |`;
   });
   return [`| measure | ${names.join(' | ')} |`, `|---|${names.map(() => '---:').join('|')}|`, ...rows];
 }

@@ -3,7 +3,7 @@ import type { Argv } from 'yargs';
 import { priceText, timeText } from '../../../reports/format.ts';
 import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import { WattmeshError } from '../../../util/errors.ts';
-import { connectToNode } from '../../connect.ts';
+import { connectToNode, nodeLocale } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printLine, printNote, printResult } from '../../output.ts';
 
@@ -20,12 +20,13 @@ function listCommand(y: Argv): Argv {
       const { client } = await connectToNode(args);
       const to = args.to === undefined ? {} : { toStep: args.to };
       const page = await client.call('audit_list', { ...to, limit: args.limit });
+      const { timeZone } = await nodeLocale(client);
       printResult(args.json, page, () => [
         ...tableLines(
           ['>STEP', 'FROM', '>COST', '>PREDICTED', '>FOR', '>N', '>BLOCK', 'INPUTS', ''],
           page.items.map((item) => [
             String(item.issuedStep),
-            timeText(item.calendarMs),
+            timeText(item.calendarMs, timeZone),
             priceText(item.settledMicroEurPerKwh),
             priceText(item.priceMicroEurPerKwh),
             String(item.firstTargetStep),

@@ -2,6 +2,7 @@
 
 import type { SizingName } from '../../../agent/sizing.ts';
 import { installHasher } from '../../../crypto/hasher.ts';
+import { DEFAULT_LOCALE } from '../../../protocol/locale.ts';
 import { notebookFigures } from '../../../reports/html/figures.ts';
 import { tableLines } from '../../../reports/terminal/table.ts';
 import { compareFigures } from '../../../studies/compare/figures.ts';
@@ -86,7 +87,7 @@ async function choiceOf(args: CompareArguments): Promise<CompareChoice> {
 }
 
 const SHOWN = [
-  ['membersSavingsNanoEur', '>savings EUR'],
+  ['membersSavingsNanoEur', '>savings'],
   ['sharedWh', '>shared kWh'],
   ['membersWorseOff', '>worse off'],
   ['localShare', '>local share'],
@@ -94,7 +95,7 @@ const SHOWN = [
   ['tradesGoodForBothShare', '>good trades'],
 ] as const;
 
-function tableOf({ schemes }: CompareDocument): string[] {
+function tableOf({ schemes, currency = DEFAULT_LOCALE.currency }: CompareDocument): string[] {
   const rows = schemes.map(({ name, measures }) => [
     name,
     ...SHOWN.map(([key]) => {
@@ -102,7 +103,10 @@ function tableOf({ schemes }: CompareDocument): string[] {
       return summaryText(summary, unit);
     }),
   ]);
-  return tableLines(['scheme', ...SHOWN.map(([, title]) => title)], rows);
+  return tableLines(
+    ['scheme', ...SHOWN.map(([key, title]) => (key.endsWith('NanoEur') ? `${title} ${currency}` : title))],
+    rows,
+  );
 }
 
 /** Throws USAGE, PRESET_UNKNOWN, CONFIG_*, RULE_FILE, RULE_INVARIANT, RULE_FAILED, OUT_FOLDER. */

@@ -4,7 +4,7 @@ import { Link } from 'wouter';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { AccountLink, Await, HashLink, Panel, Table } from '../../app/parts.tsx';
 import { ledgerHref } from '../../app/urls.ts';
-import { clock, count, energy, inWords, price, temperature } from '../../format.ts';
+import { clock, count, energy, inWords, temperature, wholesalePrice } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { Fields } from './fields.tsx';
@@ -95,7 +95,7 @@ function Decided({ receipts }: { receipts: Receipts }) {
             count(clearing.step),
             clearing.rule,
             energy(clearing.tradedWh),
-            price(clearing.wholesaleMicroEurPerKwh),
+            wholesalePrice(clearing.wholesaleMicroEurPerKwh),
             temperature(clearing.temperatureCentiC),
           )}{' '}
           <Link href={`/market?step=${clearing.step}`}>{messages.pages.market}</Link>

@@ -4,7 +4,7 @@ import type { Result } from '../../../rpc/schema/methods.ts';
 import { DayPanel, OutcomeFigures } from '../../app/outcome.tsx';
 import { AccountLink, Await, Figure, Figures, HashLink, Panel, StepChoice, Table } from '../../app/parts.tsx';
 import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
-import { calendar, count, energy, price, share } from '../../format.ts';
+import { calendar, count, energy, price, share, wholesalePrice } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { EnergyFlows } from './energy-flows.tsx';
@@ -91,14 +91,14 @@ function Prices() {
   const now = points.find((point) => point.step === step.data?.step);
   const next = points.find((point) => point.step === (now?.step ?? -1) + 1);
   if (now === undefined || next === undefined) {
-    return <Figure label={text.wholesale} value={price(wholesale)} hint={text.wholesaleHint} />;
+    return <Figure label={text.wholesale} value={wholesalePrice(wholesale)} hint={text.wholesaleHint} />;
   }
   return (
     <>
       <Figure
         label={text.priceNow}
         value={price(now.priceMicroEurPerKwh)}
-        hint={wholesale === null ? calendar(now.calendarMs) : text.wholesaleNow(price(wholesale))}
+        hint={wholesale === null ? calendar(now.calendarMs) : text.wholesaleNow(wholesalePrice(wholesale))}
         href={`/prices?explain=${now.step}`}
       />
       <Figure
