@@ -20,7 +20,11 @@ const NEXT: Readonly<Record<string, string>> = {
   POLICY_RANGE: 'correct the policy: shares at most 10000, factors at least 10000, feed-in below every price',
   ADMIN_FULL: 'wait until some of them take effect: wattmesh regulator actions',
   ADMIN_SEQUENCE: 'another action was included first: propose this one again',
-  ROTATE_MINER: 'miner keys cannot be changed',
+  ROTATE_MINER: 'change its mining key first (protocol 6): wattmesh regulator miner rekey MEMBER KEY',
+  AUTHORITY_COUNT: 'replace it instead: wattmesh regulator miner replace, oracle rekey or key rekey',
+  AUTHORITY_DUPLICATE: 'list the current keys: wattmesh regulator authorities',
+  AUTHORITY_UNKNOWN: 'list the current keys: wattmesh regulator authorities',
+  AUTHORITY_THRESHOLD: 'choose a threshold that the remaining keys can reach',
   TX_VERSION:
     'this needs protocol 6: upgrade the chain (wattmesh upgrade create), or name a step after the upgrade',
   UPGRADE_TIME_LOCK: 'choose a later --from-step that leaves every operator time to update',

@@ -47,9 +47,9 @@ function authorsAbove(tip: HeaderNode, floorHeight: number): number {
 
 function finalityOf(access: NodeAccess): Info['finality'] {
   const { chain } = access.core;
-  const { params, miners } = genesisOf(access);
+  const { params } = genesisOf(access);
   const tip = chain.tip();
-  const quorum = quorumOf(miners.length);
+  const quorum = quorumOf(chain.miners(tip).length);
   // A healthy chain shows a quorum well within this window; a partition or dead miners do not.
   const recent = authorsAbove(tip, Math.max(0, tip.height - QUORUM_LOOKBACK * params.finalityDepth));
   return {

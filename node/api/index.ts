@@ -17,6 +17,7 @@ import { nodeHandlers } from './node.ts';
 import { priceHandlers } from './price.ts';
 import { prosumerHandlers } from './prosumer.ts';
 import { queriesOf } from './queries.ts';
+import { authorityHandlers } from './recovery.ts';
 import { regulatorHandlers } from './regulator.ts';
 import { simulatePolicyHandlers } from './simulate-policy.ts';
 import { statementHandlers } from './statement.ts';
@@ -42,6 +43,7 @@ export function createHandlers(access: NodeAccess): RpcHandlers {
     ...statementHandlers(queries),
     ...communityHandlers(queries),
     ...regulatorHandlers(queries),
+    ...authorityHandlers(queries),
     ...upgradeHandlers(queries),
     ...simulatePolicyHandlers(queries),
     ...memberHandlers(queries),

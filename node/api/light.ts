@@ -29,6 +29,9 @@ const ANSWERED: ReadonlySet<string> = new Set<keyof RpcHandlers>([
   'member_status',
   'member_register',
   'member_appeal',
+  'regulator_getAuthorities',
+  'recovery_inspectFile',
+  'recovery_acceptFile',
 ]);
 /** Of the node itself, whatever it holds of the chain. */
 const OWN = /^(?:meters?|dev|lab)_/;

@@ -2,7 +2,6 @@
 import { accountName } from '../protocol/accounts.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
 import type { NodeAccess } from '../services/node-access.ts';
-import { genesisOf } from '../services/node-access.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { asOf, type Queries } from './queries.ts';
 
@@ -13,13 +12,17 @@ type MiningHandlers = Pick<
 
 /** The member as whom this node may author blocks; null: it may not. */
 function author(access: NodeAccess): string | null {
-  const { member } = access.config;
-  if (access.miner === null || member === null) return null;
-  return genesisOf(access).miners.some((miner) => miner.member === member) ? accountName(member) : null;
+  const member = access.miner === null ? null : access.core.author();
+  return member === null ? null : accountName(member);
+}
+
+/** A node without the role is on standby until the regulator makes it a miner. */
+function minerOf(access: NodeAccess): NodeAccess['miner'] {
+  return access.config.roles.includes('miner') || author(access) !== null ? access.miner : null;
 }
 
 function switchMining(access: NodeAccess, on: boolean): { enabled: boolean } {
-  if (access.miner === null) {
+  if (minerOf(access) === null) {
     throw new WattmeshError({
       code: 'MINING_DISABLED',
       message: 'this node has no miner',
@@ -33,10 +36,10 @@ function switchMining(access: NodeAccess, on: boolean): { enabled: boolean } {
 export function miningHandlers({ access }: Queries): MiningHandlers {
   return {
     mining_getInfo() {
-      const stats = access.miner?.stats() ?? null;
+      const stats = minerOf(access)?.stats() ?? null;
       const { blocksMined, blocksStale } = access.core.stats();
       return {
-        enabled: access.core.mining(),
+        enabled: stats !== null && access.core.mining(),
         member: author(access),
         hashesPerSecond: Math.round(stats?.hashesPerSecond ?? 0),
         declaredHashesPerSecond:

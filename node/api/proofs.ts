@@ -6,16 +6,16 @@ import { encode } from '../protocol/codec.ts';
 import {
   type BranchProof,
   type ProofSubject,
-  proveMiner,
   proveReceipt,
   proveState,
   proveTransaction,
 } from '../protocol/proof.ts';
 import { RegulatorAction, SettlementLine, Trade } from '../protocol/receipts.ts';
 import { Account, Balance } from '../protocol/state.ts';
-import { Miner, Policy, Transaction } from '../protocol/types.ts';
+import { Policy, Transaction } from '../protocol/types.ts';
 import { invalidParams, notFound } from '../rpc/errors.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
+import { proveAuthors } from '../services/chain/author-proofs.ts';
 import { genesisOf } from '../services/node-access.ts';
 import { equalBytes, fromHex, toHex } from '../util/bytes.ts';
 import { headerOf } from './blocks.ts';
@@ -56,7 +56,7 @@ export function proofRow(queries: Queries, proven: Proven, headers = 0): Result<
     header: headerOf(node),
     following: following.map(headerOf),
     genesisRoot: toHex(access.core.chain.rules.genesisRoot),
-    miners: authorsOf(queries, [node, ...following]),
+    ...authorsOf(queries, [node, ...following]),
     confirmations: confirmations(access, node),
     final: isFinal(access, node),
     asOf: asOf(access),
@@ -81,20 +81,16 @@ function headersAbove({ access }: Queries, node: HeaderNode, count: number): Hea
   return mainChainFrom(chain, node.height + 1).slice(0, top.height - node.height);
 }
 
-function authorsOf({ access }: Queries, nodes: readonly HeaderNode[]): Result<'chain_getProof'>['miners'] {
-  const genesis = genesisOf(access);
-  const authors = new Set(nodes.map(({ author }) => author));
-  return genesis.miners.flatMap((miner, index) =>
-    authors.has(miner.member)
-      ? [
-          {
-            index,
-            encoded: toHex(encode(Miner, miner)),
-            branch: proveMiner(genesis, index).branch.map(toHex),
-          },
-        ]
-      : [],
-  );
+function authorsOf({ access }: Queries, nodes: readonly HeaderNode[]) {
+  const { miners, minerChanges } = proveAuthors(genesisOf(access), nodes);
+  return {
+    miners: miners.map(({ index, encoded, branch }) => ({
+      index,
+      encoded: toHex(encoded),
+      branch: branch.map(toHex),
+    })),
+    ...(minerChanges.length === 0 ? {} : { minerChanges: minerChanges.map(toHex) }),
+  };
 }
 
 async function ofTrade(queries: Queries, id: string): Promise<Proven> {

@@ -15,6 +15,7 @@ import { genesisOf, tipState } from '../services/node-access.ts';
 import { equalBytes, fromHex, toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { lastOpenStep, refusedAct } from './admin-transactions.ts';
+import { authorityChange, tipAuthorities } from './authorities.ts';
 import { changedPolicy, policyAt } from './policy-json.ts';
 import { accountOf, asOf } from './queries.ts';
 import { foresee } from './submit.ts';
@@ -30,7 +31,7 @@ const LIFTED = 0;
 const CANCELLED = 0;
 const NO_EVIDENCE = new Uint8Array(32);
 
-/** A signature with the place of its key in genesis. */
+/** A signature with the place of its key among the regulators. */
 interface Vote {
   regulator: number;
   signature: Uint8Array;
@@ -46,7 +47,7 @@ export function ownKey(access: NodeAccess): { signer: Signer; regulator: number 
       remedy: 'use a regulator node, or add the key to keys.json as "regulator" and restart',
     });
   }
-  const regulator = genesisOf(access).regulators.findIndex((key) => equalBytes(key, signer.publicKey));
+  const regulator = tipAuthorities(access).regulators.findIndex((key) => equalBytes(key, signer.publicKey));
   if (regulator >= 0) return { signer, regulator };
   throw new WattmeshError({
     code: 'REGULATOR_KEY_UNKNOWN',
@@ -128,6 +129,10 @@ function bodyOf(access: NodeAccess, proposal: Proposal): TransactionBody {
       const { version, fromStep } = proposal;
       return createBody({ kind: 'upgrade', ...place, payload: { version, fromStep } });
     }
+    case 'changeMiner':
+    case 'changeOracle':
+    case 'changeRegulator':
+      return createBody({ kind: 'authority', ...place, payload: authorityChange(access, proposal) });
     case 'cancelUpgrade':
       return createBody({ kind: 'upgrade', ...place, payload: cancellation(access) });
     case 'tariff':
@@ -181,7 +186,7 @@ function checkAct(access: NodeAccess, body: TransactionBody): void {
 
 /** Submits what has all its signatures, and says what is missing of the rest. */
 async function finish(access: NodeAccess, body: TransactionBody, votes: readonly Vote[]): Promise<Act> {
-  const { regulators, regulatorThreshold } = genesisOf(access);
+  const { regulators, regulatorThreshold } = tipAuthorities(access);
   const ordered = [...votes].sort((a, b) => a.regulator - b.regulator);
   const transaction = { body, signatures: ordered.map(({ signature }) => signature) };
   const missing = Math.max(0, regulatorThreshold - votes.length);
@@ -219,7 +224,7 @@ function votesOf(access: NodeAccess, { signatures }: Transaction, message: Uint8
   const { verifier } = access.core.chain.rules;
   const votes: Vote[] = [];
   for (const [index, signature] of signatures.entries()) {
-    const regulator = genesisOf(access).regulators.findIndex((publicKey) =>
+    const regulator = tipAuthorities(access).regulators.findIndex((publicKey) =>
       verifySignature(verifier, { publicKey, message, signature }),
     );
     if (regulator < 0 || votes.some((vote) => vote.regulator === regulator)) {

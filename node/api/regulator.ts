@@ -8,6 +8,7 @@ import { moneyToJson } from '../rpc/codec.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { genesisOf, tipState } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
+import { tipAuthorities } from './authorities.ts';
 import { effectivePolicyRow } from './policy-json.ts';
 import { asOf, type Queries } from './queries.ts';
 import { createActionList } from './regulator-actions.ts';
@@ -49,7 +50,8 @@ export function regulatorHandlers(queries: Queries): RegulatorHandlers {
     regulator_getPolicy() {
       const state = tipState(access);
       const fund = state.systemBalance(FUND);
-      const { regulators, regulatorThreshold, params } = genesisOf(access);
+      const { params } = genesisOf(access);
+      const { regulators, regulatorThreshold } = tipAuthorities(access);
       return {
         ...effectivePolicyRow(access, state.policy(), state.market().nextToClear),
         fundNanoEur: moneyToJson(fund.creditNanoEur - fund.debitNanoEur),

@@ -27,6 +27,7 @@ import { peersCommand, statusCommand } from './commands/node/status.ts';
 import { priceCommand } from './commands/price/command.ts';
 import { proofCommand } from './commands/proof/command.ts';
 import { prosumerCommand } from './commands/prosumer/command.ts';
+import { recoveryCommand } from './commands/recovery/command.ts';
 import { regulatorCommand } from './commands/regulator/command.ts';
 import { reportCommand } from './commands/report/command.ts';
 import { rpcCommand } from './commands/rpc/command.ts';
@@ -54,6 +55,7 @@ const COMMANDS: readonly ((y: Argv) => Argv)[] = [
   prosumerCommand,
   regulatorCommand,
   upgradeCommand,
+  recoveryCommand,
   proofCommand,
   priceCommand,
   auditCommand,

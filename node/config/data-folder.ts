@@ -35,6 +35,8 @@ export interface DataFolder {
   readonly weather: string;
   /** A miner's signed upgrade file. */
   readonly upgrade: string;
+  /** Accepted recovery checkpoints. */
+  readonly checkpoints: string;
   /** A founder's latest signed request. */
   readonly request: string;
   /** CSV of member ids and names, mode 0600. */
@@ -59,6 +61,7 @@ export function dataFolder(root: string): DataFolder {
     dropped: join(root, 'dropped.jsonl'),
     readings: join(root, 'readings'),
     weather: join(root, 'weather'),
+    checkpoints: join(root, 'checkpoints.json'),
     upgrade: join(root, 'upgrade.json'),
     request: join(root, 'founding-request.json'),
     register: join(root, 'register.csv'),

@@ -70,7 +70,7 @@ export const NodeConfig = z.strictObject({
     .min(0)
     .nullable()
     .default(null)
-    .meta({ description: 'Oracle number in genesis; null: no oracle.' }),
+    .meta({ description: 'Oracle number, from "regulator authorities"; null: no oracle.' }),
   keysPasswordFile: z.string().min(1).optional().meta({
     description:
       'Password file for an encrypted keys.json, relative to the data folder; /dev/fd/3: an open descriptor; absent: prompt.',
@@ -145,7 +145,10 @@ export const NodeConfig = z.strictObject({
     .meta({ description: 'JSON-RPC and dashboard server.' }),
   mining: z
     .strictObject({
-      enabled: z.boolean().default(true).meta({ description: 'Mine on startup (requires the miner role).' }),
+      enabled: z
+        .boolean()
+        .default(true)
+        .meta({ description: 'Mine on startup. A genesis miner also needs the miner role.' }),
       hashPower: z
         .number()
         .min(0.1)

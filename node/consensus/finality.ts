@@ -7,6 +7,7 @@
 
 import { NO_KEY } from '../protocol/authorities.ts';
 import type { Genesis, Miner } from '../protocol/types.ts';
+import { getOrInsert } from '../util/maps.ts';
 import { speaksFor, VOICE_REACH } from './conflicts.ts';
 import type { HeaderNode } from './header-chain.ts';
 import { heightOf, initialSchedule, type MinerSchedule, nextSchedule, recoveredSet } from './miner-set.ts';
@@ -52,12 +53,16 @@ export function finalityOf(genesis: Genesis): Finality {
   return finality;
 }
 
+const fixed = new Map<string, Finality>();
+
 /** For models with a fixed number of miners and no keys. */
 export function fixedFinality({ depth, minerCount }: { depth: number; minerCount: number }): Finality {
-  return createFinality({
-    depth,
-    miners: Array.from({ length: minerCount }, (_, member) => ({ member, key: NO_KEY })),
-  });
+  return getOrInsert(fixed, `${depth}/${minerCount}`, () =>
+    createFinality({
+      depth,
+      miners: Array.from({ length: minerCount }, (_, member) => ({ member, key: NO_KEY })),
+    }),
+  );
 }
 
 function createFinality(given: { depth: number; miners: readonly Miner[] }): Finality {

@@ -66,6 +66,8 @@ export interface Core {
   /** Market clock of the next block. */
   clockMs(): number;
   mining(): boolean;
+  /** The member as which this node may author the next block, if any. */
+  author(): number | null;
   /** Blocks of the main chain whose body has yet to come again from a peer. */
   repairsLeft(): number;
   stats(): Readonly<CoreStats>;
@@ -87,6 +89,7 @@ export function createCore(options: CoreOptions): Core {
     sync: machine.sync,
     clockMs: () => nextClockMs(machine),
     mining: () => machine.mining,
+    author: () => machine.producer?.author() ?? null,
     repairsLeft: () => machine.repairs.size,
     stats: () => machine.stats,
     omissions: () => ({

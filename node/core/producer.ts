@@ -46,6 +46,7 @@ export interface Signed {
 }
 
 export interface Producer {
+  author(): number | null;
   /** A new job when the tip or the pending transactions changed; null to go on with the present one. */
   refresh(given: {
     candidates: () => readonly Transaction[];
@@ -80,6 +81,7 @@ export function createProducer(
   let forgetFrom = 0;
 
   return {
+    author: () => seatAfter(chain, chain.tip(), keys)?.member ?? null,
     job: () => job,
     cancel() {
       job = null;

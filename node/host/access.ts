@@ -7,7 +7,10 @@ import { isLight, type LiveNode, VERSION } from './assembly.ts';
 import { createDevControls } from './dev-controls.ts';
 
 export interface Served
-  extends Pick<NodeAccess, 'network' | 'miner' | 'meterKey' | 'regulator' | 'metering' | 'upgrade'> {
+  extends Pick<
+    NodeAccess,
+    'network' | 'miner' | 'meterKey' | 'oracleKey' | 'regulator' | 'metering' | 'upgrade'
+  > {
   account: NodeAccess['signer'];
 }
 

@@ -9,6 +9,7 @@ import { loadVerifier, signerFromSeed } from '../crypto/ed25519.ts';
 import { installHasher } from '../crypto/hasher.ts';
 import { createLogger } from '../log/logger.ts';
 import { createMiner, type Miner } from '../miner/miner.ts';
+import { onStandby } from '../miner/standby.ts';
 import { identityFromSeed } from '../p2p/identity.ts';
 import { kindOf, transactionIdHex } from '../protocol/codec.ts';
 import type { Signer, Verifier } from '../protocol/signing.ts';
@@ -25,6 +26,7 @@ import { calendarNow, type Metering, startMetering } from '../services/member/me
 import { openSealedOrders } from '../services/member/sealed-orders.ts';
 import { withStrategyFile } from '../services/member/strategy-file.ts';
 import { openObservations } from '../services/oracle/source.ts';
+import { loadAccepted } from '../services/recovery/files.ts';
 import { openInstalledUpgrade } from '../services/upgrade/installed.ts';
 import { fromHex } from '../util/bytes.ts';
 import { createAccess, type Served } from './access.ts';
@@ -79,8 +81,8 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
 
 const signerFromHex = (hex: string | null) => (hex === null ? null : signerFromSeed(fromHex(hex)!));
 
-async function assemble(assembly: Assembly): Promise<string> {
-  const { options, folder, config, keys, log, stack } = assembly;
+async function openChainAndAccount(assembly: Assembly) {
+  const { folder, config, keys, log, stack } = assembly;
   const hasher = await installHasher();
   const { name: verifierName, verifier } = loadVerifier();
   const randomSeed = BigInt(`0x${randomBytes(8).toString('hex')}`);
@@ -89,14 +91,21 @@ async function assemble(assembly: Assembly): Promise<string> {
     config,
     folder,
     account: signerFromHex(keys.account),
+    nextAccount: signerFromHex(keys.nextAccount ?? null),
     verifier,
     randomSeed,
     log,
   });
   stack.push({ name: 'store', stop: () => chain.store.raw.close() });
+  loadAccepted(folder.checkpoints, chain.core.chain);
   const account = await takeAccount(assembly, chain.core);
   log.info({ hasher, verifier: verifierName, height: chain.core.chain.tip().height }, 'chain opened');
+  return { chain, account, verifier };
+}
 
+async function assemble(assembly: Assembly): Promise<string> {
+  const { options, folder, config, keys, log, stack } = assembly;
+  const { chain, account, verifier } = await openChainAndAccount(assembly);
   const meter = signerFromHex(keys.meter);
   const clock = { skewMs: 0 };
   const metering = await openMetering(assembly, { chain, verifier, meter, clock });
@@ -135,7 +144,7 @@ async function assemble(assembly: Assembly): Promise<string> {
     clock,
     onTip: () => {},
   };
-  const miner = config.roles.includes('miner') ? createWorkerMiner(node, options.workerUrl) : null;
+  const miner = isLight(config) ? null : createWorkerMiner(node, options.workerUrl);
   const network = await createPeerNetwork(node, identityFromSeed(fromHex(keys.peer)!));
   stack.push({ name: 'member', stop: () => node.member.stop() });
   const runtime: Runtime = createRuntime({
@@ -228,7 +237,7 @@ async function openMetering(
 function createWorkerMiner(node: LiveNode, workerUrl: URL): Miner {
   const { config, log } = node.assembly;
   const { hashUnit } = node.chain.document.genesis.params;
-  return createMiner({
+  const miner = createMiner({
     workerUrl,
     hashesPerSecond: Math.round(config.mining.hashPower * hashUnit),
     randomBytes: (length) => randomBytes(length),
@@ -236,6 +245,7 @@ function createWorkerMiner(node: LiveNode, workerUrl: URL): Miner {
     onFound: (found) => node.runtime().dispatch({ type: 'mined', ...found }),
     onError: (error) => log.error({ err: error }, 'miner'),
   });
+  return config.roles.includes('miner') ? miner : onStandby(miner, (error) => fail(node, error));
 }
 
 function onNotice(node: LiveNode, notice: Notice): void {
@@ -280,11 +290,11 @@ function onNotice(node: LiveNode, notice: Notice): void {
 async function serve(node: LiveNode, parts: Served): Promise<string> {
   const { folder, log, stack, options } = node.assembly;
   const startedMs = Date.now();
-  const upgrade =
-    parts.miner === null
-      ? undefined
-      : await openInstalledUpgrade(folder.upgrade, node.chain.core, node.runtime().setUpgradeFile);
-  const access = createAccess(node, { ...parts, upgrade }, startedMs);
+  const upgrade = !node.assembly.config.roles.includes('miner')
+    ? undefined
+    : await openInstalledUpgrade(folder.upgrade, node.chain.core, node.runtime().setUpgradeFile);
+  const oracleKey = signerFromHex(node.assembly.keys.oracle)?.publicKey;
+  const access = createAccess(node, { ...parts, upgrade, oracleKey }, startedMs);
   const served = await serveRpc({ access, folder, log, pagesDir: options.pagesDir ?? null });
   stack.push({ name: 'rpc', stop: served.stop });
   const guard = startVersionGuard(access, (error) => fail(node, error));

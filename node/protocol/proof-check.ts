@@ -2,6 +2,7 @@
 import { concatBytes, equalBytes } from '../util/bytes.ts';
 import { accountName, SYSTEM_ACCOUNT_BASE } from './accounts.ts';
 import { blockId, decode } from './codec.ts';
+import { signalOf } from './miner-signal.ts';
 import { minerGindex, type ProofSubject, placeAt, verifyBranch } from './proof.ts';
 import {
   failure,
@@ -20,7 +21,7 @@ import {
   SettlementLine,
   Trade,
 } from './receipts.ts';
-import { headerMessage, type Verifier, verifySignature } from './signing.ts';
+import { headerMessage, isAcceptableKey, type Verifier, verifySignature } from './signing.ts';
 import { Account, Balance, MarketScalars, State, StepBook } from './state.ts';
 import {
   type Header,
@@ -102,6 +103,8 @@ export function checkProofText(text: string, rules: ProofRules): ProvenFile | Pr
   if (file.proofs.length === 0) return failure('format', 'proofs', 'is empty');
   const keys = checkMiners(file);
   if ('ok' in keys) return keys;
+  const unproven = addLaterKeys(file, keys, rules);
+  if (unproven !== null) return unproven;
   const headers = checkHeaders(file, keys, rules);
   if ('ok' in headers) return headers;
   const broken = checkLinks(file, headers);
@@ -122,8 +125,8 @@ export function checkProofText(text: string, rules: ProofRules): ProvenFile | Pr
   return { ok: true, genesisRoot: file.genesisRoot, headers: shown, tip: file.tip, facts };
 }
 
-function checkMiners(file: ProofFile): Map<number, Uint8Array> | ProofFailure {
-  const keys = new Map<number, Uint8Array>();
+function checkMiners(file: ProofFile): Map<number, Uint8Array[]> | ProofFailure {
+  const keys = new Map<number, Uint8Array[]>();
   for (const [i, { index, encoded, branch }] of file.miners.entries()) {
     const where = `miners[${i}]`;
     const miner: MinerValue | null = decode(Miner, encoded);
@@ -135,18 +138,54 @@ function checkMiners(file: ProofFile): Map<number, Uint8Array> | ProofFailure {
       return failure('genesis', where, 'the key proof does not match the genesis root');
     }
     if (keys.has(miner.member)) return failure('key', where, 'is given twice');
-    keys.set(miner.member, miner.key);
+    keys.set(miner.member, [miner.key]);
   }
   return keys;
 }
 
+function checkAuthor(
+  { header, signature }: SignedHeaderValue,
+  where: string,
+  { file, keys, rules }: { file: ProofFile; keys: ReadonlyMap<number, Uint8Array[]>; rules: ProofRules },
+): ProofFailure | null {
+  if (!rules.hasWork(header, blockId(header))) {
+    return failure('work', where, 'the hash of the header does not meet its target');
+  }
+  const name = accountName(header.body.author);
+  const known = keys.get(header.body.author);
+  if (known === undefined) return failure('author', `${where}.author`, `the file has no key of ${name}`);
+  const message = headerMessage(file.genesisRoot, header);
+  return known.some((publicKey) => verifySignature(rules.verifier, { publicKey, message, signature }))
+    ? null
+    : failure('signature', `${where}.signature`, `${name} did not sign this header`);
+}
+
+/** Like any fact in the file, a later key rests on the signature of one miner. */
+function addLaterKeys(
+  file: ProofFile,
+  keys: Map<number, Uint8Array[]>,
+  rules: ProofRules,
+): ProofFailure | null {
+  for (const [i, bytes] of (file.minerChanges ?? []).entries()) {
+    const where = `minerChanges[${i}]`;
+    const signed = decode(SignedHeader, bytes);
+    const signal = signed && signalOf(signed.header.body);
+    if (signed === null || signal?.kind !== 'change' || !isAcceptableKey(signal.newKey)) {
+      return failure('key', where, 'is not a header that adds a miner key');
+    }
+    const unsigned = checkAuthor(signed, where, { file, keys, rules });
+    if (unsigned !== null) return unsigned;
+    keys.set(signal.member, [signal.newKey, ...(keys.get(signal.member) ?? [])]);
+  }
+  return null;
+}
+
 function checkHeaders(
   file: ProofFile,
-  keys: ReadonlyMap<number, Uint8Array>,
+  keys: ReadonlyMap<number, Uint8Array[]>,
   rules: ProofRules,
 ): CheckedHeader[] | ProofFailure {
   const headers: CheckedHeader[] = [];
-  const authors = new Set<number>();
   for (const [i, bytes] of file.headers.entries()) {
     const where = `headers[${i}]`;
     const signed: SignedHeaderValue | null = decode(SignedHeader, bytes);
@@ -158,19 +197,9 @@ function checkHeaders(
     if (last !== undefined && height <= last.height) {
       return failure('header', `${where}.height`, `is ${height} after ${last.height}`);
     }
+    const unsigned = checkAuthor(signed, where, { file, keys, rules });
+    if (unsigned !== null) return unsigned;
     const id = blockId(signed.header);
-    if (!rules.hasWork(signed.header, id)) {
-      return failure('work', where, 'the hash of the header does not meet its target');
-    }
-    const publicKey = keys.get(author);
-    if (publicKey === undefined) {
-      return failure('author', `${where}.author`, `the file has no key of ${accountName(author)}`);
-    }
-    const message = headerMessage(file.genesisRoot, signed.header);
-    if (!verifySignature(rules.verifier, { publicKey, message, signature: signed.signature })) {
-      return failure('signature', `${where}.signature`, `${accountName(author)} did not sign this header`);
-    }
-    authors.add(author);
     headers.push({ height, id, author, timestampMs, parent });
   }
   return headers;

@@ -11,6 +11,8 @@ export interface ProofFile {
   genesisRoot: Uint8Array;
   /** Keys that sign the headers: entries of the genesis, each with its branch up to the genesis root. */
   miners: { index: number; encoded: Uint8Array; branch: Uint8Array[] }[];
+  /** Signed headers that signal later keys, by ascending height, each signed by a key proven before it. */
+  minerChanges?: Uint8Array[];
   /** SSZ bytes of signed headers, by ascending height. */
   headers: Uint8Array[];
   /** Id of the last header, when the headers are one unbroken chain; null: each stands for itself. */
@@ -68,6 +70,7 @@ export function proofFileToText(file: ProofFile): string {
       encoded: toHex(encoded),
       branch: branchText(branch),
     })),
+    ...(file.minerChanges?.length ? { minerChanges: file.minerChanges.map(toHex) } : {}),
     headers: file.headers.map(toHex),
     tip: file.tip === null ? null : toHex(file.tip),
     proofs: file.proofs.map(({ subject, height, gindex, encoded, branch }) => ({
@@ -93,13 +96,19 @@ class Misread extends Error {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-function objectAt(value: unknown, where: string, keys: readonly string[]): Fields {
+function objectAt(
+  value: unknown,
+  where: string,
+  keys: readonly string[],
+  optional: readonly string[] = [],
+): Fields {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     throw new Misread(where, 'is not an object');
   }
   for (const key of keys) if (!Object.hasOwn(value, key)) throw new Misread(`${where}.${key}`, 'is missing');
   for (const key of Object.keys(value)) {
-    if (!keys.includes(key)) throw new Misread(where, `has an unknown field ${JSON.stringify(key)}`);
+    if (!keys.includes(key) && !optional.includes(key))
+      throw new Misread(where, `has an unknown field ${JSON.stringify(key)}`);
   }
   return value as Fields;
 }
@@ -148,7 +157,7 @@ function read(text: string): ProofFile {
     throw new Misread('file', `is not JSON: ${(error as Error).message}`);
   }
   const keys = ['format', 'genesisRoot', 'miners', 'headers', 'tip', 'proofs'];
-  const fields = objectAt(value, 'file', keys);
+  const fields = objectAt(value, 'file', keys, ['minerChanges']);
   if (fields.format !== PROOF_FORMAT) throw new Misread('format', `is not "${PROOF_FORMAT}"`);
   return {
     genesisRoot: bytesAt(fields.genesisRoot, 'genesisRoot', 32),
@@ -161,6 +170,13 @@ function read(text: string): ProofFile {
         branch: branchAt(miner.branch, `${where}.branch`),
       };
     }),
+    ...(fields.minerChanges === undefined
+      ? {}
+      : {
+          minerChanges: listAt(fields.minerChanges, 'minerChanges').map((entry, i) =>
+            bytesAt(entry, `minerChanges[${i}]`),
+          ),
+        }),
     headers: listAt(fields.headers, 'headers').map((entry, i) => bytesAt(entry, `headers[${i}]`)),
     tip: fields.tip === null ? null : bytesAt(fields.tip, 'tip', 32),
     proofs: listAt(fields.proofs, 'proofs').map((entry, i) => {

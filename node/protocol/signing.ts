@@ -14,7 +14,7 @@ export interface Signer {
   sign(message: Uint8Array): Uint8Array;
 }
 
-export type SigningDomain = 'header' | 'transaction' | 'reading' | 'intent';
+export type SigningDomain = 'header' | 'transaction' | 'reading' | 'intent' | 'checkpoint';
 
 function tagOf(domain: SigningDomain): Uint8Array {
   const tag = new Uint8Array(32);
@@ -27,6 +27,7 @@ const DOMAIN_TAGS: Readonly<Record<SigningDomain, Uint8Array>> = {
   transaction: tagOf('transaction'),
   reading: tagOf('reading'),
   intent: tagOf('intent'),
+  checkpoint: tagOf('checkpoint'),
 };
 
 /** `wattmesh/<domain>/1` padded to 32 bytes, then the genesis root, then the root of what is signed. */

@@ -1,6 +1,6 @@
 /** The file of proofs out of a node's answers to `chain_getProof`; the same for the command line and the browser. */
 import { accountFromName, NOBODY } from '../protocol/accounts.ts';
-import { encode } from '../protocol/codec.ts';
+import { decode, encode } from '../protocol/codec.ts';
 import { type ProofFile, proofFileToText } from '../protocol/proof-file.ts';
 import { SignedHeader } from '../protocol/types.ts';
 import { fromHex } from '../util/bytes.ts';
@@ -12,6 +12,9 @@ type ProofRow = Result<'chain_getProof'>;
 function bytesOf(hex: string): Uint8Array {
   return fromHex(hex) ?? new Uint8Array(0);
 }
+
+/** A malformed header sorts first; the check of the file refuses it. */
+const heightOf = (bytes: Uint8Array): number => decode(SignedHeader, bytes)?.header.body.height ?? 0;
 
 function signedHeaderBytes(row: ProofRow['header']): Uint8Array {
   const { nonce, signature } = row;
@@ -63,6 +66,9 @@ export function proofTextOf(rows: readonly ProofRow[]): string {
         encoded: bytesOf(encoded),
         branch: branch.map(bytesOf),
       })),
+    minerChanges: [...new Set(rows.flatMap((row) => row.minerChanges ?? []))]
+      .map(bytesOf)
+      .sort((a, b) => heightOf(a) - heightOf(b)),
     headers: ascending.map(signedHeaderBytes),
     tip: isChain ? bytesOf(ascending.at(-1)!.hash) : null,
     proofs: rows.map(({ subject, blockHeight, gindex, encoded, branch }) => ({

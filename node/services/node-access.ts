@@ -60,6 +60,8 @@ export interface NodeAccess {
   readonly metering?: Metering;
   /** Absent: this node has no regulator's key. */
   readonly regulator?: Signer;
+  /** Public key for observations, if the node has one. */
+  readonly oracleKey?: Uint8Array | undefined;
   /** Absent: this node is not a miner. */
   readonly upgrade?: InstalledUpgrade | undefined;
   /** Hands a transaction to the core; the violation is null when it now waits for a block. */

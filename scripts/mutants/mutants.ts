@@ -1,5 +1,6 @@
 /** All planted bugs. */
 
+import { AUTHORITIES } from './authorities.ts';
 import { CONSENSUS } from './consensus.ts';
 import type { Mutant } from './interface.ts';
 import { MARKET } from './market.ts';
@@ -14,5 +15,6 @@ export const MUTANTS: readonly Mutant[] = [
   ...STORAGE,
   ...SYNC,
   ...VERSION_6,
+  ...AUTHORITIES,
   ...TARIFFS,
 ];

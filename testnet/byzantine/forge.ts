@@ -115,6 +115,7 @@ export function createForge(options: ForgeOptions): Forge {
     version: parent.signed.header.body.version,
     height: parent.height + 1,
     parent: parent.id,
+    minersRoot: parent.signed.header.body.minersRoot,
     timestampMs: Math.max(earliestTimestampMs(parent, spacingMs), options.now()),
     target: targetAfter(parent, spacingMs),
     author: miner?.member ?? genesis.miners[0]!.member,

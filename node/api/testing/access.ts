@@ -40,6 +40,7 @@ export interface RpcFailure {
 export interface FixtureOptions {
   regulators: readonly Signer[];
   threshold: number;
+  version?: 5 | 6;
 }
 
 export interface Fixture {
@@ -76,7 +77,8 @@ function regulatedBy(community: SimCommunity, { regulators, threshold }: Fixture
 
 export async function createFixture(seed: number, options?: FixtureOptions): Promise<Fixture> {
   await installHasher();
-  const drawn = createSimCommunity({ seed: BigInt(seed), members: NODES, miners: NODES, signerFromSeed });
+  const size = { members: NODES, miners: NODES, version: options?.version ?? 5 };
+  const drawn = createSimCommunity({ seed: BigInt(seed), ...size, signerFromSeed });
   const community = options === undefined ? drawn : regulatedBy(drawn, options);
   const records = new Map<string, Uint8Array>();
   const store = createChainStore(createMemoryStore(records), 0n);

@@ -59,6 +59,7 @@ export function createLightCore(options: LightCoreOptions): LightCore {
     sync: { peerCount: () => peers.size },
     clockMs: () => clockMs(machine),
     mining: () => false,
+    author: () => null,
     repairsLeft: () => 0,
     stats: () => stats,
     omissions: () => ({ toleranceMs: 0, authors: [] }),

@@ -2,6 +2,7 @@
 
 import type * as z from 'zod';
 import { auditMethods } from './audit.ts';
+import { authorityMethods } from './authorities.ts';
 import { bookMethods } from './book.ts';
 import { chainMethods } from './chain.ts';
 import { communityMethods } from './community.ts';
@@ -46,6 +47,7 @@ export const METHODS = {
   ...communityMethods,
   ...regulatorMethods,
   ...upgradeMethods,
+  ...authorityMethods,
   ...simulatePolicyMethods,
   ...memberMethods,
   ...meterMethods,

@@ -81,6 +81,10 @@ export function proof() {
         }),
       )
       .describe('authors of the headers, under the genesis root'),
+    minerChanges: z
+      .array(hexBytes())
+      .optional()
+      .describe('SSZ bytes of the signed headers that added later authors'),
     confirmations: uint32(),
     final: z.boolean(),
     asOf: asOf(),

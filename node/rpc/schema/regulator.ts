@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { localRowSchema } from '../../tariffs/local-row.ts';
+import { authorityProposals } from './authorities.ts';
 import {
   accountName,
   accountParam,
@@ -148,6 +149,7 @@ function proposal() {
     z.strictObject({ kind: kind('upgrade'), version: uint32(), fromStep: uint32().min(1) }),
     z.strictObject({ kind: kind('cancelUpgrade') }),
     ...tariffProposals(),
+    ...authorityProposals(),
     z.strictObject({ kind: kind('lift'), member: memberParam() }),
     z.strictObject({ kind: kind('expel'), member: memberParam(), evidence: evidenceParam() }),
     z.strictObject({

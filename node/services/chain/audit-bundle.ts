@@ -3,10 +3,11 @@ import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { bundleText } from '../../market/prediction/bundle.ts';
 import { NOBODY } from '../../protocol/accounts.ts';
 import { encode } from '../../protocol/codec.ts';
-import { proveMiner, proveReceipts, type ReceiptSubject } from '../../protocol/proof.ts';
+import { proveReceipts, type ReceiptSubject } from '../../protocol/proof.ts';
 import { type ProofFile, proofFileToText } from '../../protocol/proof-file.ts';
 import { Prediction, PredictionInputs, type Receipts, SettlementLine } from '../../protocol/receipts.ts';
-import { type Genesis, Miner, SignedHeader } from '../../protocol/types.ts';
+import { type Genesis, SignedHeader } from '../../protocol/types.ts';
+import { proveAuthors } from './author-proofs.ts';
 
 /**
  * Text of the bundle of the predictions after a settled step, and how many they are; with a member only the community's
@@ -39,16 +40,9 @@ export function exportPredictions(
     places.push({ subject: 'settlement', index, encoded: encode(SettlementLine, line) });
   }
   const proofs = proveReceipts(node.signed.header, receipts, places);
-  const author = chain.genesis.miners.findIndex((miner) => miner.member === node.author);
   const file: ProofFile = {
     genesisRoot: chain.genesisRoot,
-    miners: [
-      {
-        index: author,
-        encoded: encode(Miner, chain.genesis.miners[author]!),
-        branch: proveMiner(chain.genesis, author).branch,
-      },
-    ],
+    ...proveAuthors(chain.genesis, [node]),
     headers: [encode(SignedHeader, node.signed)],
     tip: null,
     proofs: proofs.map(({ gindex, branch }, i) => ({

@@ -5,6 +5,7 @@ import { finalityOf } from '../../consensus/finality.ts';
 import { genesisRoot, requireGenesis } from '../../consensus/genesis.ts';
 import type { ChainRules } from '../../consensus/header.ts';
 import { type Core, createCore } from '../../core/node.ts';
+import { type MinerKeys, seatAmong } from '../../core/seat.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../files/read-file.ts';
 import type { Logger } from '../../log/logger.ts';
 import { type GenesisDocument, genesisFromJson } from '../../protocol/genesis-file.ts';
@@ -59,7 +60,7 @@ export interface ReadOptions {
   rules: ChainRules;
   beginning: Beginning;
   /** Null: this node does not mine. */
-  miner: { member: number; signer: Signer } | null;
+  miner: (MinerKeys & { member: number | null }) | null;
   mining: boolean;
   randomSeed: bigint;
   /** Absent: nobody has made blocks of this chain before. */
@@ -78,6 +79,7 @@ export async function readChain(
   const loaded = await loadChain(raw, beginning.block.signedHeader, {
     finality: finalityOf(rules.genesis),
     member: miner?.member ?? null,
+    keys: [miner?.signer, miner?.nextSigner].flatMap((signer) => (signer ? [signer.publicKey] : [])),
     hasLosses,
   });
   const core = createCore({
@@ -116,6 +118,7 @@ export interface OpenChainOptions {
   config: NodeConfig;
   folder: DataFolder;
   account: Signer | null;
+  nextAccount?: Signer | null;
   verifier: Verifier;
   randomSeed: bigint;
   log: Logger;
@@ -126,13 +129,16 @@ export async function openChain(given: OpenChainOptions): Promise<OpenChain> {
   const { config, folder, account, log, verifier, randomSeed } = given;
   const document = readGenesis(folder.genesis, { development: config.dev });
   const { genesis } = document;
-  const isMiner = config.roles.includes('miner') && account !== null && config.member !== null;
+  // Without the role a node mines once the regulator adds its key, but never with a copy of a founding miner's.
+  const isMiner =
+    account !== null &&
+    (config.roles.includes('miner') || seatAmong(genesis.miners, { signer: account }) === null);
   const raw = await openStore(folder.chain, log);
   try {
     const chain = await readChain(raw, {
       rules: { genesis, genesisRoot: genesisRoot(genesis), verifier },
       beginning: beginningOf(document),
-      miner: isMiner ? { member: config.member!, signer: account } : null,
+      miner: isMiner ? { member: config.member, signer: account, nextSigner: given.nextAccount } : null,
       mining: config.mining.enabled,
       randomSeed,
       nowMs: Date.now(),

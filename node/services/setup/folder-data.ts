@@ -33,6 +33,7 @@ const CONTENT = [
   ['log', 'node log, including peer ids and addresses', 'until rotated'],
   ['chain', 'the chain, the same on every node', 'until deleted'],
   ['upgrade', 'the installed protocol upgrade file', 'until deleted'],
+  ['checkpoints', 'accepted recovery checkpoints', 'until deleted'],
   ['request', 'the signed founding request', 'until deleted'],
   ['register', "members' names", 'until deleted'],
 ] as const satisfies readonly (readonly [keyof DataFolder, string, string])[];
@@ -104,13 +105,14 @@ const Backup = z
     config: z.string(),
     keys: z.string(),
     upgrade: z.string().optional(),
+    checkpoints: z.string().optional(),
     register: z.string().optional(),
   })
   .refine(({ genesis, terms }) => (genesis ?? terms) !== undefined, {
     path: ['genesis'],
     message: 'missing',
   });
-const SAVED_IF_PRESENT = ['upgrade', 'register'] as const;
+const SAVED_IF_PRESENT = ['upgrade', 'checkpoints', 'register'] as const;
 
 export function folderContents(folder: DataFolder) {
   return CONTENT.map(([name, what, kept]) => ({

@@ -2,6 +2,7 @@
 
 import { isProven } from '../../core/light/proven-state.ts';
 import type { Logger } from '../../log/logger.ts';
+import { authoritiesOf, isKey } from '../../protocol/authorities.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import type { RpcHandlers } from '../../rpc/schema/methods.ts';
 import type { Warning, WarningReport } from '../../rpc/schema/warnings.ts';
@@ -9,6 +10,7 @@ import { WattmeshError } from '../../util/errors.ts';
 import { calendarNow } from '../member/metering.ts';
 import type { NodeAccess } from '../node-access.ts';
 import { genesisOf, tipState } from '../node-access.ts';
+import { authorityWarnings } from './authorities.ts';
 import { calendarWarnings } from './calendar.ts';
 import { type MeterWarning, meteringWarnings, trackRefusals } from './gateway.ts';
 import { priceNotices, priceWarnings } from './prices.ts';
@@ -53,21 +55,24 @@ function currentReport(access: NodeAccess, periods: Periods, refused: MeterWarni
   const { config, metering } = access;
   const genesis = genesisOf(access);
   const state = tipState(access);
+  const { oracles } = isProven(state) ? authoritiesOf(genesis, state) : genesis;
+  const current = { ...genesis, oracles: oracles.filter(isKey) };
   const gateway = metering === undefined ? [] : [...meteringWarnings(metering), ...refused];
   const own = gateway.find(({ meterId }) => meterId === metering?.meterId);
   const warnings = [
     ...(isProven(state) ? upgradeWarnings(access) : []),
     ...(isProven(state) ? calendarWarnings(genesis, state) : []),
+    ...authorityWarnings(access),
     ...gateway,
     ...(isProven(state) ? memberWarnings(access, state, own) : []),
     ...(access.priceProblems?.() ?? []),
     ...(isProven(state)
-      ? priceWarnings(config, genesis, state.market(), state.policy())
+      ? priceWarnings(config, current, state.market(), state.policy())
       : priceWarnings(config, genesis, null)),
   ];
   return {
     warnings: warnings.map(({ code, message, remedy }) => ({ code, message, remedy })),
-    notices: [...homeNotices(config, periods), ...priceNotices(config, genesis)],
+    notices: [...homeNotices(config, periods), ...priceNotices(config, current)],
   };
 }
 

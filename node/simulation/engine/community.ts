@@ -27,6 +27,8 @@ export interface SimCommunity {
   traffic(node: number, core: Core): Transaction[];
   /** The signed upgrade to version 6. */
   upgradeFile(fromStep: number): Transaction;
+  /** Signs as the regulator. */
+  decree(body: TransactionBody): Transaction;
 }
 
 type KeyPair = SimCommunity['members'][number];
@@ -88,6 +90,7 @@ export function createSimCommunity(
     document: { genesis, nonce: signedHeader.header.nonce },
     members,
     oracles,
+    decree: (body) => sign(body, regulator),
     upgradeFile: (fromStep) => sign(upgradeFileBody({ version: 6, fromStep }), regulator),
     traffic(node, core) {
       const agent = agents[node];

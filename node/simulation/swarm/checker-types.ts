@@ -27,4 +27,8 @@ export interface Checkers {
 export interface Standing {
   readonly justified: number;
   readonly settled: number;
+  /** The members that mine the next block, and the height at which they took over. */
+  readonly miners: readonly number[];
+  readonly since: number;
+  readonly pending: readonly { idHex: string; height: number; miners: readonly number[] }[];
 }

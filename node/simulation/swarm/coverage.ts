@@ -2,6 +2,8 @@
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import type { Observer } from '../engine/world.ts';
 
+export const MINER_SITUATIONS = ['miner-handovers', 'queued-miner-changes', 'recoveries'] as const;
+
 export const SITUATIONS = [
   'version-6-blocks',
   'fully-netted-steps',
@@ -14,6 +16,7 @@ export const SITUATIONS = [
   'crashes-before-activation-final',
   'restarts-behind-activation',
   'pruned-restarts-after-activation',
+  ...MINER_SITUATIONS,
 ] as const;
 export type Coverage = Record<(typeof SITUATIONS)[number], number>;
 

@@ -1,5 +1,7 @@
 /** From a seed to a plan: every feature is on in some seeds and off in others. */
 
+import { MIN_MINERS } from '../../protocol/authorities.ts';
+import { CHANGING_NODES, withMinerChanges } from './draw-miner-changes.ts';
 import { withUpgrade } from './draw-upgrade.ts';
 import { ADVERSARIES, CRASH_MODES, type Fault, type Plan, toleratedMiners } from './plan.ts';
 import { createPlanRng, type PlanRng } from './plan-rng.ts';
@@ -54,10 +56,17 @@ const PILOT = {
 } satisfies Tempo;
 
 const PROTOCOLS = ['6', 'upgrade', '5'] as const;
-export type Protocol = (typeof PROTOCOLS)[number];
+export type Protocol = (typeof PROTOCOLS)[number] | 'miner-changes';
 
 export function drawPlan(seed: bigint, options: DrawOptions = {}): Plan {
   const protocol = options.protocol ?? PROTOCOLS[Number(seed % BigInt(PROTOCOLS.length))];
+  const { nodes = CHANGING_NODES } = options;
+  // By default every sixth version 6 seed, where there are enough nodes.
+  const isTurn =
+    options.protocol === undefined && !options.everything && seed % 18n === 0n && nodes >= MIN_MINERS;
+  if (protocol === 'miner-changes' || isTurn) {
+    return withMinerChanges(drawVersion5(seed, { ...options, nodes: Math.max(nodes, MIN_MINERS) }));
+  }
   const plan = drawVersion5(seed, options);
   if (protocol === 'upgrade') return withUpgrade(plan);
   return protocol === '6' ? { ...plan, protocol: 6 } : plan;
@@ -80,6 +89,7 @@ function drawVersion5(seed: bigint, options: DrawOptions): Plan {
     version: 1,
     protocol: 5,
     upgrade: null,
+    minerChanges: null,
     seed: String(seed),
     spacingMs,
     stepSpacings: tempo.stepSpacings,

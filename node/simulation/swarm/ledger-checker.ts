@@ -1,6 +1,7 @@
 /** Every distinct block against the reference model of the market and independent rules of headers; once per block. */
 import type { Execution } from '../../consensus/apply-block.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
+import { isMinerChange } from '../../market/rules/authorities.ts';
 import type { Block } from '../../protocol/types.ts';
 import { equalBytes } from '../../util/bytes.ts';
 import type { Machine, World } from '../engine/world.ts';
@@ -22,7 +23,7 @@ import {
 import { isDue } from '../reference/upgrade-rules.ts';
 import type { Checkers, Standing } from './checker-types.ts';
 import { type Coverage, noCoverage } from './coverage.ts';
-import { type Link, standingOf } from './finality-checker.ts';
+import { checkpointOf, type Link, standingOf } from './finality-checker.ts';
 import type { Plan } from './plan.ts';
 
 interface Connected {
@@ -73,7 +74,13 @@ export function createLedgerChecker(report: Checkers['report'], upgrade: Plan['u
       height: 0,
       author: -1,
       conflicts: new Uint8Array(90),
-      standing: { justified: 0, settled: 0 },
+      standing: {
+        justified: 0,
+        settled: 0,
+        miners: document.genesis.miners.map(({ member }) => member),
+        since: 0,
+        pending: [],
+      },
       parent: null,
     },
   });
@@ -144,15 +151,40 @@ function checkBilling(
   return bills;
 }
 
+/** Follows the miners by the transactions and the state, where the node follows them by headers. */
+function linkOf(
+  machine: Machine,
+  { before, node, block, execution, coverage }: Judging,
+  report: Checkers['report'],
+): Link {
+  const { height, author, conflicts } = node.signed.header.body;
+  const own = { idHex: node.idHex, height, author, conflicts };
+  const decreed = block.transactions.some(isMinerChange)
+    ? execution.state.miners().map(({ member }) => member)
+    : null;
+  const depth = machine.world.document.genesis.params.finalityDepth;
+  const standing = standingOf(own, before.link, { depth, decreed });
+  const isRecovery = checkpointOf(own) !== null;
+  if (!(isRecovery ? standing : before.link.standing).miners.includes(author)) {
+    report('header', machine, `block ${height}: its author is not a miner`);
+  }
+  const held = machine.core!.chain.miners(node).map(({ member }) => member);
+  if (held.join() !== standing.miners.join()) {
+    report('miners', machine, `block ${height}: miners ${held}, by the specification ${standing.miners}`);
+  }
+  if (standing.since === height) coverage[isRecovery ? 'recoveries' : 'miner-handovers']++;
+  if (decreed !== null && standing.pending.length > 1) coverage['queued-miner-changes']++;
+  return { ...own, standing, parent: before.link };
+}
+
 function judge(machine: Machine, given: Judging, report: Checkers['report']): Judged {
   const { before, node, block } = given;
   const { genesis } = machine.world.document;
   const { body } = node.signed.header;
   checkHeaderRules(machine, given, report);
   const timestamps = [...before.timestamps, body.timestampMs].slice(-5);
-  const { height, author, conflicts, target } = body;
-  const standing = standingOf({ height, author, conflicts }, before.link, genesis.miners.length);
-  const link = { idHex: node.idHex, height, author, conflicts, standing, parent: before.link };
+  const { height, author, target } = body;
+  const link = linkOf(machine, given, report);
   const bills = checkBilling(machine, given, report);
   const next: Judged = { state: null, bills, height, timestamps, target, link };
   if (before.state === null) return next;
@@ -191,7 +223,7 @@ function checkHeaderRules(
   report: Checkers['report'],
 ): void {
   const { world } = machine;
-  const { params, miners } = world.document.genesis;
+  const { params } = world.document.genesis;
   const { body } = node.signed.header;
   const spacing = params.spacingMs;
   const parentMs = before.timestamps.at(-1)!;
@@ -199,7 +231,6 @@ function checkHeaderRules(
   const broken = (what: string) => report('header', machine, `block ${node.height}: ${what}`);
   if (body.height !== before.height + 1) broken('its height does not follow');
   if (body.timestampMs < parentMs + Math.ceil(spacing / 10)) broken('it comes too soon after its parent');
-  if (!miners.some(({ member }) => member === body.author)) broken('its author is not a miner');
   let target = before.target;
   if (grandparentMs !== undefined && before.height > 0) {
     const n = BigInt(Math.min(30, Math.max(4, Math.floor(before.height / 2))));

@@ -1,5 +1,5 @@
 /** Makes a failing plan smaller while it still fails the same way. */
-import { type Fault, isFair, type Plan } from './plan.ts';
+import { isFair, type Plan, withoutNodes } from './plan.ts';
 import { type RunResult, runPlan } from './run-plan.ts';
 
 export interface Minimised {
@@ -81,14 +81,6 @@ async function dropNodes(search: Search): Promise<void> {
 function withoutLast(plan: Plan): Plan {
   const last = plan.nodes - 1;
   const stays = (node: number) => node !== last;
-  const keep = (fault: Fault): Fault[] => {
-    if ('node' in fault) return stays(fault.node) ? [fault] : [];
-    if ('nodes' in fault) return [{ ...fault, nodes: fault.nodes.filter(stays) }];
-    if (fault.kind === 'cut') {
-      return [{ ...fault, from: fault.from.filter(stays), to: fault.to.filter(stays) }];
-    }
-    return [fault];
-  };
   return {
     ...plan,
     nodes: last,
@@ -98,7 +90,7 @@ function withoutLast(plan: Plan): Plan {
     adversaries: plan.adversaries.filter(({ node }) => stays(node)),
     upgrade: plan.upgrade && { ...plan.upgrade, holders: plan.upgrade.holders.filter(stays) },
     core: plan.core.filter(stays),
-    faults: plan.faults.flatMap(keep),
+    faults: withoutNodes(plan.faults, [last]),
   };
 }
 

@@ -49,6 +49,24 @@ export const Fault = z.discriminatedUnion('kind', [
 ]);
 export type Fault = z.infer<typeof Fault>;
 
+export function withoutNodes(faults: readonly Fault[], gone: readonly number[]): Fault[] {
+  const stays = (index: number) => !gone.includes(index);
+  return faults.flatMap((fault): Fault[] => {
+    if ('node' in fault) return stays(fault.node) ? [fault] : [];
+    if ('nodes' in fault) return [{ ...fault, nodes: fault.nodes.filter(stays) }];
+    if (fault.kind !== 'cut') return [fault];
+    return [{ ...fault, from: fault.from.filter(stays), to: fault.to.filter(stays) }];
+  });
+}
+
+const MinerChanges = z.strictObject({
+  /** Removing and adding the same node re-keys it. */
+  changes: z.array(z.strictObject({ ...at, remove: node.nullable(), add: node.nullable() })),
+  /** By node, the delay in accepting the recovery checkpoint; null: there is none. */
+  acceptAfterMs: z.array(ms).nullable(),
+});
+export type MinerChanges = z.infer<typeof MinerChanges>;
+
 /** With odd seeds this node prunes blocks as early as it may. */
 export const PRUNING_NODE = 1;
 
@@ -75,6 +93,7 @@ export const Plan = z.strictObject({
     .strictObject({ fromStep: z.int().min(0).max(0xffff_ffff), holders: z.array(node) })
     .nullable()
     .default(null),
+  minerChanges: MinerChanges.nullable().default(null),
   /** What is still drawn while the run goes on follows from it: delays, block times, needs of members. */
   seed: z.string().regex(/^\d{1,20}$/),
   spacingMs: z.int().min(1000).max(10_000),
@@ -113,7 +132,13 @@ export function toleratedMiners(miners: number): number {
 }
 
 /** Whether nodes without a defect hold under the plan: finality tolerates its adversaries, and its core can go on. */
-export function isFair({ miners, adversaries, core, faults }: Plan): boolean {
+export function isFair({ miners, adversaries, core, faults, nodes, minerChanges }: Plan): boolean {
+  if (minerChanges?.changes.some(({ add, remove }) => Math.max(add ?? 0, remove ?? 0) >= nodes)) return false;
+  // A recovery assumes that the lost miners, which are outside the core, stay down.
+  const losesMiners = faults.some(
+    (fault) => fault.kind === 'crash' && fault.nodes.some((lost) => !core.includes(lost)),
+  );
+  if (minerChanges?.acceptAfterMs && !losesMiners) return false;
   if (adversaries.length > toleratedMiners(miners)) return false;
   const left = core.filter((node) => node < miners).length;
   // A single miner that lost its own block may never sign on that parent again.

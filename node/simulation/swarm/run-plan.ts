@@ -16,6 +16,7 @@ import { createCheckers } from './checkers.ts';
 import { type Coverage, countActivations } from './coverage.ts';
 import { type FaultCounts, type FaultPlayer, hashRate, noFaults, playFaults } from './faults.ts';
 import { checkLiveness } from './liveness.ts';
+import { checkHandover, minerDecrees, withRecovery } from './miner-changes.ts';
 import { type Plan, PRUNING_NODE } from './plan.ts';
 
 export interface RunResult {
@@ -99,6 +100,7 @@ async function play(plan: Plan, checkers: Checkers, run: Run): Promise<void> {
     signerFromSeed: plan.realKeys ? signerFromSeed : simulatedSigner,
   });
   if (plan.realKeys) sodium ??= loadVerifier().verifier;
+  const cast = { plan, community, checkers };
   const linksRng = createRng(deriveSeed(seed, 'links'));
   const simulation = await createSimulation({
     seed,
@@ -113,10 +115,14 @@ async function play(plan: Plan, checkers: Checkers, run: Run): Promise<void> {
     ...(plan.tinyLimits ? { limits: TINY } : {}),
     traffic: (node, core) => {
       const made = node < plan.nodes ? community.traffic(node, core) : [];
+      made.push(...minerDecrees(cast, node, core, run.simulation?.nowMs() ?? 0));
       run.transactions += made.length;
       return made;
     },
-    observer: observerOf(plan, community, checkers, () => player.isPartitioned()),
+    observer: withRecovery(
+      observerOf(plan, community, checkers, () => player.isPartitioned()),
+      cast,
+    ),
   });
   run.simulation = simulation;
   for (const machine of simulation.machines) machine.diskMs = plan.diskMs;
@@ -126,6 +132,7 @@ async function play(plan: Plan, checkers: Checkers, run: Run): Promise<void> {
   await simulation.run(plan.safetyMs);
   player.end();
   run.healingSpacings = await checkLiveness(simulation, plan, checkers);
+  await checkHandover(simulation, cast);
 }
 
 /** On an upgrading chain, also gives the holders their file at every start, as the daemon does. */
@@ -168,9 +175,11 @@ function nodesOf(plan: Plan, community: SimCommunity, twins: readonly number[]):
   const kinds = new Map(plan.adversaries.map(({ node, kind }) => [node, kind]));
   const nodeAt = (member: number, clock: number): SimNodeOptions => {
     const kind = kinds.get(member);
-    const isMiner = member < plan.miners;
+    const isMiner = member < plan.miners || plan.minerChanges !== null;
+    const { account, meter } = community.members[member]!;
+    const miner = { member, signer: account, nextSigner: meter };
     return {
-      miner: isMiner ? { member, signer: community.members[member]!.account } : null,
+      miner: isMiner ? miner : null,
       hashesPerSecond: hashRate(plan, member),
       clock: plan.clocks[clock] ?? { offsetMs: 0, driftPpm: 0 },
       adversary: kind === undefined ? undefined : createAdversary(kind),

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { installHasher } from '../../crypto/hasher.ts';
-import { SITUATIONS } from './coverage.ts';
+import { MINER_SITUATIONS, SITUATIONS } from './coverage.ts';
 import { drawPlan } from './draw-plan.ts';
 import { FAULT_CLASSES, noFaults, plannedClasses } from './faults.ts';
 import { minimise } from './minimise.ts';
@@ -87,7 +87,13 @@ describe('the swarm', () => {
     expect(report.blocks).toBeGreaterThan(500);
     expect(report.nodeHours).toBeGreaterThan(10);
     expect(FAULT_CLASSES.filter((name) => report.faults[name] > 0).length).toBeGreaterThan(18);
-    expect(SITUATIONS.filter((name) => report.coverage[name] === 0)).toEqual([]);
+    expect(SITUATIONS.filter((name) => report.coverage[name] === 0)).toEqual(MINER_SITUATIONS);
+  });
+
+  it('breaks no invariant while miners change or recover', async () => {
+    const report = await runSwarm({ from: 1n, to: 2n, protocol: 'miner-changes', cpuMs: () => 0 });
+    expect(report.violations).toEqual([]);
+    expect(MINER_SITUATIONS.filter((name) => report.coverage[name] === 0)).toEqual([]);
   });
 
   it('leaves the same trace for the same plan, on every version of Node, and another for another', async () => {

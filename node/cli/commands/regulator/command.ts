@@ -12,6 +12,7 @@ import { describeTariff } from '../../../tariffs/describe.ts';
 import { localTermsOf } from '../../../tariffs/local-row.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
+import { authorityCommands } from './authorities.ts';
 import { simulatePolicyCommand } from './simulate.ts';
 import { tariffCommands } from './tariff.ts';
 import { actCommands } from './transactions.ts';
@@ -188,6 +189,7 @@ export function regulatorCommand(y: Argv): Argv {
       actionsCommand,
       simulatePolicyCommand,
       ...actCommands,
+      ...authorityCommands,
       ...tariffCommands,
     ];
     for (const register of commands) register(group);

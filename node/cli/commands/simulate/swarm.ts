@@ -27,8 +27,9 @@ export function checkNodes(nodes: number | undefined): number | undefined {
 
 const PROTOCOL = {
   type: 'string',
-  choices: ['5', '6', 'upgrade'],
-  describe: 'Protocol version of the chains, or an upgrade from 5 to 6 (default: seeds take turns)',
+  choices: ['5', '6', 'upgrade', 'miner-changes'],
+  describe:
+    'Protocol version of the chains, an upgrade from 5 to 6, or 6 with changing miners (default: seeds take turns)',
 } as const;
 
 const PACE = {

@@ -1,0 +1,53 @@
+/** `wattmesh recovery create|sign|inspect|accept`. */
+import type { Argv } from 'yargs';
+import { withNodeOptions } from '../../options.ts';
+
+const load = () => import('./actions.ts');
+
+const withFile = (y: Argv) =>
+  withNodeOptions(y).positional('file', { type: 'string', demandOption: true, describe: 'Checkpoint file' });
+
+export function recoveryCommand(y: Argv): Argv {
+  return y.command('recovery', 'Restore finality after too many miners are lost for good', (group) =>
+    group
+      .command(
+        'create',
+        'Create and sign a checkpoint that applies all pending miner changes (regulator)',
+        (options) =>
+          withNodeOptions(options)
+            .option('out', { type: 'string', demandOption: true, describe: 'New file to write' })
+            .example(
+              '$0 recovery create --out checkpoint.json',
+              'After "regulator miner replace" for each lost miner',
+            ),
+        async (args) => (await load()).createFile(args),
+      )
+      .command(
+        'sign <file>',
+        "Add this regulator's signature to a checkpoint",
+        (options) =>
+          withFile(options).example('$0 recovery sign checkpoint.json', 'Updates the file in place'),
+        async (args) => (await load()).signFile(args),
+      )
+      .command(
+        'inspect <file>',
+        "Show a checkpoint's signers and miner changes",
+        (options) => withFile(options).example('$0 recovery inspect checkpoint.json', 'Changes nothing'),
+        async (args) => (await load()).inspectFile(args),
+      )
+      .command(
+        'accept <file>',
+        'Accept a checkpoint on a running node',
+        (options) =>
+          withFile(options)
+            .option('trust', {
+              type: 'string',
+              describe:
+                'Block hash confirmed by the regulator, for a node that cannot sync up to the checkpoint',
+            })
+            .example('$0 recovery accept checkpoint.json', 'On every node, the new miners last'),
+        async (args) => (await load()).acceptFile(args),
+      )
+      .demandCommand(1, 'expected a subcommand: create, sign, inspect, accept'),
+  );
+}

@@ -1,0 +1,130 @@
+/** Creates and verifies recovery checkpoints against a node's chain. */
+import { ancestorAt } from '../../consensus/header-chain.ts';
+import { type ChangedSet, changesUpTo, heightOf, pendingSets } from '../../consensus/miner-set.ts';
+import type { Chain } from '../../core/chain.ts';
+import { isProven } from '../../core/light/proven-state.ts';
+import { authoritiesOf } from '../../protocol/authorities.ts';
+import { blockId } from '../../protocol/codec.ts';
+import { type Signer, signingMessage, verifySignature } from '../../protocol/signing.ts';
+import type { CheckpointFile } from '../../rpc/schema/authorities.ts';
+import { fromHex, toHex } from '../../util/bytes.ts';
+import { WattmeshError } from '../../util/errors.ts';
+
+export interface CheckpointReview {
+  /** Null unless the block is a miner change on the best known branch. */
+  height: number | null;
+  /** What it would apply; empty if it is unknown or already in force. */
+  pending: ChangedSet[];
+  /** Whether this node has the state at or above the block, and so knows the regulators entitled to sign it. */
+  isSynced: boolean;
+  signedBy: Uint8Array[];
+  missing: number;
+}
+
+const hashOf = ({ signed }: ChangedSet): string => toHex(blockId(signed.header));
+
+const messageOf = ({ rules }: Chain, { blockHash }: CheckpointFile): Uint8Array =>
+  signingMessage('checkpoint', rules.genesisRoot, fromHex(blockHash)!);
+
+/** Throws RECOVERY_CHAIN. */
+export function reviewCheckpoint(chain: Chain, file: CheckpointFile): CheckpointReview {
+  if (file.genesisHash !== chain.genesis.idHex) {
+    throw new WattmeshError({
+      code: 'RECOVERY_CHAIN',
+      message: `the checkpoint is for chain ${file.genesisHash}, but this node runs ${chain.genesis.idHex}`,
+      remedy: "use the file from this community's regulator, or select another node",
+    });
+  }
+  const { genesis, verifier } = chain.rules;
+  // The best branch always contains this node's final block.
+  const schedule = chain.minerSchedule(chain.bestHeader());
+  const set = changesUpTo(schedule.decreed).find((change) => hashOf(change) === file.blockHash);
+  const height = set === undefined ? null : heightOf(set);
+  const { state } = chain.execution(chain.tip());
+  const { regulators, regulatorThreshold } = isProven(state) ? authoritiesOf(genesis, state) : genesis;
+  const message = messageOf(chain, file);
+  const signatures = [...new Set(file.signatures)].map((hex) => fromHex(hex)!);
+  const signedBy = regulators.filter((publicKey) =>
+    signatures.some((signature) => verifySignature(verifier, { publicKey, message, signature })),
+  );
+  return {
+    height,
+    pending: pendingSets(schedule).filter((change) => height !== null && heightOf(change) <= height),
+    isSynced: height !== null && isProven(state) && ancestorAt(chain.tip(), height)?.idHex === file.blockHash,
+    signedBy,
+    missing: Math.max(0, regulatorThreshold - signedBy.length),
+  };
+}
+
+const notSynced = ({ blockHash }: CheckpointFile, remedy: string) =>
+  new WattmeshError({
+    code: 'RECOVERY_BLOCK',
+    message: `block ${blockHash} is not a miner change on the chain that this node has verified`,
+    remedy,
+  });
+
+/** An unsigned checkpoint on the last pending change. Throws RECOVERY_NOT_NEEDED. */
+export function newCheckpoint(chain: Chain): CheckpointFile {
+  const last = pendingSets(chain.minerSchedule(chain.tip())).at(-1);
+  if (last === undefined) {
+    throw new WattmeshError({
+      code: 'RECOVERY_NOT_NEEDED',
+      message: 'there is no pending miner change to apply',
+      remedy: 'if miners are lost, first run for each: wattmesh regulator miner replace OLD NEW',
+    });
+  }
+  return {
+    format: 'wattmesh-checkpoint',
+    genesisHash: chain.genesis.idHex,
+    blockHash: hashOf(last),
+    signatures: [],
+  };
+}
+
+/** A checkpoint in force can be signed again, for joiners that know other regulator keys. */
+export function signCheckpoint(chain: Chain, file: CheckpointFile, signer: Signer): CheckpointFile {
+  const { height, pending, isSynced } = reviewCheckpoint(chain, file);
+  if (height === null || !isSynced)
+    throw notSynced(file, 'let the node sync; if the block was reorganised away, create a new checkpoint');
+  const tip = chain.tip();
+  const { sinceHeight } = chain.minerSchedule(tip);
+  const wait = Math.max(height, sinceHeight) + chain.rules.genesis.params.finalityDepth - tip.height;
+  if (pending.length > 0 && wait > 0) {
+    throw new WattmeshError({
+      code: 'RECOVERY_TOO_EARLY',
+      message: 'the last miner change is too recent: it may still be reorganised, or become final by itself',
+      remedy: `retry after ${wait} more block(s)`,
+    });
+  }
+  return {
+    ...file,
+    signatures: [...new Set([...file.signatures, toHex(signer.sign(messageOf(chain, file)))])],
+  };
+}
+
+/**
+ * A node that has not synced to the checkpoint may know only retired regulator keys, so there the operator vouches for
+ * the block hash instead. Throws RECOVERY_CHAIN, RECOVERY_BLOCK or RECOVERY_QUORUM.
+ */
+export function requireAcceptable(chain: Chain, file: CheckpointFile, trust: string | undefined): void {
+  const { isSynced, signedBy, missing } = reviewCheckpoint(chain, file);
+  if (trust !== undefined && trust.toLowerCase() !== file.blockHash) {
+    throw new WattmeshError({
+      code: 'RECOVERY_BLOCK',
+      message: `the checkpoint is for block ${file.blockHash}, not the trusted ${trust}`,
+      remedy: 'confirm the file and the hash with the regulator',
+    });
+  }
+  if (!isSynced && trust === undefined) {
+    throw notSynced(
+      file,
+      'let the node sync; on a new light or snapshot node, get the hash from the regulator and add --trust HASH',
+    );
+  }
+  if (!isSynced || missing === 0) return;
+  throw new WattmeshError({
+    code: 'RECOVERY_QUORUM',
+    message: `the checkpoint has ${signedBy.length} of ${signedBy.length + missing} required valid regulator signatures`,
+    remedy: 'have another regulator run: wattmesh recovery sign FILE',
+  });
+}
