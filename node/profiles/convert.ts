@@ -156,6 +156,8 @@ function intervalEnergy(
     });
     previous = i;
   }
+  const outside = values.findIndex((value) => !Number.isNaN(value)) + values.length - 1 - values.findLastIndex((value) => !Number.isNaN(value));
+  if (outside > 0) notify(`"${column.name}" is empty in ${outside} rows at its start or end, which shortens its period`);
   if (repeats > 0) notify(`repeated rows counted once: ${repeats}`);
   return isSampled ? rebin(intervals, QUARTER_MS) : intervals;
 }
@@ -210,6 +212,11 @@ export function convert(
   }
   if (conversion.cumulative === undefined) notify(`"${column.name}" is read as a cumulative register`);
   const readings = registerReadings(column, scale);
+  if (file.layout.states && !Number.isNaN(values.at(-1))) {
+    // An idle sensor, such as export at night, keeps its state until the file ends.
+    const atMs = Math.max(...file.columns.map(({ timeline }) => timeline.stampMs.at(-1) ?? 0));
+    readings.push({ atMs, wh: readings.at(-1)!.wh });
+  }
   const [next] = sequels
     .filter(
       (sequel) =>

@@ -35,6 +35,12 @@ describe('ProfileReader', () => {
     expect(reader.series({ file }, 'import').notices).toEqual([expect.stringContaining('disagree in 1')]);
   });
 
+  it('reports readings that are missing from a sum or at the end', () => {
+    const file = fileWith(table('time,Import L1 Wh,Import L2 Wh', ['1,2', '1,']));
+    expect(wh({ file })).toEqual([3, 1]);
+    expect(reader.series({ file }, 'import').notices.join()).toMatch(/empty in 1 rows.*only some have a reading/);
+  });
+
   it('continues a register from one file to the next', () => {
     const file = [table('time,kWh', [900, 901], 720), table('time,kWh', [903, 906], 720, 16)].map(fileWith);
     expect(wh({ file })).toEqual([1000, 2000, 3000]);

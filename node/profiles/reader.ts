@@ -9,7 +9,7 @@ import { convert } from './convert.ts';
 import type { Role } from './headings.ts';
 import { findChannel, findMeters } from './meters.ts';
 import { type Column, type ProfileFile, parseProfile } from './parse.ts';
-import { CHANNELS, type Channel, mergeSeries, resolutionsOf, type Series, sumSeries } from './series.ts';
+import { CHANNELS, type Channel, measure, mergeSeries, resolutionsOf, type Series, sumSeries } from './series.ts';
 import type { ProfileSource } from './source.ts';
 import type { ProfileUnit } from './units.ts';
 
@@ -42,6 +42,17 @@ export interface Meter {
 interface Part {
   readonly file: ProfileFile;
   readonly columns: readonly Column[];
+}
+
+/** Tariff registers take turns, and phases run side by side. Anything in between suggests missing readings. */
+function addColumns({ file, columns }: Part, summands: readonly Series[], notices: Set<string>): Series {
+  const sum = sumSeries(summands);
+  const coveredMs = (series: Series) => measure(series, series.startMs[0]!, series.endMs.at(-1)!).coveredMs;
+  const layers = summands.reduce((ms, series) => ms + coveredMs(series), 0) / coveredMs(sum);
+  if (layers > 1 && layers < summands.length) {
+    notices.add(`${file.path}: ${listOf(columns.map(({ name }) => name))} are added; at times only some have a reading, and only those count`);
+  }
+  return sum;
 }
 
 /** A net flow is still one in a month without export. */
@@ -137,7 +148,7 @@ export class ProfileReader {
       });
     });
     const { series, conflicts } = mergeSeries(
-      converted.map((summands) => sumSeries(summands.map((summand) => summand.series))),
+      converted.map((summands, i) => addColumns(parts[i]!, summands.map((summand) => summand.series), notices)),
     );
     const paths = `${parts[0]!.file.path}${parts.length > 1 ? ` and ${parts.length - 1} more` : ''}`;
     if (conflicts > 0)

@@ -46,7 +46,7 @@ const LAYOUTS: readonly (Layout & { readonly header: RegExp })[] = [
   },
   {
     name: 'Enedis',
-    header: /\bhorodate valeur\b/,
+    header: /^(?=.*\bhorodate\b).*\bvaleur\b/,
     timeZone: 'Europe/Paris',
     dateOrder: 'dmy',
     stamp: 'end',
@@ -72,10 +72,10 @@ const LAYOUTS: readonly (Layout & { readonly header: RegExp })[] = [
     ],
   },
   { name: 'Datadis', header: /\bcups fecha hora consumo/, ...SPAIN },
-  { name: 'Spanish distributor', header: /\bcups fecha hora ae\b/, ...SPAIN },
+  { name: 'Spanish distributor', header: /\bcups fecha hora .*\b(?:ae|consumo)\b/, ...SPAIN },
   {
     name: 'Netz NÖ',
-    header: /^messzeitpunkt .*(?:verbrauch|einspeisung|gemessene menge)/,
+    header: /^(?=.*\bmesszeitpunkt\b).*(?:verbrauch|einspeisung|gemessene menge)/,
     ...AUSTRIA,
     stamp: 'end',
     roles: [
