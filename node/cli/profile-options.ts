@@ -2,6 +2,7 @@
 import type { Argv } from 'yargs';
 import type { ProfileSource } from '../profiles/source.ts';
 import { PROFILE_UNITS } from '../profiles/units.ts';
+import { usageError } from '../util/usage-error.ts';
 
 const READ_KEYS = ['column', 'unit', 'cumulative', 'stamp', 'dateOrder', 'decimalMark', 'sheet'] as const;
 export type ProfileReadOptions = Pick<ProfileSource, (typeof READ_KEYS)[number]>;
@@ -32,7 +33,14 @@ export function withProfileReadOptions<T>(y: Argv<T>) {
       choices: ['point', 'comma'] as const,
       describe: 'Decimal mark of numbers such as 1,234',
     })
-    .option('sheet', { type: 'string', describe: 'Name of the workbook sheet' });
+    .option('sheet', { type: 'string', describe: 'Name of the workbook sheet' })
+    .check((args) => {
+      const repeated = Object.keys(args).find(
+        (key) => key !== '_' && key !== '--' && Array.isArray(args[key]),
+      );
+      if (repeated === undefined) return true;
+      throw usageError(`${profileFlag(repeated)} is given more than once`, 'give it once');
+    });
 }
 
 /** The read options given on the command line; the others are absent. */

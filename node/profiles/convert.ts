@@ -156,8 +156,13 @@ function intervalEnergy(
     });
     previous = i;
   }
-  const outside = values.findIndex((value) => !Number.isNaN(value)) + values.length - 1 - values.findLastIndex((value) => !Number.isNaN(value));
-  if (outside > 0) notify(`"${column.name}" is empty in ${outside} rows at its start or end, which shortens its period`);
+  const outside =
+    values.findIndex((value) => !Number.isNaN(value)) +
+    values.length -
+    1 -
+    values.findLastIndex((value) => !Number.isNaN(value));
+  if (outside > 0)
+    notify(`"${column.name}" is empty in ${outside} rows at its start or end, which shortens its period`);
   if (repeats > 0) notify(`repeated rows counted once: ${repeats}`);
   return isSampled ? rebin(intervals, QUARTER_MS) : intervals;
 }

@@ -9,7 +9,15 @@ import { convert } from './convert.ts';
 import type { Role } from './headings.ts';
 import { findChannel, findMeters } from './meters.ts';
 import { type Column, type ProfileFile, parseProfile } from './parse.ts';
-import { CHANNELS, type Channel, measure, mergeSeries, resolutionsOf, type Series, sumSeries } from './series.ts';
+import {
+  CHANNELS,
+  type Channel,
+  measure,
+  mergeSeries,
+  resolutionsOf,
+  type Series,
+  sumSeries,
+} from './series.ts';
 import type { ProfileSource } from './source.ts';
 import type { ProfileUnit } from './units.ts';
 
@@ -50,7 +58,9 @@ function addColumns({ file, columns }: Part, summands: readonly Series[], notice
   const coveredMs = (series: Series) => measure(series, series.startMs[0]!, series.endMs.at(-1)!).coveredMs;
   const layers = summands.reduce((ms, series) => ms + coveredMs(series), 0) / coveredMs(sum);
   if (layers > 1 && layers < summands.length) {
-    notices.add(`${file.path}: ${listOf(columns.map(({ name }) => name))} are added; at times only some have a reading, and only those count`);
+    notices.add(
+      `${file.path}: ${listOf(columns.map(({ name }) => name))} are added; at times only some have a reading, and only those count`,
+    );
   }
   return sum;
 }
@@ -148,7 +158,13 @@ export class ProfileReader {
       });
     });
     const { series, conflicts } = mergeSeries(
-      converted.map((summands, i) => addColumns(parts[i]!, summands.map((summand) => summand.series), notices)),
+      converted.map((summands, i) =>
+        addColumns(
+          parts[i]!,
+          summands.map((summand) => summand.series),
+          notices,
+        ),
+      ),
     );
     const paths = `${parts[0]!.file.path}${parts.length > 1 ? ` and ${parts.length - 1} more` : ''}`;
     if (conflicts > 0)

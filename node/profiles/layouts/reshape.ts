@@ -33,7 +33,9 @@ function checkWidth(row: Row, header: Row): void {
 export function periodColumnsToRows(grid: Grid): Grid {
   const header = rowNamed(grid, 'entity_id');
   const first = header.cells.findIndex(isDated);
-  const sensors = grid.rows.filter((row) => row.line > header.line && row.cells.length > first && !isDated(row.cells[first]));
+  const sensors = grid.rows.filter(
+    (row) => row.line > header.line && row.cells.length > first && !isDated(row.cells[first]),
+  );
   checkGridSize(sensors.length * header.cells.length, 0);
   const rows = sensors.flatMap((row) => {
     checkWidth(row, header);

@@ -201,7 +201,11 @@ export const EXPORT_VARIANTS: readonly (readonly [name: string, text: string, su
     'entity_id,type,unit,2025-01-15T00:00Z,2025-01-15T01:00Z\na,grid_consumption,kWh,1,\nb,grid_consumption,kWh,0.30000000004,2\nc,gas_consumption,kWh,5,5',
     { importWh: 3300, count: 2 },
   ],
-  ['an idle export sensor', `${history('import', '10@00:00 11@01:00')}\n${history('export', '5@00:00')}`, { importWh: 1000, exportWh: 0, count: 1 }],
+  [
+    'an idle export sensor',
+    `${history('import', '10@00:00 11@01:00')}\n${history('export', '5@00:00')}`,
+    { importWh: 1000, exportWh: 0, count: 1 },
+  ],
   [
     'an irregular register',
     history('energy', '10@00:03:11 10.2@00:09:40 unavailable@00:12:00 10.9@00:31:07 11@00:47:00'),

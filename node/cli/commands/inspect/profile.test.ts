@@ -21,6 +21,10 @@ describe('wattmesh inspect profile', () => {
     expect(JSON.parse(await inspect(path, '--time-zone', result.timeZone, '--json'))).toMatchObject(result);
   });
 
+  it('refuses a repeated option', async () => {
+    await expect(inspect('a.csv', '--column', 'a', '--column', 'b')).rejects.toThrow('more than once');
+  });
+
   it('applies the options, and reports gaps and the assumed direction', async () => {
     const text = await inspect(
       fileWith(table('time,value', [400, '', 100])),
