@@ -91,7 +91,7 @@ describe('the swarm', () => {
   });
 
   it('breaks no invariant while miners change or recover', async () => {
-    const report = await runSwarm({ from: 1n, to: 2n, protocol: 'miner-changes', cpuMs: () => 0 });
+    const report = await runSwarm({ from: 2n, to: 3n, protocol: 'miner-changes', cpuMs: () => 0 });
     expect(report.violations).toEqual([]);
     expect(MINER_SITUATIONS.filter((name) => report.coverage[name] === 0)).toEqual([]);
   });
