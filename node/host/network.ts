@@ -1,19 +1,48 @@
 /** Creates the peer-to-peer network and routes its messages to the node. */
-import type { Network } from '../p2p/interface.ts';
+
+import { isProven } from '../core/light/proven-state.ts';
+import type { Network, NetworkHandlers } from '../p2p/interface.ts';
 import { addressOptions } from '../p2p/listen-address.ts';
 import { createNetwork } from '../p2p/network.ts';
+import { intentTopic } from '../protocol/negotiation-wire.ts';
+import { MAX_ZONES } from '../protocol/types.ts';
 import { MAX_ANSWER_BYTES, TOPICS, type Topic } from '../protocol/wire.ts';
 import { encodeOffer } from '../services/chain/genesis-offer.ts';
+import { createIntentCheck } from '../services/member/intent-check.ts';
 import { NEGOTIATION, topicsOf } from '../services/member/live-member.ts';
 import { addressesKey } from '../storage/layout.ts';
 import { accessOf, admissionOf } from './admission.ts';
-import { type LiveNode, VERSION } from './assembly.ts';
+import { type LiveNode, VERSION, wallMs } from './assembly.ts';
 
 /** The genesis for who wants to join; a community that is too large for it is joined with a copy of the file. */
 function offerOf({ assembly, chain }: LiveNode): Uint8Array | null {
   const offer = encodeOffer(chain.document);
   if (offer === null) assembly.log.warn('the genesis is too large to serve to peers');
   return offer;
+}
+
+/** A relay may be the only link between two homes, so it forwards the intents of every neighbourhood. */
+const ALL_INTENT_TOPICS = Array.from({ length: MAX_ZONES }, (_, zone) => intentTopic(zone));
+
+/** Passes intents of `ownTopics` to the node's agent, if it has one; others are only validated and forwarded. */
+function routeIntents(
+  node: LiveNode,
+  ownTopics: readonly string[],
+  report: Network['report'],
+): NetworkHandlers['onMessage'] {
+  const { chain } = node.chain.core;
+  const check = createIntentCheck({
+    ...chain.rules,
+    state: () => chain.execution(chain.tip()).state,
+    nowMs: () => wallMs(node),
+  });
+  return (message) => {
+    const { topic, messageId, from, bytes } = message;
+    const hasAgent = isProven(chain.execution(chain.tip()).state) && node.member.services.agent !== null;
+    if (hasAgent && ownTopics.includes(topic)) return node.member.onIntent(message);
+    const intent = check(topic, bytes);
+    report(messageId, from, typeof intent === 'string' ? intent : 'accept');
+  };
 }
 
 export async function createPeerNetwork(
@@ -27,16 +56,23 @@ export async function createPeerNetwork(
     log.warn({ err: error }, 'the address book is corrupt and was reset');
     return null;
   });
-  return createNetwork(
+  const access = accessOf(node, identity.peerId, offerOf(node));
+  const ownTopics = topicsOf(document.genesis, config);
+  const forwardedTopics = access.servesRelay
+    ? ALL_INTENT_TOPICS.filter((topic) => !ownTopics.includes(topic))
+    : [];
+  const onIntent = routeIntents(node, ownTopics, (...verdict) => network.report(...verdict));
+  const network: Network = await createNetwork(
     {
       privateKey: identity.privateKey,
       ...(await addressOptions(config.p2p)),
       chain: core.chain.genesis.idHex.slice(0, 16),
       ...node.side.options,
-      topics: [...node.side.options.topics, ...topicsOf(document.genesis, config)],
+      topics: [...node.side.options.topics, ...ownTopics, ...forwardedTopics],
+      forwardedTopics,
       delayedRelayTopics: ['tx'],
       protocols: [...node.side.options.protocols, NEGOTIATION],
-      ...accessOf(node, identity.peerId, offerOf(node)),
+      ...access,
       maxMessageBytes: Math.max(document.genesis.params.maxBlockBytes, MAX_ANSWER_BYTES / 4) + 4096,
       targetPeers: config.p2p.targetPeers,
       ...admissionOf(config),
@@ -58,7 +94,7 @@ export async function createPeerNetwork(
       ...node.side.handlers,
       onMessage(message) {
         const { topic, messageId, from, bytes } = message;
-        if (!TOPICS.includes(topic as Topic)) node.member.onIntent(message);
+        if (!TOPICS.includes(topic as Topic)) onIntent(message);
         else node.runtime().dispatch({ type: 'gossip', topic: topic as Topic, messageId, from, bytes });
       },
       async onRequest(request) {
@@ -68,4 +104,5 @@ export async function createPeerNetwork(
       },
     },
   );
+  return network;
 }

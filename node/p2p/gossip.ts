@@ -28,8 +28,10 @@ export function gossipService(options: {
   topics: readonly string[];
   maxMessageBytes: number;
   penalties: Penalties;
+  /** Homes behind routers have few peers, so none may be pruned from the mesh or scored by its relay's address. */
+  hasRelays?: boolean;
 }): (components: GossipSubComponents) => GossipRouter {
-  const { names, topics, maxMessageBytes, penalties } = options;
+  const { names, topics, maxMessageBytes, penalties, hasRelays } = options;
   const service = gossipsub({
     globalSignaturePolicy: StrictNoSign,
     // With the topic: the bytes of a block, sent as a transaction, must not make the block a duplicate.
@@ -37,6 +39,7 @@ export function gossipService(options: {
     msgIdToStrFn: toHex,
     asyncValidation: true,
     floodPublish: true,
+    ...(hasRelays ? { Dhi: Number.MAX_SAFE_INTEGER } : {}),
     fallbackToFloodsub: false,
     doPX: false,
     allowedTopics: topics.map(names.id),
@@ -60,6 +63,7 @@ export function gossipService(options: {
       appSpecificWeight: 1,
       IPColocationFactorWhitelist: LOOPBACK_IPS,
       IPColocationFactorThreshold: 32,
+      ...(hasRelays ? { IPColocationFactorWeight: 0 } : {}),
       behaviourPenaltyWeight: -1,
       behaviourPenaltyThreshold: 6,
     },

@@ -162,6 +162,8 @@ export interface NetworkOptions {
   chain: string;
   /** Subscribed topics, by short name. */
   topics: readonly string[];
+  /** Those of `topics` that are subscribed only to forward them; `PeerInfo` omits them. */
+  forwardedTopics?: readonly string[];
   /** Topics this node publishes to without receiving them. */
   publishTopics?: readonly string[];
   /** Subscribed topics whose messages are relayed a moment later, and only to peers that do not have them by then. */

@@ -137,7 +137,9 @@ function describe(parts: LinkParts, peerId: string, link: Link, connection?: Con
       direction: connection.direction,
       connectedAtMs: link.connectedAtMs,
       agent: link.agent,
-      meshTopics: settings.topics.filter((topic) => gossip.getMeshPeers(names.id(topic)).includes(peerId)),
+      meshTopics: settings.topics
+        .filter((topic) => !settings.forwardedTopics.includes(topic))
+        .filter((topic) => gossip.getMeshPeers(names.id(topic)).includes(peerId)),
       // Gossipsub has no score for a peer that never opened a gossip stream.
       score: Math.min(gossip.getScore(peerId), 0 - parts.penalties.points(peerId)),
       rttMs: connection.rtt ?? null,

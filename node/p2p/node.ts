@@ -94,6 +94,7 @@ export async function createNode(
         topics: [...settings.topics, ...settings.publishTopics],
         maxMessageBytes: settings.maxMessageBytes,
         penalties,
+        hasRelays: relay !== null,
       }),
     },
   })) as Node;

@@ -67,8 +67,11 @@ test('a second relay takes over, and drops the circuits of a departed member', a
   await expect(answerBytes(a, b, addresses)).rejects.toMatchObject({ code: 'P2P_NOT_CONNECTED' });
 });
 
-test('a relay serves more than the default of 15 homes', async () => {
+test('a relay serves more homes than the default 15 reservations and 12 mesh peers', async () => {
   const relay = await cluster.node(relayOptions());
   const homes = await Promise.all(Array.from({ length: 17 }, () => startHome('a', [relay])));
+  await until('all in the mesh', () => relay.network.meshPeers('tx').length === 17);
+  await homes[0]!.network.publish('tx', bytesOf('order'));
+  await until('gossip', () => homes.slice(1).every(({ received }) => received.includes('order')));
   expect(await answerBytes(homes[0]!, homes[16]!)).toBe(ANSWER_BYTES);
 });

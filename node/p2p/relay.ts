@@ -12,9 +12,12 @@ import type { Settings } from './settings.ts';
 
 const TIMEOUT_MS = 20_000;
 const RETRY_MS = 5_000;
+/** Circuits carry gossip too; without a bound a relay's traffic would grow with the square of the members. */
+const KEPT_CIRCUITS = 12;
+const MIN_CIRCUIT_MS = 120_000;
 
 export interface RelayClient {
-  /** Reserves a slot on every connected relay that lacks one; a restarted relay has forgotten them all. */
+  /** Reserves a slot on every connected relay that lacks one; a restarted relay has forgotten them. Closes surplus circuits. */
   maintain(): void;
   /** Where this node can be reached through relays, seeds first. */
   addresses(): string[];
@@ -73,6 +76,7 @@ function createClient(parts: ClientParts, store: ReservationStore): RelayClient 
   });
   return {
     maintain() {
+      closeOldCircuits(parts);
       for (const [{ remotePeer }, relay] of relays) {
         if (store.hasReservation(remotePeer) || settings.now() < relay.nextTryMs) continue;
         relay.nextTryMs = settings.now() + RETRY_MS;
@@ -101,6 +105,17 @@ function createClient(parts: ClientParts, store: ReservationStore): RelayClient 
       return dial;
     },
   };
+}
+
+function closeOldCircuits({ node, settings }: ClientParts): void {
+  const newestFirst = node
+    .getConnections()
+    .filter(({ direct }) => !direct)
+    .sort((a, b) => b.timeline.open - a.timeline.open);
+  for (const circuit of newestFirst.slice(KEPT_CIRCUITS)) {
+    if (settings.now() - circuit.timeline.open > MIN_CIRCUIT_MS)
+      circuit.abort(new Error('too many circuits'));
+  }
 }
 
 async function openCircuit(

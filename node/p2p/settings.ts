@@ -12,6 +12,7 @@ export const PEERS_PROTOCOL = { name: 'peers', maxRequestBytes: 16, maxResponseB
 export function settingsOf(options: NetworkOptions): Settings {
   const settings: Settings = {
     announce: [],
+    forwardedTopics: [],
     publishTopics: [],
     delayedRelayTopics: [],
     askedProtocols: [],

@@ -2,7 +2,6 @@
 import type { Agent, AgentEffect, AgentEvent } from '../../agent/interface.ts';
 import {
   type Intent,
-  intentFault,
   messageFault,
   type NegotiationMessage,
   REJECT_REASONS,
@@ -12,16 +11,15 @@ import {
   type FrameBody,
   intentTopic,
   MAX_FRAME_BYTES,
-  MAX_INTENT_BYTES,
   SignedFrame,
   SignedIntent,
   signFrame,
   signIntent,
   verifyFrame,
-  verifyIntent,
 } from '../../protocol/negotiation-wire.ts';
 import type { Signer, Verifier } from '../../protocol/signing.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
+import { activeKey, createIntentCheck } from './intent-check.ts';
 
 /** How to reach another member's node. */
 export interface Route {
@@ -51,11 +49,6 @@ export interface NegotiationTransport {
 
 /** Members whose node is remembered. */
 const MAX_ROUTES = 4096;
-/** A member says once per step what it would like to trade, and once more after a restart: further intents go no further. */
-const MAX_INTENTS_PER_STEP = 2;
-/** Steps from the next one to clear on about which anybody may speak. */
-const MAX_STEPS_AHEAD = 64;
-const MAX_COUNTS = 8192;
 const NO_SIGNATURE = new Uint8Array(64);
 
 export interface NegotiationTransportOptions {
@@ -70,34 +63,17 @@ export interface NegotiationTransportOptions {
   readonly onEffects: (effects: AgentEffect[]) => void;
 }
 
-/** Whether a member may still be heard on a step; each time counts. */
-function createIntentCounts(): (member: number, step: number) => boolean {
-  const counts = new Map<string, number>();
-  return (member, step) => {
-    const key = `${step}/${member}`;
-    const heard = counts.get(key) ?? 0;
-    if (heard >= MAX_INTENTS_PER_STEP) return false;
-    counts.set(key, heard + 1);
-    if (counts.size > MAX_COUNTS) counts.delete(counts.keys().next().value!);
-    return true;
-  };
-}
-
 export function createNegotiationTransport(options: NegotiationTransportOptions): NegotiationTransport {
   const { genesisRoot, account, signer, verifier, agent, state, ports, onEffects } = options;
   const routes = new Map<number, Route>();
   const text = new TextDecoder();
 
-  const keyOf = (member: number): Uint8Array | null => {
-    const held = state();
-    return member < held.memberCount() && held.member(member).status === 0 ? held.member(member).key : null;
-  };
   const remember = (member: number, route: Route): void => {
     routes.delete(member);
     routes.set(member, route);
     if (routes.size > MAX_ROUTES) routes.delete(routes.keys().next().value!);
   };
-  const isNew = createIntentCounts();
+  const checkIntent = createIntentCheck({ genesisRoot, verifier, state, nowMs: () => ports.nowMs() });
   const step = (event: AgentEvent): void => onEffects(agent.step(event));
 
   const publishIntent = (intent: Intent): void => {
@@ -121,21 +97,10 @@ export function createNegotiationTransport(options: NegotiationTransportOptions)
 
   return {
     onIntent(topic, bytes) {
-      if (bytes.length > MAX_INTENT_BYTES) return 'reject';
-      const intent = decode(SignedIntent, bytes);
-      if (intent === null) return 'reject';
-      const { peerId, addresses, ...body } = intent.body;
-      if (intentFault(body) !== null) return 'reject';
-      // A chain that is behind may not know the member yet.
-      const publicKey = keyOf(body.account);
-      if (publicKey === null) return 'ignore';
-      if (!verifyIntent(verifier, { genesisRoot, publicKey, intent })) return 'reject';
-      if (topic !== intentTopic(state().member(body.account).neighbourhood)) return 'reject';
+      const intent = checkIntent(topic, bytes);
+      if (typeof intent === 'string') return intent;
+      const { peerId, addresses, ...body } = intent;
       if (body.account === account) return 'ignore';
-      // What was said of another time is no longer news: old messages must not travel for ever.
-      const { nextToClear } = state().market();
-      const isTimely = body.step >= nextToClear && body.step < nextToClear + MAX_STEPS_AHEAD;
-      if (!isTimely || body.expiryMs <= ports.nowMs() || !isNew(body.account, body.step)) return 'ignore';
       remember(body.account, {
         peerId: text.decode(peerId),
         addresses: addresses.map((address) => text.decode(address)),
@@ -148,7 +113,7 @@ export function createNegotiationTransport(options: NegotiationTransportOptions)
       if (bytes.length > MAX_FRAME_BYTES) return 'dishonest';
       const frame = decode(SignedFrame, bytes);
       if (frame === null || frame.body.to !== account) return 'dishonest';
-      const publicKey = keyOf(frame.body.from);
+      const publicKey = activeKey(state(), frame.body.from);
       // A chain that is behind may not know the member yet.
       if (publicKey === null) return 'busy';
       if (!verifyFrame(verifier, { genesisRoot, publicKey, frame })) return 'dishonest';

@@ -1,0 +1,66 @@
+/** Validates gossiped trading intents, for a node's own agent or only to forward them. */
+import { intentFault } from '../../agent/negotiation/messages.ts';
+import { isProven } from '../../core/light/proven-state.ts';
+import { decode } from '../../protocol/codec.ts';
+import {
+  type IntentBody,
+  intentTopic,
+  MAX_INTENT_BYTES,
+  SignedIntent,
+  verifyIntent,
+} from '../../protocol/negotiation-wire.ts';
+import type { Verifier } from '../../protocol/signing.ts';
+import type { StateStore } from '../../protocol/state-store.ts';
+
+/** A member says once per step what it would like to trade, and once more after a restart: further intents go no further. */
+const MAX_INTENTS_PER_STEP = 2;
+/** Steps from the next one to clear on about which anybody may speak. */
+const MAX_STEPS_AHEAD = 64;
+const MAX_COUNTS = 8192;
+
+/** Whether a member may still be heard on a step; each time counts. */
+function createIntentCounts(): (member: number, step: number) => boolean {
+  const counts = new Map<string, number>();
+  return (member, step) => {
+    const key = `${step}/${member}`;
+    const heard = counts.get(key) ?? 0;
+    if (heard >= MAX_INTENTS_PER_STEP) return false;
+    counts.set(key, heard + 1);
+    if (counts.size > MAX_COUNTS) counts.delete(counts.keys().next().value!);
+    return true;
+  };
+}
+
+/** Null: the member is unknown or has departed. */
+export function activeKey(state: StateStore, member: number): Uint8Array | null {
+  return member < state.memberCount() && state.member(member).status === 0 ? state.member(member).key : null;
+}
+
+/** The check returns a valid, new intent, or else the gossip verdict. */
+export function createIntentCheck(options: {
+  genesisRoot: Uint8Array;
+  verifier: Verifier;
+  state: () => StateStore;
+  nowMs: () => number;
+}): (topic: string, bytes: Uint8Array) => IntentBody | 'ignore' | 'reject' {
+  const { genesisRoot, verifier, state, nowMs } = options;
+  const isNew = createIntentCounts();
+  return (topic, bytes) => {
+    if (bytes.length > MAX_INTENT_BYTES) return 'reject';
+    const intent = decode(SignedIntent, bytes);
+    if (intent === null) return 'reject';
+    const { body } = intent;
+    if (intentFault(body) !== null) return 'reject';
+    // A chain that is behind may not know the member yet.
+    const publicKey = activeKey(state(), body.account);
+    if (publicKey === null) return 'ignore';
+    if (!verifyIntent(verifier, { genesisRoot, publicKey, intent })) return 'reject';
+    if (topic !== intentTopic(state().member(body.account).neighbourhood)) return 'reject';
+    if (!isProven(state())) return 'ignore';
+    // Old intents must not circulate for ever.
+    const { nextToClear } = state().market();
+    const isTimely = body.step >= nextToClear && body.step < nextToClear + MAX_STEPS_AHEAD;
+    if (!isTimely || body.expiryMs <= nowMs() || !isNew(body.account, body.step)) return 'ignore';
+    return body;
+  };
+}
