@@ -59,6 +59,8 @@ export function signersOf(genesis: Genesis, state: StateStore, body: Transaction
     case 'cancel':
     case 'evidence':
     case 'appeal':
+    case 'declare':
+    case 'meter':
       return all(member(account)?.key);
     default: {
       const { regulators, regulatorThreshold } = authoritiesOf(genesis, state);

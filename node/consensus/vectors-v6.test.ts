@@ -1,16 +1,18 @@
 /** Golden vectors of protocol 6. `WATTMESH_WRITE_VECTORS=1` rewrites them. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { Type } from '@chainsafe/ssz';
 import { expect, it } from 'vitest';
 import { flatTariff, runSteps } from '../market/sharing/testing/community.ts';
-import { ask, contract, EUR, testVerifier } from '../market/testing/helpers.ts';
+import { ask, contract, createTestMarket, decree, EUR, testVerifier } from '../market/testing/helpers.ts';
 import { upgradeFileBody } from '../market/upgrade.ts';
-import { blockId, decode, encode, encodeTree } from '../protocol/codec.ts';
+import { blockId, createBody, decode, encode, encodeTree } from '../protocol/codec.ts';
 import { asciiBytes } from '../protocol/locale.ts';
+import { amendmentOf } from '../protocol/membership.ts';
 import { proveReceipt, verifyBranch } from '../protocol/proof.ts';
 import { Receipts, SettlementLine } from '../protocol/receipts.ts';
 import { State, StateExtension } from '../protocol/state.ts';
-import { Genesis, Header, Tariff, Transaction } from '../protocol/types.ts';
+import { Genesis, Header, Tariff, Transaction, TransactionBody } from '../protocol/types.ts';
 import { toHex } from '../util/bytes.ts';
 import { createGenesisBlock, createGenesisState, genesisRoot } from './genesis.ts';
 import { signTransaction } from './testing/helpers.ts';
@@ -54,6 +56,34 @@ function vector<V>(type: Type<V>, value: V) {
   };
 }
 
+function membershipVectors() {
+  const market = createTestMarket(genesis, state);
+  const step = state.market().nextToClear;
+  const own = { step, account: 1, sequence: 0 };
+  const registers = (importWh: number) => ({ importWh, exportWh: importWh + 1 });
+  const correction = { kind: 3, account: 1, amountNanoEur: EUR, reference: 77n };
+  const changes = [
+    decree('amend', { step, sequence: 0 }, amendmentOf(2, { connectionW: 9000, creditLimitNanoEur: EUR })),
+    decree(
+      'post',
+      { step, sequence: 1 },
+      { entries: [{ ...correction, fromStep: 0, untilStep: 1, importWh: -40, exportWh: 5 }] },
+    ),
+    createBody({ kind: 'declare', ...own, payload: amendmentOf(1, { pvWp: 4000, leaveStep: 96 }) }),
+    createBody({
+      kind: 'meter',
+      ...own,
+      payload: { closing: registers(5000), opening: registers(20), base: registers(700) },
+    }),
+  ];
+  const { actions } = market.accept(market.startMs(step) - 1, changes);
+  return {
+    membershipBodies: changes.map((body) => vector(TransactionBody, body)),
+    membershipActions: vector(Receipts.fields.actions, actions),
+    membershipExtension: vector(StateExtension, decode(State, market.state().serialize())!.extension!),
+  };
+}
+
 it('matches the golden vectors', () => {
   const rules = { genesis, genesisRoot: genesisRoot(genesis), verifier: testVerifier };
   const vectors = {
@@ -61,6 +91,7 @@ it('matches the golden vectors', () => {
     localTariff: vector(Tariff, { ...tariff, local }),
     genesisHeader: vector(Header, header),
     upgrade: vector(Transaction, signTransaction(rules, upgradeFileBody({ version: 6, fromStep: 96 }))),
+    ...membershipVectors(),
     receipts: vector(Receipts, mixed),
     stateExtension: vector(StateExtension, decode(State, state.serialize())!.extension!),
   };

@@ -2,7 +2,7 @@
 import { checkSignatures, type KnownSignatures, transactionBytes } from '../consensus/apply-block.ts';
 import type { ChainRules } from '../consensus/header.ts';
 import { signersName } from '../consensus/signers.ts';
-import { isAdministrative } from '../market/rules/admin.ts';
+import { decreeWindow, isAdministrative } from '../market/rules/admin.ts';
 import { checkTransactionVersion } from '../market/rules/upgrade.ts';
 import { type Violation, violation } from '../market/violation.ts';
 import { commitWindow, orderWindow, readingWindow, revealWindow } from '../market/windows.ts';
@@ -108,7 +108,7 @@ export function createMempool(rules: ChainRules, limits: CoreLimits = DEFAULT_LI
       const isFull = entries.size >= limits.mempoolCount || bytes + size > limits.mempoolBytes;
       const slot = slotKey(transaction.body);
       const refused =
-        outsideWindow(rules, transaction.body, clockMs) ??
+        outsideWindow(rules, state, transaction.body, clockMs) ??
         (included.has(slot) ? SLOT_INCLUDED : null) ??
         (slots.has(slot) ? SLOT_PENDING : null) ??
         (isFull ? violation('MEMPOOL_FULL', 'the mempool is full') : null);
@@ -211,9 +211,16 @@ function quotaOf({ genesis }: ChainRules, kind: TransactionKind): number {
 const ADMIN_SEQUENCES = 65_536;
 
 /** A window that opens soon is accepted: the sender's clock may be a block ahead of ours. */
-function outsideWindow(rules: ChainRules, body: TransactionBody, clockMs: number): Violation | null {
+function outsideWindow(
+  rules: ChainRules,
+  state: StateStore,
+  body: TransactionBody,
+  clockMs: number,
+): Violation | null {
   const { orderWindowMs } = rules.genesis.params;
-  const window = windowOf(rules, body);
+  const window = isAdministrative(kindOf(body))
+    ? decreeWindow(rules.genesis, state, body.step)
+    : windowOf(rules, body);
   if (clockMs >= window.untilMs) {
     return violation(
       'TX_WINDOW_CLOSED',

@@ -20,6 +20,20 @@ export const ACTION_KINDS = [
   'miner-change',
   'oracle-change',
   'regulator-change',
+  'payment',
+  'payout',
+  'deposit',
+  'correction-credit',
+  'correction-debit',
+  'reward',
+  'penalty',
+  'member-updated',
+  'rotate-meter-key',
+  'meter-key-rotated',
+  'leave',
+  'leave-cancelled',
+  'left',
+  'meter-recorded',
 ] as const;
 export type ActionKind = (typeof ACTION_KINDS)[number];
 

@@ -38,7 +38,7 @@ export function clearStep(context: BlockContext, step: number): void {
   state.setStepScalars(step, { wholesaleMicroEurPerKwh, observedMicroEurPerKwh, temperatureCentiC });
   const unrevealed = forfeitDeposits(context, step);
   const rules = rulesOfStep(state, step);
-  const departed = rules.billsExpelled ? [] : expelledMembers(context);
+  const departed = rules.billsExpelled ? [] : unbilledMembers(context);
   const contracts = releaseContracts(context, step).filter(
     ({ seller, buyer }) => !departed.includes(seller) && !departed.includes(buyer),
   );
@@ -72,8 +72,11 @@ export function clearStep(context: BlockContext, step: number): void {
   });
 }
 
-function expelledMembers({ state }: BlockContext): number[] {
-  return [...Array(state.memberCount()).keys()].filter((member) => state.member(member).status !== 0);
+/** Departed members, and miner-only ones, which have no connection. */
+function unbilledMembers({ state }: BlockContext): number[] {
+  return [...Array(state.memberCount()).keys()].filter(
+    (member) => state.member(member).status !== 0 || state.member(member).connectionW === 0,
+  );
 }
 
 function agreementOf(trade: AgreedTrade): Agreement {

@@ -11,6 +11,8 @@ export interface Ledger {
   /** Moves an amount of either sign: a negative one flows back. */
   pay(from: number, to: number, amountNanoEur: bigint): void;
   balanceNanoEur(account: number): bigint;
+  /** All credits plus all debits. */
+  turnoverNanoEur(account: number): bigint;
   /** A member's account for reading. */
   account(member: number): Readonly<Account>;
   change(member: number, change: Partial<Account>): void;
@@ -52,6 +54,7 @@ export function createLedger(state: StateStore): Ledger {
       const { creditNanoEur, debitNanoEur } = entry(account);
       return creditNanoEur - debitNanoEur;
     },
+    turnoverNanoEur: (account) => entry(account).creditNanoEur + entry(account).debitNanoEur,
     account: member,
     change(index, change) {
       Object.assign(member(index), change);

@@ -1,12 +1,15 @@
 /** The rules of all kinds of transactions, by kind. */
+
 import { kindOf } from '../protocol/codec.ts';
 import type { TransactionBody, TransactionKind } from '../protocol/types.ts';
 import type { BlockContext } from './context.ts';
 import { authorityRule } from './rules/authorities.ts';
 import { contractRule } from './rules/contracts.ts';
 import { admitRule, registerRule } from './rules/joining.ts';
+import { amendRule, declareRule, meterRule } from './rules/membership.ts';
 import { observationRule } from './rules/observations.ts';
 import { cancelRule, orderRule } from './rules/orders.ts';
+import { postRule } from './rules/postings.ts';
 import { readingRule } from './rules/readings.ts';
 import {
   appealRule,
@@ -18,7 +21,7 @@ import {
 } from './rules/sanctions.ts';
 import { revealRule, sealedOrderRule } from './rules/sealed.ts';
 import type { Rule } from './rules/shared.ts';
-import { upgradeRule } from './rules/upgrade.ts';
+import { upgradeRule, versioned } from './rules/upgrade.ts';
 import type { Violation } from './violation.ts';
 
 const RULES: Readonly<Record<TransactionKind, Rule>> = {
@@ -39,6 +42,11 @@ const RULES: Readonly<Record<TransactionKind, Rule>> = {
   appeal: appealRule,
   upgrade: upgradeRule,
   authority: authorityRule,
+  admitWithLimit: versioned(admitRule),
+  amend: versioned(amendRule),
+  post: versioned(postRule),
+  declare: versioned(declareRule),
+  meter: versioned(meterRule),
 };
 
 /** Which rule a transaction breaks; changes nothing. Signatures are checked by the caller. */

@@ -1,7 +1,9 @@
 /** What a block decides: receipts, under `receiptsRoot`. */
+
 import type { ValueOf } from '@chainsafe/ssz';
 import { ContainerNodeStructType, ContainerType, ListBasicType, ListCompositeType } from '@chainsafe/ssz';
 import { extensible, extensibleList } from './extensible.ts';
+import { PostingReceipt } from './membership.ts';
 import { PREDICTION_STEPS } from './prediction-params.ts';
 import { Int32, Uint8, Uint16, Uint32, Uint53, Uint64 } from './ssz-basic.ts';
 import { PriceRow } from './state.ts';
@@ -199,8 +201,9 @@ export const PredictionInputs = new ContainerType(
   { typeName: 'PredictionInputs' },
 );
 
-export const RegulatorAction = new ContainerType(
+export const RegulatorAction = extensible(
   { kind: Uint8, member: Uint32, fromStep: Uint32, untilStep: Uint32, transaction: Bytes32 },
+  { posting: PostingReceipt },
   { typeName: 'RegulatorAction' },
 );
 
@@ -212,7 +215,7 @@ export const Receipts = new ContainerType(
     settlements: extensibleList(SettlementLine, MAX_STEP_ENTRIES),
     predictions: new ListCompositeType(Prediction, MAX_STEP_ENTRIES),
     feederChecks: new ListCompositeType(FeederCheck, 8),
-    actions: new ListCompositeType(RegulatorAction, MAX_ACTIONS),
+    actions: extensibleList(RegulatorAction, MAX_ACTIONS),
     /** Steps closed as an outage, as [first, end). */
     emptyRanges: new ListCompositeType(
       new ContainerNodeStructType({ first: Uint32, end: Uint32 }, { typeName: 'StepRange' }),

@@ -1,6 +1,8 @@
 /** Access to `State.extension` for `state-store.ts`, under the same rules for views. */
+
 import type { CompositeViewDU } from '@chainsafe/ssz';
 import { Authorities, GENESIS_AUTHORITIES } from './authority-types.ts';
+import { PostingState } from './membership.ts';
 import { Balance, ClearedStep, NO_UPGRADES, State, StateExtension, VersionSchedule } from './state.ts';
 import type { ExtensionMethods } from './state-interface.ts';
 
@@ -49,6 +51,14 @@ export function extensionMethods(
       const kept = StateExtension.fields.clearedSteps.defaultViewDU();
       for (const cleared of clearedSteps().getAllReadonly()) if (cleared.step >= end) kept.push(cleared);
       view.extension.clearedSteps = kept;
+    },
+    postings: () => (isExtended() ? view.extension.postings.toValue() : PostingState.defaultValue()),
+    setPostings(postings) {
+      view.extension.postings = PostingState.toViewDU(postings);
+    },
+    meterRecords: () => (isExtended() ? view.extension.meters.getAllReadonlyValues() : []),
+    setMeterRecords(records) {
+      view.extension.meters = StateExtension.fields.meters.toViewDU(records);
     },
     savingsNanoEur() {
       const savings = isExtended() ? view.extension.savings.getAllReadonlyValues() : [];

@@ -1,6 +1,8 @@
 /** What the rules may read and write of the ledger's state. */
+
 import type { Node } from '@chainsafe/persistent-merkle-tree';
 import type { Authorities } from './authority-types.ts';
+import type { MeterRecord, PostingState } from './membership.ts';
 import type {
   Account,
   Balance,
@@ -37,6 +39,11 @@ export interface ExtensionMethods {
   /** Total saving of every member; a copy. */
   savingsNanoEur(): bigint[];
   setSavingsNanoEur(savings: readonly bigint[]): void;
+  /** A copy. */
+  postings(): PostingState;
+  setPostings(postings: PostingState): void;
+  meterRecords(): readonly Readonly<MeterRecord>[];
+  setMeterRecords(records: MeterRecord[]): void;
 }
 
 /** A mutable state. `fork()` is cheap: the tree is shared until it is written. */

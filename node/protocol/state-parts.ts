@@ -60,6 +60,7 @@ function placesOf({ account, steps }: StateScope, isExtended: boolean): Place[] 
     for (const field of ['step', 'observations', 'sealed']) places.push(placeOf('steps', slot, field));
   }
   if (isExtended) places.push(placeOf('extension', 'schedule'), placeOf('extension', 'authorities'));
+  if (isExtended && account !== null) places.push(placeOf('extension', 'meters'));
   return places;
 }
 

@@ -1,4 +1,5 @@
 /** The state of the ledger, under `stateRoot`. Written through `state-store.ts` only. */
+
 import type { ValueOf } from '@chainsafe/ssz';
 import {
   ContainerNodeStructType,
@@ -10,6 +11,7 @@ import {
 } from '@chainsafe/ssz';
 import { Authorities, MAX_ORACLES } from './authority-types.ts';
 import { extensible } from './extensible.ts';
+import { MeterRecord, PostingState } from './membership.ts';
 import { FORECAST_RING, MAX_PRICE_ROWS, PREDICTION_STEPS } from './prediction-params.ts';
 import { Int32, Uint8, Uint16, Uint32, Uint53, Uint64 } from './ssz-basic.ts';
 import {
@@ -144,7 +146,7 @@ export const PendingPolicy = new ContainerType(
 export const PendingChange = new ContainerNodeStructType(
   {
     fromStep: Uint32,
-    /** 0 expulsion, 1 key, 2 expulsion that an appeal has put off. */
+    /** A value of `CHANGE`. */
     kind: Uint8,
     member: Uint32,
     /** The new key; zero for an expulsion. */
@@ -258,6 +260,9 @@ export const StateExtension = new ContainerType(
     /** Total saving against stand-alone by member; credit or debit is 0. */
     savings: new ListCompositeType(Balance, MAX_MEMBERS),
     authorities: Authorities,
+    postings: PostingState,
+    /** At most one per member. */
+    meters: new ListCompositeType(MeterRecord, MAX_MEMBERS),
   },
   { typeName: 'StateExtension' },
 );

@@ -2,6 +2,7 @@
  * Every type on the wire, on disk and under a Merkle root. Canonical encoding is SSZ; an object's id is its SSZ root
  * (docs/protocol.md, section 3).
  */
+
 import type { ValueOf } from '@chainsafe/ssz';
 import {
   BooleanType,
@@ -16,6 +17,7 @@ import {
 import { AuthorityChange, MAX_ORACLES, MAX_REGULATORS } from './authority-types.ts';
 import { extensible } from './extensible.ts';
 import { LocalTerms } from './local-terms.ts';
+import { membershipPayloads } from './membership.ts';
 import { PredictionParams } from './prediction-params.ts';
 import { Int32, Uint8, Uint16, Uint32, Uint53, Uint64, Uint256 } from './ssz-basic.ts';
 
@@ -87,7 +89,7 @@ export const Member = new ContainerNodeStructType(
     residents: Uint8,
     areaM2: Uint16,
     yearBuilt: Uint16,
-    /** 0 active, 1 expelled. */
+    /** 0 active, 1 expelled, 2 left. */
     status: Uint8,
     /** No orders or contracts for steps below this number. */
     suspendedUntilStep: Uint32,
@@ -297,6 +299,7 @@ const payloads = {
   evidence: new ContainerType({ first: SignedHeader, second: SignedHeader }, { typeName: 'EvidencePayload' }),
   appeal: new ContainerType({ action: Bytes32, evidence: Bytes32 }, { typeName: 'AppealPayload' }),
   upgrade: Upgrade,
+  ...membershipPayloads,
   authority: AuthorityChange,
 };
 
@@ -319,6 +322,11 @@ export const TRANSACTION_KINDS = [
   'appeal',
   'upgrade',
   'authority',
+  'admitWithLimit',
+  'amend',
+  'post',
+  'declare',
+  'meter',
 ] as const;
 export type TransactionKind = (typeof TRANSACTION_KINDS)[number];
 
@@ -357,24 +365,6 @@ export type Genesis = ValueOf<typeof Genesis>;
 export type OrderPayload = ValueOf<typeof OrderPayload>;
 export type Block = ValueOf<typeof Block>;
 
-export interface Payloads {
-  register: ValueOf<(typeof payloads)['register']>;
-  admit: ValueOf<(typeof payloads)['admit']>;
-  suspend: ValueOf<(typeof payloads)['suspend']>;
-  expel: ValueOf<(typeof payloads)['expel']>;
-  policy: ValueOf<(typeof payloads)['policy']>;
-  rotateKey: ValueOf<(typeof payloads)['rotateKey']>;
-  observation: ValueOf<(typeof payloads)['observation']>;
-  order: OrderPayload;
-  sealedOrder: ValueOf<(typeof payloads)['sealedOrder']>;
-  reveal: ValueOf<(typeof payloads)['reveal']>;
-  cancel: ValueOf<(typeof payloads)['cancel']>;
-  contract: ValueOf<(typeof payloads)['contract']>;
-  reading: ValueOf<(typeof payloads)['reading']>;
-  evidence: ValueOf<(typeof payloads)['evidence']>;
-  appeal: ValueOf<(typeof payloads)['appeal']>;
-  upgrade: Upgrade;
-  authority: AuthorityChange;
-}
+export type Payloads = { [K in TransactionKind]: ValueOf<(typeof payloads)[K]> };
 export type TransactionBody = ValueOf<typeof TransactionBody>;
 export type Transaction = ValueOf<typeof Transaction>;

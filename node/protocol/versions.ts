@@ -25,6 +25,10 @@ export interface VersionRules {
   readonly settlesGapsSeparately: boolean;
   /** Expelled members keep their contracts and are still settled. */
   readonly billsExpelled: boolean;
+  /** The transactions of docs/protocol/membership.md are valid. */
+  readonly hasMembership: boolean;
+  /** A decree is valid this many steps before its order window opens, which gives co-signers time. */
+  readonly decreeLeadSteps: number;
   /** The regulator changes miners, oracles and its own keys, and headers signal miner changes. */
   readonly changesAuthorities: boolean;
 }
@@ -38,6 +42,8 @@ const VERSIONS: Readonly<Record<number, VersionRules>> = {
     trueUpExpires: true,
     settlesGapsSeparately: false,
     billsExpelled: true,
+    hasMembership: false,
+    decreeLeadSteps: 0,
     changesAuthorities: false,
   },
   6: {
@@ -48,6 +54,8 @@ const VERSIONS: Readonly<Record<number, VersionRules>> = {
     trueUpExpires: false,
     settlesGapsSeparately: true,
     billsExpelled: false,
+    hasMembership: true,
+    decreeLeadSteps: 672,
     changesAuthorities: true,
   },
 };

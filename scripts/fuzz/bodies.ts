@@ -1,4 +1,5 @@
 /** Builds transactions out of the decisions of an input: near the rules' edges, of every kind, signed or not. */
+
 import type { ChainRules } from '../../node/consensus/header.ts';
 import {
   accountSigner,
@@ -19,6 +20,7 @@ import {
   type TransactionKind,
 } from '../../node/protocol/types.ts';
 import { getOrInsert } from '../../node/util/maps.ts';
+import { membershipPayload } from './membership.ts';
 import type { Reader } from './reader.ts';
 
 /** Kinds with rules come up most. */
@@ -90,6 +92,12 @@ function payloadOf(reader: Reader, kind: TransactionKind, sequence: number): Pay
       return { order: order(), salt: bytes32() };
     case 'admit':
       return { registration: bytes32(), miner: flag() };
+    case 'admitWithLimit':
+    case 'amend':
+    case 'post':
+    case 'declare':
+    case 'meter':
+      return membershipPayload(reader, kind);
     case 'suspend':
       return { member: reader.below(13), untilStep: reader.uint32(), evidence: bytes32() };
     case 'expel':

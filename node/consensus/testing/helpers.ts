@@ -69,6 +69,9 @@ function signersOf({ genesis }: ChainRules, body: TransactionBody): Signer[] {
     case 'contract':
       return [accountSigner(account), accountSigner(payloadOf(body, 'contract').buyer)];
     case 'admit':
+    case 'admitWithLimit':
+    case 'amend':
+    case 'post':
     case 'suspend':
     case 'expel':
     case 'policy':

@@ -77,6 +77,7 @@ export function provenState(
     registrations: () => parts.get('registrations')!,
     pendingPolicies: () => parts.get('pendingPolicies')!,
     pendingChanges: () => parts.get('pendingChanges')!,
+    meterRecords: () => parts.get('extension', 'meters') ?? [],
     orders: given.ownOrders,
     observations: (step) => stepParts(parts, step)?.observations ?? [],
     sealed: (step) => stepParts(parts, step)?.sealed ?? [],

@@ -24,6 +24,8 @@ export function concerns(body: TransactionBody, account: number): boolean {
     case 'reading':
     case 'evidence':
     case 'appeal':
+    case 'declare':
+    case 'meter':
       return body.account === account;
     case 'contract':
       return body.account === account || payloadOf(body, 'contract').buyer === account;

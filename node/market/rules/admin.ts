@@ -1,5 +1,7 @@
 /** What all transactions of the regulator share: they come in order, and most take effect only later. */
-import type { TransactionBody, TransactionKind } from '../../protocol/types.ts';
+import type { StateStore } from '../../protocol/state-store.ts';
+import type { Genesis, TransactionBody, TransactionKind } from '../../protocol/types.ts';
+import { rulesOfState } from '../../protocol/versions.ts';
 import type { BlockContext } from '../context.ts';
 import { type Violation, violation } from '../violation.ts';
 import { orderWindow } from '../windows.ts';
@@ -8,9 +10,21 @@ import { checkWindow, type Rule } from './shared.ts';
 /** Numbers of the regulator's transactions are 16 bits wide and begin again at 0. */
 const SEQUENCES = 65_536;
 
+/** When a decree that expires at the start of `step` may be included. */
+export function decreeWindow(genesis: Genesis, state: StateStore, step: number) {
+  const { fromMs } = orderWindow(genesis, step - rulesOfState(state).decreeLeadSteps);
+  return { fromMs, untilMs: orderWindow(genesis, step).untilMs };
+}
+
 function checkAdmin(context: BlockContext, body: TransactionBody): Violation | null {
   const { step, account, sequence } = body;
-  const refused = checkWindow(context, step, orderWindow(context.genesis, step));
+  const { genesis, state } = context;
+  const refused = checkWindow(
+    context,
+    step,
+    decreeWindow(genesis, state, step),
+    rulesOfState(state).decreeLeadSteps,
+  );
   if (refused) return refused;
   if (account !== 0) return violation('TX_UNKNOWN_ACCOUNT', 'regulator transactions must use account 0');
   const { adminSequence } = context.state.market();
@@ -24,6 +38,9 @@ function checkAdmin(context: BlockContext, body: TransactionBody): Violation | n
 
 const KINDS: ReadonlySet<TransactionKind> = new Set([
   'admit',
+  'admitWithLimit',
+  'amend',
+  'post',
   'suspend',
   'expel',
   'policy',

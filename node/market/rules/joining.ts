@@ -1,5 +1,5 @@
 /** How a household becomes a member: it registers, the regulator admits it. */
-import { bodyRoot, payloadOf } from '../../protocol/codec.ts';
+import { bodyRoot, kindOf, payloadOf } from '../../protocol/codec.ts';
 import { isAcceptableKey } from '../../protocol/signing.ts';
 import type { Account, Registration } from '../../protocol/state.ts';
 import { MAX_REGISTRATIONS, MAX_ZONES, type Member, type TransactionBody } from '../../protocol/types.ts';
@@ -117,8 +117,19 @@ export const registerRule: Rule = {
   },
 };
 
+/** The payload of `admit` or `admitWithLimit`; `terms` replace what the household asked for. */
+export function admissionOf(body: TransactionBody): {
+  registration: Uint8Array;
+  miner: boolean;
+  terms: Partial<Member>;
+} {
+  if (kindOf(body) === 'admit') return { ...payloadOf(body, 'admit'), terms: {} };
+  const { registration, ...terms } = payloadOf(body, 'admitWithLimit');
+  return { registration, miner: false, terms };
+}
+
 function checkAdmit(context: BlockContext, body: TransactionBody): Violation | null {
-  const { registration, miner } = payloadOf(body, 'admit');
+  const { registration, miner, terms } = admissionOf(body);
   if (miner) return violation('ADMIT_MINER', 'the set of miners is fixed at genesis in this version');
   const found = waiting(context).find(({ id }) => equalBytes(id, registration));
   if (found === undefined) return violation('ADMIT_UNKNOWN', 'no such registration is pending');
@@ -129,18 +140,18 @@ function checkAdmit(context: BlockContext, body: TransactionBody): Violation | n
   if (!fitsStep(params, members) || params.stepMs < leastStepMs(params, members)) {
     return violation('REGISTER_FULL', `${members} members could exceed block capacity`);
   }
-  return checkHousehold(context, found.member);
+  return checkHousehold(context, { ...found.member, ...terms });
 }
 
 export const admitRule: Rule = adminRule({
   check: checkAdmit,
   apply(context, body) {
-    const { registration } = payloadOf(body, 'admit');
+    const { registration, terms } = admissionOf(body);
     const held = waiting(context);
     const found = held.find(({ id }) => equalBytes(id, registration))!;
     const { nextToClear } = context.state.market();
     const member = context.state.memberCount();
-    context.state.addMember(found.member, openAccount(nextToClear));
+    context.state.addMember({ ...found.member, ...terms }, openAccount(nextToClear));
     context.state.setRegistrations(held.filter((other) => other !== found));
     addAction(context, {
       kind: 'admit',

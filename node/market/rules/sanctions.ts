@@ -1,12 +1,14 @@
 /** Suspension, expulsion, new keys and new policies by the regulator; appeals and evidence by members. */
+
 import { NOBODY } from '../../protocol/accounts.ts';
 import { bodyRoot, payloadOf } from '../../protocol/codec.ts';
+import { CHANGE, STATUS } from '../../protocol/membership.ts';
 import { isAcceptableKey } from '../../protocol/signing.ts';
 import { MAX_OFFENCES_OF_ONE, type PendingChange } from '../../protocol/state.ts';
-import { MAX_PENDING, type TransactionBody } from '../../protocol/types.ts';
+import { MAX_PENDING, type Member, type TransactionBody } from '../../protocol/types.ts';
 import { BPS_ONE } from '../../protocol/units.ts';
 import { equalBytes } from '../../util/bytes.ts';
-import { addAction } from '../actions.ts';
+import { type ActionKind, addAction } from '../actions.ts';
 import type { BlockContext } from '../context.ts';
 import { checkPolicy } from '../regulator.ts';
 import { type Violation, violation } from '../violation.ts';
@@ -19,11 +21,10 @@ import { checkTransactionVersion } from './upgrade.ts';
 /** The longest suspension, in steps from now. */
 export const MAX_SUSPENSION_STEPS = 672;
 
-const EXPULSION = 0;
-const KEY = 1;
-/** An expulsion that an appeal has put off: once. */
-const APPEALED = 2;
-const NO_KEY = new Uint8Array(32);
+const { expulsion: EXPULSION, key: KEY, appealed: APPEALED } = CHANGE;
+export const NO_KEY = new Uint8Array(32);
+
+const isExpulsion = ({ kind }: PendingChange): boolean => kind === EXPULSION || kind === APPEALED;
 
 function isZero(bytes: Uint8Array): boolean {
   return bytes.every((byte) => byte === 0);
@@ -71,7 +72,7 @@ export const suspendRule: Rule = adminRule({
     if (lifts) {
       const kept = context.state
         .pendingChanges()
-        .filter((change) => change.kind === KEY || change.member !== member);
+        .filter((change) => !isExpulsion(change) || change.member !== member);
       context.state.setPendingChanges(kept);
     }
     const kind = lifts ? 'lift' : 'suspend';
@@ -79,7 +80,7 @@ export const suspendRule: Rule = adminRule({
   },
 });
 
-function enterChange(context: BlockContext, change: PendingChange): void {
+export function enterChange(context: BlockContext, change: PendingChange): void {
   context.state.setPendingChanges([...context.state.pendingChanges(), change]);
 }
 
@@ -91,7 +92,7 @@ export const expelRule: Rule = adminRule({
     if (isZero(evidence)) {
       return violation('SANCTION_EVIDENCE', 'a sanction must cite a transaction or block as evidence');
     }
-    return context.state.pendingChanges().some((held) => held.kind !== KEY && held.member === member)
+    return context.state.pendingChanges().some((held) => isExpulsion(held) && held.member === member)
       ? violation('TX_DUPLICATE', `member ${member} is about to be expelled`)
       : null;
   },
@@ -150,7 +151,8 @@ export const policyRule: Rule = adminRule({
   },
 });
 
-function checkWord(context: BlockContext, body: TransactionBody): Violation | null {
+/** Window and slot of a transaction that a member may send once per step. */
+export function checkMemberSlot(context: BlockContext, body: TransactionBody): Violation | null {
   const { step, account, sequence } = body;
   const refused =
     checkWindow(context, step, orderWindow(context.genesis, step)) ??
@@ -164,7 +166,7 @@ function checkWord(context: BlockContext, body: TransactionBody): Violation | nu
  * once more by the time lock. The expelled may appeal too.
  */
 export const appealRule: Rule = {
-  check: checkWord,
+  check: checkMemberSlot,
   apply(context, body) {
     const { action } = payloadOf(body, 'appeal');
     const { state } = context;
@@ -196,7 +198,7 @@ function checkOffence(context: BlockContext, author: number, parent: Uint8Array)
 /** Two blocks of one author on one parent; their signatures are checked with the transaction's. */
 export const evidenceRule: Rule = {
   check(context, body) {
-    const refused = checkWord(context, body);
+    const refused = checkMemberSlot(context, body);
     if (refused) return refused;
     const { first, second } = payloadOf(body, 'evidence');
     const [a, b] = [first.header, second.header];
@@ -224,6 +226,13 @@ function startCountsAnew(context: BlockContext): void {
   for (let member = 0; member < context.state.memberCount(); member++) context.ledger.change(member, counts);
 }
 
+function effectOf(kind: number, key: Uint8Array): [ActionKind, Partial<Member>] {
+  if (kind === KEY) return ['key-rotated', { key }];
+  if (kind === CHANGE.meterKey) return ['meter-key-rotated', { meterKey: key }];
+  if (kind === CHANGE.departure) return ['left', { status: STATUS.left }];
+  return ['expelled', { status: STATUS.expelled }];
+}
+
 /** Changes whose step has come take effect before the step clears. */
 export function applyPending(context: BlockContext, step: number): void {
   const { state } = context;
@@ -239,9 +248,8 @@ export function applyPending(context: BlockContext, step: number): void {
   const changes = state.pendingChanges();
   const due = changes.filter(({ fromStep }) => fromStep <= step);
   for (const { kind, member, key, fromStep, transaction } of due) {
-    const held = state.member(member);
-    state.setMember(member, kind === KEY ? { ...held, key } : { ...held, status: 1 });
-    const name = kind === KEY ? 'key-rotated' : 'expelled';
+    const [name, change] = effectOf(kind, key);
+    state.setMember(member, { ...state.member(member), ...change });
     addAction(context, { kind: name, member, fromStep, untilStep: 0, transaction });
   }
   if (due.length > 0) state.setPendingChanges(changes.filter(({ fromStep }) => fromStep > step));

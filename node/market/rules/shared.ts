@@ -1,4 +1,5 @@
 /** What several rules ask of a market transaction. */
+import { STATUS } from '../../protocol/membership.ts';
 import { STEP_RING, type TransactionBody } from '../../protocol/types.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
 import { BID } from '../clearing/interface.ts';
@@ -28,6 +29,7 @@ export function checkWindow(
   context: BlockContext,
   step: number,
   window: { fromMs: number; untilMs: number },
+  leadSteps = 0,
 ): Violation | null {
   const { clockMs } = context;
   if (clockMs < window.fromMs || clockMs >= window.untilMs) {
@@ -37,17 +39,21 @@ export function checkWindow(
     );
   }
   const { nextToSettle } = context.state.market();
-  if (step >= nextToSettle + STEP_RING) {
+  if (step >= nextToSettle + STEP_RING + leadSteps) {
     return violation('TX_STEP_TOO_FAR', `step ${step} cannot open until step ${step - STEP_RING} is settled`);
   }
   return null;
 }
 
-/** The account is a member that was not expelled. */
+/** The account is a member that has neither left nor been expelled. */
 export function checkMember(context: BlockContext, account: number): Violation | null {
   if (account >= context.state.memberCount()) return violation('TX_UNKNOWN_ACCOUNT', `no member ${account}`);
-  if (context.state.member(account).status !== 0)
-    return violation('TX_EXPELLED', `member ${account} was expelled`);
+  const { status } = context.state.member(account);
+  if (status !== 0)
+    return violation(
+      'TX_EXPELLED',
+      `member ${account} ${status === STATUS.left ? 'has left' : 'was expelled'}`,
+    );
   return null;
 }
 

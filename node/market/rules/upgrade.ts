@@ -1,6 +1,8 @@
 /** The regulator's upgrade transaction, and which transactions a version admits. */
+
 import { NOBODY } from '../../protocol/accounts.ts';
 import { bodyRoot, kindOf, payloadOf } from '../../protocol/codec.ts';
+import { membershipPayloads } from '../../protocol/membership.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import type { TransactionBody, Upgrade } from '../../protocol/types.ts';
 import { BASE_VERSION, rulesOfState, rulesOfStep, stateVersion } from '../../protocol/versions.ts';
@@ -23,11 +25,22 @@ export function checkTransactionVersion(state: StateStore, body: TransactionBody
       `protocol ${stateVersion(state)} has fixed miners, oracles and regulators`,
     );
   }
+  if (kindOf(body) in membershipPayloads && !rulesOfState(state).hasMembership) {
+    return violation('TX_VERSION', `protocol ${stateVersion(state)} has no ${kindOf(body)} transaction`);
+  }
   if (kindOf(body) !== 'policy') return null;
   const { policy, fromStep } = payloadOf(body, 'policy');
   return policy.tariff.sharing === undefined || rulesOfStep(state, fromStep).hasExtensions
     ? null
     : violation('TX_VERSION', `the protocol version of step ${fromStep} has no sharing terms`);
+}
+
+/** A rule for a kind that earlier versions refuse. */
+export function versioned(rule: Rule): Rule {
+  return {
+    ...rule,
+    check: (context, body) => checkTransactionVersion(context.state, body) ?? rule.check(context, body),
+  };
 }
 
 /** The rules of an upgrade file that hold at any time, signatures aside. */

@@ -248,7 +248,17 @@ export function sealed(genesisRoot: Uint8Array, body: TransactionBody, salt = SA
   };
 }
 
-type Decree = 'authority' | 'admit' | 'suspend' | 'expel' | 'policy' | 'rotateKey' | 'upgrade';
+type Decree =
+  | 'authority'
+  | 'admit'
+  | 'admitWithLimit'
+  | 'amend'
+  | 'post'
+  | 'suspend'
+  | 'expel'
+  | 'policy'
+  | 'rotateKey'
+  | 'upgrade';
 
 /** A transaction of the regulator. */
 export function decree<K extends Decree>(

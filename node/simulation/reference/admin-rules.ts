@@ -9,7 +9,7 @@ import { isAcceptable } from './keys.ts';
 import { areLocalTermsInRange } from './local-terms.ts';
 import { grossPrice } from './prices.ts';
 import { type Progress, type ReferenceState, versionOfStep, withAction, withMember } from './state.ts';
-import { type Check, orderTiming } from './timing.ts';
+import { type Check, decreeTiming, orderTiming } from './timing.ts';
 
 const EXPULSION = 0;
 const KEY_CHANGE = 1;
@@ -25,7 +25,7 @@ const NONE = new Uint8Array(32);
 export function adminChecks(progress: Progress, body: TransactionBody): Check[] {
   const ahead = (body.sequence - progress.state.adminSequence + SEQUENCES) % SEQUENCES;
   return [
-    ...orderTiming(progress, body.step),
+    ...decreeTiming(progress, body.step),
     ['TX_UNKNOWN_ACCOUNT', body.account !== 0],
     ['ADMIN_SEQUENCE_AHEAD', ahead > 0 && ahead < SEQUENCES / 2],
     ['ADMIN_SEQUENCE', ahead >= SEQUENCES / 2],
@@ -37,7 +37,7 @@ export function withNextAdminSequence(progress: Progress): Progress {
   return { ...progress, state: { ...state, adminSequence: (state.adminSequence + 1) % SEQUENCES } };
 }
 
-function activeChecks(state: ReferenceState, member: number): Check[] {
+export function activeChecks(state: ReferenceState, member: number): Check[] {
   const found = state.members[member];
   return [
     ['TX_UNKNOWN_ACCOUNT', found === undefined],

@@ -141,7 +141,9 @@ function releaseReserves(before: ReferenceState, step: number): ReferenceState {
 }
 
 function departedOf({ members }: ReferenceState): number[] {
-  return members.flatMap(({ status }, member) => (status === 0 ? [] : [member]));
+  return members.flatMap(({ status, connectionW }, member) =>
+    status === 0 && connectionW > 0 ? [] : [member],
+  );
 }
 
 function contractTrades(state: ReferenceState, step: number): MemberTrade[] {

@@ -1,10 +1,13 @@
 /** What must hold after every block whatever the market did, from the state and the receipts alone. */
+
 import { AGGREGATOR, FUND, NETWORK_OPERATOR, TREASURY } from '../../protocol/accounts.ts';
 import type { Receipts, SettlementLine, Trade } from '../../protocol/receipts.ts';
 import { type Genesis, MAX_STEP_ENTRIES } from '../../protocol/types.ts';
 import { balanceNanoEur } from './money.ts';
 import { quotientDown, sumOf } from './numbers.ts';
+import { partiesOf } from './posting-rules.ts';
 import {
+  ACTIONS,
   bookOf,
   contractReserves,
   isHidden,
@@ -58,6 +61,12 @@ function changesByReceipts(result: ReferenceResult, depositNanoEur: bigint): Rea
     );
     add(NETWORK_OPERATOR, sharing.chargesNanoEur);
     add(FUND, -fromFund);
+  }
+  for (const { kind, member, posting } of result.receipts.actions) {
+    if (posting === undefined) continue;
+    const [payer, payee] = partiesOf(kind - ACTIONS.indexOf('payment'), member);
+    add(payer, -posting.amountNanoEur);
+    add(payee, posting.amountNanoEur);
   }
   for (const owner of unrevealed(result)) {
     add(FUND, depositNanoEur);

@@ -1,5 +1,5 @@
 /** Households that ask to join, and their admission, in the reference model. */
-import { payloadOf } from '../../protocol/codec.ts';
+import { kindOf, payloadOf } from '../../protocol/codec.ts';
 import type { Registration } from '../../protocol/state.ts';
 import { type Member, TransactionBody } from '../../protocol/types.ts';
 import { equalBytes } from '../../util/bytes.ts';
@@ -56,8 +56,11 @@ export function applyRegister(state: ReferenceState, body: TransactionBody): Ref
 }
 
 function registrationOf(state: ReferenceState, body: TransactionBody): Registration | undefined {
-  const { registration } = payloadOf(body, 'admit');
-  return waitingOf(state).find(({ id }) => equalBytes(id, registration));
+  const { registration } = payloadOf(body, kindOf(body) === 'admit' ? 'admit' : 'admitWithLimit');
+  const found = waitingOf(state).find(({ id }) => equalBytes(id, registration));
+  if (found === undefined || kindOf(body) === 'admit') return found;
+  const { creditLimitNanoEur } = payloadOf(body, 'admitWithLimit');
+  return { ...found, member: { ...found.member, creditLimitNanoEur } };
 }
 
 export function admitChecks(progress: Progress, body: TransactionBody): Check[] {
@@ -71,7 +74,7 @@ export function admitChecks(progress: Progress, body: TransactionBody): Check[] 
   const isFull = members * Math.max(3, each) > MOST_ENTRIES || isSlow;
   const keys = [...state.members, ...state.pendingChanges];
   return [
-    ['ADMIT_MINER', payloadOf(body, 'admit').miner],
+    ['ADMIT_MINER', kindOf(body) === 'admit' && payloadOf(body, 'admit').miner],
     ['ADMIT_UNKNOWN', found === undefined],
     ['TX_DUPLICATE', found !== undefined && keys.some(({ key }) => equalBytes(key, found.member.key))],
     ['REGISTER_FULL', isFull],
@@ -87,7 +90,7 @@ export function applyAdmit(progress: Progress, body: TransactionBody): Progress 
     members: [...state.members, found.member],
     accounts: [...state.accounts, newAccount(state.nextToClear)],
     reservedNanoEur: [...state.reservedNanoEur, 0n],
-    registrations: waitingOf(state).filter((entry) => entry !== found),
+    registrations: waitingOf(state).filter((entry) => entry.id !== found.id),
   };
   return withAction({ ...progress, state: joined }, 'admit', {
     member: state.members.length,

@@ -47,7 +47,7 @@ import { note, noteReceipts, noteStates, noteVersion6, seen } from './testing/co
 import { randomGenesis, randomTimestamps, withAuthorities } from './testing/genesis.ts';
 import { signedTransaction } from './testing/signing.ts';
 import { randomTraffic, unsigned } from './testing/traffic.ts';
-import { randomGenesisV6, randomTrafficV6 } from './testing/version-6.ts';
+import { randomGenesisV6, randomTrafficV6, withMembership } from './testing/version-6.ts';
 import { startMs } from './timing.ts';
 import { applied, brokenRules } from './transactions.ts';
 
@@ -158,13 +158,14 @@ function compareBlock(block: Block, candidates: readonly Transaction[], rng: Rng
   return { node: execution.state, reference: result.state, transactions, receipts: execution.receipts };
 }
 
-function compareChain(seed: number, protocol: 5 | 6 | 'upgrade'): void {
+function compareChain(seed: number, protocol: 5 | 6 | 'upgrade', hasMembership = false): void {
   const rng = createRng(BigInt(seed));
   const genesis = protocol === 6 ? randomGenesisV6(rng) : randomGenesis(rng);
   expect(checkGenesis(genesis, { development: true })).toBeNull();
   const rules = { genesis, genesisRoot: genesisRoot(genesis), verifier: testVerifier };
   const timestamps = randomTimestamps(rng, genesis, BLOCKS);
-  const traffic = protocol === 5 ? randomTraffic(rng, genesis) : randomTrafficV6(rng, genesis, BLOCKS / 4);
+  const market = protocol === 5 ? randomTraffic(rng, genesis) : randomTrafficV6(rng, genesis, BLOCKS / 4);
+  const traffic = hasMembership ? withMembership(rng, genesis, market) : market;
   let bills = NO_BILLS;
   let tip = fakeNode(null, { timestampMs: timestamps[0]! });
   let node = createGenesisState(genesis);
@@ -201,6 +202,9 @@ describe('the reference model and the node', () => {
   it.each(SEEDS)(`agree on every block of seed %i`, (seed) => compareChain(seed, 5));
   it.each(SEEDS_V6)('agree under version 6: seed %i', (seed) => compareChain(seed, 6));
   it.each(SEEDS_V6)('agree across an upgrade: seed %i', (seed) => compareChain(seed + 100, 'upgrade'));
+  it.each([301, 302, 303, 304])('agree on members and postings: seed %i', (seed) =>
+    compareChain(seed, seed % 2 === 0 ? 6 : 'upgrade', true),
+  );
 
   it.each([0, 1, 2, 3, 4])('agree on delivered and undelivered sales under objective %i', (objective) => {
     const base = createTestGenesis({ version: 6, members: 3, miners: 1 });
@@ -233,7 +237,7 @@ describe('the reference model and the node', () => {
     expectRefused(due, [], 'PROTOCOL_UNSUPPORTED');
   });
 
-  const mined = [31, 32, 33, 34, 35].map((seed) => ({ seed, sealedOrders: seed % 2 === 0 }));
+  const mined = [31, 32, 33, 34, 35, 36, 37, 38].map((seed) => ({ seed, sealedOrders: seed % 2 === 0 }));
   it.each(mined)(
     'agree on mined and signed blocks: $seed, sealed $sealedOrders',
     ({ seed, sealedOrders }) => {
@@ -244,7 +248,8 @@ describe('the reference model and the node', () => {
       let parent = linkHeader(null, createGenesisBlock(genesis, state).signedHeader);
       let reference = referenceGenesis(genesis);
       const rng = createRng(BigInt(seed));
-      const traffic = seed === 35 ? randomTrafficV6(rng, genesis, 5) : randomTraffic(rng, genesis, 15);
+      const market = seed >= 35 ? randomTrafficV6(rng, genesis, 5) : randomTraffic(rng, genesis, 15);
+      const traffic = seed > 35 ? withMembership(rng, genesis, market) : market;
       const timestamps = [genesis.timeMs];
       expect(toHex(referenceStateRoot(reference))).toBe(toHex(parent.signed.header.body.stateRoot));
       let last: SignedHeader | null = null;
@@ -280,7 +285,7 @@ describe('the reference model and the node', () => {
       ...['community prediction', 'household prediction', 'negative prediction', 'own factor', 'level'],
       ...['reported target', 'recent share', 'observed since', 'measured errors', 'forecast reference'],
       ...['feeder inside', 'feeder outside', 'late member', 'true-up over'],
-      ...[...numbered('trade of kind', 4), ...numbered('action of kind', 17), ...reasons],
+      ...[...numbered('trade of kind', 4), ...numbered('action of kind', 31), ...reasons],
       ...[...numbered('trade under rule', 4), 'trade under rule 255', ...numbered('objective', 5)],
       ...TRANSACTION_KINDS.map((kind) => `mined ${kind}`),
       ...['TX_WINDOW_CLOSED', 'TX_STEP_TOO_FAR', 'TX_UNKNOWN_ACCOUNT', 'TX_EXPELLED', 'TX_OVER_QUOTA'],
@@ -293,6 +298,7 @@ describe('the reference model and the node', () => {
       ...['ADMIT_UNKNOWN', 'ADMIN_SEQUENCE', 'ADMIN_SEQUENCE_AHEAD', 'SUSPEND_LONG', 'SANCTION_EVIDENCE'],
       ...['FORM', 'UNKNOWN', 'DUPLICATE', 'COUNT', 'BUSY', 'THRESHOLD'].map((rule) => `AUTHORITY_${rule}`),
       ...['ROTATE_MINER', 'POLICY_TIME_LOCK', 'POLICY_RANGE'],
+      ...['AMEND_RANGE', 'POSTING_RANGE', 'POSTING_PERIOD', 'POSTING_DUPLICATE'],
       ...['TX_VERSION', 'UPGRADE_FILE', 'UPGRADE_VERSION', 'UPGRADE_TIME_LOCK', 'upgrade cancelled'],
       ...[...numbered('netting by key', 3), 'netting by key default', 'fully netted step', 'long outage'],
       ...[...numbered('delivery under objective', 5), 'chargesNanoEur', 'reliefNanoEur'],

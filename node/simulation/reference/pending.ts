@@ -4,14 +4,19 @@ import type { PendingChange } from '../../protocol/state.ts';
 import type { Policy } from '../../protocol/types.ts';
 import { type Progress, type ReferenceState, withAction, withMember } from './state.ts';
 
-const KEY_CHANGE = 1;
-
 function applyChange(progress: Progress, change: PendingChange): Progress {
   const { member, fromStep, transaction } = change;
-  const isKey = change.kind === KEY_CHANGE;
-  const changed = withMember(progress.state, member, isKey ? { key: change.key } : { status: 1 });
+  const byKind = [
+    ['expelled', { status: 1 }],
+    ['key-rotated', { key: change.key }],
+    ['expelled', { status: 1 }],
+    ['left', { status: 2 }],
+    ['meter-key-rotated', { meterKey: change.key }],
+  ] as const;
+  const [name, fields] = byKind[change.kind]!;
+  const changed = withMember(progress.state, member, fields);
   const action = { member, fromStep, untilStep: 0, transaction };
-  return withAction({ ...progress, state: changed }, isKey ? 'key-rotated' : 'expelled', action);
+  return withAction({ ...progress, state: changed }, name, action);
 }
 
 /** Another objective counts from nothing. */

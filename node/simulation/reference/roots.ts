@@ -177,6 +177,8 @@ function extensionValue(extension: ReferenceExtension): ValueOf<typeof StateExte
     schedule: { activated: [...extension.activated], pending: [...extension.pending] },
     authorities: extension.authorities ?? { regulatorThreshold: 0, regulators: [], oracles: [] },
     clearedSteps: [...extension.clearedSteps],
+    postings: extension.postings,
+    meters: [...extension.meters],
     savings: extension.savingsNanoEur.map((saving) => ({
       creditNanoEur: saving > 0n ? saving : 0n,
       debitNanoEur: saving < 0n ? -saving : 0n,

@@ -1,6 +1,7 @@
 /** The reference model's state as plain values; energy, prices and money are bigints. */
 
 import type { Authorities } from '../../protocol/authority-types.ts';
+import type { MeterRecord, PostingState } from '../../protocol/membership.ts';
 import type { Receipts, RegulatorAction } from '../../protocol/receipts.ts';
 import type {
   ClearedStep,
@@ -121,6 +122,8 @@ export interface ReferenceExtension {
   readonly pending: readonly Upgrade[];
   readonly clearedSteps: readonly ClearedStep[];
   readonly savingsNanoEur: readonly bigint[];
+  readonly postings: PostingState;
+  readonly meters: readonly MeterRecord[];
 }
 
 /** What the protocol calls the state. Plain data: a block makes a new one and leaves its parent's as it is. */
@@ -309,6 +312,20 @@ export const ACTIONS = [
   'miner-change',
   'oracle-change',
   'regulator-change',
+  'payment',
+  'payout',
+  'deposit',
+  'correction-credit',
+  'correction-debit',
+  'reward',
+  'penalty',
+  'member-updated',
+  'rotate-meter-key',
+  'meter-key-rotated',
+  'leave',
+  'leave-cancelled',
+  'left',
+  'meter-recorded',
 ] as const;
 
 /** Receipt of something that changes rights; without a transaction its id is zero. */

@@ -49,3 +49,14 @@ export function readingTiming(progress: Progress, step: number): Check[] {
   const end = startMs(progress.genesis, step) + progress.genesis.params.stepMs;
   return timing(progress, step, end, end + progress.genesis.params.readingWindowMs);
 }
+
+export function decreeTiming(progress: Progress, step: number): Check[] {
+  const { genesis, state } = progress;
+  const first = state.extension === null ? step : step - 672;
+  return timing(
+    progress,
+    first,
+    startMs(genesis, first) - genesis.params.orderWindowMs,
+    startMs(genesis, step),
+  );
+}

@@ -7,8 +7,10 @@ import * as admin from './admin-rules.ts';
 import { applyAuthority, authorityChecks, isOracle } from './authority-rules.ts';
 import { applyContract, contractChecks } from './contract-rules.ts';
 import { admitChecks, applyAdmit, applyRegister, registerChecks } from './joining-rules.ts';
+import { amendmentChecks, applyAmendment, applyMeter, recordChecks } from './membership-rules.ts';
 import { greatest, least, sumOf } from './numbers.ts';
 import { applyCancel, cancelChecks, entryOf, orderChecks, withOrder } from './order-rules.ts';
+import { applyPost, postChecks } from './posting-rules.ts';
 import { applyReveal, applySealed, revealChecks, sealedChecks } from './sealed-rules.ts';
 import {
   bookOf,
@@ -93,9 +95,20 @@ function readingChecks(progress: Progress, body: TransactionBody): Check[] {
 }
 
 function checksOf(progress: Progress, body: TransactionBody): Check[] {
+  const isNew = ['admitWithLimit', 'amend', 'post', 'declare', 'meter'].includes(kindOf(body));
+  if (isNew && progress.state.extension === null) return [['TX_VERSION', true]];
   switch (kindOf(body)) {
     case 'register':
       return registerChecks(progress, body);
+    case 'amend':
+      return [...admin.adminChecks(progress, body), ...amendmentChecks(progress, body)];
+    case 'post':
+      return [...admin.adminChecks(progress, body), ...postChecks(progress, body)];
+    case 'declare':
+      return [...admin.complaintChecks(progress, body), ...amendmentChecks(progress, body)];
+    case 'meter':
+      return recordChecks(progress, body);
+    case 'admitWithLimit':
     case 'admit':
       return [...admin.adminChecks(progress, body), ...admitChecks(progress, body)];
     case 'suspend':
@@ -192,6 +205,15 @@ function marketState(state: ReferenceState, body: TransactionBody, depositNanoEu
 /** What a transaction that breaks no rule does. */
 export function applied(progress: Progress, body: TransactionBody): Progress {
   switch (kindOf(body)) {
+    case 'amend':
+      return admin.withNextAdminSequence(applyAmendment(progress, body));
+    case 'post':
+      return admin.withNextAdminSequence(applyPost(progress, body));
+    case 'declare':
+      return applyAmendment(progress, body);
+    case 'meter':
+      return applyMeter(progress, body);
+    case 'admitWithLimit':
     case 'admit':
       return admin.withNextAdminSequence(applyAdmit(progress, body));
     case 'suspend':

@@ -7,7 +7,14 @@ import { type Progress, type ReferenceExtension, withAction, withExtension } fro
 import { type Check, startMs } from './timing.ts';
 
 export function newExtension(fromStep: number): ReferenceExtension {
-  return { activated: [{ version: 6, fromStep }], pending: [], clearedSteps: [], savingsNanoEur: [] };
+  return {
+    activated: [{ version: 6, fromStep }],
+    pending: [],
+    clearedSteps: [],
+    savingsNanoEur: [],
+    postings: { policyNextStep: 0, references: [] },
+    meters: [],
+  };
 }
 
 type Clock = Pick<Progress, 'genesis' | 'clockMs'>;
@@ -21,7 +28,7 @@ export function isDue(clock: Clock, upgrade: Pick<Upgrade, 'fromStep'>): boolean
   return hasOpened(clock, upgrade.fromStep - 1);
 }
 
-function firstUnopenedStep(progress: Progress): number {
+export function firstUnopenedStep(progress: Progress): number {
   let step = 0;
   while (hasOpened(progress, step)) step++;
   return step;

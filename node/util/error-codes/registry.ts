@@ -1,9 +1,11 @@
 /** Every error and warning code. The place that raises one adds the specific cause and remedy. */
+
 import { API_ERRORS } from './api.ts';
 import { AUTHORITY_ERRORS } from './authorities.ts';
 import { CATEGORIES, type ErrorTable } from './categories.ts';
 import { CHAIN_ERRORS } from './chain.ts';
 import { HOUSEHOLD_ERRORS } from './household.ts';
+import { MEMBERSHIP_ERRORS } from './membership.ts';
 import { NODE_ERRORS } from './node.ts';
 import { TOOLS_ERRORS } from './tools.ts';
 
@@ -12,6 +14,7 @@ export const ERRORS = {
   ...AUTHORITY_ERRORS,
   ...CHAIN_ERRORS,
   ...HOUSEHOLD_ERRORS,
+  ...MEMBERSHIP_ERRORS,
   ...NODE_ERRORS,
   ...TOOLS_ERRORS,
 };

@@ -32,6 +32,9 @@ function keysOf(genesis: Genesis, state: ReferenceState, body: TransactionBody):
     case 'contract':
       return [state.members[account]?.key, state.members[payloadOf(body, 'contract').buyer]?.key];
     case 'admit':
+    case 'admitWithLimit':
+    case 'amend':
+    case 'post':
     case 'suspend':
     case 'expel':
     case 'policy':

@@ -1,7 +1,9 @@
 /** Random sharing terms and upgrade transactions for chains that start at, or move to, version 6. */
+
 import { compareTransactions, createBody, kindOf, payloadOf } from '../../../protocol/codec.ts';
 import type { Genesis, TransactionBody } from '../../../protocol/types.ts';
 import type { Rng } from '../../../util/rng.ts';
+import { randomMembershipBody } from '../../engine/membership-traffic.ts';
 import { withRandomSharing } from '../../engine/sharing-terms.ts';
 import { startMs } from '../timing.ts';
 import { authorityTraffic } from './authority-traffic.ts';
@@ -67,5 +69,15 @@ export function randomTrafficV6(rng: Rng, genesis: Genesis, fromHeight: number):
     }
     bodies.push(...authorityTraffic(genesis, before));
     return bodies.map(unsigned).sort(compareTransactions);
+  };
+}
+
+/** Adds postings, amendments and meter records to other traffic. */
+export function withMembership(rng: Rng, genesis: Genesis, traffic: Traffic): Traffic {
+  const { orderWindowMs, stepMs } = genesis.params;
+  return (before) => {
+    const step = Math.max(0, Math.floor((before.clockMs + orderWindowMs - startMs(genesis, 0)) / stepMs));
+    const body = randomMembershipBody(rng, { ...before.state, step });
+    return [...traffic(before), unsigned(body)].sort(compareTransactions);
   };
 }

@@ -1,0 +1,183 @@
+import { describe, expect, it } from 'vitest';
+import { AGGREGATOR, FUND, TREASURY } from '../../protocol/accounts.ts';
+import { createBody, decode, encode } from '../../protocol/codec.ts';
+import {
+  amendmentOf,
+  NEVER,
+  POSTING_KINDS,
+  type Posting,
+  type PostingKind,
+} from '../../protocol/membership.ts';
+import { Receipts } from '../../protocol/receipts.ts';
+import type { TransactionBody } from '../../protocol/types.ts';
+import { postedNanoEur } from '../postings.ts';
+import {
+  balanceOf,
+  bid,
+  createTestGenesis,
+  createTestMarket,
+  decree,
+  EUR,
+  reading,
+  register,
+  testSigner,
+} from '../testing/helpers.ts';
+
+type Change = Parameters<typeof amendmentOf>[1];
+
+function entry(kind: PostingKind, account: number, euros: number, reference: number, untilStep = 0): Posting {
+  const period = { fromStep: 0, untilStep, importWh: 0, exportWh: 0 };
+  return {
+    kind: POSTING_KINDS.indexOf(kind),
+    account,
+    amountNanoEur: BigInt(euros) * EUR,
+    reference: BigInt(reference),
+    ...period,
+  };
+}
+
+function community(version = 6, members = 3) {
+  const market = createTestMarket({
+    ...createTestGenesis({ version, members, miners: 1 }),
+    grantNanoEur: 0n,
+  });
+  const receipts: Receipts[] = [];
+  let now = 0;
+  const send = (...bodies: TransactionBody[]) => {
+    const block = market.block(market.startMs(now), bodies);
+    receipts.push(block.receipts);
+    return block.violations.at(-1)?.code ?? null;
+  };
+  const place = () => ({ step: now + 1, sequence: market.state().market().adminSequence });
+  return {
+    state: market.state,
+    receipts,
+    send,
+    place,
+    balance: (account: number) => balanceOf(market.state(), account),
+    at(step: number, ...bodies: TransactionBody[]) {
+      now = step;
+      return send(...bodies);
+    },
+    post: (...entries: Posting[]) => send(decree('post', place(), { entries })),
+    amend: (member: number, change: Change) => send(decree('amend', place(), amendmentOf(member, change))),
+    declare: (account: number, change: Change, member = account) =>
+      send(
+        createBody({
+          kind: 'declare',
+          step: now + 1,
+          account,
+          sequence: 0,
+          payload: amendmentOf(member, change),
+        }),
+      ),
+  };
+}
+
+describe('postings', () => {
+  it('free credit, once per reference, all or nothing', () => {
+    const chain = community();
+    const order = bid({ step: 1, account: 1, energyWh: 1000, limit: 250_000 });
+    chain.amend(1, { creditLimitNanoEur: 0n });
+    expect(chain.send(order)).toBe('ORDER_CREDIT');
+    expect(
+      chain.post(entry('payment', 1, 40, 1), entry('payout', 2, 15, 2), entry('deposit', FUND, 5, 3)),
+    ).toBeNull();
+    const receipts = chain.receipts.at(-1)!;
+    expect(decode(Receipts, encode(Receipts, receipts))).toEqual(receipts);
+    expect(chain.send(order)).toBeNull();
+    expect(chain.post(entry('payment', 1, 7, 4), entry('payment', 2, 9, 1))).toBe('POSTING_DUPLICATE');
+    expect(chain.post(entry('payment', 1, 7, 4), entry('payment', 2, 9, 4))).toBe('POSTING_DUPLICATE');
+    expect([1, 2, FUND, TREASURY].map(chain.balance)).toEqual([40n * EUR, -15n * EUR, 5n * EUR, -30n * EUR]);
+  });
+
+  it('correct settled periods only', () => {
+    const chain = community();
+    expect(chain.post(entry('correction-debit', 1, 3, 1, 2))).toBe('POSTING_PERIOD');
+    chain.at(5);
+    expect(chain.post(entry('correction-debit', 1, 3, 1, 2))).toBeNull();
+    expect([1, AGGREGATOR].map(chain.balance)).toEqual([-3n * EUR, 3n * EUR]);
+  });
+
+  it('bound a policy by amount, period and the fund', () => {
+    const chain = community();
+    chain.at(5);
+    expect(chain.post(entry('penalty', 1, 11, 0, 1))).toBe('POSTING_RANGE');
+    expect(chain.post(entry('penalty', 1, 2, 0, 1), entry('reward', 2, 9, 0, 1))).toBeNull();
+    expect(chain.receipts.at(-1)!.actions.map(postedNanoEur)).toEqual([-2n * EUR, 2n * EUR]);
+    expect(chain.post(entry('penalty', 1, 2, 0, 2))).toBe('POSTING_DUPLICATE');
+  });
+
+  it('forget the oldest reference when the list is full', () => {
+    const chain = community();
+    chain.state().setPostings({
+      policyNextStep: 0,
+      references: Array.from({ length: 16_384 }, (_, i) => BigInt(i + 1)),
+    });
+    expect([20_000, 2, 1].map((reference) => chain.post(entry('payment', 1, 1, reference)))).toEqual([
+      null,
+      'POSTING_DUPLICATE',
+      null,
+    ]);
+  });
+
+  it('need version 6', () => expect(community(5).post(entry('payment', 1, 1, 1))).toBe('TX_VERSION'));
+});
+
+describe('a member', () => {
+  it('changes its own assets, and nothing else', () => {
+    const chain = community();
+    const before = chain.state().member(1);
+    expect(chain.declare(1, { creditLimitNanoEur: EUR })).toBe('AMEND_RANGE');
+    expect(chain.declare(1, { connectionW: 9000 })).toBe('AMEND_RANGE');
+    expect(chain.declare(2, { leaveStep: 0 }, 1)).toBe('AMEND_RANGE');
+    expect(chain.declare(1, { pvWp: 777 })).toBeNull();
+    expect(chain.state().member(1)).toEqual({ ...before, pvWp: 777 });
+  });
+
+  it('is billed up to its final reading, and can pay afterwards', () => {
+    const chain = community();
+    chain.declare(1, { leaveStep: 4 });
+    chain.declare(2, { leaveStep: 4 });
+    chain.declare(2, { leaveStep: NEVER });
+    chain.send(decree('suspend', chain.place(), { member: 1, untilStep: 0, evidence: new Uint8Array(32) }));
+    for (let step = 0; step < 8; step++) {
+      expect(chain.at(step + 1, reading(step, 0, 0), reading(step, 1, 100 * (step + 1)))).toBe(
+        step < 4 ? null : 'TX_EXPELLED',
+      );
+    }
+    const lines = chain.receipts
+      .flatMap(({ settlements }) => settlements)
+      .filter(({ member }) => member === 1);
+    expect(lines.map(({ importWh }) => importWh)).toEqual([100, 100, 100, 100]);
+    expect([1, 2].map((member) => chain.state().member(member).status)).toEqual([2, 0]);
+    chain.post({ ...entry('payment', 1, 0, 1), amountNanoEur: -chain.balance(1) });
+    expect(chain.balance(1)).toBe(0n);
+  });
+
+  it('without a connection is not settled', () => {
+    const chain = community();
+    chain.state().setMember(2, { ...chain.state().member(2), connectionW: 0 });
+    chain.at(1, reading(0, 0, 5));
+    chain.at(2);
+    expect(chain.receipts.at(-1)!.settlements.map(({ member }) => member)).toEqual([0, 1]);
+  });
+});
+
+it('sixty months of payments, corrections and turnover among 30 members reach no bound', () => {
+  const chain = community(6, 30);
+  for (let month = 0; month < 60; month++) {
+    chain.at((month + 1) * 2922);
+    const member = { ...chain.state().member(month), key: testSigner(`joiner ${month}`).publicKey };
+    chain.send(register(chain.place().step, member));
+    const admission = { registration: chain.state().registrations()[0]!.id, creditLimitNanoEur: EUR };
+    const entries = Array.from({ length: 60 }, (_, i) =>
+      entry(i < 30 ? 'payment' : 'correction-debit', month + (i % 30), 80, 1 + 60 * month + i, 1),
+    );
+    expect(chain.send(decree('admitWithLimit', chain.place(), admission))).toBeNull();
+    expect(chain.post(...entries)).toBeNull();
+    expect(chain.declare(month, { leaveStep: 0 })).toBeNull();
+  }
+  expect(chain.state().member(89).creditLimitNanoEur).toBe(EUR);
+  expect(chain.post(entry('payment', 0, 80, 1))).toBe('POSTING_DUPLICATE');
+});
