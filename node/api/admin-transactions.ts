@@ -1,10 +1,15 @@
 /** Transactions by which members join and object, and by which the regulator acts: what all of them share. */
+
 import type { Violation } from '../market/violation.ts';
 import { openSteps } from '../market/windows.ts';
+import { type Signer, transactionMessage } from '../protocol/signing.ts';
+import type { TransactionBody } from '../protocol/types.ts';
 import { rejected } from '../rpc/errors.ts';
 import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf } from '../services/node-access.ts';
 import { WattmeshError } from '../util/errors.ts';
+import { asOf } from './queries.ts';
+import { foresee } from './submit.ts';
 
 /** What to do next, by the rule that was broken. */
 const NEXT: Readonly<Record<string, string>> = {
@@ -13,13 +18,19 @@ const NEXT: Readonly<Record<string, string>> = {
   REGISTER_KEY: 'specify an ed25519 public key as 64 hex digits',
   ADMIT_UNKNOWN: 'list pending registrations: wattmesh regulator registrations',
   TX_UNKNOWN_ACCOUNT: 'list members: wattmesh rpc prosumer_list',
-  TX_EXPELLED: 'no action applies to an expelled member: wattmesh regulator actions',
+  TX_EXPELLED: 'no action applies to a departed or expelled member: wattmesh regulator actions',
+  AMEND_RANGE: 'correct the change; wattmesh regulator actions lists scheduled departures',
+  POSTING_DUPLICATE:
+    'nothing was booked; remove the repeated entry, or give a different payment its own reference',
+  POSTING_PERIOD: 'name steps that are settled',
+  POSTING_RANGE: 'nothing was booked; correct the entry',
   SUSPEND_LONG: 'specify an earlier step: wattmesh regulator policy shows the next one',
   SANCTION_EVIDENCE: 'cite a transaction or block as evidence: --evidence HASH',
   POLICY_TIME_LOCK: 'omit --from-step, or check the time lock: wattmesh regulator policy',
   POLICY_RANGE: 'correct the policy: shares at most 10000, factors at least 10000, feed-in below every price',
   ADMIN_FULL: 'wait until some of them take effect: wattmesh regulator actions',
-  ADMIN_SEQUENCE: 'another action was included first: propose this one again',
+  ADMIN_SEQUENCE:
+    'another action was included first: propose this one again, unless wattmesh regulator actions lists it',
   ROTATE_MINER: 'change its mining key first (protocol 6): wattmesh regulator miner rekey MEMBER KEY',
   AUTHORITY_COUNT: 'replace it instead: wattmesh regulator miner replace, oracle rekey or key rekey',
   AUTHORITY_DUPLICATE: 'list the current keys: wattmesh regulator authorities',
@@ -50,4 +61,18 @@ export function lastOpenStep(access: NodeAccess): number {
     message: 'the first order window has not opened',
     remedy: 'retry shortly; "wattmesh market step 0" shows when it opens',
   });
+}
+
+/** Signs and submits a member's transaction. `duplicate`: the remedy for TX_DUPLICATE. */
+export async function sendSigned(
+  access: NodeAccess,
+  given: { body: TransactionBody; signer: Signer; duplicate: string },
+) {
+  const { body, signer, duplicate } = given;
+  const foreseen = foresee(access, body);
+  if (foreseen !== null) throw refusedAct(foreseen, duplicate);
+  const message = transactionMessage(access.core.chain.rules.genesisRoot, body);
+  const { idHex, violation } = await access.submit({ body, signatures: [signer.sign(message)] });
+  if (violation !== null) throw refusedAct(violation, duplicate);
+  return { id: idHex, step: body.step, asOf: asOf(access) };
 }

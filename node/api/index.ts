@@ -10,6 +10,7 @@ import { decisionHandlers } from './decisions.ts';
 import { gatedDevHandlers } from './dev-gate.ts';
 import { marketHandlers } from './market.ts';
 import { memberHandlers } from './member.ts';
+import { membershipHandlers } from './membership.ts';
 import { meterHandlers } from './meters.ts';
 import { miningHandlers } from './mining.ts';
 import { netHandlers } from './net.ts';
@@ -47,6 +48,7 @@ export function createHandlers(access: NodeAccess): RpcHandlers {
     ...upgradeHandlers(queries),
     ...simulatePolicyHandlers(queries),
     ...memberHandlers(queries),
+    ...membershipHandlers(queries),
     ...meterHandlers(queries),
     ...gatedDevHandlers(queries),
   };

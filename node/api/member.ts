@@ -1,32 +1,23 @@
 /** Handlers of `member_*`: how this node's own household joins the community, and objects. */
+
 import { REGISTRATION_STEPS } from '../market/rules/joining.ts';
+import { departureStep } from '../market/rules/membership.ts';
 import { openSteps } from '../market/windows.ts';
 import { accountName } from '../protocol/accounts.ts';
 import { bodyRoot, createBody } from '../protocol/codec.ts';
-import { type Signer, transactionMessage } from '../protocol/signing.ts';
-import type { TransactionBody } from '../protocol/types.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { householdOf, registrationBody, submittedRegistration } from '../services/admission/registration.ts';
 import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf, tipState } from '../services/node-access.ts';
 import { equalBytes, fromHex, toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
-import { lastOpenStep, refusedAct } from './admin-transactions.ts';
+import { lastOpenStep, refusedAct, sendSigned } from './admin-transactions.ts';
+import { meterStatus } from './meter-changes.ts';
+import { memberStatusOf } from './prosumer.ts';
 import { asOf, type Queries } from './queries.ts';
 import { waitingRegistrations } from './regulator.ts';
-import { foresee } from './submit.ts';
 
 type MemberHandlers = Pick<RpcHandlers, 'member_status' | 'member_register' | 'member_appeal'>;
-
-async function send(access: NodeAccess, given: { body: TransactionBody; signer: Signer; duplicate: string }) {
-  const { body, signer, duplicate } = given;
-  const foreseen = foresee(access, body);
-  if (foreseen !== null) throw refusedAct(foreseen, duplicate);
-  const message = transactionMessage(access.core.chain.rules.genesisRoot, body);
-  const { idHex, violation } = await access.submit({ body, signatures: [signer.sign(message)] });
-  if (violation !== null) throw refusedAct(violation, duplicate);
-  return { id: idHex, step: body.step, asOf: asOf(access) };
-}
 
 async function register(access: NodeAccess): Promise<Result<'member_register'>> {
   const duplicate = 'check its status: wattmesh member status';
@@ -41,7 +32,7 @@ async function register(access: NodeAccess): Promise<Result<'member_register'>> 
     const message = 'a registration for this key is already pending';
     throw refusedAct({ code: 'TX_DUPLICATE', message }, duplicate);
   }
-  return { ...(await send(access, { body, signer, duplicate })), registration: toHex(bodyRoot(body)) };
+  return { ...(await sendSigned(access, { body, signer, duplicate })), registration: toHex(bodyRoot(body)) };
 }
 
 async function appeal(
@@ -65,7 +56,7 @@ async function appeal(
     payload: { action: fromHex(action)!, evidence: fromHex(evidence)! },
   });
   const duplicate = 'one appeal per step: see "wattmesh regulator actions", and try again in the next step';
-  return { ...(await send(access, { body, signer, duplicate })), member: accountName(account) };
+  return { ...(await sendSigned(access, { body, signer, duplicate })), member: accountName(account) };
 }
 
 function statusOf(access: NodeAccess): Result<'member_status'> {
@@ -84,15 +75,16 @@ function statusOf(access: NodeAccess): Result<'member_status'> {
   };
   const { member } = access.config;
   if (member !== null && member < state.memberCount()) {
-    const { status, suspendedUntilStep } = state.member(member);
+    const { suspendedUntilStep, connectionW, pvWp, batteryWh, creditLimitNanoEur } = state.member(member);
     const { first } = openSteps(genesisOf(access), access.core.clockMs());
-    const active = suspendedUntilStep > first ? 'suspended' : 'active';
-    const memberStatus = status === 0 ? active : 'expelled';
     return {
       ...unknown,
       status: 'admitted',
       member: accountName(member),
-      memberStatus,
+      memberStatus: memberStatusOf(state.member(member), first),
+      leaveStep: departureStep(state, member),
+      terms: { connectionW, pvWp, batteryWh, creditLimitNanoEur: String(creditLimitNanoEur) },
+      meter: meterStatus(access, member),
       suspendedUntilStep,
     };
   }

@@ -1,6 +1,8 @@
 /** Handlers of `prosumer_*`. */
+
 import { openSteps } from '../market/windows.ts';
 import { accountFromName, accountName, isSystemAccount } from '../protocol/accounts.ts';
+import { STATUS } from '../protocol/membership.ts';
 import type { StateStore } from '../protocol/state-store.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import { invalidParams, notFound } from '../rpc/errors.ts';
@@ -29,8 +31,8 @@ function read(access: NodeAccess): Reading {
   };
 }
 
-function statusOf(member: { status: number; suspendedUntilStep: number }, openStep: number) {
-  if (member.status !== 0) return 'expelled';
+export function memberStatusOf(member: { status: number; suspendedUntilStep: number }, openStep: number) {
+  if (member.status !== 0) return member.status === STATUS.left ? 'left' : 'expelled';
   return member.suspendedUntilStep > openStep ? 'suspended' : 'active';
 }
 
@@ -46,7 +48,7 @@ function prosumerOf({ state, openStep, miners }: Reading, index: number): Prosum
     pvWp: member.pvWp,
     batteryWh: member.batteryWh,
     miner: miners.has(index),
-    status: statusOf(member, openStep),
+    status: memberStatusOf(member, openStep),
     suspendedUntilStep: member.suspendedUntilStep,
     balanceNanoEur: moneyToJson(account.creditNanoEur - account.debitNanoEur),
     reservedNanoEur: moneyToJson(state.reservedNanoEur(index)),

@@ -1,6 +1,8 @@
 /** What the regulator did, out of the receipts of the chain, page by page, and what waits for its step. */
+
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { ACTION_KINDS } from '../market/actions.ts';
+import { postedNanoEur, referenceHex } from '../market/postings.ts';
 import { accountName, NOBODY } from '../protocol/accounts.ts';
 import { bodyRoot, transactionIdHex } from '../protocol/codec.ts';
 import type { RegulatorAction } from '../protocol/receipts.ts';
@@ -23,7 +25,7 @@ type Row = Page['items'][number];
 const MAX_COUNTS = 65_536;
 /** Blocks that one call looks into at most. */
 const MAX_BLOCKS = 20_000;
-const PENDING_KINDS = ['expulsion', 'key', 'appealed-expulsion'] as const;
+const PENDING_KINDS = ['expulsion', 'key', 'appealed-expulsion', 'departure', 'meter-key'] as const;
 
 function isZero(bytes: Uint8Array): boolean {
   return bytes.every((byte) => byte === 0);
@@ -51,7 +53,7 @@ function pendingActs(state: StateStore): Page['pending'] {
 }
 
 async function rowOf(access: NodeAccess, node: HeaderNode, action: RegulatorAction): Promise<Row> {
-  const { member, fromStep, untilStep } = action;
+  const { member, fromStep, untilStep, posting } = action;
   const isOrdered = !isZero(action.transaction);
   const root = toHex(action.transaction);
   const { transactions } = isOrdered ? await readBlock(access, node) : { transactions: [] };
@@ -63,6 +65,13 @@ async function rowOf(access: NodeAccess, node: HeaderNode, action: RegulatorActi
     untilStep,
     action: isOrdered ? root : null,
     transaction: transaction === undefined ? null : transactionIdHex(transaction),
+    ...(posting && {
+      posting: {
+        ...posting,
+        amountNanoEur: String(postedNanoEur(action)),
+        reference: referenceHex(posting.reference),
+      },
+    }),
     blockHash: node.idHex,
     blockHeight: node.height,
     final: isFinal(access, node),

@@ -2,6 +2,7 @@
 
 import { LOCATION_GRID_MICRO_DEG } from '../config/node-config.ts';
 import { isAdministrative } from '../market/rules/admin.ts';
+import { admissionOf } from '../market/rules/joining.ts';
 import { checkTransactionVersion } from '../market/rules/upgrade.ts';
 import { orderWindow } from '../market/windows.ts';
 import { createBody, decode, encode, kindOf, payloadOf, transactionIdHex } from '../protocol/codec.ts';
@@ -16,6 +17,9 @@ import { equalBytes, fromHex, toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { lastOpenStep, refusedAct } from './admin-transactions.ts';
 import { authorityChange, tipAuthorities } from './authorities.ts';
+import { decreeDetails } from './decree-details.ts';
+import { checkAgainstWaiting, nextSequence, withLatestExpiry } from './decree-queue.ts';
+import { membershipBody } from './membership-decrees.ts';
 import { changedPolicy, policyAt } from './policy-json.ts';
 import { accountOf, asOf } from './queries.ts';
 import { foresee } from './submit.ts';
@@ -24,7 +28,6 @@ import { tariffPayload } from './tariff-proposals.ts';
 type Act = Result<'regulator_propose'>;
 type Proposal = Params<'regulator_propose'>['action'];
 
-const SEQUENCES = 65_536;
 /** `suspend` until this step lifts what there is. */
 const LIFTED = 0;
 /** `upgrade` from this step cancels the pending one. */
@@ -56,17 +59,6 @@ export function ownKey(access: NodeAccess): { signer: Signer; regulator: number 
   });
 }
 
-/** The least sequence that neither the chain nor an act that waits here has taken. */
-function nextSequence(access: NodeAccess): number {
-  const waiting = new Set<number>();
-  for (const { transaction } of access.core.mempool.list()) {
-    if (isAdministrative(kindOf(transaction.body))) waiting.add(transaction.body.sequence);
-  }
-  let sequence = tipState(access).market().adminSequence;
-  while (waiting.has(sequence)) sequence = (sequence + 1) % SEQUENCES;
-  return sequence;
-}
-
 function summaryOf(body: TransactionBody): Pick<Act, 'kind' | 'fromStep'> {
   const kind = kindOf(body);
   if (kind === 'policy') return { kind, fromStep: payloadOf(body, kind).fromStep };
@@ -74,6 +66,7 @@ function summaryOf(body: TransactionBody): Pick<Act, 'kind' | 'fromStep'> {
     const { fromStep } = payloadOf(body, kind);
     return fromStep === CANCELLED ? { kind: 'cancelUpgrade', fromStep: null } : { kind, fromStep };
   }
+  if (kind === 'admitWithLimit') return { kind: 'admit', fromStep: null };
   const isLift = kind === 'suspend' && payloadOf(body, kind).untilStep === LIFTED;
   return { kind: isLift ? 'lift' : kind, fromStep: null };
 }
@@ -89,13 +82,14 @@ function cancellation(access: NodeAccess): Upgrade {
   );
 }
 
-function bodyOf(access: NodeAccess, proposal: Proposal): TransactionBody {
-  const place = { step: lastOpenStep(access), account: 0, sequence: nextSequence(access) };
+function bodyOf(access: NodeAccess, proposal: Proposal, sequence: number): TransactionBody {
+  const place = { step: lastOpenStep(access), account: 0, sequence };
   switch (proposal.kind) {
-    case 'admit': {
-      const payload = { registration: bytesOf(proposal.registration), miner: false };
-      return createBody({ kind: 'admit', ...place, payload });
-    }
+    case 'admit':
+    case 'post':
+    case 'updateMember':
+    case 'endMembership':
+      return membershipBody(access, proposal, place);
     case 'suspend': {
       const { untilStep } = proposal;
       // By the time it is in a block that step may have begun, and what was a suspension would lift one.
@@ -152,7 +146,7 @@ function bodyOf(access: NodeAccess, proposal: Proposal): TransactionBody {
 
 /** Throws ADMIT_POSITION for a household that says more exactly where it is than others should know. */
 function checkPosition(access: NodeAccess, body: TransactionBody): void {
-  const { registration } = payloadOf(body, 'admit');
+  const { registration } = admissionOf(body);
   const found = tipState(access)
     .registrations()
     .find(({ id }) => equalBytes(id, registration));
@@ -170,13 +164,14 @@ function checkPosition(access: NodeAccess, body: TransactionBody): void {
 function checkAct(access: NodeAccess, body: TransactionBody): void {
   const unsupported = checkTransactionVersion(tipState(access), body);
   if (unsupported !== null) throw refusedAct(unsupported);
-  if (kindOf(body) === 'admit') checkPosition(access, body);
+  if (summaryOf(body).kind === 'admit') checkPosition(access, body);
   if (access.core.clockMs() >= orderWindow(genesisOf(access), body.step).untilMs) {
     throw refusedAct({
       code: 'TX_WINDOW_CLOSED',
       message: `the transaction expired at the start of step ${body.step}`,
     });
   }
+  checkAgainstWaiting(access, body);
   const refused = foresee(access, body);
   if (refused === null) return;
   const { adminSequence: sequence } = tipState(access).market();
@@ -184,16 +179,11 @@ function checkAct(access: NodeAccess, body: TransactionBody): void {
   if (inTurn !== null) throw refusedAct(inTurn);
 }
 
-/** Submits what has all its signatures, and says what is missing of the rest. */
-async function finish(access: NodeAccess, body: TransactionBody, votes: readonly Vote[]): Promise<Act> {
+function actOf(access: NodeAccess, body: TransactionBody, votes: readonly Vote[]): Act {
   const { regulators, regulatorThreshold } = tipAuthorities(access);
   const ordered = [...votes].sort((a, b) => a.regulator - b.regulator);
   const transaction = { body, signatures: ordered.map(({ signature }) => signature) };
   const missing = Math.max(0, regulatorThreshold - votes.length);
-  if (missing === 0) {
-    const { violation } = await access.submit(transaction);
-    if (violation !== null) throw refusedAct(violation);
-  }
   return {
     status: missing === 0 ? 'pending' : 'partly-signed',
     id: missing === 0 ? transactionIdHex(transaction) : null,
@@ -203,17 +193,31 @@ async function finish(access: NodeAccess, body: TransactionBody, votes: readonly
     transaction: toHex(encode(Transaction, transaction)),
     signedBy: ordered.map(({ regulator }) => toHex(regulators[regulator]!)),
     missing,
+    details: decreeDetails(genesisOf(access), tipState(access), body),
+    expiresAtMs: orderWindow(genesisOf(access), body.step).untilMs,
     asOf: asOf(access),
   };
+}
+
+/** Submits the action if it has all its signatures. */
+async function finish(access: NodeAccess, body: TransactionBody, votes: readonly Vote[]): Promise<Act> {
+  const act = actOf(access, body, votes);
+  if (act.missing > 0) return act;
+  const { violation } = await access.submit(decodeDecree(act.transaction));
+  if (violation !== null) throw refusedAct(violation);
+  return act;
 }
 
 function voteOf({ signer, regulator }: ReturnType<typeof ownKey>, message: Uint8Array): Vote {
   return { regulator, signature: signer.sign(message) };
 }
 
-export async function propose(access: NodeAccess, proposal: Proposal): Promise<Act> {
+export async function propose(access: NodeAccess, proposal: Proposal, after?: string): Promise<Act> {
   const own = ownKey(access);
-  const body = bodyOf(access, proposal);
+  const previous = after === undefined ? undefined : decodeDecree(after).body.sequence;
+  const draft = bodyOf(access, proposal, nextSequence(access, previous));
+  const needsCosigners = tipAuthorities(access).regulatorThreshold > 1;
+  const body = needsCosigners ? withLatestExpiry(access, draft) : draft;
   checkAct(access, body);
   const message = transactionMessage(access.core.chain.rules.genesisRoot, body);
   return finish(access, body, [voteOf(own, message)]);
@@ -239,9 +243,8 @@ function votesOf(access: NodeAccess, { signatures }: Transaction, message: Uint8
   return votes;
 }
 
-/** Throws TX_MALFORMED, COSIGN_KIND, COSIGN_SIGNATURE, and what `propose` throws. */
-export async function cosign(access: NodeAccess, hex: string): Promise<Act> {
-  const own = ownKey(access);
+/** Throws TX_MALFORMED, COSIGN_KIND. */
+function decodeDecree(hex: string): Transaction {
   const transaction = decode(Transaction, bytesOf(hex));
   if (transaction === null) {
     throw rejected(
@@ -257,9 +260,27 @@ export async function cosign(access: NodeAccess, hex: string): Promise<Act> {
       remedy: 'submit it directly with tx_submit',
     });
   }
+  return transaction;
+}
+
+/** Throws TX_MALFORMED, COSIGN_KIND, COSIGN_SIGNATURE, and the rule that the action breaks. */
+function checkedDecree(access: NodeAccess, hex: string) {
+  const transaction = decodeDecree(hex);
+  const { body } = transaction;
   const message = transactionMessage(access.core.chain.rules.genesisRoot, body);
   const votes = votesOf(access, transaction, message);
   checkAct(access, body);
+  return { body, message, votes };
+}
+
+export function review(access: NodeAccess, hex: string): Act {
+  const { body, votes } = checkedDecree(access, hex);
+  return actOf(access, body, votes);
+}
+
+export async function cosign(access: NodeAccess, hex: string): Promise<Act> {
+  const own = ownKey(access);
+  const { body, message, votes } = checkedDecree(access, hex);
   const hasOwn = votes.some(({ regulator }) => regulator === own.regulator);
   return finish(access, body, hasOwn ? votes : [...votes, voteOf(own, message)]);
 }

@@ -12,7 +12,7 @@ import { tipAuthorities } from './authorities.ts';
 import { effectivePolicyRow } from './policy-json.ts';
 import { asOf, type Queries } from './queries.ts';
 import { createActionList } from './regulator-actions.ts';
-import { cosign, propose } from './regulator-transactions.ts';
+import { cosign, propose, review } from './regulator-transactions.ts';
 
 type RegulatorHandlers = Pick<
   RpcHandlers,
@@ -20,6 +20,7 @@ type RegulatorHandlers = Pick<
   | 'regulator_listRegistrations'
   | 'regulator_listActions'
   | 'regulator_propose'
+  | 'regulator_review'
   | 'regulator_cosign'
 >;
 
@@ -70,7 +71,8 @@ export function regulatorHandlers(queries: Queries): RegulatorHandlers {
       return { items: waitingRegistrations(tipState(access)).map(registrationRow), asOf: asOf(access) };
     },
     regulator_listActions: createActionList(queries),
-    regulator_propose: ({ action }) => propose(access, action),
+    regulator_propose: ({ action, after }) => propose(access, action, after),
+    regulator_review: ({ transaction }) => review(access, transaction),
     regulator_cosign: ({ transaction }) => cosign(access, transaction),
   };
 }

@@ -376,7 +376,7 @@ export const messages = {
     battery: 'Battery',
     balance: 'Balance',
     status: 'Status',
-    statuses: { active: 'active', suspended: 'suspended', expelled: 'expelled' },
+    statuses: { active: 'active', suspended: 'suspended', expelled: 'expelled', left: 'left' },
   },
   member: {
     title: 'Member',

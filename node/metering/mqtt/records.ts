@@ -8,6 +8,8 @@ import type { RegisterState } from './registers.ts';
 export interface Anchor extends Registers {
   /** The chain's first unmetered step when the anchor was set. */
   readonly fromStep: number;
+  /** The offset of the meter record last taken into account, and how far that moved the anchor. */
+  readonly tie?: { readonly offset: Registers; readonly shift: Registers };
 }
 
 /** The counters of a meter, with the settings and the newest reading that they belong to. */

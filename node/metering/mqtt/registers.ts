@@ -10,6 +10,8 @@ export interface RegisterState extends Registers, NetState {
   readonly inherited: Partial<Record<keyof Registers, Point>>;
   readonly isThreePhase: boolean;
   readonly hasGross: boolean;
+  /** The newest value by channel; null: a jump that no later message has confirmed. */
+  readonly newest?: Readonly<Record<string, Sample | null>>;
 }
 
 export interface Observation extends Omit<Point, 'valueWh'> {
@@ -41,6 +43,13 @@ export function shownRegisters(samples: readonly Sample[]): Registers {
   const exportWh = shownWh(samples, 'exportWh');
   const includedWh = samples.some(({ quantity }) => quantity === 'gross') ? exportWh : 0;
   return { importWh: Math.max(0, shownWh(samples, 'importWh') - includedWh), exportWh };
+}
+
+/** The registers that the device itself shows now; null if that is uncertain. */
+export function displayedRegisters({ newest = {}, counters, isThreePhase }: RegisterState): Registers | null {
+  const samples = Object.keys(counters).flatMap((channel) => newest[channel] ?? []);
+  if (samples.length < Object.keys(counters).length) return null;
+  return shownRegisters(samples.filter(({ input }) => input === 0 || isThreePhase));
 }
 
 export function openRegisters(
@@ -85,7 +94,7 @@ function count(before: RegisterState, shown: Observation, limits: Limits): Regis
   if (isReplay(before, observation)) return { state: before, skipped: 'duplicate', event: null };
   const { samples, receivedMs, clockMs } = observation;
   const opened = withCounters(before, observation);
-  const state = { ...opened, counters: { ...opened.counters } };
+  const state = { ...opened, counters: { ...opened.counters }, newest: { ...opened.newest } };
   let skipped: RegisterUpdate['skipped'] = samples.some(({ input }) => input === 0 || state.isThreePhase)
     ? null
     : 'ignored';
@@ -101,6 +110,8 @@ function count(before: RegisterState, shown: Observation, limits: Limits): Regis
       { ...limits, trustsZero },
     );
     state.counters[sample.channel] = counter;
+    const isSteady = counter.suspects.length === 0 || old.suspects.at(-1)?.valueWh === sample.value;
+    state.newest[sample.channel] = isSteady ? sample : null;
     if (sample.input > 0 && !state.isThreePhase) continue;
     const energyWh = counter.series.totalWh - old.series.totalWh;
     state[registerOf(sample)] += energyWh;

@@ -1,5 +1,6 @@
 import * as z from 'zod';
-import { accountName, asOf, hash, hashParam, uint32 } from './common.ts';
+import { accountName, asOf, hash, hashParam, nanoEur, uint32 } from './common.ts';
+import { membershipMethods, registers } from './membership.ts';
 import { method } from './method.ts';
 import { MEMBER_STATUSES } from './prosumer.ts';
 import { SAMPLE_AS_OF, SAMPLE_ID } from './samples.ts';
@@ -15,6 +16,7 @@ function sent() {
 }
 
 export const memberMethods = {
+  ...membershipMethods,
   member_status: method({
     summary: "Get the node's membership or registration status",
     access: 'read',
@@ -28,6 +30,22 @@ export const memberMethods = {
         suspendedUntilStep: uint32().nullable(),
         registration: hash().nullable().describe('identifier the regulator uses for admission'),
         registrationUntilStep: uint32().nullable().describe('step at which the registration expires'),
+        leaveStep: uint32().nullish().describe('first unbilled step of a scheduled departure'),
+        terms: z
+          .strictObject({
+            connectionW: uint32(),
+            pvWp: uint32(),
+            batteryWh: uint32(),
+            creditLimitNanoEur: nanoEur(),
+          })
+          .optional(),
+        meter: z
+          .strictObject({
+            opening: registers(),
+            closing: registers().nullable().describe('of the previous meter'),
+            isApplied: z.boolean().describe("the node's readings take this record into account"),
+          })
+          .nullish(),
         nextStep: uint32().describe('the next step to clear'),
         asOf: asOf(),
       }),

@@ -15,7 +15,7 @@ import {
 import { method } from './method.ts';
 import { SAMPLE_AS_OF, SAMPLE_ID } from './samples.ts';
 
-export const MEMBER_STATUSES = ['active', 'suspended', 'expelled'] as const;
+export const MEMBER_STATUSES = ['active', 'suspended', 'expelled', 'left'] as const;
 
 function prosumer() {
   return z.strictObject({

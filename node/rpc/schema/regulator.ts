@@ -11,7 +11,6 @@ import {
   hash,
   hashParam,
   hexBytes,
-  int32,
   limitParam,
   MAX_TRANSACTION_BYTES,
   nanoEur,
@@ -19,7 +18,9 @@ import {
   uint,
   uint32,
 } from './common.ts';
+import { amountParam, membershipProposals, postingReceipt } from './membership.ts';
 import { method } from './method.ts';
+import { registration, SAMPLE_REGISTRATION } from './registration.ts';
 import { SAMPLE_AS_OF, SAMPLE_HASH, SAMPLE_ID, SAMPLE_POLICY } from './samples.ts';
 import { tariffProposals } from './tariff.ts';
 
@@ -50,10 +51,32 @@ export const ACTION_NAMES = [
   'miner-change',
   'oracle-change',
   'regulator-change',
+  'payment',
+  'payout',
+  'deposit',
+  'correction-credit',
+  'correction-debit',
+  'reward',
+  'penalty',
+  'member-updated',
+  'rotate-meter-key',
+  'meter-key-rotated',
+  'leave',
+  'leave-cancelled',
+  'left',
+  'meter-recorded',
 ] as const;
 
 /** What waits for its step. */
-const PENDING_KINDS = ['policy', 'expulsion', 'key', 'appealed-expulsion', 'upgrade'] as const;
+const PENDING_KINDS = [
+  'policy',
+  'expulsion',
+  'key',
+  'appealed-expulsion',
+  'departure',
+  'meter-key',
+  'upgrade',
+] as const;
 
 const WEEKDAYS = 7;
 
@@ -139,7 +162,12 @@ function evidenceParam() {
 function proposal() {
   const kind = <K extends string>(name: K) => z.literal(name);
   return z.discriminatedUnion('kind', [
-    z.strictObject({ kind: kind('admit'), registration: hashParam() }),
+    z.strictObject({
+      kind: kind('admit'),
+      registration: hashParam(),
+      creditLimitNanoEur: amountParam().optional().describe('default: as requested'),
+    }),
+    ...membershipProposals(),
     z.strictObject({
       kind: kind('suspend'),
       member: memberParam(),
@@ -179,6 +207,8 @@ function act() {
     transaction: hexBytes().describe('SSZ bytes with the signatures so far, for regulator_cosign'),
     signedBy: z.array(hash()).describe('keys of the regulators who signed'),
     missing: uint(255),
+    details: z.array(z.string()).optional().describe('what the action does, for its signers'),
+    expiresAtMs: uint(Number.MAX_SAFE_INTEGER).optional().describe('start of `step` on the market clock'),
     asOf: asOf(),
   });
 }
@@ -196,46 +226,6 @@ const SAMPLE_ACT = {
   asOf: SAMPLE_AS_OF,
 };
 
-function registration() {
-  return z.strictObject({
-    id: hash(),
-    step: uint32(),
-    untilStep: uint32().describe('step from which it can be evicted'),
-    key: hash(),
-    meterKey: hash(),
-    neighbourhood: uint(255),
-    latitudeMicroDeg: int32(),
-    longitudeMicroDeg: int32(),
-    connectionW: uint32(),
-    pvWp: uint32(),
-    batteryWh: uint32(),
-    heating: text(40),
-    residents: uint(255),
-    areaM2: uint(0xffff),
-    yearBuilt: uint(0xffff),
-    creditLimitNanoEur: nanoEur(),
-  });
-}
-
-const SAMPLE_REGISTRATION = {
-  id: SAMPLE_ID,
-  step: 2,
-  untilStep: 98,
-  key: SAMPLE_ID,
-  meterKey: SAMPLE_ID,
-  neighbourhood: 1,
-  latitudeMicroDeg: 45_070_000,
-  longitudeMicroDeg: 7_690_000,
-  connectionW: 6000,
-  pvWp: 3000,
-  batteryWh: 10_000,
-  heating: 'heat_pump',
-  residents: 3,
-  areaM2: 90,
-  yearBuilt: 1975,
-  creditLimitNanoEur: '200000000000',
-};
-
 function action() {
   return z.strictObject({
     kind: z.enum(ACTION_NAMES),
@@ -246,6 +236,7 @@ function action() {
     ),
     action: hash().nullable().describe('action id for appeals; null: automatic policy action'),
     transaction: hash().nullable().describe('transaction id for tx_get, if in the same block'),
+    posting: postingReceipt().optional(),
     blockHash: hash(),
     blockHeight: uint32(),
     final: z.boolean(),
@@ -346,26 +337,38 @@ export const regulatorMethods = {
   regulator_propose: method({
     summary: "Sign an action with the node's regulator key; submit it if no other signature is needed",
     access: 'regulator',
-    params: () => z.strictObject({ action: proposal() }),
+    params: () =>
+      z.strictObject({
+        action: proposal(),
+        after: decreeParam().optional().describe('a partly signed action to queue this one behind'),
+      }),
     result: act,
     example: () => ({
       params: { action: { kind: 'admit' as const, registration: SAMPLE_ID } },
       result: SAMPLE_ACT,
     }),
   }),
+  regulator_review: method({
+    summary: 'Check and describe a partly signed action without signing it',
+    access: 'read',
+    params: () => z.strictObject({ transaction: decreeParam() }),
+    result: act,
+    example: () => ({ params: { transaction: '0800' }, result: SAMPLE_ACT }),
+  }),
   regulator_cosign: method({
     summary: "Co-sign another regulator's action; submit it once fully signed",
     access: 'regulator',
-    params: () =>
-      z.strictObject({
-        transaction: z
-          .string()
-          .max(2 * MAX_TRANSACTION_BYTES + 2)
-          .regex(/^(?:0[xX])?(?:[0-9a-fA-F]{2})+$/, 'expected hex-encoded SSZ bytes')
-          .overwrite(bareHex)
-          .describe('as returned by regulator_propose or regulator_cosign on another node'),
-      }),
+    params: () => z.strictObject({ transaction: decreeParam() }),
     result: act,
     example: () => ({ params: { transaction: '0800' }, result: SAMPLE_ACT }),
   }),
 };
+
+function decreeParam() {
+  return z
+    .string()
+    .max(2 * MAX_TRANSACTION_BYTES + 2)
+    .regex(/^(?:0[xX])?(?:[0-9a-fA-F]{2})+$/, 'expected hex-encoded SSZ bytes')
+    .overwrite(bareHex)
+    .describe('as returned by regulator_propose or regulator_cosign on another node');
+}

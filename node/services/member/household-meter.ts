@@ -96,7 +96,10 @@ export function createMeter(given: {
   let guide: BatteryGuide | null = null;
   const household = buildHousehold(given, () => guide);
   const saved = file.load();
-  if (saved !== null) household.restore(saved.snapshot);
+  if (saved !== null) {
+    // The battery may have been replaced by a smaller one.
+    household.restore({ ...saved.snapshot, storedWh: Math.min(saved.snapshot.storedWh, member.batteryWh) });
+  }
   let readUntil = saved === null ? firstStep : saved.step + 1;
   let unsent = saved;
 

@@ -10,10 +10,11 @@ import type { NodeConfig } from '../../config/node-config.ts';
 import { genesisRoot } from '../../consensus/genesis.ts';
 import type { Core } from '../../core/node.ts';
 import { stepAt } from '../../market/windows.ts';
+import { kindOf } from '../../protocol/codec.ts';
 import { intentTopic } from '../../protocol/negotiation-wire.ts';
 import { type Signer, transactionMessage, verifySignature } from '../../protocol/signing.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
-import type { Genesis, Transaction, TransactionBody } from '../../protocol/types.ts';
+import type { Genesis, Member, Transaction, TransactionBody } from '../../protocol/types.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
 import { createOracle } from '../oracle/oracle.ts';
@@ -54,10 +55,19 @@ export interface MemberServices {
 /** A member's agent with all that serves it. */
 interface Household {
   readonly account: number;
+  /** The registration that the agent was built for. */
+  readonly member: Member;
   readonly agent: Agent;
   readonly meter: Meter;
   readonly expulsion: ExpulsionTracker;
   readonly talks: NegotiationTransport;
+}
+
+/** The admission left the chain, the key was replaced, or the home's equipment changed. */
+function isOutdated(household: Household, account: number | null, state: StateStore): boolean {
+  if (household.account !== account) return true;
+  const [old, now] = [household.member, state.member(account)];
+  return old.pvWp !== now.pvWp || old.batteryWh !== now.batteryWh || old.connectionW !== now.connectionW;
 }
 
 /** A node's configuration with the member number that the chain has given it since. */
@@ -94,8 +104,7 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
   const ownMember = (): number | null => findMember(stateOf(options.core()));
   const settleIn = (): Household | null => {
     const account = ownMember();
-    // Whose admission left the chain, or whose key was replaced, is not that member any more.
-    if (household !== null && household.account !== account) {
+    if (household !== null && isOutdated(household, account, stateOf(options.core()))) {
       household.meter.stop?.();
       household = null;
       // Another agent in its place would not know what this one has signed.
@@ -111,7 +120,8 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
         const transactions = signAll(effects);
         if (transactions.length > 0) options.submit(transactions);
       },
-      onReading: (body) => options.submit([sign(keys.meter!, body)]),
+      onReading: (body) =>
+        options.submit([kindOf(body) === 'meter' ? signOwn(body) : sign(keys.meter!, body)]),
     });
     return household;
   };
@@ -270,7 +280,7 @@ function openHousehold(options: MemberServicesOptions, opening: Opening): Househ
     ports,
     onEffects,
   });
-  return { account, agent, meter, expulsion, talks };
+  return { account, member, agent, meter, expulsion, talks };
 }
 
 function stateOf({ chain }: Core): StateStore {

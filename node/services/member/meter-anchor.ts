@@ -1,4 +1,5 @@
 /** Ties a meter's registers to the chain's, so that only energy since the meter was connected is billed. */
+
 import { calendarMs, connectionLimitWh, readingWindow, trueUpEndMs } from '../../market/windows.ts';
 import {
   IMPLAUSIBLE_SLACK_WH,
@@ -12,9 +13,10 @@ import { eachRegister, REGISTERS, type Registers, type StoredReading } from '../
 import type { ReadingStore } from '../../metering/mqtt/reading-store.ts';
 import type { Anchor } from '../../metering/mqtt/records.ts';
 import { type Boundary, boundaryAt, type ReadingHistory } from '../../metering/mqtt/step-boundary.ts';
+import type { MeterRecord } from '../../protocol/membership.ts';
 import type { StateStore } from '../../protocol/state-interface.ts';
 import type { Genesis } from '../../protocol/types.ts';
-import { rulesOfStep } from '../../protocol/versions.ts';
+import { rulesOfState, rulesOfStep } from '../../protocol/versions.ts';
 import { WattmeshError } from '../../util/errors.ts';
 
 /** The registers that the chain settled last. */
@@ -25,6 +27,8 @@ export interface SettledMeter extends Registers {
   readonly substitutedWh: number;
   /** The chain refuses readings that imply more. */
   readonly connectionW: number;
+  /** Null: none yet. Absent: the chain keeps no record of this meter. */
+  readonly record?: MeterRecord | null;
   /** Whether a reading of `step` refunds substitutes only within the true-up period. */
   trueUpExpires(step: number): boolean;
 }
@@ -37,6 +41,9 @@ export function settledMeter(state: StateStore, account: number): SettledMeter {
     nextStep: nextMeteredStep,
     substitutedWh,
     connectionW: state.member(account).connectionW,
+    ...(rulesOfState(state).hasMembership && {
+      record: state.meterRecords().find(({ member }) => member === account) ?? null,
+    }),
     trueUpExpires: (step) => rulesOfStep(state, step).trueUpExpires,
   };
 }
@@ -180,7 +187,7 @@ export async function signedAnchor(
     code: 'METER_OPENING_REGISTER',
     message: `meter ${meterId} signs registers (import ${shown.importWh} Wh, export ${shown.exportWh} Wh) that do not continue the chain's (${settled.importWh} Wh, ${settled.exportWh} Wh), so its readings are not reported`,
     remedy:
-      'let the meter publish without a signature, so that the node counts from the connection; if it shows less than the chain, set importOffsetWh and exportOffsetWh',
+      'upgrade the chain to protocol 6, or let the meter publish without a signature, so that the node counts from the connection; if it shows less than the chain, set importOffsetWh and exportOffsetWh',
     details: { meterId, step },
   });
 }

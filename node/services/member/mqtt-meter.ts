@@ -115,7 +115,7 @@ export function createMqttMeter(given: {
   core: () => Core;
   /** A member that joined later is metered from this step on. */
   firstStep: number;
-  /** Takes the body of a reading, to be signed by the meter's certified key. */
+  /** Takes the unsigned body of a reading or of a meter record. */
   report: (body: TransactionBody) => void;
   onError: (error: unknown) => void;
 }): Meter {
@@ -134,6 +134,7 @@ export function createMqttMeter(given: {
     core: { clockMs: () => core().clockMs() },
     firstStep,
     report: (body) => given.report(body),
+    record: given.report,
     onError: given.onError,
   });
   const learn = (delivered: MeteredStep) => void agent.step({ type: 'delivered', delivered });

@@ -1,6 +1,7 @@
 /** Reports the registers of a member's own meter to the chain, once for every step that has been delivered. */
+
 import type { Core } from '../../core/node.ts';
-import { calendarMs, connectionLimitWh, readingWindow, stepAt } from '../../market/windows.ts';
+import { calendarMs, connectionLimitWh, openSteps, readingWindow, stepAt } from '../../market/windows.ts';
 import { isPower, type MeterFormat, mappingOf } from '../../metering/mqtt/mappings.ts';
 import { eachRegister, type StoredReading } from '../../metering/mqtt/reading.ts';
 import type { Anchor, StepClose, Tracking } from '../../metering/mqtt/records.ts';
@@ -18,6 +19,7 @@ import {
   startOfStep,
   toleranceMs,
 } from './meter-anchor.ts';
+import { openingRecord, recordedAnchor } from './meter-record.ts';
 import type { Metering } from './metering.ts';
 
 export interface StepReader {
@@ -41,6 +43,8 @@ export interface StepReaderOptions {
   readonly firstStep: number;
   /** Takes the body of the reading, to be signed by the meter's certified key. */
   readonly report: (body: TransactionBody, close: StepClose) => void;
+  /** Takes the body of the first meter record, to be signed by the account key. */
+  readonly record?: (body: TransactionBody) => void;
   /** Receives store failures, and the reason when a step gets no reading although the meter publishes. */
   readonly onError: (error: unknown) => void;
 }
@@ -76,21 +80,39 @@ function isUsable({ genesis, store, meter, step }: StepContext, end: Boundary): 
 }
 
 /** The registers for the chain, which never fall; METER_OVER_CONNECTION if the chain would refuse them. */
-function reportOf(context: StepContext, end: Boundary, anchor: Anchor) {
+function reportOf(context: StepContext, end: Boundary, anchor: Anchor, wasAnchored: boolean) {
   const { genesis, store, meter, settled, step } = context;
   const lastClose = store.lastClose(meter.meterId);
-  const isPending = lastClose?.anchor === anchor && lastClose.step >= settled.nextStep;
+  const isPending = wasAnchored && lastClose !== null && lastClose.step >= settled.nextStep;
   const last = isPending ? { ...lastClose, nextStep: lastClose.step + 1 } : settled;
   const registers = eachRegister((name) => Math.max(last[name], end[name] + anchor[name]));
   const limitWh = connectionLimitWh(genesis, settled.connectionW) * (step + 1 - last.nextStep);
   if (!isWithin(last, registers, limitWh)) return overConnection(context);
-  return { ...registers, anchor, attested: end.before.attested && isWithin(end.before, registers, 0) };
+  // A meter record publishes the offset, so the meter's signature still vouches for the shifted registers.
+  const isPublished = anchor.tie !== undefined && isWithin(anchor.tie.offset, anchor, 0);
+  const signed = eachRegister((name) => end.before[name] + (isPublished ? anchor[name] : 0));
+  return { ...registers, anchor, attested: end.before.attested && isWithin(signed, registers, 0) };
 }
 
 /** Some devices send each counter on a topic of its own. */
 function messagesPerReport(meter: MeterFormat, tracking: Tracking | null): number {
   const topics = new Set(mappingOf(meter).fields.flatMap((field) => (isPower(field) ? [] : [field.topic])));
   return Math.max(1, Math.min(topics.size, Object.keys(tracking?.state.counters ?? {}).length));
+}
+
+function anchorOf(context: StepContext, current: Anchor | null, end: Boundary) {
+  if (context.settled.record !== undefined) return recordedAnchor(context, current, end);
+  return end.before.attested ? signedAnchor(context, current, end) : (current ?? newAnchor(context));
+}
+
+/** Repeated at every step until the chain has a record. */
+function recordOpening(options: StepReaderOptions, { anchor }: StepClose): void {
+  const { genesis, account, core } = options;
+  const settled = options.settled();
+  if (settled.record !== null || anchor?.tie === undefined) return;
+  const step = openSteps(genesis, core.clockMs()).end - 1;
+  const payload = openingRecord(settled, anchor.tie.offset);
+  options.record?.(createBody({ kind: 'meter', step, account, sequence: 0, payload }));
 }
 
 /** Closes a step, or says why not. `wait`: try again later; null: nothing to report. */
@@ -123,11 +145,9 @@ async function tryClose(
   // Until the previous step is settled, a reading from the member's former meter may still move the registers.
   const mayMove = settled.nextStep < step && clockMs < readingWindow(genesis, step - 1).untilMs;
   if (current === null && mayMove && canWait) return 'wait';
-  const anchor = end.before.attested
-    ? await signedAnchor(context, current, end)
-    : (current ?? (await newAnchor(context)));
+  const anchor = await anchorOf(context, current, end);
   if (anchor instanceof WattmeshError) return anchor;
-  const report = reportOf(context, end, anchor);
+  const report = reportOf(context, end, anchor, current !== null);
   if (report instanceof WattmeshError) return report;
   const interval = { step, fromMs: calendarMs(genesis, step), untilMs: calendarMs(genesis, step + 1) };
   return store.closeStep(meterId, { ...interval, report });
@@ -170,6 +190,7 @@ export function createStepReader(options: StepReaderOptions): StepReader {
     } else if (result !== null) {
       stepProblems.delete(meterId);
       options.report(readingBody(account, result), result);
+      recordOpening(options, result);
     }
   }
 

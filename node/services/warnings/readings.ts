@@ -4,11 +4,12 @@ import { checkMemberRegisters } from '../../market/rules/readings.ts';
 import { calendarMs } from '../../market/windows.ts';
 import { accountName } from '../../protocol/accounts.ts';
 import { hasHousehold } from '../../protocol/households.ts';
+import { STATUS } from '../../protocol/membership.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { rulesOfStep } from '../../protocol/versions.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
-import { equalBytes } from '../../util/bytes.ts';
+import { equalBytes, toHex } from '../../util/bytes.ts';
 
 /** The registers of a reading transaction. */
 export interface SubmittedReading {
@@ -46,7 +47,7 @@ function refusalOf(facts: ReadingFacts): Cause | null {
   if (meterKey !== null && !equalBytes(meterKey, member.meterKey)) {
     return {
       message: 'the chain refuses all readings: the meter key in keys.json is not the registered one',
-      remedy: 'restore keys.json from a backup',
+      remedy: `restore keys.json from a backup, or ask for: wattmesh regulator update-member ${accountName(account)} --meter-key ${toHex(meterKey)}`,
     };
   }
   const settled = state.account(account);
@@ -90,9 +91,10 @@ function absenceOf({ genesis, meter, meterKey }: ReadingFacts, step: number): Ca
 function expulsionWarning({ state, account }: ReadingFacts): Warning {
   const { substitutedWh } = state.account(account);
   const open = substitutedWh === 0 ? '' : `; ${substitutedWh} Wh billed by substitution are uncorrected`;
+  const hasLeft = state.member(account).status === STATUS.left;
   return {
-    code: 'MEMBER_EXPELLED',
-    message: `${accountName(account)} was expelled and no longer trades; only earlier steps are reported and billed${open}`,
+    code: hasLeft ? 'MEMBER_LEFT' : 'MEMBER_EXPELLED',
+    message: `${accountName(account)} ${hasLeft ? 'has left' : 'was expelled'} and no longer trades; only earlier steps are reported and billed${open}`,
     remedy:
       'keep the node running until those steps are settled, then save the final statement: wattmesh prosumer statement',
   };
@@ -103,6 +105,7 @@ export function readingWarnings(facts: ReadingFacts): Warning[] {
   if (!hasHousehold(state.member(account))) return [];
   const { billsExpelled } = rulesOfStep(state, state.market().nextToSettle);
   if (state.member(account).status !== 0 && !billsExpelled) return [expulsionWarning(facts)];
+  if (state.member(account).connectionW === 0 && !billsExpelled) return [];
   const refusal = refusalOf(facts);
   const warnings: Warning[] = refusal === null ? [] : [{ code: 'READING_REFUSED', ...refusal }];
   const { nextMeteredStep: first, substitutedWh } = state.account(account);

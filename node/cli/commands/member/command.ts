@@ -1,10 +1,15 @@
 /** `wattmesh member register|status|appeal`. */
+
 import type { Argv } from 'yargs';
+import { moneyText } from '../../../reports/format.ts';
 import { fieldLines } from '../../../reports/terminal/table.ts';
+import type { Result } from '../../../rpc/schema/methods.ts';
 import { findApplicant } from '../../applicant.ts';
 import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
+import { leaveCommand, updateCommand } from './changes.ts';
+import { openMeterCommand, registersText, replaceMeterCommand } from './meter.ts';
 
 function registerCommand(y: Argv): Argv {
   return y.command(
@@ -33,8 +38,23 @@ const MEANING = {
   unknown: 'this node is not registered; run: wattmesh member register',
   submitted: 'registration is awaiting inclusion in a block',
   registered: 'registration is awaiting regulator approval',
-  admitted: 'this node is a member',
+  admitted: 'this node was admitted',
 } as const;
+
+function termFields({ terms, meter, leaveStep }: Result<'member_status'>): [string, string][] {
+  if (terms === undefined) return [];
+  const fields: [string, string][] = [
+    ['home', `connection ${terms.connectionW} W, PV ${terms.pvWp} Wp, battery ${terms.batteryWh} Wh`],
+    ['credit limit', moneyText(terms.creditLimitNanoEur)],
+  ];
+  if (meter?.closing) fields.push(['old meter closed', registersText(meter.closing)]);
+  if (meter) {
+    const note = meter.isApplied ? '' : ' (not applied: waiting for readings that fit these figures)';
+    fields.push(['meter opened', registersText(meter.opening) + note]);
+  }
+  if (typeof leaveStep === 'number') fields.push(['leaves', `not billed from step ${leaveStep}`]);
+  return fields;
+}
 
 function statusCommand(y: Argv): Argv {
   return y.command(
@@ -57,6 +77,7 @@ function statusCommand(y: Argv): Argv {
               ? null
               : `${status.member} (${status.memberStatus ?? 'not started'}${until})`,
           ],
+          ...termFields(status),
           ['key', status.key],
           ['registration', status.registration],
           ['next step', status.nextStep],
@@ -95,10 +116,20 @@ function appealCommand(y: Argv): Argv {
 }
 
 export function memberCommand(y: Argv): Argv {
-  return y.command('member', 'Manage membership and appeals', (group) =>
-    appealCommand(statusCommand(registerCommand(group))).demandCommand(
+  return y.command('member', 'Manage membership and appeals', (group) => {
+    const commands = [
+      registerCommand,
+      statusCommand,
+      openMeterCommand,
+      replaceMeterCommand,
+      updateCommand,
+      leaveCommand,
+      appealCommand,
+    ];
+    for (const add of commands) add(group);
+    return group.demandCommand(
       1,
-      'expected a subcommand: register, status, appeal',
-    ),
-  );
+      'expected a subcommand: register, status, open-meter, replace-meter, update, leave, appeal',
+    );
+  });
 }

@@ -67,7 +67,10 @@ export function factText(fact: ProvenFact, currency: string): string {
       return `settlement of step ${step}: ${nameOf(member)} imported ${kwhText(importWh)} kWh and exported ${kwhText(exportWh)} kWh (${how})${sharing ? sharingText(sharing, currency) : ''}`;
     }
     case 'action': {
-      const { kind, member, fromStep, untilStep } = fact.value;
+      const { kind, member, fromStep, untilStep, posting } = fact.value;
+      if (posting !== undefined) {
+        return `${ACTION_KINDS[kind]} of ${moneyText(String(posting.amountNanoEur))}: ${nameOf(member)}, booked in step ${posting.bookedStep}`;
+      }
       const until = untilStep === 0 ? '' : ` until ${untilStep}`;
       return `action ${ACTION_KINDS[kind] ?? kind}: ${nameOf(member)}, from step ${fromStep}${until}`;
     }

@@ -13,6 +13,7 @@ import { localTermsOf } from '../../../tariffs/local-row.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { authorityCommands } from './authorities.ts';
+import { memberCommands } from './members.ts';
 import { simulatePolicyCommand } from './simulate.ts';
 import { tariffCommands } from './tariff.ts';
 import { actCommands } from './transactions.ts';
@@ -120,6 +121,7 @@ function registrationsCommand(y: Argv): Argv {
             'HEATING',
             '>RESIDENTS',
             '>UNTIL STEP',
+            '>CREDIT LIMIT',
           ],
           list.items.map((household) => [
             household.id,
@@ -130,6 +132,7 @@ function registrationsCommand(y: Argv): Argv {
             household.heating,
             String(household.residents),
             String(household.untilStep),
+            moneyText(household.creditLimitNanoEur),
           ]),
         ),
       );
@@ -164,7 +167,7 @@ function actionsCommand(y: Argv): Argv {
             `scheduled for step ${fromStep}: ${kind}${member === null ? '' : ` of ${member}`}${action === null ? '' : ` (${action})`}`,
         ),
         ...tableLines(
-          ['ACTION', 'KIND', 'MEMBER', '>FROM', '>UNTIL', '>BLOCK', ''],
+          ['ACTION', 'KIND', 'MEMBER', '>FROM', '>UNTIL', '>BLOCK', '>AMOUNT', ''],
           page.items.map((row) => [
             row.action ?? '-',
             row.kind,
@@ -172,6 +175,7 @@ function actionsCommand(y: Argv): Argv {
             String(row.fromStep),
             untilText(row),
             String(row.blockHeight),
+            row.posting === undefined ? '-' : moneyText(row.posting.amountNanoEur),
             row.final ? 'final' : '',
           ]),
         ),
@@ -189,13 +193,14 @@ export function regulatorCommand(y: Argv): Argv {
       actionsCommand,
       simulatePolicyCommand,
       ...actCommands,
+      ...memberCommands,
       ...authorityCommands,
       ...tariffCommands,
     ];
     for (const register of commands) register(group);
     return group.demandCommand(
       1,
-      'expected a subcommand: policy, registrations, actions, simulate-policy, admit, suspend, lift, expel, rotate-key, set-policy, set-tariff, extend-calendar, cosign',
+      'expected a subcommand: policy, registrations, actions, simulate-policy, admit, update-member, end-membership, final-reading, suspend, lift, expel, rotate-key, set-policy, set-tariff, extend-calendar, review, cosign',
     );
   });
 }

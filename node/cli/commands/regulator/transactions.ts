@@ -1,11 +1,16 @@
 /** `wattmesh regulator admit|suspend|lift|expel|rotate-key|set-policy|cosign`. */
+import { existsSync } from 'node:fs';
 import type { Argv } from 'yargs';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../files/read-file.ts';
+import { timeText } from '../../../reports/format.ts';
 import type { ParamsInput, Result } from '../../../rpc/schema/methods.ts';
 import { OBJECTIVE_NAMES } from '../../../rpc/schema/regulator.ts';
 import { WattmeshError } from '../../../util/errors.ts';
+import { usageError } from '../../../util/usage-error.ts';
+import { connectToNode } from '../../connect.ts';
 import { type NodeOptions, withNodeOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
+import { moneyOption } from '../../quantity-options.ts';
 
 type Proposal = ParamsInput<'regulator_propose'>['action'];
 type PolicyChange = Extract<Proposal, { kind: 'policy' }>['change'];
@@ -15,29 +20,65 @@ const EVIDENCE = {
   demandOption: true,
   describe: 'Hash of the transaction or block cited as evidence',
 } as const;
-const MEMBER = { type: 'string', demandOption: true, describe: 'Member, such as p-0003' } as const;
+export const MEMBER = { type: 'string', demandOption: true, describe: 'Member, such as p-0003' } as const;
 
-function actLines(act: Result<'regulator_propose'>): string[] {
-  const from = act.fromStep === null ? '' : `, from step ${act.fromStep}`;
-  if (act.status === 'pending') {
-    return [
-      `${act.kind}${from}: submitted`,
-      `transaction ${act.id}`,
-      'Check the result: wattmesh regulator actions',
-    ];
-  }
-  return [
-    `${act.kind}${from}: needs ${act.missing} more signature(s) before step ${act.step} begins`,
-    'The next regulator signs with:',
-    `wattmesh regulator cosign ${act.transaction}`,
-  ];
+const OUT = { type: 'string', describe: 'File for the next signer, if more signatures are needed' } as const;
+const TRANSACTION = {
+  type: 'string',
+  demandOption: true,
+  describe: 'File or hex transaction from the previous signer',
+} as const;
+
+type Act = Result<'regulator_propose'>;
+type DecreeOptions = NodeOptions & { out?: string | undefined; after?: string | undefined };
+
+/** The options of every command that calls `propose`. */
+export function withDecreeOptions<T>(y: Argv<T>) {
+  return withNodeOptions(y)
+    .option('out', OUT)
+    .option('after', { type: 'string', describe: 'File or hex of a partly signed action that comes first' });
 }
 
-export async function propose(args: NodeOptions, action: Proposal): Promise<void> {
-  const { findNode } = await import('../../target.ts');
-  const { client } = await findNode(args);
-  const act = await client.call('regulator_propose', { action });
-  printResult(args.json, act, () => actLines(act));
+function actLines(act: Act, status: string): string[] {
+  const from = act.fromStep === null ? '' : `, from step ${act.fromStep}`;
+  return [`${act.kind}${from}: ${status}`, ...(act.details ?? []).map((line) => `  ${line}`)];
+}
+
+function missingText({ missing, step, expiresAtMs }: Act): string {
+  const time = expiresAtMs === undefined ? '' : ` (${timeText(expiresAtMs)})`;
+  return `needs ${missing} more signature(s) before step ${step} begins${time}`;
+}
+
+async function printAct({ json, out }: DecreeOptions, act: Act): Promise<void> {
+  if (act.status === 'pending') {
+    const next = [`transaction ${act.id}`, 'Check the result: wattmesh regulator actions'];
+    return printResult(json, act, () => [...actLines(act, 'submitted'), ...next]);
+  }
+  if (out !== undefined) (await import('../../document-files.ts')).writeText(out, `${act.transaction}\n`);
+  printResult(json, act, () => [
+    ...actLines(act, missingText(act)),
+    out === undefined
+      ? 'The next regulator signs with:'
+      : `Send ${out} to the next regulator, who signs with:`,
+    `wattmesh regulator cosign ${out === undefined ? act.transaction : 'FILE'}`,
+  ]);
+}
+
+/** Hex digits, or the file that holds them. Line breaks that a mail program added are ignored. */
+async function transactionHex(given: string): Promise<string> {
+  const isHex = (text: string) => /^(?:0x)?[0-9a-f]+$/i.test(text);
+  if (isHex(given) && !existsSync(given)) return given;
+  const { readText } = await import('../../document-files.ts');
+  const hex = readText(given, MAX_BYTES.settings).replace(/\s/g, '');
+  if (isHex(hex)) return hex;
+  throw usageError(`${given} holds no transaction`, 'use the file that the previous signer wrote with --out');
+}
+
+export async function propose(args: DecreeOptions, action: Proposal): Promise<void> {
+  const after = args.after === undefined ? undefined : await transactionHex(args.after);
+  const { client } = await connectToNode(args);
+  const act = await client.call('regulator_propose', { action, after });
+  await printAct(args, act);
   if (act.kind !== 'policy') return;
   const { pending } = await client.call('regulator_getPolicy');
   for (const step of new Set(pending.map(({ fromStep }) => fromStep))) {
@@ -53,14 +94,16 @@ function admitCommand(y: Argv): Argv {
     'admit <registration>',
     'Admit a registered household',
     (options) =>
-      withNodeOptions(options)
+      withDecreeOptions(options)
         .positional('registration', {
           type: 'string',
           demandOption: true,
           describe: 'Registration ID from "wattmesh regulator registrations"',
         })
+        .option('credit-limit', moneyOption('credit-limit', 'Credit limit to grant (default: as requested)'))
         .example('$0 regulator admit 3f2a...', 'Metering starts at the next step'),
-    ({ registration, ...args }) => propose(args, { kind: 'admit', registration }),
+    ({ registration, creditLimit, ...args }) =>
+      propose(args, { kind: 'admit', registration, creditLimitNanoEur: creditLimit }),
   );
 }
 
@@ -69,7 +112,7 @@ function suspendCommand(y: Argv): Argv {
     'suspend <member>',
     'Suspend a member from local trading; the aggregator continues to supply it',
     (options) =>
-      withNodeOptions(options)
+      withDecreeOptions(options)
         .positional('member', MEMBER)
         .option('until-step', {
           type: 'number',
@@ -91,7 +134,7 @@ function liftCommand(y: Argv): Argv {
     'lift <member>',
     'Lift a suspension immediately and cancel any pending expulsion',
     (options) =>
-      withNodeOptions(options)
+      withDecreeOptions(options)
         .positional('member', MEMBER)
         .example('$0 regulator lift p-0003', 'Trading resumes at the next step'),
     ({ member, ...args }) => propose(args, { kind: 'lift', member }),
@@ -103,7 +146,7 @@ function expelCommand(y: Argv): Argv {
     'expel <member>',
     'Permanently expel a member after the time lock',
     (options) =>
-      withNodeOptions(options)
+      withDecreeOptions(options)
         .positional('member', MEMBER)
         .option('evidence', EVIDENCE)
         .example(
@@ -119,7 +162,7 @@ function rotateKeyCommand(y: Argv): Argv {
     'rotate-key <member> <key>',
     "Replace a member's account key after the time lock",
     (options) =>
-      withNodeOptions(options)
+      withDecreeOptions(options)
         .positional('member', MEMBER)
         .positional('key', {
           type: 'string',
@@ -161,7 +204,7 @@ function setPolicyCommand(y: Argv): Argv {
     'set-policy',
     'Update the policy after the time lock; omitted fields are unchanged',
     (options) =>
-      withNodeOptions(options)
+      withDecreeOptions(options)
         .option('objective', { choices: OBJECTIVE_NAMES, describe: 'Objective that the policy rewards' })
         .option('aggregator-fee-bps', {
           type: 'number',
@@ -203,17 +246,34 @@ function cosignCommand(y: Argv): Argv {
     "Co-sign another regulator's proposal and submit it once fully signed",
     (options) =>
       withNodeOptions(options)
-        .positional('transaction', {
-          type: 'string',
-          demandOption: true,
-          describe: 'Hex transaction from the previous signer',
-        })
-        .example('$0 regulator cosign 0c00...', 'Review the transaction first: it is signed as is'),
+        .positional('transaction', TRANSACTION)
+        .option('out', OUT)
+        .example('$0 regulator cosign march.tx', 'Read it first with: wattmesh regulator review march.tx'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const { client } = await findNode(args);
-      const act = await client.call('regulator_cosign', { transaction: args.transaction });
-      printResult(args.json, act, () => actLines(act));
+      const transaction = await transactionHex(args.transaction);
+      await printAct(
+        args,
+        await (await connectToNode(args)).client.call('regulator_cosign', { transaction }),
+      );
+    },
+  );
+}
+
+function reviewCommand(y: Argv): Argv {
+  return y.command(
+    'review <transaction>',
+    "Show what another regulator's proposal does, without signing it",
+    (options) =>
+      withNodeOptions(options)
+        .positional('transaction', TRANSACTION)
+        .example('$0 regulator review march.tx', 'Then: wattmesh regulator cosign march.tx'),
+    async (args) => {
+      const transaction = await transactionHex(args.transaction);
+      const act = await (await connectToNode(args)).client.call('regulator_review', { transaction });
+      printResult(args.json, act, () => [
+        ...actLines(act, missingText(act)),
+        ...act.signedBy.map((key) => `signed by ${key}`),
+      ]);
     },
   );
 }
@@ -225,5 +285,6 @@ export const actCommands = [
   expelCommand,
   rotateKeyCommand,
   setPolicyCommand,
+  reviewCommand,
   cosignCommand,
 ];

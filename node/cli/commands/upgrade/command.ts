@@ -1,7 +1,7 @@
 /** `wattmesh upgrade create|sign|inspect|install|schedule|cancel`. */
 import type { Argv } from 'yargs';
 import { withNodeOptions } from '../../options.ts';
-import { propose } from '../regulator/transactions.ts';
+import { propose, withDecreeOptions } from '../regulator/transactions.ts';
 
 const load = () => import('./actions.ts');
 
@@ -58,7 +58,7 @@ export function upgradeCommand(y: Argv): Argv {
         'schedule',
         'schedule a version after 6 on the chain; nodes without it stop at activation (regulator)',
         (options) =>
-          withNodeOptions(options)
+          withDecreeOptions(options)
             .option('protocol', { type: 'number', demandOption: true, describe: 'the next version' })
             .option('from-step', FROM_STEP)
             .example('$0 upgrade schedule --protocol 7 --from-step 9600', 'replaces a pending upgrade'),
@@ -67,7 +67,7 @@ export function upgradeCommand(y: Argv): Argv {
       .command(
         'cancel',
         'cancel the upgrade scheduled on the chain (regulator)',
-        (options) => withNodeOptions(options).example('$0 upgrade cancel', 'only before the activation'),
+        (options) => withDecreeOptions(options).example('$0 upgrade cancel', 'only before the activation'),
         (args) => propose(args, { kind: 'cancelUpgrade' }),
       )
       .demandCommand(1, 'specify one of: create, sign, inspect, install, schedule, cancel'),

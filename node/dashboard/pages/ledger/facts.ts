@@ -33,8 +33,8 @@ function named(fact: ProvenFact): object {
       };
     }
     case 'action': {
-      const { kind, member, ...rest } = fact.value;
-      return { kind: ACTION_KINDS[kind] ?? kind, member: nameOf(member), ...rest };
+      const { kind, member, posting, ...rest } = fact.value;
+      return { kind: ACTION_KINDS[kind] ?? kind, member: nameOf(member), ...rest, ...posting };
     }
     case 'transaction': {
       const { body } = fact.value;

@@ -1,9 +1,11 @@
 /** One member's gateway, reading store and step reader against the real market rules, on a virtual clock. */
+
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createTestGenesis, createTestMarket, reading } from '../../../market/testing/helpers.ts';
 import type { MeterSource } from '../../../metering/mqtt/meter-source.ts';
 import { gatewayOf, openStore, sourceOf, withFolder } from '../../../metering/mqtt/testing/helpers.ts';
+import { kindOf } from '../../../protocol/codec.ts';
 import type { Receipts } from '../../../protocol/receipts.ts';
 import type { Params, TransactionBody } from '../../../protocol/types.ts';
 import type { WattmeshError } from '../../../util/errors.ts';
@@ -45,12 +47,13 @@ async function openMember(
     const reader = createStepReader({
       genesis,
       account: 0,
-      meterId: 'm1',
+      meterId: meters[0]!.meterId,
       settled,
       metering: { store, gateway, stepProblems: new Map() },
       core: { clockMs },
       firstStep: settled().nextStep,
       report: (body) => pool.push(body),
+      record: (body) => pool.push(body),
       onError: (error) => errors.push(error as WattmeshError),
     });
     return { store, gateway, reader };
@@ -61,10 +64,11 @@ async function openMember(
     while (blockMinute + BLOCK_MINUTES <= minute) {
       blockMinute += BLOCK_MINUTES;
       const step = Math.floor(blockMinute / 15);
+      const isDue = (body: TransactionBody) => kindOf(body) !== 'reading' || body.step < step;
       // The market skips steps in which nothing happens, so a neighbor always reports.
-      const bodies = [reading(Math.max(0, step - 1), 1, 0), ...pool.filter((body) => body.step < step)];
+      const bodies = [reading(Math.max(0, step - 1), 1, 0), ...pool.filter(isDue)];
       const { receipts } = market.block(clockMs(), bodies);
-      pool = pool.filter((body) => body.step >= step);
+      pool = pool.filter((body) => !isDue(body));
       lines.push(...receipts.settlements.filter(({ member }) => member === 0));
       node.reader.onTip();
       await node.reader.idle();
@@ -79,6 +83,7 @@ async function openMember(
 
   return {
     errors,
+    market,
     settled,
     runUntil,
     stop,

@@ -1,0 +1,81 @@
+/** What a decree would do, as lines of text for the people who sign it. */
+import { referenceHex } from '../market/postings.ts';
+import { admissionOf } from '../market/rules/joining.ts';
+import { calendarMs } from '../market/windows.ts';
+import { accountName } from '../protocol/accounts.ts';
+import { kindOf, payloadOf } from '../protocol/codec.ts';
+import { localeOf } from '../protocol/locale.ts';
+import {
+  type Amendment,
+  NEVER,
+  POSTING_KINDS,
+  type Posting,
+  selectedFields,
+} from '../protocol/membership.ts';
+import type { StateStore } from '../protocol/state-store.ts';
+import type { Genesis, TransactionBody } from '../protocol/types.ts';
+import { jsonOf } from '../rpc/codec.ts';
+import { equalBytes, toHex } from '../util/bytes.ts';
+
+/** An amount of 0 or more, exactly, with the community's currency. */
+export function amountText(state: StateStore, nanoEur: bigint): string {
+  const digits = String(nanoEur).padStart(10, '0');
+  return `${digits.slice(0, -9)}.${digits.slice(-9).replace(/0{1,7}$/, '')} ${localeOf(state.policy()).currency}`;
+}
+
+function postingLine(state: StateStore, posting: Posting): string {
+  const { kind, account, amountNanoEur, reference, fromStep, untilStep, importWh, exportWh } = posting;
+  return [
+    `${accountName(account)}: ${POSTING_KINDS[kind]} of ${amountText(state, amountNanoEur)}`,
+    untilStep > fromStep && `steps ${fromStep} to ${untilStep - 1}`,
+    (importWh !== 0 || exportWh !== 0) && `import ${importWh} Wh, export ${exportWh} Wh`,
+    reference !== 0n && `reference hash ${referenceHex(reference)}`,
+  ]
+    .filter(Boolean)
+    .join(', ');
+}
+
+function amendmentLines(genesis: Genesis, state: StateStore, amendment: Amendment): string[] {
+  const { pvWp, batteryWh, connectionW, creditLimitNanoEur, meterKey, leaveStep } = selectedFields(amendment);
+  const leaves = leaveStep !== undefined && leaveStep !== NEVER;
+  const { timeZone } = localeOf(state.policy());
+  const timeOf = (step: number) => new Date(calendarMs(genesis, step)).toLocaleString('sv', { timeZone });
+  const isMiner = state.miners().some(({ member }) => member === amendment.member);
+  return [
+    pvWp !== undefined && `PV ${pvWp} Wp`,
+    batteryWh !== undefined && `battery ${batteryWh} Wh`,
+    connectionW !== undefined && `connection ${connectionW} W`,
+    creditLimitNanoEur !== undefined && `credit limit ${amountText(state, creditLimitNanoEur)}`,
+    meterKey !== undefined && `meter key ${toHex(meterKey)}, after the time lock`,
+    leaveStep === NEVER && 'departure cancelled',
+    leaves && `not billed from step ${leaveStep} (${timeOf(leaveStep)} ${timeZone}), or later if signed late`,
+    leaves && isMiner && 'keeps its miner seat until: wattmesh regulator miner replace',
+  ].flatMap((line) => (line ? [`${accountName(amendment.member)}: ${line}`] : []));
+}
+
+function admissionLines(state: StateStore, body: TransactionBody): string[] {
+  const { registration, terms } = admissionOf(body);
+  const found = state.registrations().find(({ id }) => equalBytes(id, registration));
+  if (found === undefined) return [`registration ${toHex(registration)}`];
+  const { key, connectionW, creditLimitNanoEur } = { ...found.member, ...terms };
+  return [
+    `key ${toHex(key)}`,
+    `connection ${connectionW} W, credit limit ${amountText(state, creditLimitNanoEur)}`,
+  ];
+}
+
+function fieldLines(value: unknown, path = ''): string[] {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+    return [`${path}: ${path === 'member' ? accountName(Number(value)) : JSON.stringify(value)}`];
+  }
+  return Object.entries(value).flatMap(([name, field]) => fieldLines(field, path ? `${path}.${name}` : name));
+}
+
+export function decreeDetails(genesis: Genesis, state: StateStore, body: TransactionBody): string[] {
+  const kind = kindOf(body);
+  if (kind === 'post') return payloadOf(body, kind).entries.map((entry) => postingLine(state, entry));
+  if (kind === 'amend') return amendmentLines(genesis, state, payloadOf(body, kind));
+  if (kind === 'admit' || kind === 'admitWithLimit') return admissionLines(state, body);
+  const unchanged = new Set(fieldLines(jsonOf(state.policy()), 'policy'));
+  return fieldLines(jsonOf(body.payload.value)).filter((line) => !unchanged.has(line));
+}

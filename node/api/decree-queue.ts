@@ -1,0 +1,64 @@
+/** The sequence number and expiry of a new decree, given those that wait in this node's mempool. */
+import { isAdministrative } from '../market/rules/admin.ts';
+import { accountName } from '../protocol/accounts.ts';
+import { bodyRoot, kindOf, payloadOf } from '../protocol/codec.ts';
+import type { TransactionBody } from '../protocol/types.ts';
+import { rulesOfState } from '../protocol/versions.ts';
+import { genesisOf, type NodeAccess, tipState } from '../services/node-access.ts';
+import { equalBytes } from '../util/bytes.ts';
+import { refusedAct } from './admin-transactions.ts';
+import { foresee } from './submit.ts';
+
+const SEQUENCES = 65_536;
+
+/** Leaves out decrees that have become invalid, which only a miner drops from its mempool. */
+function waitingDecrees(access: NodeAccess): TransactionBody[] {
+  return access.core.mempool.list().flatMap(({ transaction: { body } }) => {
+    if (!isAdministrative(kindOf(body))) return [];
+    const refused = foresee(access, body);
+    return refused === null || refused.code === 'ADMIN_SEQUENCE_AHEAD' ? [body] : [];
+  });
+}
+
+/** The least free sequence; with `after`, the least that also follows that one. */
+export function nextSequence(access: NodeAccess, after?: number): number {
+  const taken = new Set(waitingDecrees(access).map(({ sequence }) => sequence));
+  let sequence = tipState(access).market().adminSequence;
+  if (after !== undefined && (after - sequence + SEQUENCES) % SEQUENCES < SEQUENCES / 2) {
+    sequence = (after + 1) % SEQUENCES;
+  }
+  while (taken.has(sequence)) sequence = (sequence + 1) % SEQUENCES;
+  return sequence;
+}
+
+/** Postpones the expiry as far as the protocol and the decree's own dates allow, for co-signers. */
+export function withLatestExpiry(access: NodeAccess, body: TransactionBody): TransactionBody {
+  const kind = kindOf(body);
+  let step = body.step + rulesOfState(tipState(access)).decreeLeadSteps;
+  if (kind === 'policy' || kind === 'upgrade') {
+    const { fromStep } = payloadOf(body, kind);
+    if (fromStep > 0) step = Math.min(step, fromStep - genesisOf(access).params.timeLockSteps);
+  } else if (kind === 'suspend') {
+    const { untilStep } = payloadOf(body, kind);
+    if (untilStep > 0) step = Math.min(step, untilStep - 1);
+  }
+  return { ...body, step: Math.max(body.step, step) };
+}
+
+const postingsOf = (body: TransactionBody) =>
+  kindOf(body) === 'post' ? payloadOf(body, 'post').entries : [];
+
+/** Throws if a waiting decree would invalidate this one after it was reported as submitted. */
+export function checkAgainstWaiting(access: NodeAccess, body: TransactionBody): void {
+  const others = waitingDecrees(access).filter((other) => !equalBytes(bodyRoot(other), bodyRoot(body)));
+  const references = new Set(others.flatMap(postingsOf).map(({ reference }) => reference));
+  for (const [index, { account, reference }] of postingsOf(body).entries()) {
+    if (reference === 0n || !references.has(reference)) continue;
+    const message = `entry ${index + 1} (${accountName(account)}): this reference is already submitted`;
+    throw refusedAct({ code: 'POSTING_DUPLICATE', message });
+  }
+  const rival = others.find(({ sequence }) => sequence === body.sequence);
+  if (rival === undefined) return;
+  const message = `a pending ${kindOf(rival)} action has sequence ${body.sequence}`;
+  throw refusedAct({ code: 'ADMIN_SEQUENCE', message });
+}

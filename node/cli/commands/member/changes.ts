@@ -1,0 +1,79 @@
+/** `wattmesh member update|leave`. */
+import type { Argv } from 'yargs';
+import { usageError } from '../../../util/usage-error.ts';
+import { connectToNode } from '../../connect.ts';
+import { withNodeOptions } from '../../options.ts';
+import { printResult } from '../../output.ts';
+
+export function withAssetOptions<T>(y: Argv<T>) {
+  return y
+    .option('pv-wp', { type: 'number', describe: 'Peak PV power in Wp; 0: none' })
+    .option('battery-wh', { type: 'number', describe: 'Battery capacity in Wh; 0: none' });
+}
+
+export function withDepartureOptions<T>(y: Argv<T>) {
+  return y
+    .option('from-date', {
+      type: 'string',
+      alias: 'from',
+      describe: 'First local day that is not billed, YYYY-MM-DD',
+    })
+    .option('from-step', {
+      type: 'number',
+      describe: 'First step that is not billed (default: the earliest)',
+    })
+    .option('cancel', { type: 'boolean', describe: 'Withdraw the scheduled departure' });
+}
+
+export function updateCommand(y: Argv): Argv {
+  return y.command(
+    'update',
+    'Change the registered PV or battery size',
+    (options) =>
+      withAssetOptions(withNodeOptions(options)).example(
+        '$0 member update --battery-wh 10000',
+        'The agent follows without a restart',
+      ),
+    async ({ pvWp, batteryWh, ...args }) => {
+      if (pvWp === undefined && batteryWh === undefined)
+        throw usageError('no change specified', 'give --pv-wp or --battery-wh');
+      const sent = await (await connectToNode(args)).client.call('member_update', { pvWp, batteryWh });
+      printResult(args.json, sent, () => [
+        `update of ${sent.member}: submitted`,
+        'Check the result: wattmesh member status',
+      ]);
+    },
+  );
+}
+
+export function leaveCommand(y: Argv): Argv {
+  return y.command(
+    'leave',
+    'End the membership; later steps are never billed',
+    (options) =>
+      withDepartureOptions(withNodeOptions(options)).example(
+        '$0 member leave --from-date 2027-04-01',
+        '31 March is the last billed day',
+      ),
+    async ({ fromDate, fromStep, cancel, ...args }) => {
+      const sent = await (await connectToNode(args)).client.call('member_leave', {
+        fromDate,
+        fromStep,
+        cancel,
+      });
+      printResult(args.json, sent, () =>
+        sent.fromStep === null
+          ? [`cancellation of the departure of ${sent.member}: submitted`]
+          : [
+              `departure of ${sent.member} from step ${sent.fromStep}: submitted`,
+              `Keep the node and the meter running until step ${sent.fromStep - 1} is settled: its reading is the final one.`,
+              ...(sent.isMiner
+                ? [
+                    `This member mines. The regulator hands its seat on with: wattmesh regulator miner replace ${sent.member} NEW`,
+                  ]
+                : []),
+            ],
+      );
+    },
+  );
+}

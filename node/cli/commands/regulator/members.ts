@@ -1,0 +1,83 @@
+/** `wattmesh regulator update-member|end-membership|final-reading`. */
+import type { Argv } from 'yargs';
+import { usageError } from '../../../util/usage-error.ts';
+import { connectToNode } from '../../connect.ts';
+import { printResult } from '../../output.ts';
+import { moneyOption } from '../../quantity-options.ts';
+import { withAssetOptions, withDepartureOptions } from '../member/changes.ts';
+import { withRegisterOptions } from '../member/meter.ts';
+import { MEMBER, propose, withDecreeOptions } from './transactions.ts';
+
+function updateMemberCommand(y: Argv): Argv {
+  return y.command(
+    'update-member <member>',
+    "Change a member's credit limit, connection, assets or meter key",
+    (options) =>
+      withAssetOptions(withDecreeOptions(options))
+        .positional('member', MEMBER)
+        .option('credit-limit', moneyOption('credit-limit', 'Debt up to which the member may place orders'))
+        .option('connection-w', { type: 'number', describe: 'Grid connection capacity in W' })
+        .option('meter-key', {
+          type: 'string',
+          describe: "Public key with which the member's node signs readings",
+        })
+        .example('$0 regulator update-member p-0003 --credit-limit 350', 'Omitted values are unchanged'),
+    ({ member, creditLimit, connectionW, pvWp, batteryWh, meterKey, ...args }) => {
+      const change = { creditLimitNanoEur: creditLimit, connectionW, pvWp, batteryWh, meterKey };
+      if (Object.values(change).every((value) => value === undefined)) {
+        throw usageError('no change specified', 'see: wattmesh regulator update-member --help');
+      }
+      return propose(args, { kind: 'updateMember', member, ...change });
+    },
+  );
+}
+
+function endMembershipCommand(y: Argv): Argv {
+  return y.command(
+    'end-membership <member>',
+    'Schedule the departure of a member that cannot do so itself',
+    (options) =>
+      withDepartureOptions(withDecreeOptions(options))
+        .positional('member', MEMBER)
+        .example(
+          '$0 regulator end-membership p-0003 --from-date 2027-04-01',
+          '31 March is the last billed day',
+        ),
+    ({ member, fromDate, fromStep, cancel, ...args }) =>
+      propose(args, { kind: 'endMembership', member, fromDate, fromStep, cancel }),
+  );
+}
+
+function finalReadingCommand(y: Argv): Argv {
+  return y.command(
+    'final-reading <member>',
+    'Book the final reading of a departed member whose node did not send it',
+    (options) =>
+      withRegisterOptions(withDecreeOptions(options))
+        .positional('member', MEMBER)
+        .example(
+          '$0 regulator final-reading p-0003 --import-kwh 5120.4 --export-kwh 0',
+          'Replaces the substituted steps by a correction',
+        ),
+    async ({ importKwh: importWh, exportKwh: exportWh, ...args }) => {
+      const { client } = await connectToNode(args);
+      const priced = await client.call('regulator_priceFinalReading', {
+        member: args.member,
+        closing: { importWh, exportWh },
+      });
+      const { member, amountNanoEur, asOf: _, ...period } = priced;
+      if (amountNanoEur === '0')
+        return printResult(args.json, priced, () => [`the bill of ${member} needs no correction`]);
+      const entry = {
+        kind: amountNanoEur.startsWith('-') ? 'correction-debit' : 'correction-credit',
+        account: member,
+        amountNanoEur: amountNanoEur.replace('-', ''),
+        reference: `final reading ${member}`,
+        ...period,
+      } as const;
+      return propose(args, { kind: 'post', entries: [entry] });
+    },
+  );
+}
+
+export const memberCommands = [updateMemberCommand, endMembershipCommand, finalReadingCommand];
