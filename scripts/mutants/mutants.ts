@@ -4,6 +4,7 @@ import { AUTHORITIES } from './authorities.ts';
 import { CONSENSUS } from './consensus.ts';
 import type { Mutant } from './interface.ts';
 import { MARKET } from './market.ts';
+import { MEMBERSHIP } from './membership.ts';
 import { STORAGE } from './storage.ts';
 import { SYNC } from './sync.ts';
 import { TARIFFS } from './tariffs.ts';
@@ -17,4 +18,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...VERSION_6,
   ...AUTHORITIES,
   ...TARIFFS,
+  ...MEMBERSHIP,
 ];

@@ -316,3 +316,15 @@ describe('the topics of a node', () => {
     expect(topicsOf(rules.genesis, configOf(null, 1))).toEqual(['intent/0']);
   });
 });
+
+it('rebuilds the agent when the equipment changes, and only then', () => {
+  const { member, victim } = live();
+  const { state } = victim.core.chain.execution(victim.core.chain.tip());
+  const registered = state.member(OWN);
+  const { agent } = member.services;
+  const seen = vi.spyOn(state, 'member').mockReturnValue({ ...registered, creditLimitNanoEur: 1n });
+  expect(member.services.agent).toBe(agent);
+  seen.mockReturnValue({ ...registered, batteryWh: registered.batteryWh + 5000 });
+  expect([null, agent]).not.toContain(member.services.agent);
+  seen.mockRestore();
+});

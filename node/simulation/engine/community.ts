@@ -1,4 +1,5 @@
 /** A community for simulations: genesis, keys, and members that trade, observe and read their meters. */
+
 import { createGenesisBlock, createGenesisState, genesisRoot } from '../../consensus/genesis.ts';
 import type { Core } from '../../core/node.ts';
 import { commitmentOf } from '../../market/rules/sealed.ts';
@@ -14,6 +15,7 @@ import { stateVersion, stepVersion, versionField } from '../../protocol/versions
 import { bytesFromBigint, equalBytes } from '../../util/bytes.ts';
 import { createRng, deriveSeed, type Rng } from '../../util/rng.ts';
 import { PRESET, type RulesOptions, rulesOf } from './community-rules.ts';
+import { createMembershipTraffic } from './membership-traffic.ts';
 import { withRandomSharing } from './sharing-terms.ts';
 
 export interface SimCommunity {
@@ -77,6 +79,7 @@ export function createSimCommunity(
   const rngOf = (label: string) => createRng(deriveSeed(seed, label));
   const agents = members.map((_, i) => createSimMember(i, { rng: rngOf(`member ${i}`), root }));
   const offices = createOffices({ genesis, seed, hasFeeder: rules.hasFeeder });
+  const membership = createMembershipTraffic(rngOf('membership'), { regulator, members }, sign);
   const newcomers = Array.from({ length: rules.isRegulated ? NEWCOMERS : 0 }, (_, i) => {
     const pair = pairOf(given.members + i);
     return { ...pair, agent: createNewcomer(household(pair, i), { rng: rngOf(`newcomer ${i}`), root }) };
@@ -113,6 +116,7 @@ export function createSimCommunity(
       if (!rules.isRegulated) return out;
       out.push(...agent.appeals(core, state).map((body) => sign(body, pair.account)));
       if (node === 0) out.push(...offices.regulator(core, state).map((body) => sign(body, regulator)));
+      if (node === 0) out.push(...membership(core));
       for (const newcomer of node === 1 ? newcomers : []) {
         out.push(...newcomer.agent.register(core, state).map((body) => sign(body, newcomer.account)));
         const joined = newcomer.agent.joined(state);

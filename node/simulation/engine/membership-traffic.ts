@@ -1,8 +1,13 @@
 /** Random postings, amendments and meter records, some of them invalid. */
+import type { Core } from '../../core/node.ts';
+import { isAdministrative } from '../../market/rules/admin.ts';
+import { openSteps } from '../../market/windows.ts';
 import { AGGREGATOR, FUND } from '../../protocol/accounts.ts';
-import { createBody } from '../../protocol/codec.ts';
+import { createBody, kindOf } from '../../protocol/codec.ts';
 import { type Amendment, NEVER, type Posting } from '../../protocol/membership.ts';
-import type { TransactionBody } from '../../protocol/types.ts';
+import type { Signer } from '../../protocol/signing.ts';
+import type { Transaction, TransactionBody } from '../../protocol/types.ts';
+import { rulesOfState } from '../../protocol/versions.ts';
 import type { Rng } from '../../util/rng.ts';
 
 export interface MembershipView {
@@ -86,4 +91,22 @@ export function randomMembershipBody(rng: Rng, view: MembershipView): Transactio
       return createBody({ kind: 'post', ...decree, payload: { entries } });
     }
   }
+}
+
+/** Such traffic for a simulated network, whose members keep their meter keys. */
+export function createMembershipTraffic(
+  rng: Rng,
+  keys: { regulator: Signer; members: readonly { account: Signer }[] },
+  sign: (body: TransactionBody, signer: Signer) => Transaction,
+) {
+  return (core: Core): Transaction[] => {
+    const { state } = core.chain.execution(core.chain.tip());
+    if (!rulesOfState(state).hasMembership || rng.below(3) > 0) return [];
+    const step = openSteps(core.chain.rules.genesis, core.clockMs()).first;
+    const members = keys.members.map(() => ({ meterKey: new Uint8Array(32) }));
+    const view = { ...state.market(), step, members, registrations: state.registrations() };
+    const body = { ...randomMembershipBody(rng, view), step };
+    const signer = isAdministrative(kindOf(body)) ? keys.regulator : keys.members[body.account]?.account;
+    return signer === undefined ? [] : [sign(body, signer)];
+  };
 }
