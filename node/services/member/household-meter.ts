@@ -98,7 +98,10 @@ export function createMeter(given: {
   const saved = file.load();
   if (saved !== null) {
     // The battery may have been replaced by a smaller one.
-    household.restore({ ...saved.snapshot, storedWh: Math.min(saved.snapshot.storedWh, member.batteryWh) });
+    household.restore({
+      ...saved.snapshot,
+      storedWh: Math.min(saved.snapshot.storedWh, given.member.batteryWh),
+    });
   }
   let readUntil = saved === null ? firstStep : saved.step + 1;
   let unsent = saved;

@@ -50,7 +50,7 @@ export function settledMeter(state: StateStore, account: number): SettledMeter {
 
 export interface StepContext {
   readonly genesis: Genesis;
-  readonly store: ReadingHistory & Pick<ReadingStore, 'lastClose' | 'closeOf'>;
+  readonly store: ReadingHistory & Pick<ReadingStore, 'lastClose' | 'closeOf' | 'tracking'>;
   readonly meter: MeterSource;
   readonly limits: Limits;
   readonly settled: SettledMeter;

@@ -41,7 +41,7 @@ const MEANING = {
   admitted: 'this node was admitted',
 } as const;
 
-function termFields({ terms, meter, leaveStep }: Result<'member_status'>): [string, string][] {
+function termFields({ terms, meter, leaveStep }: Omit<Result<'member_status'>, 'asOf'>): [string, string][] {
   if (terms === undefined) return [];
   const fields: [string, string][] = [
     ['home', `connection ${terms.connectionW} W, PV ${terms.pvWp} Wp, battery ${terms.batteryWh} Wh`],
@@ -129,7 +129,7 @@ export function memberCommand(y: Argv): Argv {
     for (const add of commands) add(group);
     return group.demandCommand(
       1,
-      'expected a subcommand: register, status, open-meter, replace-meter, update, leave, appeal',
+      'expected a subcommand: register, status, appeal, open-meter, replace-meter, update, leave',
     );
   });
 }

@@ -5,7 +5,7 @@ import { accountName, NOBODY } from '../../../protocol/accounts.ts';
 import { kindOf } from '../../../protocol/codec.ts';
 import type { ProvenFact, ProvenFile } from '../../../protocol/proof-check.ts';
 import { type Sharing, TRADE_KINDS } from '../../../protocol/receipts.ts';
-import { kwhText, priceText, timeText, withCurrency } from '../../../reports/format.ts';
+import { kwhText, moneyText, priceText, timeText, withCurrency } from '../../../reports/format.ts';
 import { toHex } from '../../../util/bytes.ts';
 
 /** A Merkle branch as `chain_getProof` gives it, in hex. */
