@@ -45,7 +45,10 @@ export function predictPrices(context: BlockContext, settled: SettledPrices): vo
     addPurchases(total, purchases);
     demandWh = Math.min(demandWh + importWh, MAX_DEMAND_WH);
   }
-  const price = realisedPrice(total) ?? settled.referenceMicroEurPerKwh;
+  // Under local terms the reference price may be in another currency.
+  const isLocal = context.state.policy().tariff.local !== undefined;
+  const price =
+    realisedPrice(total) ?? (isLocal ? settled.askedMicroEurPerKwh : settled.referenceMicroEurPerKwh);
   measureErrors(context, settled.step, price);
   const row = rememberStep(context, settled, { price, demandWh });
   const inputs = inputsOf(context, settled, { row, boughtWh: total.energyWh });

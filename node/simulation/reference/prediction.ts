@@ -318,7 +318,8 @@ export function predict(
   const { households, asked, reference } = given;
   const boughtWh = sumOf(households.map(({ purchasedWh }) => purchasedWh));
   const paid = sumOf(households.map(({ paidNanoEur }) => paidNanoEur));
-  const price = paidPrice(boughtWh, paid) ?? reference;
+  const price =
+    paidPrice(boughtWh, paid) ?? (begun.state.policy.tariff.local === undefined ? reference : asked);
   const { observedMicroEurPerKwh, temperatureCentiC } = bookOf(begun.state, step);
   const row: ReferenceRow = {
     step,
