@@ -26,7 +26,7 @@ const chainWith = (
 const { access } = chainWith();
 
 it('bills a scheduled tariff from local midnight, in local time and currency', async () => {
-  const tariff = { networkPerKwh: 0.1, vatPercent: 5, wholesale: { exchangeRate: 0.8 } };
+  const tariff = '{ networkPerKwh: 0.1, vatPercent: 5, wholesale: { exchangeRate: 0.8 } }';
   const payload = tariffPayload(access, { kind: 'tariff', tariff, fromDate: '2027-04-01' }, 1);
   expect(payload.fromStep).toBe(6);
   const chain = chainWith(undefined, [
@@ -53,9 +53,17 @@ it.each([
   [{ fromDate: '2027-04-01', fromStep: 9 }, 'not both'],
   [{ currency: 'EUR' }, 'uses GBP, not EUR'],
   [{ timeZone: 'UTC' }, 'uses Europe/London'],
-  [{ tariff: { wholesale: {} } }, 'exchangeRate'],
+  [{ tariff: '{ wholesale: {} }' }, 'exchangeRate'],
+  [{ tariff: '{ buyPerKwh: 30 }' }, 'tariff.buyPerKwh: the highest'],
+  [{ tariff: '{' }, 'invalid JSON5'],
 ])('refuses %j', (change, message) => {
-  expect(() => tariffPayload(access, { kind: 'tariff', tariff: FLAT, ...change }, 1)).toThrow(message);
+  expect(() => tariffPayload(access, { kind: 'tariff', tariff: JSON.stringify(FLAT), ...change }, 1)).toThrow(
+    message,
+  );
+});
+
+it('prices a step without purchases by the tariff, not by the wholesale price in EUR', () => {
+  expect(chainWith(undefined, [{ flowsWh: [0] }]).state.priceRows()[0]?.priceMicroEurPerKwh).toBe(300_000);
 });
 
 const warningsOf = (chain: ReturnType<typeof chainWith>) =>

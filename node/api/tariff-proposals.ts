@@ -1,4 +1,6 @@
 /** Turns a proposed tariff or calendar into the payload of a `policy` transaction. */
+
+import { JsonTextError, readJsonText } from '../config/json-text.ts';
 import { sharingTerms } from '../market/sharing/terms.ts';
 import { calendarMs } from '../market/windows.ts';
 import { type Locale, localeOf } from '../protocol/locale.ts';
@@ -9,7 +11,7 @@ import { genesisOf, type NodeAccess, tipState } from '../services/node-access.ts
 import { buildCalendar } from '../tariffs/calendar.ts';
 import { toChainTariff } from '../tariffs/convert.ts';
 import { firstStepOfDate } from '../tariffs/periods.ts';
-import { currencyProblemOf } from '../tariffs/schema.ts';
+import { currencyProblemOf, type TariffSpec, tariffSchema } from '../tariffs/schema.ts';
 import { localDateAt, nextDate } from '../time/local-time.ts';
 import { DAY_MS } from '../util/time.ts';
 import { policyAt } from './policy-json.ts';
@@ -51,6 +53,22 @@ function startOf(access: NodeAccess, proposal: Proposal, timeZone: string, openS
   return step;
 }
 
+function parseTariff(text: string, currency: string): TariffSpec {
+  const refusal = ({ path, message }: { path: PropertyKey[]; message: string }) =>
+    invalidParams(`${['tariff', ...path].join('.')}: ${message}`);
+  let value: unknown;
+  try {
+    ({ value } = readJsonText(text));
+  } catch (error) {
+    throw error instanceof JsonTextError ? invalidParams(`tariff: invalid JSON5: ${error.message}`) : error;
+  }
+  const parsed = tariffSchema.safeParse(value);
+  if (!parsed.success) throw refusal(parsed.error.issues[0]!);
+  const problem = currencyProblemOf(parsed.data, currency);
+  if (problem !== null) throw refusal(problem);
+  return parsed.data;
+}
+
 function withNewCalendar(tariff: Tariff, startMs: number, holidays: string[] | undefined): Tariff {
   const { local } = tariff;
   if (local === undefined) {
@@ -78,10 +96,12 @@ export function tariffPayload(access: NodeAccess, proposal: Proposal, openStep: 
       fromStep,
     };
   }
-  const problem = currencyProblemOf(proposal.tariff, locale.currency);
-  if (problem !== null) throw invalidParams(`tariff.${problem.path.join('.')}: ${problem.message}`);
   const sharing = sharingTerms(genesis, base.tariff);
-  const tariff = toChainTariff(proposal.tariff, { ...locale, startMs, sharing });
+  const tariff = toChainTariff(parseTariff(proposal.tariff, locale.currency), {
+    ...locale,
+    startMs,
+    sharing,
+  });
   const { sharedMicroEurPerKwh } = base.tariff;
   return { policy: { ...base, tariff: { ...tariff, sharedMicroEurPerKwh } }, fromStep };
 }

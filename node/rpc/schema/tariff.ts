@@ -1,6 +1,6 @@
 /** The regulator's proposals that schedule a tariff or renew its calendar. */
 import * as z from 'zod';
-import { currencySchema, holidaysSchema, tariffSchema, timeZoneSchema } from '../../tariffs/schema.ts';
+import { currencySchema, holidaysSchema, timeZoneSchema } from '../../tariffs/schema.ts';
 import { uint32 } from './common.ts';
 
 export function tariffProposals() {
@@ -15,7 +15,11 @@ export function tariffProposals() {
   return [
     z.strictObject({
       kind: z.literal('tariff'),
-      tariff: tariffSchema.describe('as in the community file; replaces all prices and holidays'),
+      // Text, because every number in the RPC is an integer and these prices are decimals.
+      tariff: z
+        .string('expected the tariff as JSON text')
+        .max(16_384)
+        .describe('JSON5 text of the tariff in a community file; replaces all prices and holidays'),
       timeZone: timeZoneSchema.optional().describe(firstTime),
       currency: currencySchema.optional().describe(firstTime),
       ...start,

@@ -1,11 +1,10 @@
 /** `wattmesh regulator set-tariff|extend-calendar`. */
 import type { Argv } from 'yargs';
-import { withNodeOptions } from '../../options.ts';
 import { printNote } from '../../output.ts';
-import { propose } from './transactions.ts';
+import { propose, withDecreeOptions } from './transactions.ts';
 
 function withStartOptions(y: Argv) {
-  return withNodeOptions(y)
+  return withDecreeOptions(y)
     .option('from-date', { type: 'string', describe: 'Apply from local midnight of this date, YYYY-MM-DD' })
     .option('from-step', {
       type: 'number',
@@ -28,7 +27,13 @@ function setTariffCommand(y: Argv): Argv {
         .example('$0 regulator set-tariff tariff.json --from-date 2027-04-01', 'Change prices on 1 April'),
     async ({ file, fromDate, fromStep, ...args }) => {
       const terms = (await import('./tariff-file.ts')).readTariffFile(file);
-      await propose(args, { kind: 'tariff', ...terms, fromDate, fromStep });
+      await propose(args, {
+        kind: 'tariff',
+        ...terms,
+        tariff: JSON.stringify(terms.tariff),
+        fromDate,
+        fromStep,
+      });
       if (terms.tariff.incentive !== undefined) printNote('note: the incentive is not stored on the chain');
     },
   );
