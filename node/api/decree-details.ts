@@ -3,6 +3,7 @@ import { referenceHex } from '../market/postings.ts';
 import { admissionOf } from '../market/rules/joining.ts';
 import { calendarMs } from '../market/windows.ts';
 import { accountName } from '../protocol/accounts.ts';
+import { AUTHORITY_ROLES, type AuthorityChange } from '../protocol/authority-types.ts';
 import { kindOf, payloadOf } from '../protocol/codec.ts';
 import { localeOf } from '../protocol/locale.ts';
 import {
@@ -64,6 +65,19 @@ function admissionLines(state: StateStore, body: TransactionBody): string[] {
   ];
 }
 
+function authorityLines(state: StateStore, change: AuthorityChange): string[] {
+  const { oldKey, newKey, member, threshold } = change;
+  const role = AUTHORITY_ROLES[change.role];
+  const holder = state.miners().find(({ key }) => equalBytes(key, oldKey))?.member;
+  const of = (account?: number) =>
+    role === 'miner' && account !== undefined ? ` of ${accountName(account)}` : '';
+  return [
+    oldKey.some(Boolean) && `remove ${role} key ${toHex(oldKey)}${of(holder)}`,
+    newKey.some(Boolean) && `add ${role} key ${toHex(newKey)}${of(member)}`,
+    role === 'regulator' && `signatures needed afterwards: ${threshold}`,
+  ].filter((line) => line !== false);
+}
+
 function fieldLines(value: unknown, path = ''): string[] {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     return [`${path}: ${path === 'member' ? accountName(Number(value)) : JSON.stringify(value)}`];
@@ -76,6 +90,7 @@ export function decreeDetails(genesis: Genesis, state: StateStore, body: Transac
   if (kind === 'post') return payloadOf(body, kind).entries.map((entry) => postingLine(state, entry));
   if (kind === 'amend') return amendmentLines(genesis, state, payloadOf(body, kind));
   if (kind === 'admit' || kind === 'admitWithLimit') return admissionLines(state, body);
+  if (kind === 'authority') return authorityLines(state, payloadOf(body, kind));
   const unchanged = new Set(fieldLines(jsonOf(state.policy()), 'policy'));
   return fieldLines(jsonOf(body.payload.value)).filter((line) => !unchanged.has(line));
 }
