@@ -1,5 +1,6 @@
 /** Drives the core in the daemon: events in from the adapters, effects out to them. */
 
+import { earliestTimestampMs } from '../consensus/header.ts';
 import type { CoreEvent, Effect, Notice } from '../core/events.ts';
 import type { Core } from '../core/node.ts';
 import type { Logger } from '../log/logger.ts';
@@ -203,10 +204,14 @@ function mine(runtime: RuntimeState, effect: Extract<Effect, { type: 'mine' }>):
   const { jobId, body, earliestMs } = effect;
   runtime.job = effect;
   if (store.waiting() !== null) return;
+  const { chain } = runtime.parts.core;
   miner?.mine({
     id: jobId,
     target: body.target,
     earliestMs,
+    // A block dated at the end of the author-spacing waiver would be too far ahead for any node, this one included,
+    // and a miner signs only once per parent.
+    waitsForClock: earliestMs > earliestTimestampMs(chain.tip(), chain.rules.genesis.params.spacingMs),
     rootAt: (timestampMs) => HeaderBody.hashTreeRoot({ ...body, timestampMs }),
   });
 }

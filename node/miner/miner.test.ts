@@ -136,6 +136,17 @@ describe('miner', () => {
     expect(errors).toEqual([]);
   });
 
+  it('does not start a job that waits for the clock before its time', async () => {
+    let clockMs = 1000;
+    const { miner, found } = setup({ now: () => clockMs, refreshMs: 5 });
+    await miner.start();
+    const asked = vi.fn(rootAt);
+    miner.mine({ id: 1, target: CERTAIN, earliestMs: 23_000, waitsForClock: true, rootAt: asked });
+    expect(asked).not.toHaveBeenCalled();
+    clockMs = 23_007;
+    await vi.waitFor(() => expect(found).toMatchObject([{ timestampMs: 23_007 }]), WAIT);
+  });
+
   it('refreshes the timestamp alone, never below the earliest', async () => {
     const asked: number[] = [];
     let clockMs = 1000;

@@ -17,6 +17,8 @@ export interface MiningJob {
   readonly target: bigint;
   /** The least timestamp the block may carry. */
   readonly earliestMs: number;
+  /** Idle until the clock reaches `earliestMs`, instead of dating the block ahead. */
+  readonly waitsForClock?: boolean;
 }
 
 export interface FoundNonce {
@@ -169,7 +171,9 @@ function refresh(state: MinerState): void {
 }
 
 function postJob({ current, options, supervisor }: MinerState): void {
-  if (current !== null) supervisor.post({ type: 'job', job: workerJob(current, options) });
+  if (current === null) return;
+  const isEarly = current.job.waitsForClock && options.now() < current.job.earliestMs;
+  supervisor.post(isEarly ? { type: 'cancel' } : { type: 'job', job: workerJob(current, options) });
 }
 
 function receive(state: MinerState, message: FromWorker): void {

@@ -7,7 +7,8 @@ import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { SETTINGS, variableOf } from '../../../node/config/layers.ts';
-import { readRunningFile } from '../../../node/config/running-file.ts';
+import { readRunningFile, readToken } from '../../../node/config/running-file.ts';
+import { clientOf } from '../../../node/rpc/client-pool.ts';
 import { buildFounding } from '../../../node/services/setup/founding/build.ts';
 import { createFounders } from '../../../node/services/setup/founding/testing/founders.ts';
 import { freePort } from '../../../node/util/testing/port.ts';
@@ -26,12 +27,12 @@ it.runIf(has('docker-compose'))('Compose passes known settings and does not publ
 });
 
 it.runIf(has('helm'))(
-  "the chart's command waits for the genesis, then starts with encrypted keys",
+  "the chart's command waits for the genesis, then mines alone with encrypted keys",
   async () => {
     const dir = mkdtempSync(join(tmpdir(), 'wattmesh-member-'));
     const [home, password] = [join(dir, 'home0'), join(dir, 'password')];
     const founders = await createFounders(dir, await freePort());
-    const { genesisHash } = buildFounding(founders, Date.now()).founding;
+    const { genesisHash } = buildFounding({ ...founders, rehearsal: true }, Date.now()).founding;
     const loopback = 'p2p.host=127.0.0.1,p2p.port=0,metering.host=127.0.0.1,metering.port=0,rpc.port=0';
     const values = `--set=image=wattmesh,passwordSecret=keys,settings={${loopback}}`;
     const { spec } = rendered(
@@ -62,6 +63,8 @@ it.runIf(has('helm'))(
     expect(await member('key', 'encrypt', '--new-password-file', password)).toMatchObject({ code: 0 });
     expect(await member('genesis', 'accept', founders.out)).toMatchObject({ code: 0 });
     await until('the node runs', () => readRunningFile(home) !== null);
-    expect(JSON.parse((await member('chain', 'info', '--json')).out)).toMatchObject({ genesisHash });
+    const node = clientOf({ url: readRunningFile(home)!.url, token: readToken(home), timeoutMs: 60_000 });
+    expect(await node.call('chain_getInfo', {})).toMatchObject({ genesisHash });
+    await until('author spacing is waived', async () => (await node.call('chain_getInfo', {})).height >= 2);
   },
 );
