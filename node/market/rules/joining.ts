@@ -130,7 +130,7 @@ export function admissionOf(body: TransactionBody): {
 
 function checkAdmit(context: BlockContext, body: TransactionBody): Violation | null {
   const { registration, miner, terms } = admissionOf(body);
-  if (miner) return violation('ADMIT_MINER', 'the set of miners is fixed at genesis in this version');
+  if (miner) return violation('ADMIT_MINER', 'an admission cannot add a miner');
   const found = waiting(context).find(({ id }) => equalBytes(id, registration));
   if (found === undefined) return violation('ADMIT_UNKNOWN', 'no such registration is pending');
   if (isKeyTaken(context, found.member.key))

@@ -161,6 +161,7 @@ export async function rotateKey(args: FolderArguments): Promise<void> {
   }
   printResult(args.json, { status: 'waiting', publicKey }, () => [
     `The new key is ${publicKey}. The old key stays valid until the regulator's rotation takes effect.`,
+    `If the node mines, first restart it and have this take effect: wattmesh regulator miner rekey ${member ?? 'MEMBER'} ${publicKey}`,
     `1. A regulator runs: wattmesh regulator rotate-key ${member ?? 'MEMBER'} ${publicKey}`,
     '2. When "wattmesh member status" shows unknown, restart the node to load the new key.',
     '3. Run "wattmesh key rotate" again to remove the old key.',

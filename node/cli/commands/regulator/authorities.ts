@@ -5,7 +5,7 @@ import type { MinerChangeRow } from '../../../rpc/schema/authorities.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
-import { propose } from './transactions.ts';
+import { propose, withDecreeOptions } from './transactions.ts';
 
 const required = (describe: string) => ({ type: 'string', demandOption: true, describe }) as const;
 const MEMBER = required('Member, such as p-0003');
@@ -72,7 +72,7 @@ function minerCommand(y: Argv): Argv {
         'add <member>',
         'Make a member a miner',
         (options) =>
-          withNodeOptions(options)
+          withDecreeOptions(options)
             .positional('member', MEMBER)
             .example('$0 regulator miner add p-0010', 'Its full node should be running'),
         (args) => propose(args, { kind, add: args.member }),
@@ -81,7 +81,7 @@ function minerCommand(y: Argv): Argv {
         'remove <member>',
         'Remove a miner',
         (options) =>
-          withNodeOptions(options)
+          withDecreeOptions(options)
             .positional('member', MEMBER)
             .example('$0 regulator miner remove p-0003', 'At least ten must remain'),
         (args) => propose(args, { kind, remove: args.member }),
@@ -90,7 +90,7 @@ function minerCommand(y: Argv): Argv {
         'replace <member> <successor>',
         "Give a miner's seat to another member",
         (options) =>
-          withNodeOptions(options)
+          withDecreeOptions(options)
             .positional('member', MEMBER)
             .positional('successor', MEMBER)
             .example('$0 regulator miner replace p-0003 p-0010', 'The quorum stays the same'),
@@ -100,7 +100,7 @@ function minerCommand(y: Argv): Argv {
         'rekey <member> <key>',
         "Replace a miner's block-signing key",
         (options) =>
-          withNodeOptions(options)
+          withDecreeOptions(options)
             .positional('member', MEMBER)
             .positional('key', NEW_KEY)
             .example(
@@ -121,7 +121,7 @@ function oracleCommand(y: Argv): Argv {
         'add <key>',
         'Add an oracle',
         (options) =>
-          withNodeOptions(options)
+          withDecreeOptions(options)
             .positional('key', NEW_KEY)
             .example('$0 regulator oracle add 8a88...', 'It gets the lowest free number'),
         (args) => propose(args, { kind, add: args.key }),
@@ -130,7 +130,7 @@ function oracleCommand(y: Argv): Argv {
         'remove <key>',
         'Remove an oracle',
         (options) =>
-          withNodeOptions(options)
+          withDecreeOptions(options)
             .positional('key', OLD_KEY)
             .example('$0 regulator oracle remove 3f2a...', 'At least three must remain'),
         (args) => propose(args, { kind, remove: args.key }),
@@ -139,7 +139,7 @@ function oracleCommand(y: Argv): Argv {
         'rekey <old> <key>',
         "Replace an oracle's key",
         (options) =>
-          withNodeOptions(options)
+          withDecreeOptions(options)
             .positional('old', OLD_KEY)
             .positional('key', NEW_KEY)
             .example('$0 regulator oracle rekey 3f2a... 8a88...', 'It keeps its number'),
@@ -151,7 +151,7 @@ function oracleCommand(y: Argv): Argv {
 
 function keyCommand(y: Argv): Argv {
   const kind = 'changeRegulator';
-  const withThreshold = (options: Argv) => withNodeOptions(options).option('threshold', THRESHOLD);
+  const withThreshold = (options: Argv) => withDecreeOptions(options).option('threshold', THRESHOLD);
   return y.command('key', "Change the regulator's own keys, from the next block", (group) =>
     group
       .command(
@@ -189,7 +189,7 @@ function keyCommand(y: Argv): Argv {
         'threshold <threshold>',
         'Set how many regulator keys must sign',
         (options) =>
-          withNodeOptions(options)
+          withDecreeOptions(options)
             .positional('threshold', { ...THRESHOLD, demandOption: true })
             .example('$0 regulator key threshold 2', 'Any two keys'),
         ({ threshold, ...args }) => propose(args, { kind, threshold }),
