@@ -71,6 +71,7 @@ test('a relay serves more homes than the default 15 reservations and 12 mesh pee
   const relay = await cluster.node(relayOptions());
   const homes = await Promise.all(Array.from({ length: 17 }, () => startHome('a', [relay])));
   await until('all in the mesh', () => relay.network.meshPeers('tx').length === 17);
+  await until('subscribed', () => homes[0]!.network.meshPeers('tx').length === 1);
   await homes[0]!.network.publish('tx', bytesOf('order'));
   await until('gossip', () => homes.slice(1).every(({ received }) => received.includes('order')));
   expect(await answerBytes(homes[0]!, homes[16]!)).toBe(ANSWER_BYTES);

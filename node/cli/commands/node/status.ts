@@ -86,7 +86,7 @@ export function peersCommand(y: Argv): Argv {
           ['PEER', 'ADDRESS', 'DIRECTION', '>SCORE', '>RTT ms', 'MESH'],
           peers.map((peer) => [
             peer.peerId,
-            peer.address.replace(/\/p2p\/.*$/, ''),
+            peer.address.replace(/\/p2p\/[^/]*/g, ''),
             peer.direction,
             String(peer.score),
             peer.rttMs === null ? '-' : String(peer.rttMs),

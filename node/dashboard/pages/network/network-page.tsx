@@ -82,7 +82,7 @@ function Peers() {
             { title: text.peer, cell: ({ peerId }) => <code title={peerId}>{peerId.slice(-10)}</code> },
             {
               title: text.address,
-              cell: ({ address }) => <code title={address}>{address.split('/p2p/')[0]}</code>,
+              cell: ({ address }) => <code title={address}>{address.replace(/\/p2p\/[^/]*/g, '')}</code>,
             },
             { title: text.direction, cell: ({ direction }) => text.directions[direction] },
             { title: text.since, cell: ({ connectedAtMs }) => clock(connectedAtMs) },
