@@ -35,7 +35,8 @@ export function keySeedsOf(manifest: Manifest, node: ManifestNode): NodeKeySeeds
 
 /** What the chain of a testnet is called. */
 export function chainNameOf({ preset, config, community, seed }: Manifest): string {
-  return config === null && !community ? `${preset}-${seed}` : `${preset}${CONFIGURED_MARK}${seed}`;
+  if (community) return `community-${seed}`;
+  return config === null ? `${preset}-${seed}` : `${preset}${CONFIGURED_MARK}${seed}`;
 }
 
 /** The genesis of a testnet: a function of its manifest alone. Throws the codes of `presetOf`. */
