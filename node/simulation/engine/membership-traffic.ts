@@ -68,7 +68,8 @@ export function randomMembershipBody(rng: Rng, view: MembershipView): Transactio
   };
   const own = { step, account: rng.below(members.length), sequence: 0 };
   const registers = () => ({ importWh: rng.below(1e7), exportWh: rng.below(1e7) });
-  switch (rng.below(8)) {
+  const isAdmitting = registrations.length > 0 && members.length < 14 && rng.below(2) === 0;
+  switch (isAdmitting ? 0 : rng.below(8)) {
     case 0: {
       const registration = registrations[0]?.id ?? new Uint8Array(32);
       const creditLimitNanoEur = pick(rng, [10n ** 13n, 10n ** 18n + 1n]);
