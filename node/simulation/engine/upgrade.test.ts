@@ -1,10 +1,14 @@
 /** Light, snapshot and pruned nodes across an upgrade. None of them holds the upgrade file. */
 import { beforeAll, expect, it } from 'vitest';
+import { changesUpTo } from '../../consensus/miner-set.ts';
 import { createLightCore } from '../../core/light/node.ts';
 import { installHasher } from '../../crypto/hasher.ts';
 import { SILENT } from '../../host/testing/node.ts';
+import { openSteps } from '../../market/windows.ts';
+import { blockId, createBody } from '../../protocol/codec.ts';
 import { State } from '../../protocol/state.ts';
 import { createLightServer } from '../../services/light/light-server.ts';
+import { toHex } from '../../util/bytes.ts';
 import { createRng } from '../../util/rng.ts';
 import { createSimCommunity } from './community.ts';
 import { simulatedSigner, simulatedVerifier } from './keys.ts';
@@ -50,7 +54,7 @@ async function start(fromStep: number) {
     for (let seconds = 0; seconds < 1000 && !isReached(); seconds++) await simulation.run(1000);
     expect(isReached()).toBe(true);
   };
-  return { simulation, chain, versionAt, until };
+  return { simulation, community, chain, versionAt, until };
 }
 
 /** A light node of `MEMBER`; `follow` lets it query the holder until both have the same tip. */
@@ -75,7 +79,8 @@ function attachLight({ world, machines }: Simulation) {
     return effects.find((effect) => effect.type === 'askFull');
   };
   let asked = step({ type: 'peerUp', peer: 'holder' });
-  return async function follow() {
+  return async function follow(checkpoint?: Uint8Array) {
+    if (checkpoint !== undefined) light.chain.checkpoints.accept(checkpoint);
     const core = machine.core!;
     const submit = () => Promise.reject(new Error('the light node submits nothing'));
     const server = createLightServer({ core, store: machine.store!, log: SILENT, submit });
@@ -92,7 +97,7 @@ function attachLight({ world, machines }: Simulation) {
     expect(proven.state.account(MEMBER)).toEqual(
       core.chain.execution(core.chain.tip()).state.account(MEMBER),
     );
-    return proven;
+    return { ...proven, finalHeight: light.chain.final().height };
   };
 }
 
@@ -145,5 +150,47 @@ it('nodes join from snapshots of both versions, and restart after pruning the ac
   expect(await rejoin(JOINER)).toEqual({ base: 6, tip: 6 });
   simulation.crash(PRUNED, 'torn');
   expect(await rejoin(PRUNED)).toEqual({ base: 6, tip: 6 });
+  expect(simulation.machines.flatMap(({ bans }) => bans)).toEqual([]);
+});
+
+it('light and snapshot nodes of an upgraded chain follow a miner change and a recovery', async () => {
+  const { simulation, community, chain, versionAt, until } = await start(1);
+  const follow = attachLight(simulation);
+  const core = simulation.machines[HOLDER]!.core!;
+  /** Moves a miner to its meter key; returns the block of the change. */
+  const rekey = async (member: number) => {
+    const { account, meter } = community.members[member]!;
+    const before = core.chain.tip();
+    const payload = { role: 0, oldKey: account.publicKey, newKey: meter.publicKey, member, threshold: 0 };
+    const step = openSteps(community.document.genesis, core.clockMs()).end - 1;
+    const sequence = core.chain.execution(before).state.market().adminSequence;
+    simulation.crash(member);
+    Object.assign(simulation.machines[member]!.options.miner!, { signer: meter });
+    await simulation.restart(member);
+    simulation.submit(
+      HOLDER,
+      community.decree(createBody({ kind: 'authority', step, account: 0, sequence, payload })),
+    );
+    await until(() => core.chain.tip().height > before.height + 8);
+    return blockId(changesUpTo(core.chain.minerSchedule(core.chain.tip()).decreed).at(-1)!.signed.header);
+  };
+  await until(() => versionAt(HOLDER) === 6);
+  await rekey(3);
+  await until(() => core.chain.tip().author === 3);
+  expect((await follow()).state.miners()[3]!.key).toEqual(community.members[3]!.meter.publicKey);
+
+  simulation.crash(3);
+  const checkpoint = await rekey(FULL);
+  const stalled = core.chain.tip().height;
+  for (const node of [HOLDER, PRUNED, FULL]) chain(node).checkpoints.accept(checkpoint);
+  await until(() => core.chain.final().height > stalled + 70);
+  expect((await follow(checkpoint)).finalHeight).toBeGreaterThan(stalled);
+
+  await simulation.restart(JOINER);
+  await simulation.run(20_000);
+  expect(chain(JOINER).checkpoints.awaited()).toBe(toHex(checkpoint));
+  chain(JOINER).checkpoints.accept(checkpoint);
+  await until(() => chain(JOINER).tip().idHex === core.chain.tip().idHex);
+  expect(chain(JOINER).baseHeight()).toBeGreaterThan(stalled);
   expect(simulation.machines.flatMap(({ bans }) => bans)).toEqual([]);
 });

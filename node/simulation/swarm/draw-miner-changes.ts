@@ -36,19 +36,19 @@ function drawChanges(random: Random, plan: Plan, seated: number[], spare: number
   let atMs = 0;
   return range(4).map((i) => {
     if (i === 0 || random.chance(0.5)) atMs += Math.round(random.between(0.02, 0.2) * plan.safetyMs);
-    const kind = spare.length === 0 ? 'rekey' : random.pick(['add', 'add', 'remove', 'replace', 'rekey']);
+    const kind = random.pick(['add', 'add', 'remove', 'replace', 'rekey']);
     const remove = kind === 'add' ? null : seated.pop()!;
     if (kind === 'remove') return { atMs, remove, add: null };
     return { atMs, remove, add: kind === 'rekey' ? remove : spare.pop()! };
   });
 }
 
-/** Needs at least ten nodes. One plan in three that has spare nodes loses four miners and recovers. */
+/** Needs at least `CHANGING_NODES` nodes. One plan in three loses four miners and recovers. */
 export function withMinerChanges(plan: Plan): Plan {
   const random = createPlanRng(BigInt(plan.seed), 'miner changes');
   const { nodes, safetyMs } = plan;
   const spare = range(nodes).slice(MIN_MINERS);
-  const recovers = spare.length > 0 && random.chance(1 / 3);
+  const recovers = random.chance(1 / 3);
   const adversaries = plan.adversaries
     .filter(({ node }) => node < MIN_MINERS)
     .slice(0, recovers ? 0 : TOLERATED);

@@ -1,6 +1,5 @@
 /** From a seed to a plan: every feature is on in some seeds and off in others. */
 
-import { MIN_MINERS } from '../../protocol/authorities.ts';
 import { CHANGING_NODES, withMinerChanges } from './draw-miner-changes.ts';
 import { withUpgrade } from './draw-upgrade.ts';
 import { ADVERSARIES, CRASH_MODES, type Fault, type Plan, toleratedMiners } from './plan.ts';
@@ -63,9 +62,9 @@ export function drawPlan(seed: bigint, options: DrawOptions = {}): Plan {
   const { nodes = CHANGING_NODES } = options;
   // By default every sixth version 6 seed, where there are enough nodes.
   const isTurn =
-    options.protocol === undefined && !options.everything && seed % 18n === 0n && nodes >= MIN_MINERS;
+    options.protocol === undefined && !options.everything && seed % 18n === 0n && nodes >= CHANGING_NODES;
   if (protocol === 'miner-changes' || isTurn) {
-    return withMinerChanges(drawVersion5(seed, { ...options, nodes: Math.max(nodes, MIN_MINERS) }));
+    return withMinerChanges(drawVersion5(seed, { ...options, nodes: Math.max(nodes, CHANGING_NODES) }));
   }
   const plan = drawVersion5(seed, options);
   if (protocol === 'upgrade') return withUpgrade(plan);
