@@ -14,6 +14,7 @@ function homeWith(storedWh: number | null, change: Partial<BatteryControlOptions
   const control = createBatteryControl({
     genesis,
     account: 1,
+    connectionW: 6000,
     battery: { capacityWh: 10_000, powerW: 2000, efficiencyBps: 9000, wearMicroEurPerKwh: 5000 },
     dispatcher: 'look-ahead',
     trading: { reserveWh: 0 },

@@ -1,7 +1,7 @@
 /** A member's battery over time: its charge, its plans, its open offers, and the set-points that deliver its trades. */
 
 import { type Battery, type BatteryBounds, greedyBattery } from '../household/battery.ts';
-import { stepAt, stepsPerDay } from '../market/windows.ts';
+import { connectionLimitWh, stepAt, stepsPerDay } from '../market/windows.ts';
 import type { Genesis } from '../protocol/types.ts';
 import { getOrInsert } from '../util/maps.ts';
 import { HOUR_MS } from '../util/time.ts';
@@ -28,6 +28,7 @@ const RECOVERY_HOURS = 168;
 export interface BatteryControlOptions {
   readonly genesis: Genesis;
   readonly account: number;
+  readonly connectionW: number;
   readonly battery: Battery & { readonly initialWh?: number };
   readonly dispatcher: Dispatcher;
   /** Null: the battery serves its own home only. */
@@ -59,6 +60,8 @@ interface Booking {
   /** The part of an ask that the forecast expects to sell, >= 0. */
   expectedWh: number;
   contractedWh: number;
+  /** The import planned for charging, whether or not neighbours supply it; >= 0. */
+  gridWh: number;
   /** Null: not cleared yet. */
   clearedWh: number | null;
 }
@@ -113,13 +116,16 @@ function bookingOf({ bookings }: Control, step: number): Booking {
     offeredWh: 0,
     expectedWh: 0,
     contractedWh: 0,
+    gridWh: 0,
     clearedWh: null,
   }));
 }
 
 function agreedWhOf({ bookings }: Control, step: number): number {
   const booking = bookings.get(step);
-  return booking?.clearedWh ?? booking?.contractedWh ?? 0;
+  if (booking === undefined) return 0;
+  const tradedWh = booking.clearedWh ?? booking.contractedWh;
+  return booking.gridWh > 0 ? Math.max(booking.gridWh, tradedWh) : tradedWh;
 }
 
 /** A trade overrides the bound that would hinder its delivery. */
@@ -199,8 +205,10 @@ function lookAhead(control: Control, step: number, view: MarketView, isTrading: 
     const { prices, demandWh } = community.at(at, view);
     day.push({ loadWh, pvWh, prices, demandWh: Math.round(share * demandWh) });
   }
+  // Only a tariff that the community entered is known to be what its members pay.
+  const chargesFromGrid = view.policy.tariff.local !== undefined;
   const plan = planBattery(
-    { battery, durationMs: genesis.params.stepNominalMs, isTrading, reserveWh, confidence },
+    { battery, durationMs: genesis.params.stepNominalMs, isTrading, reserveWh, confidence, chargesFromGrid },
     day,
   );
   return { plan, demandWh: day[0]!.demandWh };
@@ -247,7 +255,16 @@ function planStep(control: Control, step: number, view: MarketView): StepPlan {
     flow = run(control, energy, storedBeforeWh, ahead.plan.bounds);
     // Bounds are set only where they are expected to bind, so that forecast errors go to the battery first.
     if (flow.storedWh !== greedy.storedWh) booking.bounds = ahead.plan.bounds;
-    if (isTrading) offer = offerOf(control, ahead, steps, flow.gridImportWh - flow.gridExportWh);
+    if (!control.compliance.bid.isOnProbation()) {
+      booking.gridWh = Math.min(
+        ahead.plan.gridWh(storedBeforeWh),
+        connectionLimitWh(genesis, control.connectionW),
+      );
+    }
+    if (booking.gridWh > 0) {
+      booking.bounds = ahead.plan.bounds;
+      flow = run(control, energy, storedBeforeWh, guideOf(control, step, booking.gridWh));
+    } else if (isTrading) offer = offerOf(control, ahead, steps, flow.gridImportWh - flow.gridExportWh);
     if (offer !== null) {
       booking.offeredWh = offer.side === 'bid' ? offer.energyWh : -offer.energyWh;
       booking.expectedWh = Math.max(0, Math.min(-booking.offeredWh, ahead.demandWh));

@@ -57,6 +57,25 @@ describe('a battery plan', () => {
     expect(planOf({}, {}).bid(0).energyWh).toBe(0);
   });
 
+  it('charges from the grid only for a peak that covers the losses, and asks enough to recover the cost', () => {
+    const options = {
+      battery,
+      durationMs: 3_600_000,
+      isTrading: true,
+      confidence: 1,
+      reserveWh: 0,
+      chargesFromGrid: true,
+    };
+    const peak = (buy: number) => ({ ...IDLE, loadWh: 900, demandWh: 450, prices: band(buy, 80_000) });
+    expect(planBattery(options, [IDLE, peak(500_000)]).gridWh(0)).toBe(1500);
+    expect(planBattery(options, [IDLE, peak(360_000)]).gridWh(0)).toBe(1000);
+    expect(planBattery(options, [IDLE, peak(330_000)]).gridWh(0)).toBe(0);
+    expect(planBattery({ ...options, chargesFromGrid: false }, [IDLE, peak(500_000)]).gridWh(0)).toBe(0);
+    expect(planBattery(options, [peak(500_000), IDLE]).ask(5000).limitMicroEurPerKwh).toBeGreaterThan(
+      300_000 / 0.9 + 5000,
+    );
+  });
+
   it.each([
     ['a thin spread', band(105_000, 95_000)],
     ['charges on shared energy', band(300_000, 80_000, 100_000)],

@@ -16,6 +16,11 @@ const BID_POSITION = 0.33;
 /** A later trade counts as this much worse, as it may not happen. */
 const LATER_POSITION = 0.02;
 
+/** The highest limit at which energy bought from the aggregator still finds buyers. */
+const MAX_ASK_POSITION = 0.8;
+/** Least expected gain per kWh on energy bought from the aggregator. */
+const GRID_MARGIN_MICRO_EUR_PER_KWH = 5000;
+
 /** Factors on the forecasts, and how far a plan looks ahead; the forecast day repeats. */
 interface Scenario {
   readonly load: number;
@@ -59,6 +64,13 @@ export interface PlanOptions {
   readonly confidence: number;
   /** Never sold. */
   readonly reserveWh: number;
+  /** Whether it may buy from the aggregator ahead of a dearer period. */
+  readonly chargesFromGrid?: boolean;
+}
+
+interface Planning extends PlanOptions {
+  /** Cost per kWh of discharging what was bought at the day's lowest price; null: it pays in no step. */
+  readonly refillPrice: number | null;
 }
 
 export interface Quote {
@@ -72,6 +84,8 @@ export interface BatteryPlan {
   /** For the charge at the start of the step. */
   ask(storedWh: number): Quote;
   bid(storedWh: number): Quote;
+  /** The import that charges the battery even if no neighbour sells; 0: none. */
+  gridWh(storedWh: number): number;
 }
 
 function priceAt(prices: PriceBand, position: number): number {
@@ -79,8 +93,29 @@ function priceAt(prices: PriceBand, position: number): number {
   return sell + Math.round(position * (buy - charges - sell));
 }
 
+/** Per stored kWh. */
+function gridChargePrice({ efficiencyBps }: Battery, prices: PriceBand): number {
+  return (prices.buyMicroEurPerKwh * BPS_ONE) / efficiencyBps + GRID_MARGIN_MICRO_EUR_PER_KWH;
+}
+
+function refillPriceOf(
+  { battery, isTrading, chargesFromGrid }: PlanOptions,
+  day: readonly StepForecast[],
+): number | null {
+  if (!isTrading || !chargesFromGrid) return null;
+  const price =
+    Math.min(...day.map(({ prices }) => gridChargePrice(battery, prices))) + battery.wearMicroEurPerKwh;
+  return day.some(({ prices }) => prices.buyMicroEurPerKwh > price) ? price : null;
+}
+
+/** Raises the ask in a dear period, so that charging from the grid for neighbours pays the owner. */
+function askPremium(refillPrice: number | null, prices: PriceBand): number {
+  if (refillPrice === null || refillPrice > priceAt(prices, MAX_ASK_POSITION)) return 0;
+  return Math.max(0, Math.ceil(refillPrice) + 1 - priceAt(prices, ASK_POSITION - LATER_POSITION));
+}
+
 function opportunitiesOf(
-  { battery, durationMs }: PlanOptions,
+  { battery, durationMs, refillPrice }: Planning,
   step: StepForecast,
   scenario: Scenario,
 ): Opportunities {
@@ -97,7 +132,7 @@ function opportunitiesOf(
   const discharge = (wh: number, price: number) => ({ wh, price: price - battery.wearMicroEurPerKwh });
   const local =
     demandWh > 0
-      ? priceAt(prices, ASK_POSITION - LATER_POSITION)
+      ? priceAt(prices, ASK_POSITION - LATER_POSITION) + askPremium(refillPrice, prices)
       : priceAt(prices, BID_POSITION + LATER_POSITION) + prices.chargesMicroEurPerKwh;
   // Between the home's own flow and that flow with the neighbours', the local price applies; beyond, the aggregator's.
   const lowWh = netWh + Math.min(0, demandWh);
@@ -106,6 +141,10 @@ function opportunitiesOf(
     charges: [
       charge(within(-highWh), prices.sellMicroEurPerKwh),
       charge(within(-lowWh) - within(-highWh), local),
+      {
+        wh: refillPrice === null ? 0 : Math.floor((limitWh - within(-lowWh)) * efficiency),
+        price: gridChargePrice(battery, prices),
+      },
     ],
     discharges: [
       discharge(within(lowWh), prices.buyMicroEurPerKwh),
@@ -115,7 +154,7 @@ function opportunitiesOf(
 }
 
 /** The value of the charge after the first step of `day`. */
-function curveOf(options: PlanOptions, day: readonly StepForecast[], scenario: Scenario): ValueCurve {
+function curveOf(options: Planning, day: readonly StepForecast[], scenario: Scenario): ValueCurve {
   const { battery, isTrading } = options;
   const steps = day.map((step) => opportunitiesOf(options, step, scenario));
   // Below every price at which the battery would buy, so that it never hoards.
@@ -126,8 +165,9 @@ function curveOf(options: PlanOptions, day: readonly StepForecast[], scenario: S
   return storageValue(battery.capacityWh, horizon, Math.max(0, lowest - battery.wearMicroEurPerKwh - 1));
 }
 
-/** Plans the first step of `day`. The battery neither charges from the aggregator nor sells to it. */
-export function planBattery(options: PlanOptions, day: readonly StepForecast[]): BatteryPlan {
+/** Plans the first step of `day`. The battery never sells to the aggregator. */
+export function planBattery(given: PlanOptions, day: readonly StepForecast[]): BatteryPlan {
+  const options = { ...given, refillPrice: refillPriceOf(given, day) };
   const { battery, durationMs, reserveWh } = options;
   const { loadWh, pvWh, prices } = day[0]!;
   const curve = curveOf(options, day, options.isTrading ? SELLING : OWN_HOME);
@@ -144,7 +184,10 @@ export function planBattery(options: PlanOptions, day: readonly StepForecast[]):
       loadWh - pvWh + (spareWh > 0 ? -Math.min(limitWh, spareWh) : Math.min(limitWh, Math.max(0, wantedWh)))
     );
   };
-  const [ask, bid] = [priceAt(prices, ASK_POSITION), priceAt(prices, BID_POSITION)];
+  const [ask, bid] = [
+    priceAt(prices, ASK_POSITION) + askPremium(options.refillPrice, prices),
+    priceAt(prices, BID_POSITION),
+  ];
   const keptAbove = prices.buyMicroEurPerKwh - wear + CAUTION_MICRO_EUR_PER_KWH;
   let floorWh = levelWh(curve, keptAbove);
   // Importing in order to keep the charge is a purchase, and is judged like one.
@@ -158,6 +201,15 @@ export function planBattery(options: PlanOptions, day: readonly StepForecast[]):
         reserveWh,
         levelWh(curve, prices.sellMicroEurPerKwh / efficiency - CAUTION_MICRO_EUR_PER_KWH),
       ),
+    },
+    gridWh(storedWh) {
+      if (options.refillPrice === null) return 0;
+      const targetWh = levelWh(
+        curveOf(options, day, buying(options.confidence)),
+        gridChargePrice(battery, prices),
+      );
+      const chargeWh = Math.min(limitWh, Math.floor((targetWh - storedWh) / efficiency));
+      return chargeWh > 0 ? Math.max(0, loadWh - pvWh + chargeWh) : 0;
     },
     ask: (storedWh) => ({
       energyWh: Math.max(0, -meterWh(curve, storedWh, ask, reserveWh)),

@@ -22,7 +22,6 @@ const MAX_LATE_STEPS = 3;
 
 export interface TraderOptions extends BatteryControlOptions {
   readonly neighbourhood: number;
-  readonly connectionW: number;
   readonly pricing: PricingStrategy;
   readonly sizing: SizingName;
   /** The home's load and PV before the first decision, in order. */
