@@ -61,7 +61,7 @@ export interface Mandate {
 export interface Bargaining {
   open(mandate: Mandate, view: MarketView): void;
   /** Anything but `delivered`. */
-  step(event: Exclude<AgentEvent, { type: 'delivered' }>, view: MarketView | null): AgentEffect[];
+  step(event: Exclude<AgentEvent, { type: 'delivered' | 'cleared' }>, view: MarketView | null): AgentEffect[];
   /** What of a mandate no signed contract covers. */
   remainingWh(step: number): number | null;
   contractedWh(step: number): number;
@@ -242,7 +242,7 @@ function remember(table: Table, news: ChainNews): void {
 type Wanted = { step: number | null; event: NegotiationEvent };
 
 function eventsOf(
-  event: Exclude<AgentEvent, { type: 'delivered' }>,
+  event: Exclude<AgentEvent, { type: 'delivered' | 'cleared' }>,
   height: number,
   nowMs: number,
 ): Wanted[] {

@@ -81,6 +81,8 @@ export interface MeteredStep extends Omit<DeliveredStep, 'storedWh'> {
 
 /** `nowMs` is the node's own clock. */
 export type AgentEvent =
+  /** Auction results, ahead of the `tip` event that repeats them. */
+  | { type: 'cleared'; cleared: ChainNews['cleared'] }
   | { type: 'tip'; nowMs: number; view: MarketView; news: ChainNews }
   | { type: 'delivered'; delivered: MeteredStep }
   | { type: 'tick'; nowMs: number }

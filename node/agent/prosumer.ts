@@ -107,6 +107,10 @@ export function createProsumer(options: ProsumerOptions): Agent {
 }
 
 function onEvent(prosumer: Prosumer, event: AgentEvent): AgentEffect[] {
+  if (event.type === 'cleared') {
+    prosumer.trader.news({ cleared: event.cleared, settled: [], included: [], excluded: [] });
+    return [];
+  }
   if (event.type === 'delivered') {
     prosumer.trader.learn(event.delivered);
     return [];

@@ -140,10 +140,12 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
       const home = settleIn();
       if (home !== null) {
         const { account, agent, meter } = home;
+        const news = newsOf(core, notice, account);
+        // One tip can both clear and end a step, so the battery needs its trades before the meter is read.
+        agent.step({ type: 'cleared', cleared: news.cleared });
         for (const body of meter.onTip(core)) out.push(sign(keys.meter!, body));
         const view = viewOf(core, account);
         if (home.expulsion.isExpelled()) view.suspendedUntilStep = Number.POSITIVE_INFINITY;
-        const news = newsOf(core, notice, account);
         out.push(...signAll(agent.step({ type: 'tip', nowMs: ports.nowMs(), view, news })));
       }
       // Also of orders by hand, on a node without a household.

@@ -1,7 +1,7 @@
 /** A member of a study: the nodes' trader without negotiation, and a simulated battery that follows it. */
 
 import type { HomeEnergy } from '../../agent/home-forecast.ts';
-import type { ChainNews, MarketView } from '../../agent/interface.ts';
+import type { ChainNews, MarketView, MeteredStep } from '../../agent/interface.ts';
 import type { Dispatcher } from '../../agent/planning.ts';
 import { createTrader, type TraderOptions } from '../../agent/trader.ts';
 import { DEFAULT_EFFICIENCY_BPS, greedyBattery } from '../../household/battery.ts';
@@ -38,6 +38,7 @@ export function createStudyMember(options: TraderOptions): StudyMember {
   const { capacityWh, powerW, efficiencyBps } = options.battery;
   const durationMs = options.genesis.params.stepNominalMs;
   let storedWh = options.battery.initialWh ?? 0;
+  let previous: MeteredStep | null = null;
   return {
     news: trader.news,
     order(step, view) {
@@ -50,7 +51,9 @@ export function createStudyMember(options: TraderOptions): StudyMember {
       const interval = { netLoadWh: loadWh - pvWh, storedWh, durationMs, capacityWh, powerW, efficiencyBps };
       const result = greedyBattery(interval, trader.guide(step));
       storedWh = result.storedWh;
-      trader.learn({ step, loadWh, pvWh, storedWh });
+      // A node decides on the step after next while this one is still running, so it knows only the previous one.
+      if (previous !== null) trader.learn(previous);
+      previous = { step, loadWh, pvWh, storedWh };
       return flowOf(realised, result.gridImportWh - result.gridExportWh, storedWh);
     },
   };
