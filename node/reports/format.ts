@@ -22,7 +22,6 @@ export function timeText(utcMs: number, timeZone?: string): string {
     .replace(/\.\d+Z$/, 'Z');
 }
 
-export const withEur = (nanoEur: string | bigint): string => `${moneyText(String(nanoEur))} EUR`;
 export const withCurrency = (nanoEur: string | bigint, currency: string): string =>
   `${moneyText(String(nanoEur))} ${currency}`;
 export const withKwh = (wh: number): string => `${kwhText(wh)} kWh`;

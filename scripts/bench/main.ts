@@ -16,6 +16,7 @@ import { benchMetering } from './metering.ts';
 import { benchDemo, benchProcessStart } from './process.ts';
 import { benchSavings } from './savings.ts';
 import { benchSimulation } from './simulation.ts';
+import { benchStudyMemory } from './study-memory.ts';
 import { benchThroughput } from './throughput.ts';
 import { benchYear } from './year.ts';
 
@@ -62,6 +63,7 @@ export async function main(options: {
   report(...(await benchMetering(options.gateway, wanted)));
   report(...(await benchCatchUp(options, wanted)));
   if (wanted('market-year')) report(benchYear(options.wattmesh));
+  if (wanted('study-memory')) report(benchStudyMemory(options.wattmesh));
   if (wanted('process-start')) report(await benchProcessStart(options.wattmesh, options.node));
   if (wanted('process-rss', 'demo-cpu')) report(...(await benchDemo(options.wattmesh)));
   // They take minutes and need a browser: only when asked for.

@@ -104,7 +104,8 @@ function energyFigures(data: FigureData): Figure[] {
   });
   const prices = categoryChart('line', x, `${currencyOf(data)}/kWh`, {
     local: localKwh.map((kwh, i) => (kwh === 0 ? null : localEur[i]! / kwh)),
-    reference: means((step) => step.wholesaleMicroEurPerKwh, MICRO),
+    // Wholesale prices are in EUR whatever the community's currency.
+    reference: currencyOf(data) === 'EUR' ? means((step) => step.wholesaleMicroEurPerKwh, MICRO) : [],
     'grid import': means((step) => step.gridBuyMicroEurPerKwh, MICRO),
     'grid export': means((step) => step.gridSellMicroEurPerKwh, MICRO),
     pool: means((step) => step.poolMicroEurPerKwh ?? null, MICRO),

@@ -6,7 +6,7 @@ import { KPI_CATALOGUE, KPI_KEYS } from '../../analytics/kpi/kpi-table.ts';
 import type { Table } from '../../charts/spec.ts';
 import { chartTable, escapeText, numberText } from '../../charts/text.ts';
 import { minedText } from '../../reports/chain/summary.ts';
-import { moneyText, withKwh } from '../../reports/format.ts';
+import { withCurrency, withKwh } from '../../reports/format.ts';
 import { currencyOf, type FigureData } from '../../reports/html/data.ts';
 import { type Figure, notebookFigures } from '../../reports/html/figures.ts';
 import { outcomeSentences } from '../../reports/outcome.ts';
@@ -32,9 +32,8 @@ td:first-child,th:first-child{text-align:left}.wide,.plot{overflow-x:auto}.total
 @media screen{.plot+svg{display:none}}@media print{.plot{display:none}}`;
 
 const money = (nanoEur: number, data: FigureData): string =>
-  `${moneyText(String(Math.round(nanoEur)))} ${currencyOf(data)}`;
-const unitText = (unit: string, data: FigureData): string =>
-  readable(unit).unit.replace('EUR', currencyOf(data));
+  withCurrency(String(Math.round(nanoEur)), currencyOf(data));
+const unitText = (unit: string, data: FigureData): string => readable(unit, currencyOf(data)).unit;
 const percent = (part: number, whole: number): string =>
   whole === 0 ? 'none' : `${((100 * part) / whole).toFixed(1)} %`;
 

@@ -1,5 +1,5 @@
 /** Inputs shared by `simulate run` and `simulate compare`, validated before any output is written. */
-import { impliedPreset, presetOf, readConfig } from '../../../community/configured.ts';
+import { configWarnings, impliedPreset, presetOf, readConfig } from '../../../community/configured.ts';
 import type { LoadedCommunity } from '../../../community/file/plan.ts';
 import type { PriceReplay } from '../../../community/prices.ts';
 import { loadRunPrices } from '../../../community/prices.ts';
@@ -42,6 +42,7 @@ interface SimulateInput {
 export async function loadSimulateInput(args: Omit<SimulateArguments, 'seed'>): Promise<SimulateInput> {
   checkSteps(args.steps);
   const config = readConfig(args.config);
+  for (const warning of configWarnings(config)) printNote(`warning: ${warning}`);
   const community = await loadCommunityOption(args);
   const preset = args.preset ?? impliedPreset(config, community?.plan) ?? DEFAULT_PRESET;
   const terms = presetOf({ preset, config, protocol: args.protocol, community: community?.plan });

@@ -1,5 +1,6 @@
 /** What `simulate run --market-only` does; loaded when it is called. */
 
+import { setFlagsFromString } from 'node:v8';
 import type { KpiTable } from '../../../analytics/kpi/kpi-table.ts';
 import { priceText, withKwh } from '../../../reports/format.ts';
 import { outcomeLines } from '../../../reports/outcome.ts';
@@ -50,6 +51,8 @@ function summaryLines(summary: MarketOnlySummary, isPreset: boolean): string[] {
 
 /** `simulate run --market-only`. Throws OUT_FOLDER, PRESET_UNKNOWN, CONFIG_*, PRICE_*, USAGE. */
 export async function runMarketOnly(args: MarketOnlyArguments): Promise<void> {
+  // By default V8 lets garbage grow to several times the live heap, which only long runs reach.
+  setFlagsFromString('--heap-growing-percent=40');
   const input = await loadSimulateInput(args);
   const isPreset = input.community === null;
   const startedMs = performance.now();

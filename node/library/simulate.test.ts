@@ -1,0 +1,100 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { reportPage } from '../studies/report/page.ts';
+import { readReportInput } from '../studies/report/read.ts';
+import { simulate } from './simulate.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'wattmesh-simulate-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Two days across a month's end. Each home draws 1 kWh an hour; the first generates 5 kWh an hour from 10:00 to 14:00. */
+function communityFile(name: string, battery?: object): string {
+  const rows = ['2024-06-30', '2024-07-01'].flatMap((day) =>
+    Array.from(
+      { length: 24 },
+      (_, hour) => `${day}T${String(hour).padStart(2, '0')}:00,1,${hour >= 10 && hour < 14 ? 5 : 0}\n`,
+    ),
+  );
+  writeFileSync(join(folder, 'data.csv'), `time,load,pv\n${rows.join('')}`);
+  const load = { file: 'data.csv', column: 'load', unit: 'kWh' };
+  const file = {
+    name,
+    timeZone: 'America/New_York',
+    location: { latitude: 40.7, longitude: -74 },
+    currency: 'USD',
+    tariff: { buyPerKwh: 0.3, feedInPerKwh: 0.1 },
+    members: [
+      { name: '=1+1', load, pv: { ...load, column: 'pv', kwp: 6 }, battery },
+      { name: '<b>x</b>', load },
+      { name: 'Müller & Söhne', load },
+    ],
+  };
+  const path = join(folder, `${name}.json`);
+  writeFileSync(path, JSON.stringify(file));
+  return path;
+}
+
+it('reports each member in local time and currency, with names as text', async () => {
+  const out = join(folder, 'plain');
+  const report = await simulate({ community: communityFile('plain'), out });
+  expect(report).toMatchObject({
+    currency: 'USD',
+    from: '2024-06-30',
+    to: '2024-07-01',
+    sharedWh: 16_000,
+    capture: 1,
+  });
+  // 16 kWh at the spread of 0.20.
+  expect(report.total.savingNanoEur).toBe('3200000000');
+  expect(report.members).toMatchObject([
+    { name: '=1+1', standAloneCostNanoEur: '8800000000', suppliedWh: 16_000, receivedWh: 0 },
+    {
+      standAloneCostNanoEur: '14400000000',
+      standAloneSelfSufficiency: 0,
+      selfSufficiency: expect.closeTo(4 / 24),
+    },
+    { receivedWh: 8000, sharedByMonthWh: [4000, 4000] },
+  ]);
+  expect(report.sharedEnergy[1]!.byHourWh.slice(9, 15)).toEqual([0, 2000, 2000, 2000, 2000, 0]);
+  expect(readFileSync(join(out, 'savings.csv'), 'utf8')).toContain("p-0000,'=1+1,USD,8.800000000,");
+  const page = reportPage(readReportInput(out), '');
+  expect(page).toContain('<td>&lt;b&gt;x&lt;/b&gt;</td><td>14.40</td>');
+  expect(page).toContain('Müller &amp; Söhne</text>');
+  expect(page.match(/<b>x|.{0,40}\bEUR\b/g)).toBeNull();
+});
+
+it('agrees with the full simulation within 5 % on shared energy and saving', async () => {
+  const options = { community: communityFile('battery', { kwh: 40, kw: 5, initialKwh: 35 }), steps: 16 };
+  const market = await simulate(options);
+  const full = await simulate({ ...options, marketOnly: false });
+  expect(full.members).toHaveLength(3);
+  expect(full.optimum).toEqual(market.optimum);
+  // The battery supplies the neighbours before sunrise.
+  expect(Math.max(...full.sharedEnergy[0]!.byHourWh.slice(0, 10))).toBeGreaterThan(500);
+  expect(Math.abs(market.sharedWh / full.sharedWh - 1)).toBeLessThan(0.05);
+  expect(Math.abs(Number(market.total.savingNanoEur) / Number(full.total.savingNanoEur) - 1)).toBeLessThan(
+    0.05,
+  );
+});
+
+it('leaves no files when it is aborted', async () => {
+  const controller = new AbortController();
+  const out = join(folder, 'aborted');
+  const run = simulate({
+    community: communityFile('aborted'),
+    out,
+    signal: controller.signal,
+    onProgress: () => controller.abort(),
+  });
+  await expect(run).rejects.toMatchObject({ name: 'AbortError' });
+  expect(readdirSync(out)).toEqual([]);
+});
+
+it.each([{ steps: 0 }, { seed: -1 }, { file: 'c.json' }, 'c.json'])(
+  'rejects the options %j',
+  async (options) => {
+    await expect(simulate(options as never)).rejects.toMatchObject({ code: 'USAGE' });
+  },
+);
