@@ -73,6 +73,12 @@ describe('prices', () => {
     expect(pricesAt(tariff, '2027-01-01', wholesale)).toEqual(expected);
   });
 
+  it('rounds the purchase price up and the feed-in price down', () => {
+    const tariff = convert({ wholesale: { buyFactor: 0.3333, feedInFactor: 0.3333 } });
+    expect(pricesAt(tariff, '2027-01-01', 1)).toEqual([0.000334, 0.000333]);
+    expect(pricesAt(tariff, '2027-01-01', -1)).toEqual([-0.000333, -0.000334]);
+  });
+
   it('converts wholesale prices to another currency', () => {
     const spec = { feedInPerKwh: 0.5, wholesale: { exchangeRate: 11.2 } };
     expect(pricesAt(convert(spec), '2027-01-01')).toEqual([1.12, 0.5]);

@@ -25,13 +25,6 @@ const ENTRIES: readonly Omit<Mutant, 'class' | 'protocol'>[] = [
     replace: 'feedIn',
     why: 'an indexed tariff pays for round trips',
   },
-  {
-    name: 'feed-in-index-rounded-up',
-    file,
-    find: 'Math.floor((given.wholesale',
-    replace: 'Math.ceil((given.wholesale',
-    why: 'the aggregator pays for a fraction that it does not owe',
-  },
 ];
 
 export const TARIFFS = ENTRIES.map((entry): Mutant => ({ ...entry, class: 'market', protocol: '6' }));
