@@ -42,12 +42,13 @@ const MAY_IMPORT: Record<string, string> = {
   host: 'api community config core crypto files log market metrics miner p2p rpc services storage',
   proofs: 'consensus crypto market rpc',
   reports: 'analytics charts community consensus crypto files market proofs rpc time',
+  billing: 'files market profiles reports rpc tables',
   simulation:
     'agent analytics api community config consensus core crypto feeds files forecast host household market metering miner p2p reports rpc services storage',
   studies:
     'agent analytics charts community config consensus crypto feeds files forecast household market p2p reports services simulation tables time',
   library: 'agent community consensus market proofs rpc studies',
-  dashboard: 'charts consensus market rpc',
+  dashboard: 'billing charts consensus market rpc',
   'testnet/setup': 'community config feeds files p2p services',
   'testnet/launcher': 'community config feeds files p2p reports rpc services testnet/setup',
   'testnet/checks': 'community config market reports rpc testnet/launcher',

@@ -3,6 +3,7 @@
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
 import type { NodeAccess } from '../services/node-access.ts';
 import { auditHandlers } from './audit.ts';
+import { billingHandlers } from './billing.ts';
 import { bookHandlers } from './book.ts';
 import { chainHandlers } from './chain.ts';
 import { communityHandlers } from './community.ts';
@@ -41,6 +42,7 @@ export function createHandlers(access: NodeAccess): RpcHandlers {
     ...auditHandlers(queries),
     ...prosumerHandlers(queries),
     ...decisionHandlers(queries),
+    ...billingHandlers(queries),
     ...statementHandlers(queries),
     ...communityHandlers(queries),
     ...regulatorHandlers(queries),

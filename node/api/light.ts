@@ -26,6 +26,8 @@ const ANSWERED: ReadonlySet<string> = new Set<keyof RpcHandlers>([
   'prosumer_get',
   'prosumer_getDecisions',
   'prosumer_getStatement',
+  'billing_getPeriod',
+  'billing_getActivity',
   'member_status',
   'member_register',
   'member_appeal',
@@ -53,13 +55,17 @@ export function lightHandlers(access: NodeAccess, all: RpcHandlers): RpcHandlers
   const handlers = Object.fromEntries(entries) as RpcHandlers;
   return {
     ...handlers,
+    billing_getActivity(params, context) {
+      if (params.member === undefined) throw notHeld("other members' accounts");
+      return all.billing_getActivity(params, context);
+    },
     async chain_verify(params, context) {
       const checked = await all.chain_verify(params, context);
       const { member } = access.config;
       if (!checked.ok || member === null) return checked;
       // The member's receipts must add up to the balance that was proven.
       const id = accountName(member);
-      const statement = await all.prosumer_getStatement({ id, fromStep: 0 }, context);
+      const statement = await all.prosumer_getStatement({ id, fromStep: 0, toStep: 0 }, context);
       const { residualNanoEur, asOf } = statement;
       if (residualNanoEur === '0') return checked;
       const message = `receipts and balance of ${id} differ by ${residualNanoEur} nanoEUR`;

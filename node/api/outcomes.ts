@@ -9,14 +9,14 @@ import { genesisOf } from '../services/node-access.ts';
 import { closes } from './digest.ts';
 import type { Queries } from './queries.ts';
 import { firstKept } from './retention.ts';
-import { createPolicyHistory } from './statement-policies.ts';
+import { createPolicyHistory, type PolicyHistory } from './statement-policies.ts';
 import { memberOutcomes, type StepOutcome } from './step-outcome.ts';
 
 /** Looks up the prices at which version 5 steps settled, in ascending order. Undefined: this node lacks the policy. */
-function tariffReader(queries: Queries) {
+function tariffReader(queries: Queries, given: PolicyHistory | undefined) {
   const genesis = genesisOf(queries.access);
-  const history = createPolicyHistory(queries);
-  let followed = 0;
+  const history = given ?? createPolicyHistory(queries);
+  let followed = given ? Number.POSITIVE_INFINITY : 0;
   return async (
     node: HeaderNode,
     clearing: { step: number; wholesaleMicroEurPerKwh: number },
@@ -25,7 +25,7 @@ function tariffReader(queries: Queries) {
     const branch: HeaderNode[] = [];
     for (let at = node; at.height > followed; at = at.parent!) branch.push(at);
     for (const at of branch.reverse()) await history.follow(at);
-    followed = node.height;
+    followed = Math.max(followed, node.height);
     // Version 5 settles under the policy of the latest cleared step.
     const latest = stepAt(genesis, readingWindow(genesis, clearing.step).untilMs - 1);
     return history.isKnown(latest) ? stepPrices(genesis, history.atClearing(latest), clearing) : undefined;
@@ -37,9 +37,11 @@ export async function stepOutcomes(
   queries: Queries,
   nodes: readonly HeaderNode[],
   { fromStep, toStep }: { fromStep: number; toStep: number },
+  /** If the caller has followed the policies through `nodes`. */
+  history?: PolicyHistory,
 ): Promise<StepOutcome[]> {
   const { walk, outcomes } = queries;
-  const tariffAt = tariffReader(queries);
+  const tariffAt = tariffReader(queries, history);
   const clearedIn = new Map<number, HeaderNode>();
   const read = async (step: number, node: HeaderNode): Promise<StepOutcome> => {
     const blocks = await Promise.all([...new Set([clearedIn.get(step) ?? node, node])].map(walk.receipts));

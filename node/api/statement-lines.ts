@@ -1,12 +1,21 @@
 /** The lines of a member's statement that one block makes: what it moved on the member's account, and why. */
 
+import { ACTION_KINDS } from '../market/actions.ts';
+import { POSTING_FLOWS, postedNanoEur, referenceHex } from '../market/postings.ts';
 import { calendarMs } from '../market/windows.ts';
 import { AGGREGATOR, FUND, NETWORK_OPERATOR, NOBODY } from '../protocol/accounts.ts';
 import { kindOf, transactionIdHex } from '../protocol/codec.ts';
-import { type Receipts, SettlementLine, TRADE_KINDS, type Trade } from '../protocol/receipts.ts';
+import {
+  type Receipts,
+  RegulatorAction,
+  SettlementLine,
+  TRADE_KINDS,
+  type Trade,
+} from '../protocol/receipts.ts';
 import type { Genesis, Policy, Transaction } from '../protocol/types.ts';
 import { BPS_ONE, valueNanoEur } from '../protocol/units.ts';
 import type { LINE_KINDS } from '../rpc/schema/statement.ts';
+import { isPostedKind } from '../rpc/statement-kinds.ts';
 import { toHex } from '../util/bytes.ts';
 import { feedInParts, retailParts, type TariffParts } from './statement-tariff.ts';
 
@@ -26,6 +35,7 @@ export interface Line {
   tariff: TariffParts | null;
   substituted: boolean;
   corrected: boolean;
+  posting?: { reference: string; fromStep: number; untilStep: number; importWh: number; exportWh: number };
   receiptId: string;
 }
 
@@ -64,6 +74,8 @@ export function tradeLines(block: StatementBlock, rules: StatementRules): Line[]
   const { receipts, tradeIds } = block;
   const lines: Line[] = [];
   for (const [index, trade] of receipts.trades.entries()) {
+    if (rules.member !== trade.buyer && rules.member !== trade.seller && rules.member !== block.author)
+      continue;
     const id = tradeIds[index]!;
     const drafts = [
       ...betweenMembers(trade, rules.member),
@@ -111,6 +123,35 @@ export function sharingLines(genesis: Genesis, settled: SettlementLine): Line[] 
   return payments
     .map((payment) => finished(genesis, { ...common, ...payment }))
     .filter(({ energyWh, amountNanoEur }) => energyWh > 0 || amountNanoEur !== 0n);
+}
+
+/** The payments, corrections, rewards and penalties among a block's actions. */
+export function postingLines(
+  { genesis, member }: Pick<StatementRules, 'genesis' | 'member'>,
+  actions: readonly RegulatorAction[],
+): Line[] {
+  return actions.flatMap((action) => {
+    const { posting, fromStep, untilStep } = action;
+    const kind = ACTION_KINDS[action.kind]!;
+    if (action.member !== member || !posting?.amountNanoEur || !isPostedKind(kind)) return [];
+    const { reference, importWh, exportWh } = posting;
+    const amount = postedNanoEur(action);
+    const { counterparty } = POSTING_FLOWS[kind];
+    return finished(genesis, {
+      step: posting.bookedStep,
+      kind,
+      counterparty,
+      energyWh: 0,
+      priceMicroEurPerKwh: null,
+      valueNanoEur: counterparty === FUND ? 0n : amount,
+      feeNanoEur: 0n,
+      bonusNanoEur: kind === 'reward' ? amount : 0n,
+      penaltyNanoEur: kind === 'penalty' ? amount : 0n,
+      ...UNMETERED,
+      posting: { reference: referenceHex(reference), fromStep, untilStep, importWh, exportWh },
+      receiptId: toHex(RegulatorAction.hashTreeRoot(action)),
+    });
+  });
 }
 
 /** A contract or a fill of the auction. */

@@ -35,15 +35,28 @@ export interface PolicyHistory {
   isKnown(step: number): boolean;
   /** Every policy that was in force up to the block taken last, newest first. */
   known(): readonly Policy[];
+  /** An independent history that has taken the same blocks. */
+  copy(): PolicyHistory;
 }
 
-export function createPolicyHistory(queries: Queries): PolicyHistory {
+interface Scheduled {
+  fromStep: number;
+  policy: Policy;
+}
+
+const AT_GENESIS = {
+  waiting: [] as Scheduled[],
+  enacted: [] as Scheduled[],
+  unknownFromStep: Number.POSITIVE_INFINITY,
+};
+
+export function createPolicyHistory(queries: Queries, start = AT_GENESIS): PolicyHistory {
   const first = genesisOf(queries.access).policy;
-  const waiting: { fromStep: number; policy: Policy }[] = [];
+  const waiting = [...start.waiting];
+  const enacted = [...start.enacted];
   /** Newest first. */
-  const past: Policy[] = [first];
-  const enacted: typeof waiting = [];
-  let unknownFromStep = Number.POSITIVE_INFINITY;
+  const past = [first, ...enacted.map(({ policy }) => policy)].reverse();
+  let { unknownFromStep } = start;
 
   return {
     async follow(node) {
@@ -70,5 +83,30 @@ export function createPolicyHistory(queries: Queries): PolicyHistory {
     atClearing: (step) => enacted.findLast(({ fromStep }) => fromStep <= step)?.policy ?? first,
     isKnown: (step) => step < unknownFromStep,
     known: () => past,
+    copy: () => createPolicyHistory(queries, { waiting, enacted, unknownFromStep }),
+  };
+}
+
+/**
+ * Remembers the history at each final block that changed it, so that the chain is searched for policies once per run.
+ * The result gives the history up to a final block, or null after reading `maxBlocks` without reaching it.
+ */
+export function finalPolicyHistory(queries: Queries, maxBlocks: number) {
+  const changes = [{ height: 0, history: createPolicyHistory(queries) }];
+  let searched = 0;
+  return async (height: number): Promise<PolicyHistory | null> => {
+    for (let read = 0; searched < height; read++) {
+      if (read === maxBlocks) return null;
+      const node = queries.access.core.chain.mainChainAt(searched + 1)!;
+      const history = changes.at(-1)!.history.copy();
+      const actions = await actionsOf(queries, node);
+      await history.follow(node);
+      // A concurrent call may have taken this block meanwhile.
+      if (searched >= node.height) continue;
+      searched = node.height;
+      if (actions.some(({ kind }) => ACTION_KINDS[kind]!.startsWith('policy')))
+        changes.push({ height: searched, history });
+    }
+    return changes.findLast((change) => change.height <= height)!.history.copy();
   };
 }

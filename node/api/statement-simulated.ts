@@ -3,7 +3,6 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import * as z from 'zod';
 import { readJsonFile } from '../config/json-file.ts';
-import type { HeaderNode } from '../consensus/header-chain.ts';
 import { readingWindow } from '../market/windows.ts';
 import { kindOf, payloadOf } from '../protocol/codec.ts';
 import type { Result } from '../rpc/schema/methods.ts';
@@ -16,7 +15,7 @@ import {
   readSimulatedPeriods,
 } from '../services/warnings/simulated-home.ts';
 import { readBlock } from './blocks.ts';
-import { firstHeightAt } from './receipt-walk.ts';
+import { blocksSince } from './statement-entries.ts';
 
 type Statement = Result<'prosumer_getStatement'>;
 type Reading = Statement['readings'][number];
@@ -36,12 +35,11 @@ function periodsOf({ config, dataDir }: NodeAccess, member: number): Periods {
 /** A home simulated inside a node attests readings that have no telemetry behind them. */
 async function lacksTelemetry(
   access: NodeAccess,
-  nodes: readonly HeaderNode[],
   member: number,
   { step, blockHeight }: Reading,
 ): Promise<boolean> {
-  const first = firstHeightAt(access.core.chain, readingWindow(genesisOf(access), step).fromMs);
-  for (const node of nodes.slice(first - 1, blockHeight)) {
+  const { fromMs } = readingWindow(genesisOf(access), step);
+  for (const node of blocksSince(access.core.chain, fromMs, blockHeight)) {
     for (const { body } of (await readBlock(access, node)).transactions) {
       if (kindOf(body) !== 'reading' || body.account !== member || body.step !== step) continue;
       const { attested, telemetryRoot } = payloadOf(body, 'reading');
@@ -51,10 +49,9 @@ async function lacksTelemetry(
   return false;
 }
 
-/** `nodes` is the main chain from height 1. A statement without any actual reading takes the home's current label. */
+/** A statement without any actual reading takes the home's current label. */
 export async function labelSimulated(
   access: NodeAccess,
-  nodes: readonly HeaderNode[],
   member: number,
   settled: readonly Reading[],
 ): Promise<Pick<Statement, 'simulated' | 'readings'>> {
@@ -66,7 +63,7 @@ export async function labelSimulated(
       periods.some(
         ({ fromStep, untilStep }) => fromStep <= step && (untilStep === null || step < untilStep),
       ) ||
-      (!substituted && (await lacksTelemetry(access, nodes, member, reading)));
+      (!substituted && (await lacksTelemetry(access, member, reading)));
     readings.push({ ...reading, simulated });
   }
   const isSimulatedNow =

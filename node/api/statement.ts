@@ -1,36 +1,25 @@
 /** `prosumer_getStatement`: a member's account, line by line, checked against the state of the ledger. */
 
 import type { HeaderNode } from '../consensus/header-chain.ts';
-import { reasonNames } from '../market/policies/decisions.ts';
-import { commitWindow } from '../market/windows.ts';
-import { accountName, isSystemAccount } from '../protocol/accounts.ts';
-import type { SettlementLine } from '../protocol/receipts.ts';
-import type { Transaction } from '../protocol/types.ts';
-import { jsonOf, moneyToJson } from '../rpc/codec.ts';
-import { limitExceeded, notFound } from '../rpc/errors.ts';
+import { accountName } from '../protocol/accounts.ts';
+import { moneyToJson } from '../rpc/codec.ts';
+import { limitExceeded } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import { LINE_KINDS, TARIFF_PARTS } from '../rpc/schema/statement.ts';
 import { declaredLocale } from '../services/chain/locale.ts';
-import { genesisOf } from '../services/node-access.ts';
-import { readBlock, sharingOf } from './blocks.ts';
 import { chainName } from './node.ts';
 import { ofMember, stepOutcomes, totalOutcome } from './outcomes.ts';
-import { accountOf, isFinal, nameOf, type Queries } from './queries.ts';
-import { firstHeightAt, mainChainFrom } from './receipt-walk.ts';
-import { depositLines, type Line, sharingLines, tradeLines } from './statement-lines.ts';
+import type { Queries } from './queries.ts';
+import { mainChainFrom } from './receipt-walk.ts';
+import { memberOf, readEntries } from './statement-entries.ts';
+import type { Line } from './statement-lines.ts';
 import { createPolicyHistory } from './statement-policies.ts';
+import { type Posted, readingOf, rowOf, totalsOf } from './statement-rows.ts';
 import { labelSimulated } from './statement-simulated.ts';
-import type { TariffParts } from './statement-tariff.ts';
 
 type Statement = Result<'prosumer_getStatement'>;
 
 /** Lines of one answer at most: some 6 MB. */
 const MAX_LINES = 8000;
-
-interface Posted {
-  node: HeaderNode;
-  line: Line;
-}
 
 interface Sums {
   earlier: bigint;
@@ -46,14 +35,7 @@ async function getStatement(
   maxLines: number,
 ): Promise<Statement> {
   const { access } = queries;
-  const member = accountOf(access, id);
-  if (isSystemAccount(member)) {
-    throw notFound(
-      'PROSUMER',
-      `${id} is not a member`,
-      'community_getKpis has the balances of such accounts',
-    );
-  }
+  const member = memberOf(access, id);
   const { chain } = access.core;
   // The tip and its state are taken together: what is read afterwards is of that very branch.
   const tip = chain.tip();
@@ -88,7 +70,7 @@ async function getStatement(
     laterNanoEur: moneyToJson(later),
     balanceNanoEur: moneyToJson(balance),
     lines: lines.map((posted) => rowOf(queries, posted)),
-    ...(await labelSimulated(access, nodes, member, readings)),
+    ...(await labelSimulated(access, member, readings)),
     totals: totalsOf(lines.map(({ line }) => line)),
     asOf: { height: tip.height, hash: tip.idHex },
   };
@@ -105,8 +87,6 @@ async function post(
     maxLines,
   }: { member: number; fromStep: number; until: number; maxLines: number },
 ): Promise<Sums> {
-  const { access, walk } = queries;
-  const genesis = genesisOf(access);
   const history = createPolicyHistory(queries);
   const sums: Sums = { earlier: 0n, later: 0n, lines: [], readings: [] };
   const take = (node: HeaderNode, line: Line): void => {
@@ -117,112 +97,21 @@ async function post(
       throw limitExceeded(
         'STATEMENT_TOO_LARGE',
         `the statement has more than ${maxLines} lines`,
-        'request fewer steps with fromStep and toStep',
+        'request fewer steps with fromStep and toStep, or run: wattmesh prosumer statement --month YYYY-MM',
       );
     }
   };
   for (const node of nodes) {
-    const digest = await walk.digest(node);
     await history.follow(node);
-    if (digest.steps.size === 0) continue;
-    const { receipts, tradeIds } = await walk.receipts(node);
-    const rules = { genesis, member, policyAtClearing: history.atClearing, policies: history.known() };
-    const block = { author: node.author, receipts, tradeIds };
-    for (const line of tradeLines(block, rules)) {
-      take(node, history.isKnown(line.step) ? line : { ...line, tariff: null });
-    }
-    for (const { step, unrevealed } of receipts.clearings) {
-      if (unrevealed === 0 || genesis.params.depositNanoEur === 0n) continue;
-      const before = await transactionsBefore(queries, nodes, { step, height: node.height });
-      for (const line of depositLines(rules, step, before)) take(node, line);
-    }
-    for (const line of receipts.settlements) {
+    const entries = await readEntries(queries, node, history);
+    if (entries === null) continue;
+    for (const line of entries.linesOf(member)) take(node, line);
+    for (const line of entries.receipts.settlements) {
       if (line.member !== member) continue;
-      for (const payment of sharingLines(genesis, line)) take(node, payment);
       if (line.step >= fromStep && line.step <= until) sums.readings.push(readingOf(queries, node, line));
     }
   }
   return sums;
-}
-
-/** Transactions of the blocks from the commit window of a step to the one that cleared it, in their order. */
-async function transactionsBefore(
-  { access }: Queries,
-  nodes: readonly HeaderNode[],
-  { step, height }: { step: number; height: number },
-): Promise<Transaction[]> {
-  const first = firstHeightAt(access.core.chain, commitWindow(genesisOf(access), step).fromMs);
-  const all: Transaction[] = [];
-  for (const node of nodes.slice(Math.max(0, first - 1), height - 1)) {
-    all.push(...(await readBlock(access, node)).transactions);
-  }
-  return all;
-}
-
-function placeOf({ access }: Queries, node: HeaderNode) {
-  return { blockHeight: node.height, blockHash: node.idHex, final: isFinal(access, node) };
-}
-
-function partsToJson(parts: TariffParts): NonNullable<Statement['totals']['tariff']> {
-  return jsonOf(parts) as unknown as NonNullable<Statement['totals']['tariff']>;
-}
-
-function rowOf(queries: Queries, { node, line }: Posted): Statement['lines'][number] {
-  // Whoever asks for the proof of a line next finds its block at once.
-  queries.hints.set(line.receiptId, node.idHex);
-  return {
-    ...line,
-    counterparty: nameOf(line.counterparty),
-    valueNanoEur: moneyToJson(line.valueNanoEur),
-    feeNanoEur: moneyToJson(line.feeNanoEur),
-    bonusNanoEur: moneyToJson(line.bonusNanoEur),
-    penaltyNanoEur: moneyToJson(line.penaltyNanoEur),
-    amountNanoEur: moneyToJson(line.amountNanoEur),
-    tariff: line.tariff === null ? null : partsToJson(line.tariff),
-    ...placeOf(queries, node),
-  };
-}
-
-function readingOf(queries: Queries, node: HeaderNode, line: SettlementLine): Statement['readings'][number] {
-  const { step, importWh, exportWh, boughtWh, soldWh, correctedWh, bonusBps, penaltyBps } = line;
-  return {
-    step,
-    importWh,
-    exportWh,
-    boughtWh,
-    soldWh,
-    correctedWh,
-    substituted: (line.flags & 1) !== 0,
-    bonusBps,
-    penaltyBps,
-    reasons: reasonNames(line.reasons),
-    ...(line.sharing && { sharing: sharingOf(line.sharing) }),
-    ...placeOf(queries, node),
-  };
-}
-
-function totalsOf(lines: readonly Line[]): Statement['totals'] {
-  const sum = (field: 'valueNanoEur' | 'feeNanoEur' | 'bonusNanoEur' | 'penaltyNanoEur' | 'amountNanoEur') =>
-    moneyToJson(lines.reduce((total, line) => total + line[field], 0n));
-  const split = lines.flatMap(({ tariff }) => (tariff === null ? [] : [tariff]));
-  const parts = Object.fromEntries(
-    TARIFF_PARTS.map((part) => [part, split.reduce((total, tariff) => total + tariff[part], 0n)]),
-  ) as unknown as TariffParts;
-  return {
-    valueNanoEur: sum('valueNanoEur'),
-    feeNanoEur: sum('feeNanoEur'),
-    bonusNanoEur: sum('bonusNanoEur'),
-    penaltyNanoEur: sum('penaltyNanoEur'),
-    amountNanoEur: sum('amountNanoEur'),
-    kinds: LINE_KINDS.flatMap((kind) => {
-      const own = lines.filter((line) => line.kind === kind);
-      if (own.length === 0) return [];
-      const energyWh = own.reduce((total, line) => total + line.energyWh, 0);
-      const amount = own.reduce((total, line) => total + line.amountNanoEur, 0n);
-      return [{ kind, lines: own.length, energyWh, amountNanoEur: moneyToJson(amount) }];
-    }),
-    tariff: split.length === 0 ? null : partsToJson(parts),
-  };
 }
 
 export function statementHandlers(

@@ -5,6 +5,7 @@ import packageJson from '../../package.json' with { type: 'json' };
 import { WattmeshError } from '../util/errors.ts';
 import { commandWords, corrected } from './command-words.ts';
 import { auditCommand } from './commands/audit/command.ts';
+import { billingCommand } from './commands/billing/command.ts';
 import { chainCommand } from './commands/chain/command.ts';
 import { communityCommand } from './commands/community/command.ts';
 import { withCompletion } from './commands/completion/command.ts';
@@ -53,6 +54,7 @@ const COMMANDS: readonly ((y: Argv) => Argv)[] = [
   memberCommand,
   keyCommand,
   prosumerCommand,
+  billingCommand,
   regulatorCommand,
   upgradeCommand,
   recoveryCommand,

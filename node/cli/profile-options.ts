@@ -34,13 +34,16 @@ export function withProfileReadOptions<T>(y: Argv<T>) {
       describe: 'Decimal mark of numbers such as 1,234',
     })
     .option('sheet', { type: 'string', describe: 'Name of the workbook sheet' })
-    .check((args) => {
-      const repeated = Object.keys(args).find(
-        (key) => key !== '_' && key !== '--' && Array.isArray(args[key]),
-      );
-      if (repeated === undefined) return true;
-      throw usageError(`${profileFlag(repeated)} is given more than once`, 'give it once');
-    });
+    .check(refuseRepeats);
+}
+
+/** A yargs check: only the positional `files` may have several values. */
+export function refuseRepeats(args: Record<string, unknown>): true {
+  const repeated = Object.keys(args).find(
+    (key) => !['_', '--', 'files'].includes(key) && Array.isArray(args[key]),
+  );
+  if (repeated === undefined) return true;
+  throw usageError(`${profileFlag(repeated)} is given more than once`, 'give it once');
 }
 
 /** The read options given on the command line; the others are absent. */

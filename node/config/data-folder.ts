@@ -41,6 +41,8 @@ export interface DataFolder {
   readonly request: string;
   /** CSV of member ids and names, mode 0600. */
   readonly register: string;
+  /** Closed months, one subfolder each. */
+  readonly billing: string;
 }
 
 export function dataFolder(root: string): DataFolder {
@@ -64,6 +66,7 @@ export function dataFolder(root: string): DataFolder {
     checkpoints: join(root, 'checkpoints.json'),
     upgrade: join(root, 'upgrade.json'),
     request: join(root, 'founding-request.json'),
+    billing: join(root, 'billing'),
     register: join(root, 'register.csv'),
   };
 }

@@ -9,5 +9,6 @@ export const PAGE_NAMES = [
   'member',
   'regulator',
   'lab',
+  'billing',
 ] as const;
 export type PageName = (typeof PAGE_NAMES)[number];

@@ -3,6 +3,7 @@ import { limitExceeded } from './errors.ts';
 
 /** Calls a minute in all; a method that is not here has no limit of its own. */
 const CALLS_PER_MINUTE: Readonly<Record<string, number>> = {
+  billing_getActivity: 6000,
   chain_verify: 30,
   market_compareRules: 120,
   prosumer_getStatement: 600,

@@ -1,5 +1,6 @@
-/** Statement lines that come from a settlement line. Free of schema imports, for the dashboard. */
+/** Groups of statement lines. Free of schema imports, for the dashboard. */
 
+/** Lines that come from a settlement line. */
 export const SHARING_KINDS = [
   'netting-purchase',
   'netting-sale',
@@ -10,6 +11,19 @@ export const SHARING_KINDS = [
   'relief-paid',
   'fund-refund',
 ] as const;
+
+/** Lines that the regulator books to a member. */
+export const POSTED_KINDS = [
+  'payment',
+  'payout',
+  'correction-credit',
+  'correction-debit',
+  'reward',
+  'penalty',
+] as const;
+
+export const isPostedKind = (kind: string): kind is (typeof POSTED_KINDS)[number] =>
+  POSTED_KINDS.some((known) => known === kind);
 
 export const isSharingKind = (kind: string): boolean => SHARING_KINDS.some((known) => known === kind);
 

@@ -22,6 +22,7 @@ const PAGE_OF: Record<PageName, ComponentType> = {
   network: lazy(() => import('../pages/network/network-page.tsx')),
   member: lazy(() => import('../pages/member/member-page.tsx')),
   regulator: lazy(() => import('../pages/regulator/regulator-page.tsx')),
+  billing: lazy(() => import('../pages/billing/billing-page.tsx')),
   lab: lazy(() => import('../pages/lab/lab-page.tsx')),
 };
 

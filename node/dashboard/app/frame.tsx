@@ -37,7 +37,7 @@ export function Frame({ page, children }: { page: PageName; children: ReactNode 
             key={name}
             href={`/${name}`}
             aria-current={name === page ? 'page' : undefined}
-            title={messages.app.jump(i + 1)}
+            title={messages.app.jump((i + 1) % 10)}
           >
             {messages.pages[name]}
           </Link>

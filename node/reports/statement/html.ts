@@ -2,6 +2,7 @@
 
 import { currencyOf } from '../../protocol/locale.ts';
 import { kwhText, moneyText } from '../format.ts';
+import { type Cell, escaped, fieldList, number, row, table } from './markup.ts';
 import { outcomeFields } from './outcome.ts';
 import {
   balanceFields,
@@ -16,18 +17,6 @@ import {
   sourceText,
 } from './rows.ts';
 
-const ENTITIES: Readonly<Record<string, string>> = {
-  '&': '&amp;',
-  '<': '&lt;',
-  '>': '&gt;',
-  '"': '&quot;',
-  "'": '&#39;',
-};
-
-function escaped(text: string): string {
-  return text.replace(/[&<>"']/g, (character) => ENTITIES[character]!);
-}
-
 const STYLE = `
 body { font: 14px/1.45 system-ui, sans-serif; margin: 2rem auto; max-width: 75rem; padding: 0 1rem; color: #1a1a1a; background: #fff; }
 h1 { font-size: 1.4rem; } h2 { font-size: 1.1rem; margin-top: 2rem; }
@@ -41,22 +30,6 @@ code { font-size: 11px; overflow-wrap: anywhere; } small { color: #555; }
 @media print { body { margin: 0; max-width: none; font-size: 10px; } a { color: inherit; text-decoration: none; }
   thead { display: table-header-group; } tr { break-inside: avoid; } }
 `;
-
-type Cell = readonly [text: string, isNumber: boolean];
-
-function row(tag: 'td' | 'th', cells: readonly (string | Cell)[], className = ''): string {
-  const inner = cells
-    .map((cell) => (typeof cell === 'string' ? ([cell, false] as const) : cell))
-    .map(([html, isNumber]) => `<${tag}${isNumber ? ' class="n"' : ''}>${html}</${tag}>`)
-    .join('');
-  return `<tr${className === '' ? '' : ` class="${className}"`}>${inner}</tr>`;
-}
-
-const number = (text: string): Cell => [escaped(text), true];
-
-function table(titles: readonly (string | Cell)[], rows: readonly string[]): string {
-  return `<table><thead>${row('th', titles)}</thead><tbody>\n${rows.join('\n')}\n</tbody></table>`;
-}
 
 /** A link to the block in the list at the end of the page. */
 function blockLink(height: number): Cell {
@@ -137,10 +110,6 @@ function blockTable({ lines, readings }: Statement): string {
       ]),
     );
   return table([number('height'), 'hash', ''], rows);
-}
-
-function fieldList(fields: readonly (readonly [string, string])[]): string {
-  return `<dl>${fields.map(([name, text]) => `<dt>${escaped(name)}</dt><dd>${escaped(text)}</dd>`).join('')}</dl>`;
 }
 
 /** The whole page. */

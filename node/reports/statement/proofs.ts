@@ -4,16 +4,17 @@ import { requireProof } from '../../proofs/verify.ts';
 import type { RpcClient } from '../../rpc/client.ts';
 import { proofTextOf } from '../../rpc/proof-text.ts';
 import type { ParamsInput, Result } from '../../rpc/schema/methods.ts';
-import { isSharingKind } from '../../rpc/statement-kinds.ts';
+import { isPostedKind, isSharingKind } from '../../rpc/statement-kinds.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import type { Statement } from './rows.ts';
 
-/** What is to be proven: each trade, each sealed order that cost its deposit, each settlement line; once. */
+/** What is to be proven: each trade and posting, each sealed order that cost its deposit, each settlement line; once. */
 function subjectsOf({ member, lines, readings }: Statement): ParamsInput<'chain_getProof'>[] {
   const receipts = new Map<string, ParamsInput<'chain_getProof'>>();
   for (const { kind, receiptId } of lines) {
     if (isSharingKind(kind)) continue;
-    receipts.set(receiptId, kind === 'deposit' ? { transactionId: receiptId } : { tradeId: receiptId });
+    if (isPostedKind(kind)) receipts.set(receiptId, { action: { id: receiptId } });
+    else receipts.set(receiptId, kind === 'deposit' ? { transactionId: receiptId } : { tradeId: receiptId });
   }
   return [...receipts.values(), ...readings.map(({ step }) => ({ settlement: { step, member } }))];
 }

@@ -27,6 +27,12 @@ const KIND_TEXTS: Readonly<Record<Line['kind'], string>> = {
   'relief-received': 'loss relief received',
   'relief-paid': 'loss relief paid',
   'fund-refund': 'refund from the fund',
+  payment: 'payment received',
+  payout: 'paid out',
+  'correction-credit': 'meter correction, credit',
+  'correction-debit': 'meter correction, charge',
+  reward: 'policy reward',
+  penalty: 'policy penalty',
 };
 
 const PART_TEXTS: Readonly<Record<keyof Parts, string>> = {
@@ -70,7 +76,9 @@ export function partsOf(parts: Parts): [string, string][] {
 
 /** What a reader should know of a line besides its amounts. */
 export function notesOf(line: Line): string {
+  const { fromStep = 0, untilStep = 0 } = line.posting ?? {};
   const notes = [
+    untilStep > fromStep ? `for steps ${fromStep} to ${untilStep - 1}` : '',
     line.substituted ? 'without a reading' : '',
     line.corrected && line.kind !== 'correction' ? 'reading corrects earlier steps' : '',
     line.final ? '' : 'not final yet',
@@ -86,7 +94,7 @@ export function printedLines(lines: readonly Line[]): { line: Line; count: numbe
     const { kind, step, blockHash } = line;
     const held =
       kind === 'network-fee-share' &&
-      printed.find(
+      printed.findLast(
         (row) => row.line.kind === kind && row.line.step === step && row.line.blockHash === blockHash,
       );
     if (!held) {

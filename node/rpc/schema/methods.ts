@@ -3,6 +3,7 @@
 import type * as z from 'zod';
 import { auditMethods } from './audit.ts';
 import { authorityMethods } from './authorities.ts';
+import { billingMethods } from './billing.ts';
 import { bookMethods } from './book.ts';
 import { chainMethods } from './chain.ts';
 import { communityMethods } from './community.ts';
@@ -44,6 +45,7 @@ export const METHODS = {
   ...prosumerMethods,
   ...decisionMethods,
   ...statementMethods,
+  ...billingMethods,
   ...communityMethods,
   ...regulatorMethods,
   ...upgradeMethods,

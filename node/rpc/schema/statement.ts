@@ -1,7 +1,7 @@
 /** `prosumer_getStatement`. */
 
 import * as z from 'zod';
-import { SHARING_KINDS } from '../statement-kinds.ts';
+import { POSTED_KINDS, SHARING_KINDS } from '../statement-kinds.ts';
 import {
   accountName,
   accountParam,
@@ -36,6 +36,7 @@ export const LINE_KINDS = [
   /** A sealed order that was not revealed. */
   'deposit',
   ...SHARING_KINDS,
+  ...POSTED_KINDS,
 ] as const;
 
 /** Parts of an amount under a tariff with bands. */
@@ -81,8 +82,18 @@ function line() {
       .describe('null: no banded tariff known to this node, or no energy traded with the aggregator'),
     substituted: z.boolean().describe('settled without a reading'),
     corrected: z.boolean().describe('the reading reversed an earlier substitution'),
+    posting: z
+      .strictObject({
+        reference: z.string().length(16).describe('hash of the reference, hex'),
+        fromStep: uint32(),
+        untilStep: uint32().describe('exclusive'),
+        importWh: int32().describe('actual minus billed energy'),
+        exportWh: int32(),
+      })
+      .optional()
+      .describe('on lines that the regulator booked; their step is the first one unsettled at that time'),
     receiptId: hash().describe(
-      'trade id; for a deposit, the transaction id of the sealed order; otherwise the root of the settlement line',
+      'trade id; for a deposit, the transaction id of the sealed order; otherwise the root of the settlement line or regulator action',
     ),
     blockHeight: uint32(),
     blockHash: hash(),
@@ -121,7 +132,7 @@ function sums() {
   };
 }
 
-function statement() {
+export function statement() {
   return z.strictObject({
     member: accountName(),
     community: text(64),

@@ -35,6 +35,7 @@ const CONTENT = [
   ['upgrade', 'the installed protocol upgrade file', 'until deleted'],
   ['checkpoints', 'accepted recovery checkpoints', 'until deleted'],
   ['request', 'the signed founding request', 'until deleted'],
+  ['billing', 'monthly statements with names', 'until deleted'],
   ['register', "members' names", 'until deleted'],
 ] as const satisfies readonly (readonly [keyof DataFolder, string, string])[];
 

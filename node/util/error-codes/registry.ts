@@ -2,6 +2,7 @@
 
 import { API_ERRORS } from './api.ts';
 import { AUTHORITY_ERRORS } from './authorities.ts';
+import { BILLING_ERRORS } from './billing.ts';
 import { CATEGORIES, type ErrorTable } from './categories.ts';
 import { CHAIN_ERRORS } from './chain.ts';
 import { HOUSEHOLD_ERRORS } from './household.ts';
@@ -12,6 +13,7 @@ import { TOOLS_ERRORS } from './tools.ts';
 export const ERRORS = {
   ...API_ERRORS,
   ...AUTHORITY_ERRORS,
+  ...BILLING_ERRORS,
   ...CHAIN_ERRORS,
   ...HOUSEHOLD_ERRORS,
   ...MEMBERSHIP_ERRORS,

@@ -3,6 +3,7 @@ import type { Argv } from 'yargs';
 import type { RpcClient } from '../../../rpc/client.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { WattmeshError } from '../../../util/errors.ts';
+import { usageError } from '../../../util/usage-error.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printNote } from '../../output.ts';
 import { decisionsCommand } from './decisions.ts';
@@ -20,6 +21,15 @@ async function ownMember(client: RpcClient): Promise<string> {
     message: `${name} is not a member`,
     remedy: 'specify a member, such as --member p-0003',
   });
+}
+
+async function monthStatement(client: RpcClient, member: string, month: string): Promise<Statement> {
+  const { itemisedStatement } = await import('../../../billing/activity.ts');
+  const period = await client.call('billing_getPeriod', { month });
+  const statement = await itemisedStatement(client, period, member);
+  if (period.finalUntilStep < period.untilStep)
+    printNote(`note: ${month} is final only up to step ${statement.toStep}`);
+  return statement;
 }
 
 async function textOf(statement: Statement, format: (typeof FORMATS)[number]): Promise<string> {
@@ -41,6 +51,7 @@ function statementCommand(y: Argv): Argv {
         })
         .option('from-step', { type: 'number', default: 0, describe: 'First step' })
         .option('to-step', { type: 'number', describe: 'Last step (default: last cleared)' })
+        .option('month', { type: 'string', describe: 'Final steps of a local calendar month, as YYYY-MM' })
         .option('format', { choices: FORMATS, default: 'text' as const, describe: 'Output format' })
         .option('out', { type: 'string', describe: 'Output file (default: stdout)' })
         .option('proofs', {
@@ -55,13 +66,16 @@ function statementCommand(y: Argv): Argv {
         import('../../target.ts'),
         import('../../document-files.ts'),
       ]);
+      const { month, fromStep, toStep } = args;
+      if (month !== undefined && (fromStep !== 0 || toStep !== undefined)) {
+        throw usageError('--month cannot be combined with --from-step or --to-step', 'give a month or steps');
+      }
       const { client } = await findNode(args);
-      const { toStep } = args;
-      const statement = await client.call('prosumer_getStatement', {
-        id: args.member ?? (await ownMember(client)),
-        fromStep: args.fromStep,
-        ...(toStep === undefined ? {} : { toStep }),
-      });
+      const id = args.member ?? (await ownMember(client));
+      const statement =
+        month === undefined
+          ? await client.call('prosumer_getStatement', { id, fromStep, toStep })
+          : await monthStatement(client, id, month);
       if (args.proofs !== undefined) {
         const { statementProofs } = await import('../../../reports/statement/proofs.ts');
         const { text, count } = await statementProofs(client, statement);

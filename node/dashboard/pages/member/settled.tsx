@@ -10,14 +10,14 @@ import { Chart } from '../../charts/chart.tsx';
 import { Lines } from '../../charts/lines.tsx';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
-import { useRpc } from '../../rpc/queries.ts';
+import { useStatement } from './statement-range.tsx';
 
 const text = messages.member;
 
 type Reading = Result<'prosumer_getStatement'>['readings'][number];
 
 export function Settled({ id }: { id: string }) {
-  const statement = useRpc('prosumer_getStatement', { id }, { fresh: 'step' });
+  const statement = useStatement(id);
   return (
     <Await query={statement}>
       {({ readings }) =>

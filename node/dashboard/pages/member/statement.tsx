@@ -6,16 +6,17 @@ import { AccountLink, Await, Figure, Figures, HashLink, Table } from '../../app/
 import { ledgerHref, settlementHref } from '../../app/urls.ts';
 import { calendar, count, money } from '../../format.ts';
 import { messages } from '../../messages.ts';
-import { useRpc } from '../../rpc/queries.ts';
+import { RangeChoice, useStatement } from './statement-range.tsx';
 
 const text = messages.member;
 
 export function Statement({ id }: { id: string }) {
-  const statement = useRpc('prosumer_getStatement', { id }, { fresh: 'step' });
+  const statement = useStatement(id);
   return (
     <Await query={statement}>
       {(data) => (
         <>
+          <RangeChoice id={id} />
           {data.simulated && <p className="notice">{messages.app.simulated}</p>}
           <Figures source={ledgerHref('account', id)}>
             <Figure label={text.opening} value={money(data.openingNanoEur)} />
@@ -54,7 +55,7 @@ export function Statement({ id }: { id: string }) {
                       <Link href={settlementHref(row.step, id)} title={row.receiptId}>
                         <code>{row.receiptId.slice(0, 8)}</code>
                       </Link>
-                    ) : (
+                    ) : row.posting ? null : (
                       <HashLink what={row.kind === 'deposit' ? 'tx' : 'trade'} hash={row.receiptId} />
                     )}{' '}
                     <Link href={ledgerHref('block', row.blockHash)}>{count(row.blockHeight)}</Link>

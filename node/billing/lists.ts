@@ -1,0 +1,150 @@
+/** The operator's own tables: the register of names and lists of payments. */
+import { accountFromName, accountName, isSystemAccount } from '../protocol/accounts.ts';
+import { parseNumber } from '../tables/numbers.ts';
+import { readGrid } from '../tables/read.ts';
+import { type Grid, type Row, TableError, textAt, wordsOf } from '../tables/table.ts';
+import { WattmeshError } from '../util/errors.ts';
+import { NANO_PER_CENT } from './cents.ts';
+
+/** By member id. */
+export type Register = ReadonlyMap<string, { name: string; address: string; meters: string[] }>;
+
+const PAYMENT_KINDS = ['payment', 'payout', 'deposit'] as const;
+const MAX_CENTS = 100_000_000;
+
+/** Reads a CSV file or workbook. Throws BILLING_FILE. */
+export function readList<T>(path: string, parse: (grid: Grid) => T): T {
+  const missing = (cause: unknown) =>
+    new TableError(0, `cannot be read (${(cause as NodeJS.ErrnoException).code})`, 'check the path');
+  try {
+    return parse(readGrid(path, { missing }));
+  } catch (error) {
+    if (!(error instanceof TableError)) throw error;
+    const { line, message, remedy } = error;
+    throw new WattmeshError({
+      code: 'BILLING_FILE',
+      message: `${path}${line > 0 ? `, line ${line}` : ''}: ${message}`,
+      remedy,
+    });
+  }
+}
+
+/** The rows below the header, and readers of their cells by the first heading that exists. */
+function columnsOf(grid: Grid) {
+  const headingsOf = (row: Row | undefined) =>
+    row?.cells.map((cell) => wordsOf(String(cell)).replaceAll(' ', '')) ?? [];
+  const start = Math.max(
+    0,
+    grid.rows.findIndex((row) => headingsOf(row).includes('member')),
+  );
+  const [header, ...rows] = grid.rows.slice(start);
+  const headings = headingsOf(header);
+  const wide = rows.find(({ cells }) => cells.length > (header?.fields ?? Number.POSITIVE_INFINITY));
+  if (wide)
+    throw new TableError(
+      wide.line,
+      'the row has more cells than the header',
+      'quote cells that contain the separator',
+    );
+  const optional = (name: string) => (row: Row) => textAt(row, headings.indexOf(name));
+  const required = (...names: string[]) => {
+    const name = names.find((candidate) => headings.includes(candidate));
+    if (name !== undefined) return optional(name);
+    throw new TableError(
+      header?.line ?? 0,
+      `there is no column "${names[0]}"`,
+      'name the columns in the first row',
+    );
+  };
+  return { rows, optional, required };
+}
+
+function accountIn(row: Row, text: string, { isMember }: { isMember: boolean }): string {
+  const account = accountFromName(text.toLowerCase());
+  if (account !== null && !(isMember && isSystemAccount(account))) return accountName(account);
+  throw new TableError(row.line, `"${text}" is not a member id`, 'write it as p-0003');
+}
+
+/** Returns a check that a value occurs on one line only, ignoring case. */
+function uniqueCheck(what: string) {
+  const lines = new Map<string, number>();
+  return ({ line }: Row, value: string): string => {
+    const earlier = lines.get(value.toUpperCase());
+    if (earlier !== undefined)
+      throw new TableError(line, `${what} "${value}" is also on line ${earlier}`, `list each ${what} once`);
+    lines.set(value.toUpperCase(), line);
+    return value;
+  };
+}
+
+/** Throws TableError. */
+export function parseRegister(grid: Grid): Register {
+  const { rows, optional, required } = columnsOf(grid);
+  const [member, name, address, meter] = [
+    required('member'),
+    required('name'),
+    optional('address'),
+    optional('meter'),
+  ];
+  const unique = uniqueCheck('member');
+  return new Map(
+    rows.map((row) => [
+      unique(row, accountIn(row, member(row), { isMember: true })),
+      {
+        name: name(row),
+        address: address(row),
+        meters: meter(row)
+          .split(/\s*[+,;]\s*/)
+          .filter(Boolean),
+      },
+    ]),
+  );
+}
+
+/** Either decimal mark is accepted. `1,250` could be either, and is refused. */
+function centsIn(row: Row, text: string): number {
+  const [amount, other] = new Set(
+    [parseNumber(text, 'point'), parseNumber(text, 'comma')].filter(Number.isFinite),
+  );
+  const exact = (amount ?? Number.NaN) * 100;
+  const cents = Math.round(exact);
+  if (other === undefined && Math.abs(exact - cents) < 1e-6 && Math.abs(cents) <= MAX_CENTS) return cents;
+  throw new TableError(
+    row.line,
+    `"${text}" is not a clear amount of at most one million`,
+    'write it with two decimals, such as 1250.00',
+  );
+}
+
+/** Also reads a month's `statements.csv`, as if every amount due was paid. Throws TableError. */
+export function parsePayments(grid: Grid) {
+  const { rows, optional, required } = columnsOf(grid);
+  const [member, amount, reference] = [
+    required('member'),
+    required('amount', 'amountdue'),
+    required('reference', 'number'),
+  ];
+  const unique = uniqueCheck('reference');
+  const entries = rows.flatMap((row) => {
+    const account = accountIn(row, member(row), { isMember: false });
+    const cents = centsIn(row, amount(row));
+    if (cents === 0) return [];
+    const credit = account === 'fund' ? 'deposit' : 'payment';
+    const named = optional('kind')(row).toLowerCase() || (cents < 0 ? 'payout' : credit);
+    const kind = PAYMENT_KINDS.find((known) => known === named);
+    if (kind === undefined || (cents < 0 && kind !== 'payout')) {
+      throw new TableError(
+        row.line,
+        `kind "${named}" does not fit the amount ${amount(row)}`,
+        'use payment, payout or deposit; only a payout may be negative',
+      );
+    }
+    if (reference(row) === '')
+      throw new TableError(row.line, 'the reference is empty', "use the bank's transaction id");
+    const amountNanoEur = String(BigInt(Math.abs(cents)) * NANO_PER_CENT);
+    return [{ kind, account, amountNanoEur, reference: unique(row, reference(row)) }];
+  });
+  if (entries.length === 0)
+    throw new TableError(0, 'there is no amount to record', 'add one row per payment');
+  return entries;
+}

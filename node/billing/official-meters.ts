@@ -1,0 +1,81 @@
+/** Assigns the meters of a grid operator's export to members. */
+import type { Meter } from '../profiles/reader.ts';
+import { mergeSeries, type Series } from '../profiles/series.ts';
+import { listOf } from '../tables/table.ts';
+import { WattmeshError } from '../util/errors.ts';
+import { getOrInsert } from '../util/maps.ts';
+import type { Register } from './lists.ts';
+
+export const DIRECTIONS = ['import', 'export'] as const;
+export type Direction = (typeof DIRECTIONS)[number];
+export type Official = Partial<Record<Direction, Series>>;
+
+interface Choice {
+  /** Only this member; also the owner of a single meter that the register does not list. */
+  readonly member?: string | undefined;
+  /** Of values whose file names no direction. */
+  readonly direction?: Direction | undefined;
+}
+
+const unclear = (message: string, remedy: string) =>
+  new WattmeshError({ code: 'BILLING_METER', message, remedy });
+const plain = (id: string): string => id.replaceAll(' ', '').toLowerCase();
+
+/** Several, if a home changed hands: each is compared over its own membership. */
+function ownersOf({ id }: Meter, register: Register): string[] {
+  if (/^p-\d{4,5}$/.test(id)) return [id];
+  return [...register].flatMap(([member, { meters }]) =>
+    meters.map(plain).includes(plain(id)) ? [member] : [],
+  );
+}
+
+function addChannels(official: Official, { id, channels }: Meter, given: Direction | undefined): void {
+  for (const name of DIRECTIONS) {
+    const channel = channels[name];
+    if (channel === undefined) continue;
+    const direction = channel.isDirected ? name : given;
+    if (direction === undefined)
+      throw unclear(
+        'the export does not say whether it holds import or export',
+        'add --direction import or --direction export',
+      );
+    const before = official[direction];
+    const { series, overlaps } = mergeSeries(before ? [before, channel.series] : [channel.series]);
+    if (overlaps > 0)
+      throw unclear(
+        `meter "${id}" and another of the same member both measure ${direction} at the same time`,
+        'list only the billed meter in the register',
+      );
+    official[direction] = series;
+  }
+}
+
+/** Throws BILLING_METER. */
+export function assignMeters(meters: readonly Meter[], register: Register, { member, direction }: Choice) {
+  const byMember = new Map<string, Official>();
+  const notices: string[] = [];
+  for (const meter of meters) {
+    const owners = ownersOf(meter, register);
+    if (owners.length === 0 && meters.length === 1 && member !== undefined) owners.push(member);
+    if (owners.length === 0) notices.push(`meter "${meter.id}" is not in the register and was not compared`);
+    for (const owner of owners) {
+      if (member !== undefined && owner !== member) continue;
+      if (!meter.channels.import && !meter.channels.export) {
+        throw unclear(
+          `the export has load or PV values for ${owner}, not grid import or export`,
+          "use the grid operator's export of the connection point",
+        );
+      }
+      addChannels(
+        getOrInsert(byMember, owner, () => ({})),
+        meter,
+        direction,
+      );
+    }
+  }
+  if (byMember.size > 0) return { byMember, notices };
+  throw unclear(
+    `no meter of the export (${listOf(meters.map(({ id }) => id || 'unnamed'))}) belongs to ${member ?? 'a member'}`,
+    'list meter ids in the column "meter" of register.csv, or name the owner of a single meter with --member',
+  );
+}

@@ -1,0 +1,37 @@
+/** The calendar of a billing period. */
+import { minuteText } from '../reports/statement/rows.ts';
+import type { Result } from '../rpc/schema/methods.ts';
+import { WattmeshError } from '../util/errors.ts';
+
+export type Period = Result<'billing_getPeriod'>;
+
+export const stepStartMs = (period: Pick<Period, 'calendarStartMs' | 'stepMs'>, step: number): number =>
+  period.calendarStartMs + step * period.stepMs;
+
+/** The local start of a step: `2027-03-01 00:00`. */
+export const stepTime = (period: Period, step: number): string =>
+  minuteText(stepStartMs(period, step), period.timeZone);
+
+export const spanText = (period: Period, steps: { fromStep: number; untilStep: number }): string =>
+  `${stepTime(period, steps.fromStep)} to ${stepTime(period, steps.untilStep)}`;
+
+export function addMonths(month: string, count: number): string {
+  return new Date(Date.UTC(Number(month.slice(0, 4)), Number(month.slice(5)) - 1 + count))
+    .toISOString()
+    .slice(0, 7);
+}
+
+export function notFinal(period: Period): WattmeshError {
+  return new WattmeshError({
+    code: 'BILLING_NOT_FINAL',
+    message: `${period.month} is not final: final blocks have settled the steps before ${stepTime(period, period.finalUntilStep)} (${period.timeZone})`,
+    remedy: 'try again later; if that time does not advance, check finality with: wattmesh status',
+  });
+}
+
+/** The final part of a period. Throws BILLING_NOT_FINAL if there is none. */
+export function finalSteps(period: Period): { fromStep: number; untilStep: number } {
+  const { fromStep, untilStep, finalUntilStep } = period;
+  if (finalUntilStep <= fromStep) throw notFinal(period);
+  return { fromStep, untilStep: Math.min(untilStep, finalUntilStep) };
+}

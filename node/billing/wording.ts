@@ -1,0 +1,54 @@
+/** The text of a bill, shared by the printed page, the terminal and the dashboard. */
+import { kwhText, withKwh } from '../reports/format.ts';
+import { SIMULATED_TEXT } from '../reports/statement/rows.ts';
+import type { Bill } from './bills.ts';
+import { centsText } from './cents.ts';
+
+export const billTitle = ({ membershipEnded, number }: Bill): string =>
+  `${membershipEnded === null ? 'Statement' : 'Final bill'} ${number}`;
+
+export function dueText({ closingCents }: Bill, currency: string): string {
+  if (closingCents === 0) return 'Nothing is due';
+  return `${closingCents < 0 ? 'Amount due' : 'Credit in your favour'}: ${centsText(Math.abs(closingCents))} ${currency}`;
+}
+
+/** From the opening to the closing balance. */
+export function billRows({ openingCents, lines, closingCents }: Bill) {
+  return [
+    { text: 'opening balance', note: '', energyWh: 0, cents: openingCents },
+    ...lines,
+    { text: 'closing balance', note: '', energyWh: 0, cents: closingCents },
+  ].map(({ text, note, energyWh, cents }) => ({
+    text: text[0]!.toUpperCase() + text.slice(1),
+    note,
+    kwh: energyWh === 0 ? '' : kwhText(energyWh),
+    amount: centsText(cents),
+  }));
+}
+
+export function billFacts(bill: Bill, currency: string): [string, string][] {
+  const facts: [string, string][] = [
+    ['Imported', withKwh(bill.importWh)],
+    ['Exported', withKwh(bill.exportWh)],
+    ['Shared with members', withKwh(bill.sharedWh)],
+  ];
+  if (bill.supplierVatCents)
+    facts.push(['VAT in aggregator purchases', `${centsText(bill.supplierVatCents)} ${currency}`]);
+  if (bill.savingCents !== null) {
+    facts.push([
+      'Saving',
+      `${centsText(bill.savingCents)} ${currency}, against the same metered energy without the community`,
+    ]);
+  }
+  return facts;
+}
+
+export function billNotices({ simulated, membershipEnded, estimatedSteps }: Bill): string[] {
+  return [
+    simulated && SIMULATED_TEXT,
+    membershipEnded !== null &&
+      `Membership ended on ${membershipEnded}. Later payments and corrections appear on a further statement.`,
+    estimatedSteps > 0 &&
+      `Intervals estimated for lack of a reading: ${estimatedSteps}. The next reading corrects an estimate.`,
+  ].filter((notice) => notice !== false);
+}

@@ -1,0 +1,127 @@
+/** `wattmesh billing preview|close|pay|reconcile`. */
+import type { Argv } from 'yargs';
+import { usageError } from '../../../util/usage-error.ts';
+import { withNodeOptions } from '../../options.ts';
+import { refuseRepeats, withProfileReadOptions } from '../../profile-options.ts';
+import { moneyOption } from '../../quantity-options.ts';
+import { propose, withDecreeOptions } from '../regulator/transactions.ts';
+
+const MONTH = { type: 'string', describe: 'Local calendar month, as YYYY-MM' } as const;
+const REGISTER = {
+  type: 'string',
+  describe: 'Table of members and names (default: register.csv in the data directory)',
+} as const;
+
+function previewCommand(y: Argv): Argv {
+  return y.command(
+    'preview',
+    "Show a month's statements from the final blocks so far",
+    (options) =>
+      withNodeOptions(options)
+        .option('month', { ...MONTH, defaultDescription: 'the current one' })
+        .option('member', { type: 'string', describe: "Show this member's statement, such as p-0003" })
+        .option('register', REGISTER)
+        .option('out', { type: 'string', describe: 'Write drafts to MONTH-preview in this directory' })
+        .example('$0 billing preview --month 2027-03', 'List what each member owes'),
+    async (args) => (await import('./months.ts')).preview(args),
+  );
+}
+
+function closeCommand(y: Argv): Argv {
+  return y.command(
+    'close',
+    "Write a month's numbered statements and the bookkeeper's CSV",
+    (options) =>
+      withNodeOptions(options)
+        .option('month', { ...MONTH, demandOption: true })
+        .option('register', REGISTER)
+        .option('out', {
+          type: 'string',
+          describe: 'Directory of closed months (default: billing in the data directory)',
+        })
+        .example('$0 billing close --month 2027-03', 'Closing again changes nothing'),
+    async (args) => (await import('./months.ts')).close(args),
+  );
+}
+
+function payCommand(y: Argv): Argv {
+  return y.command(
+    'pay',
+    'Record payments, payouts or a fund deposit (regulator)',
+    (options) =>
+      withDecreeOptions(options)
+        .option('member', {
+          type: 'string',
+          describe: 'Member such as p-0003, aggregator or network-operator',
+        })
+        .option('amount', moneyOption('amount', "Amount in the community's currency, such as 42.17"))
+        .option('reference', { type: 'string', describe: "Unique text, such as the bank's transaction id" })
+        .option('kind', {
+          choices: ['payment', 'payout', 'deposit'] as const,
+          describe: 'Received from the member (default), paid to the member, or deposited in the fund',
+        })
+        .option('file', {
+          type: 'string',
+          describe: 'Table with the columns member, amount, reference and optionally kind',
+        })
+        .conflicts('file', ['member', 'amount', 'reference', 'kind'])
+        .example(
+          '$0 billing pay --member p-0003 --amount 42.17 --reference 2027-03-0003',
+          'Record one payment',
+        )
+        .example('$0 billing pay --file payments.csv --out payments.tx', 'Sign many at once'),
+    async (args) => {
+      if (args.file !== undefined) {
+        const { parsePayments, readList } = await import('../../../billing/lists.ts');
+        return propose(args, { kind: 'post', entries: readList(args.file, parsePayments) });
+      }
+      const { kind = args.member === 'fund' ? 'deposit' : 'payment', amount, reference } = args;
+      const account = args.member ?? (kind === 'deposit' ? 'fund' : undefined);
+      if (account === undefined || amount === undefined || !reference?.trim()) {
+        throw usageError(
+          `a ${kind} needs ${kind === 'deposit' ? '' : '--member, '}--amount and --reference`,
+          'give them, or a list with --file',
+        );
+      }
+      return propose(args, { kind: 'post', entries: [{ kind, account, amountNanoEur: amount, reference }] });
+    },
+  );
+}
+
+function reconcileCommand(y: Argv): Argv {
+  return y.command(
+    'reconcile <files..>',
+    "Compare billed energy with the grid operator's export and book corrections",
+    (options) =>
+      withProfileReadOptions(withDecreeOptions(options))
+        .positional('files', { type: 'string', array: true, demandOption: true, describe: 'Meter exports' })
+        .option('month', { ...MONTH, defaultDescription: 'the period of the export' })
+        .option('member', {
+          type: 'string',
+          describe: 'Only this member; the owner of a single unlisted meter',
+        })
+        .option('register', REGISTER)
+        .option('direction', {
+          choices: ['import', 'export'] as const,
+          describe: 'Direction, if the file names none',
+        })
+        .option('time-zone', { type: 'string', describe: "Time zone of the file (default: the community's)" })
+        .option('book', {
+          type: 'boolean',
+          default: false,
+          describe: 'Approve and sign the corrections (regulator)',
+        })
+        .example('$0 billing reconcile march.xlsx', 'Show the differences')
+        .example('$0 billing reconcile march.xlsx --member p-0003 --book', "Book one member's corrections"),
+    async (args) => (await import('./reconcile.ts')).runReconcile(args),
+  );
+}
+
+export function billingCommand(y: Argv): Argv {
+  return y.command('billing', 'Close months, record payments and reconcile meter data', (group) => {
+    for (const register of [previewCommand, closeCommand, payCommand, reconcileCommand]) register(group);
+    return group
+      .check(refuseRepeats)
+      .demandCommand(1, 'expected a subcommand: preview, close, pay, reconcile');
+  });
+}

@@ -1,0 +1,109 @@
+/** `wattmesh billing preview|close`. */
+import { join } from 'node:path';
+import { checkClosable, readClosed, writeClosed, writeDrafts } from '../../../billing/archive.ts';
+import { type Bill, type BilledMonth, groupCents, readBills } from '../../../billing/bills.ts';
+import { centsText } from '../../../billing/cents.ts';
+import { finalSteps, spanText } from '../../../billing/period.ts';
+import { billFacts, billNotices, billRows, billTitle, dueText } from '../../../billing/wording.ts';
+import { dataFolder } from '../../../config/data-folder.ts';
+import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
+import { usageError } from '../../../util/usage-error.ts';
+import type { NodeOptions } from '../../options.ts';
+import { printResult } from '../../output.ts';
+import { findNode } from '../../target.ts';
+import { findRegister, withNames } from './register.ts';
+
+type Options = NodeOptions & Partial<Record<'month' | 'member' | 'register' | 'out', string | undefined>>;
+
+const heading = (billed: BilledMonth): string =>
+  `${billed.community}, ${spanText(billed, finalSteps(billed))} (${billed.timeZone}), in ${billed.currency}`;
+
+function remarks({ membershipEnded, estimatedSteps, simulated }: Bill): string {
+  return [
+    membershipEnded && 'final bill',
+    estimatedSteps && `${estimatedSteps} step(s) estimated`,
+    simulated && 'simulated',
+  ]
+    .filter(Boolean)
+    .join(', ');
+}
+
+function summaryLines({ bills }: BilledMonth, paidSinceCents: Record<string, number>): string[] {
+  const columns: Record<string, (bill: Bill) => number> = {
+    '>DUE BEFORE': (bill) => -bill.openingCents,
+    '>PAID': (bill) => groupCents(bill, 'payments'),
+    '>CHARGED': (bill) => bill.openingCents + groupCents(bill, 'payments') - bill.closingCents,
+    '>DUE': (bill) => -bill.closingCents,
+    '>PAID SINCE': (bill) => paidSinceCents[bill.member]!,
+  };
+  const amounts = (some: readonly Bill[]) =>
+    Object.values(columns).map((cents) => centsText(some.reduce((sum, bill) => sum + cents(bill), 0)));
+  const rows = bills.map((bill) => [bill.number, bill.member, bill.name, ...amounts([bill]), remarks(bill)]);
+  return [
+    ...tableLines(
+      ['NUMBER', 'MEMBER', 'NAME', ...Object.keys(columns), ''],
+      [...rows, ['total', '', '', ...amounts(bills), '']],
+    ),
+    'A negative amount due is owed to the member.',
+  ];
+}
+
+function billLines({ bills: [bill], currency }: BilledMonth): string[] {
+  if (bill === undefined) return ['This member has no entries and no balance in this month.'];
+  return [
+    `${billTitle(bill)} for ${bill.name || bill.member}`,
+    ...billNotices(bill),
+    '',
+    ...tableLines(
+      ['ITEM', '>kWh', `>${currency}`, ''],
+      billRows(bill).map(({ text, kwh, amount, note }) => [text, kwh, amount, note]),
+    ),
+    '',
+    ...fieldLines(billFacts(bill, currency)),
+    dueText(bill, currency),
+  ];
+}
+
+export async function preview(args: Options): Promise<void> {
+  const { client, dataDir } = await findNode(args);
+  const register = findRegister(args.register, dataDir);
+  const period = await client.call('billing_getPeriod', { month: args.month });
+  const { billed, paidSinceCents } = await readBills(client, period, args.member);
+  const named = withNames(billed, register);
+  const folder = args.out === undefined ? null : writeDrafts(args.out, named);
+  printResult(args.json, { ...named, paidSinceCents, folder }, () => [
+    `Preview: ${heading(named)}`,
+    ...(args.member === undefined ? summaryLines(named, paidSinceCents) : billLines(named)),
+    named.isComplete
+      ? `${named.month} is final.`
+      : `${named.month} is not complete: these amounts may change.`,
+    ...(folder === null ? [] : [`Drafts are in ${folder}`]),
+  ]);
+}
+
+export async function close(args: Options): Promise<void> {
+  const { client, dataDir } = await findNode(args);
+  const root = args.out ?? (dataDir && dataFolder(dataDir).billing);
+  if (!root) throw usageError('there is no directory for the statements', 'add --out DIR or --data-dir DIR');
+  const period = await client.call('billing_getPeriod', { month: args.month });
+  const { month } = period;
+  const folder = join(root, month);
+  if (readClosed(root, period) === null) {
+    checkClosable(root, period);
+    const register = findRegister(args.register, dataDir);
+    const { billed, paidSinceCents } = await readBills(client, period);
+    const named = withNames(billed, register);
+    if (writeClosed(root, named)) {
+      return printResult(args.json, { month, folder, alreadyClosed: false, bills: named.bills }, () => [
+        heading(named),
+        ...summaryLines(named, paidSinceCents),
+        `Closed ${month}: ${named.bills.length} statement(s) and statements.csv are in ${folder}`,
+      ]);
+    }
+  }
+  printResult(
+    args.json,
+    { month, folder, alreadyClosed: true, bills: readClosed(root, period)!.bills },
+    () => [`${month} is already closed; nothing changed. The statements are in ${folder}`],
+  );
+}

@@ -1,0 +1,24 @@
+/** Finds the local register and puts its names on bills. */
+import { existsSync } from 'node:fs';
+import type { BilledMonth } from '../../../billing/bills.ts';
+import { parseRegister, type Register, readList } from '../../../billing/lists.ts';
+import { dataFolder } from '../../../config/data-folder.ts';
+import { printNote } from '../../output.ts';
+
+/** Empty if no file is given and the node has none. Throws BILLING_FILE. */
+export function findRegister(given: string | undefined, dataDir: string | null): Register {
+  if (given !== undefined) return readList(given, parseRegister);
+  const own = dataDir === null ? null : dataFolder(dataDir).register;
+  return own !== null && existsSync(own) ? readList(own, parseRegister) : new Map();
+}
+
+export function withNames(billed: BilledMonth, register: Register): BilledMonth {
+  const bills = billed.bills.map((bill) => {
+    const { name, address } = register.get(bill.member) ?? bill;
+    return { ...bill, name, address };
+  });
+  const unnamed = bills.filter(({ name }) => name === '').map(({ member }) => member);
+  if (unnamed.length > 0)
+    printNote(`warning: the register (register.csv or --register) has no name for ${unnamed.join(', ')}`);
+  return { ...billed, bills };
+}

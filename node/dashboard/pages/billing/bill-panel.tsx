@@ -1,0 +1,39 @@
+/** One member's monthly statement, worded as on the printed page. */
+import type { Bill } from '../../../billing/bills.ts';
+import { billFacts, billNotices, billRows, billTitle, dueText } from '../../../billing/wording.ts';
+import { Panel, Table } from '../../app/parts.tsx';
+import { messages } from '../../messages.ts';
+import { Fields } from '../ledger/fields.tsx';
+
+const scrollIntoView = (element: HTMLElement | null): void =>
+  void element?.scrollIntoView({ block: 'nearest' });
+
+export function BillPanel({ bill, currency }: { bill: Bill; currency: string }) {
+  return (
+    <Panel title={billTitle(bill)} wide>
+      <p ref={scrollIntoView}>
+        <strong>{dueText(bill, currency)}</strong>
+      </p>
+      {billNotices(bill).map((notice) => (
+        <p key={notice} className="quiet">
+          {notice}
+        </p>
+      ))}
+      <Table
+        caption={billTitle(bill)}
+        rows={billRows(bill)}
+        keyOf={(_, place) => place}
+        columns={[
+          {
+            title: messages.billing.item,
+            wrap: true,
+            cell: ({ text, note }) => (note ? `${text} (${note})` : text),
+          },
+          { title: 'kWh', numeric: true, cell: ({ kwh }) => kwh },
+          { title: currency, numeric: true, cell: ({ amount }) => amount },
+        ]}
+      />
+      <Fields fields={billFacts(bill, currency)} />
+    </Panel>
+  );
+}

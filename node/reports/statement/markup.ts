@@ -1,0 +1,33 @@
+/** HTML pieces of statements. Plain cells are HTML: pass text through `escaped` or `number`. */
+
+const ENTITIES: Readonly<Record<string, string>> = {
+  '&': '&amp;',
+  '<': '&lt;',
+  '>': '&gt;',
+  '"': '&quot;',
+  "'": '&#39;',
+};
+
+export function escaped(text: string): string {
+  return text.replace(/[&<>"']/g, (character) => ENTITIES[character]!);
+}
+
+export type Cell = readonly [text: string, isNumber: boolean];
+
+export function row(tag: 'td' | 'th', cells: readonly (string | Cell)[], className = ''): string {
+  const inner = cells
+    .map((cell) => (typeof cell === 'string' ? ([cell, false] as const) : cell))
+    .map(([html, isNumber]) => `<${tag}${isNumber ? ' class="n"' : ''}>${html}</${tag}>`)
+    .join('');
+  return `<tr${className === '' ? '' : ` class="${className}"`}>${inner}</tr>`;
+}
+
+export const number = (text: string): Cell => [escaped(text), true];
+
+export function table(titles: readonly (string | Cell)[], rows: readonly string[]): string {
+  return `<table><thead>${row('th', titles)}</thead><tbody>\n${rows.join('\n')}\n</tbody></table>`;
+}
+
+export function fieldList(fields: readonly (readonly [string, string])[]): string {
+  return `<dl>${fields.map(([name, text]) => `<dt>${escaped(name)}</dt><dd>${escaped(text)}</dd>`).join('')}</dl>`;
+}

@@ -1,0 +1,112 @@
+/** `billing_getPeriod` and `billing_getActivity`. */
+import * as z from 'zod';
+import { accountName, accountParam, asOf, hash, int32, ms, nanoEur, text, uint, uint32 } from './common.ts';
+import { method } from './method.ts';
+import { outcome } from './outcome.ts';
+import { SAMPLE_AS_OF, SAMPLE_HASH } from './samples.ts';
+import { statement } from './statement.ts';
+
+function billingPeriod() {
+  return z.strictObject({
+    community: text(64),
+    genesisHash: hash(),
+    timeZone: text(64),
+    currency: text(3),
+    calendarStartMs: ms().describe('calendar start of step 0'),
+    stepMs: uint().describe('calendar length of a step'),
+    month: text(7),
+    fromStep: uint32(),
+    untilStep: uint32().describe('exclusive'),
+    finalUntilStep: uint32().describe('first step of the chain that no final block has settled'),
+  });
+}
+
+function meteredStep() {
+  return z.strictObject({
+    step: uint32(),
+    isCatchUp: z.boolean().describe('the energy is that of all steps since the previous reading'),
+    importWh: uint(),
+    exportWh: uint(),
+    buyMicroEurPerKwh: int32(),
+    sellMicroEurPerKwh: int32(),
+  });
+}
+
+function activity() {
+  const { lines, readings, totals } = statement().shape;
+  return z.strictObject({
+    member: accountName(),
+    totals,
+    outcome: outcome(),
+    importWh: z.int().describe('net of refunded estimates'),
+    exportWh: uint(),
+    substitutedSteps: uint32(),
+    simulated: z.boolean(),
+    departedStep: uint32().nullable().describe('first unbilled step, if these blocks ended the membership'),
+    laterNanoEur: nanoEur().describe('sum of the lines from untilStep on'),
+    balanceNanoEur: nanoEur().describe('balance at asOf'),
+    postings: lines.describe('payments, payouts and corrections from fromStep on, later ones included'),
+    lines: lines.describe('with detail "lines"'),
+    readings: readings.describe('with detail "lines"'),
+    metered: z.array(meteredStep()).describe('with detail "meters": actual readings of protocol 6 steps'),
+  });
+}
+
+export const billingMethods = {
+  billing_getPeriod: method({
+    summary: 'Get the steps of a local calendar month and how far the chain is final',
+    access: 'read',
+    params: () =>
+      z.strictObject({
+        month: text(40).optional().describe('YYYY-MM; default: that of the last final step'),
+      }),
+    result: billingPeriod,
+    example: () => ({
+      params: { month: '2025-08' },
+      result: {
+        community: 'demo',
+        genesisHash: SAMPLE_HASH,
+        timeZone: 'Europe/Rome',
+        currency: 'EUR',
+        calendarStartMs: 1_755_208_800_000,
+        stepMs: 3_600_000,
+        month: '2025-08',
+        fromStep: 0,
+        untilStep: 408,
+        finalUntilStep: 12,
+      },
+    }),
+  }),
+  billing_getActivity: method({
+    summary: "Get members' account activity in a range of steps, as pages of blocks that add up",
+    access: 'read',
+    params: () =>
+      z
+        .strictObject({
+          fromStep: uint32(),
+          untilStep: uint32().describe('exclusive; at most finalUntilStep of billing_getPeriod'),
+          member: accountParam().optional().describe('default: all'),
+          detail: z.enum(['totals', 'meters', 'lines']).default('totals'),
+          cursor: z
+            .string()
+            .regex(/^\d{1,10}:[0-9a-f]{64}$/)
+            .optional(),
+        })
+        .refine(({ fromStep, untilStep }) => fromStep < untilStep, {
+          message: 'fromStep must be below untilStep',
+        })
+        .refine(({ detail, member }) => detail !== 'lines' || member !== undefined, {
+          message: 'detail "lines" needs a member',
+        }),
+    result: () =>
+      z.strictObject({
+        items: z.array(activity()).describe('empty while the node looks up earlier tariffs'),
+        nextCursor: text(80).nullable().describe('null: the pages have reached asOf'),
+        asOf: asOf(),
+      }),
+    example: () => ({
+      params: { fromStep: 0, untilStep: 12 },
+      result: { items: [], nextCursor: `2:${SAMPLE_HASH}`, asOf: SAMPLE_AS_OF },
+    }),
+  }),
+};

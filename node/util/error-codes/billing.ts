@@ -1,0 +1,11 @@
+import type { ErrorTable } from './categories.ts';
+
+export const BILLING_ERRORS = {
+  BILLING_CURSOR: ['conflict', 'The page cursor is no longer valid.'],
+  BILLING_FILE: ['failure', 'A register, payment list or closed month cannot be read.'],
+  BILLING_METER: ['usage', 'A meter of the export cannot be assigned to a member or a direction.'],
+  BILLING_MISMATCH: ['checkFailed', 'The billing records disagree with the chain.'],
+  BILLING_NOT_FINAL: ['refused', 'The period is not settled in final blocks.'],
+  BILLING_ORDER: ['refused', 'An earlier month must be closed first.'],
+  BILLING_PENDING: ['refused', 'Earlier postings are still waiting for a block.'],
+} as const satisfies ErrorTable;
