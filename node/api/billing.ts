@@ -61,6 +61,7 @@ async function getPeriod(queries: Queries, asked: string | undefined): Promise<R
     fromStep,
     untilStep,
     finalUntilStep: finalUntil,
+    asOf: asOf(access),
   };
 }
 

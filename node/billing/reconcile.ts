@@ -54,7 +54,7 @@ function groupAdjacent<T extends Span>(spans: readonly T[], isCut = (_step: numb
   const groups: T[][] = [];
   for (const span of spans) {
     const last = groups.at(-1);
-    if (last?.at(-1)!.untilStep === span.fromStep && !isCut(span.fromStep)) last.push(span);
+    if (last?.at(-1)?.untilStep === span.fromStep && !isCut(span.fromStep)) last.push(span);
     else groups.push([span]);
   }
   return groups;

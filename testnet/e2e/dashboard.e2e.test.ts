@@ -41,6 +41,7 @@ const SHOWS: Record<PageName, readonly string[]> = {
     'dt:text("Residual")',
     'footer li a',
   ],
+  billing: ['dt:text("Due from members")', 'td a[href^="/billing?month="]'],
   prices: [
     '.plot path[fill-opacity="0.18"]',
     'h2:text("Cheapest hours ahead")',

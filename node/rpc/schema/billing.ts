@@ -18,6 +18,7 @@ function billingPeriod() {
     fromStep: uint32(),
     untilStep: uint32().describe('exclusive'),
     finalUntilStep: uint32().describe('first step of the chain that no final block has settled'),
+    asOf: asOf(),
   });
 }
 
@@ -74,6 +75,7 @@ export const billingMethods = {
         fromStep: 0,
         untilStep: 408,
         finalUntilStep: 12,
+        asOf: SAMPLE_AS_OF,
       },
     }),
   }),

@@ -1,18 +1,15 @@
 /** `wattmesh proof` and `wattmesh prosumer statement` against a chain out of the simulation. */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createFixture, type Fixture } from '../../../api/testing/access.ts';
 import { genesisToJson } from '../../../protocol/genesis-file.ts';
-import type { HandlerName } from '../../../rpc/schema/methods.ts';
 import { toHex } from '../../../util/bytes.ts';
-import { main } from '../../main.ts';
+import { run, serve } from '../../testing/served-chain.ts';
 
 let fixture: Fixture;
-let server: Server;
+let close: () => void;
 let url: string;
 const folder = mkdtempSync(join(tmpdir(), 'wattmesh-proof-'));
 const file = (name: string) => join(folder, name);
@@ -20,50 +17,13 @@ const file = (name: string) => join(folder, name);
 beforeAll(async () => {
   fixture = await createFixture(4);
   await fixture.run(120_000);
-  server = createServer((request, response) => {
-    let body = '';
-    request.on('data', (part) => {
-      body += part;
-    });
-    request.on('end', async () => {
-      const { id, method, params } = JSON.parse(body) as { id: number; method: HandlerName; params: never };
-      const answer = await fixture.call(method, params).then(
-        (result) => ({ result }),
-        async () => ({ error: await fixture.fail(method, params) }),
-      );
-      response.end(JSON.stringify({ jsonrpc: '2.0', id, ...answer }));
-    });
-  });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  ({ url, close } = await serve(fixture));
 });
 
 afterAll(() => {
-  server.close();
-  server.closeAllConnections();
+  close();
   rmSync(folder, { recursive: true, force: true });
 });
-
-/** Runs the command line in this process. */
-async function run(...argv: string[]): Promise<{ code: number; out: string; err: string }> {
-  const texts = { out: '', err: '' };
-  const collect = (stream: 'out' | 'err') =>
-    ((text: string) => {
-      texts[stream] += String(text);
-      return true;
-    }) as typeof process.stdout.write;
-  const spies = [
-    vi.spyOn(process.stdout, 'write').mockImplementation(collect('out')),
-    vi.spyOn(process.stderr, 'write').mockImplementation(collect('err')),
-    vi.spyOn(console, 'log').mockImplementation((text) => void collect('out')(`${text}\n`)),
-  ];
-  process.exitCode = undefined;
-  await main(argv);
-  const code = Number(process.exitCode ?? 0);
-  process.exitCode = undefined;
-  for (const spy of spies) spy.mockRestore();
-  return { code, ...texts };
-}
 
 const ask = (...argv: string[]) => run(...argv, '--rpc', url);
 

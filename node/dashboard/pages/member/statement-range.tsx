@@ -9,10 +9,10 @@ const text = messages.member;
 const WINDOW_STEPS = 96;
 
 function useRange() {
-  const market = useRpc('chain_getInfo', {}).data?.market;
-  const latest = Math.max(0, (market?.nextToClear ?? 0) - 1);
+  const current = useRpc('chain_getInfo', {}).data?.step;
+  const latest = Math.max(0, current ?? 0);
   const toStep = stepOf(usePageQuery(), latest) ?? latest;
-  return { fromStep: Math.max(0, toStep - WINDOW_STEPS + 1), toStep, latest, enabled: market !== undefined };
+  return { fromStep: Math.max(0, toStep - WINDOW_STEPS + 1), toStep, latest, enabled: current !== undefined };
 }
 
 export function useStatement(id: string) {

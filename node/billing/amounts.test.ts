@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest';
+import { csvGrid } from '../tables/csv.ts';
+import { centsOf, NANO_PER_CENT } from './cents.ts';
+import { parsePayments } from './lists.ts';
+
+it.each([
+  [-825_000_001n, -83],
+  [-825_000_000n, -82],
+  [-1n, 0],
+  [4_999_999n, 0],
+  [825_000_000n, 83],
+])('prints %i nanoEUR as %i cents, and nothing once that is paid', (balance, cents) => {
+  expect(centsOf(balance)).toBe(cents);
+  expect(centsOf(balance - BigInt(cents) * NANO_PER_CENT)).toBe(0);
+});
+
+const payments = (rows: string) => parsePayments(csvGrid(`member,amount,reference\n${rows}`, 'UTF-8'));
+
+it.each(['1250.10', '"1.250,10"', '"1,250.1"'])('reads the amount %s', (amount) => {
+  expect(payments(`3,${amount},007`)).toEqual([
+    { kind: 'payment', account: 'p-0003', amountNanoEur: '1250100000000', reference: '007' },
+  ]);
+});
+
+it.each([
+  ['3,1.250,a', 'not a clear amount'],
+  ['3,,a', 'not a clear amount'],
+  ['3,12,50,a', 'more cells'],
+  ['3,1,a\n4,1,A', 'also on line 2'],
+  ['Anna,1,a', 'not a member id'],
+  ['3,1,', 'reference is empty'],
+])('refuses the payment %j', (rows, message) => {
+  expect(() => payments(rows)).toThrow(message);
+});
