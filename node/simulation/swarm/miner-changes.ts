@@ -116,5 +116,8 @@ export async function checkHandover(simulation: Simulation, cast: Cast): Promise
   for (const node of plan.core) simulation.setHashRate(node, hashRate(plan, node));
   for (let i = 0; i < HANDOVER_SPACINGS && machines.some(isBehind); i++) await simulation.run(plan.spacingMs);
   const behind = machines.find(isBehind);
+  // The checkers of a start then see the changes replayed from disk.
+  simulation.crash(plan.core[0]!);
+  await simulation.restart(plan.core[0]!);
   if (behind !== undefined) checkers.report('handover', behind, 'the changed miners finalise nothing');
 }
