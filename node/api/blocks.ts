@@ -2,12 +2,14 @@
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { ACTION_KINDS } from '../market/actions.ts';
 import { reasonNames } from '../market/policies/decisions.ts';
+import { postedNanoEur, referenceHex } from '../market/postings.ts';
 import { encode } from '../protocol/codec.ts';
 import {
   type ClearingReceipt,
   type FeederCheck,
   METERINGS,
   type Receipts,
+  type RegulatorAction,
   type SettlementLine,
   type Sharing,
   TRADE_KINDS,
@@ -157,6 +159,14 @@ export function feederCheckOf({ isOutside, ...rest }: FeederCheck): ReceiptsRow[
   return { ...rest, outside: isOutside === 1 };
 }
 
+/** Empty unless the action is a posting. */
+export function postingFieldOf(action: RegulatorAction) {
+  const { posting } = action;
+  if (posting === undefined) return {};
+  const amountNanoEur = moneyToJson(postedNanoEur(action));
+  return { posting: { ...posting, amountNanoEur, reference: referenceHex(posting.reference) } };
+}
+
 export function receiptsOf(receipts: Receipts, tradeIds: readonly string[]): ReceiptsRow {
   return {
     trades: receipts.trades.map((trade, i) => tradeOf(trade, tradeIds[i]!)),
@@ -174,6 +184,7 @@ export function receiptsOf(receipts: Receipts, tradeIds: readonly string[]): Rec
       fromStep: action.fromStep,
       untilStep: action.untilStep,
       bodyRoot: toHex(action.transaction),
+      ...postingFieldOf(action),
     })),
     predictionInputs: receipts.predictionInputs.length,
     emptyRanges: receipts.emptyRanges.map(({ first, end }) => ({ firstStep: first, endStep: end })),

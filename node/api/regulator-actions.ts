@@ -2,7 +2,6 @@
 
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { ACTION_KINDS } from '../market/actions.ts';
-import { postedNanoEur, referenceHex } from '../market/postings.ts';
 import { accountName, NOBODY } from '../protocol/accounts.ts';
 import { bodyRoot, transactionIdHex } from '../protocol/codec.ts';
 import type { RegulatorAction } from '../protocol/receipts.ts';
@@ -12,7 +11,7 @@ import type { NodeAccess } from '../services/node-access.ts';
 import { tipState } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
 import { createLru } from '../util/lru.ts';
-import { readBlock } from './blocks.ts';
+import { postingFieldOf, readBlock } from './blocks.ts';
 import { accountOf, asOf, isFinal, type Queries } from './queries.ts';
 import { mainChainFrom } from './receipt-walk.ts';
 import { decodeCursor, encodeCursor } from './trades.ts';
@@ -53,7 +52,7 @@ function pendingActs(state: StateStore): Page['pending'] {
 }
 
 async function rowOf(access: NodeAccess, node: HeaderNode, action: RegulatorAction): Promise<Row> {
-  const { member, fromStep, untilStep, posting } = action;
+  const { member, fromStep, untilStep } = action;
   const isOrdered = !isZero(action.transaction);
   const root = toHex(action.transaction);
   const { transactions } = isOrdered ? await readBlock(access, node) : { transactions: [] };
@@ -65,13 +64,7 @@ async function rowOf(access: NodeAccess, node: HeaderNode, action: RegulatorActi
     untilStep,
     action: isOrdered ? root : null,
     transaction: transaction === undefined ? null : transactionIdHex(transaction),
-    ...(posting && {
-      posting: {
-        ...posting,
-        amountNanoEur: String(postedNanoEur(action)),
-        reference: referenceHex(posting.reference),
-      },
-    }),
+    ...postingFieldOf(action),
     blockHash: node.idHex,
     blockHeight: node.height,
     final: isFinal(access, node),

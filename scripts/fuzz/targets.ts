@@ -1,6 +1,7 @@
 /** The one table of fuzz targets. */
 import type { Target } from './interface.ts';
 import { PLANTED } from './planted.ts';
+import { billingTargets } from './targets/billing.ts';
 import { blockTargets } from './targets/blocks.ts';
 import { cliTargets } from './targets/cli.ts';
 import { communityTarget } from './targets/community.ts';
@@ -27,6 +28,7 @@ export const TARGETS: readonly Target[] = [
   communityTarget,
   ...tableTargets,
   ...tariffTargets,
+  ...billingTargets,
   ...telemetryTargets,
   ...transactionTargets,
   ...blockTargets,

@@ -43,6 +43,8 @@ export interface ChainData {
   feederChecks: Receipts['feederChecks'];
   /** Steps closed as an outage. */
   emptyRanges: Receipts['emptyRanges'];
+  /** Payments, corrections, rewards and penalties, in the order of booking. */
+  postings?: { member: string; bookedStep: number; amountNanoEur: string }[];
   prosumers: Prosumer[];
   /** The node showed the receipts of every block. */
   complete: boolean;
@@ -124,6 +126,9 @@ export async function collectFrom(
       .filter(inRange),
     feederChecks: blocks.flatMap((block) => block.receipts?.feederChecks ?? []).filter(inRange),
     emptyRanges: blocks.flatMap((block) => block.receipts?.emptyRanges ?? []),
+    postings: blocks
+      .flatMap((block) => block.receipts?.actions ?? [])
+      .flatMap(({ member, posting }) => (posting ? { member, ...posting } : [])),
     prosumers: (await listProsumers(call)).filter(hasHousehold),
     complete: blocks.every((block) => block.receipts !== null),
   };

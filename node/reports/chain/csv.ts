@@ -21,6 +21,7 @@ import { NEIGHBOURHOODS, type Neighbourhood } from '../../protocol/presets/neigh
 import { type SettlementLine, TRADE_KINDS, type Trade } from '../../protocol/receipts.ts';
 import type { Genesis, Member } from '../../protocol/types.ts';
 import { localTimeAt } from '../../time/local-time.ts';
+import { partitionPoint } from '../../util/binary-search.ts';
 import type { ChainData } from './collect.ts';
 import { type ChainStep, chainSteps, type FlowsOf } from './steps.ts';
 
@@ -226,9 +227,13 @@ export function createProsumerRows(
   calendar: StepCalendar,
   pool: readonly Neighbourhood[],
   names: readonly string[] = [],
-): (step: ChainStep) => string {
+): (step: ChainStep & { booked?: ChainData['postings'] }) => string {
   const balances = new Map<number, bigint>();
   return (step) => {
+    for (const { member, amountNanoEur } of step.booked ?? []) {
+      const account = accountFromName(member)!;
+      balances.set(account, (balances.get(account) ?? 0n) + BigInt(amountNanoEur));
+    }
     const startMs = calendar.startMs + step.step * calendar.stepMs;
     const [hour, startUtc] = [hourOf(startMs, calendar), new Date(startMs).toISOString()];
     const wholesale = step.clearing?.wholesaleMicroEurPerKwh ?? null;
@@ -283,7 +288,12 @@ export function prosumerCsv(
 ): string {
   const members = new Map(data.prosumers.map((prosumer) => [accountFromName(prosumer.id), prosumer]));
   const rowsOf = createProsumerRows((member) => members.get(member), calendar, pool, names);
-  return PROSUMER_HEADER + chainSteps(data, flowsOf, genesis).map(rowsOf).join('');
+  const { postings = [] } = data;
+  const bookedBy = (step = -1) => partitionPoint(0, postings.length, (i) => postings[i]!.bookedStep <= step);
+  const rows = chainSteps(data, flowsOf, genesis).map((step, i, steps) =>
+    rowsOf({ ...step, booked: postings.slice(bookedBy(steps[i - 1]?.step), bookedBy(step.step)) }),
+  );
+  return PROSUMER_HEADER + rows.join('');
 }
 
 /** One row per settled step: the block that settled it, and who competed for it. */

@@ -13,6 +13,7 @@ import {
   uint,
   uint32,
 } from './common.ts';
+import { postingReceipt } from './membership.ts';
 
 export const TRADE_KIND_NAMES = ['P2P', 'AUCTION', 'GRID_BUY', 'GRID_SELL'] as const;
 /** Where a step stands: before its order window, taking orders, delivering, taking readings, due, done. */
@@ -215,6 +216,7 @@ export function receipts() {
         fromStep: uint32(),
         untilStep: uint32(),
         bodyRoot: hash().describe('originating transaction; zero: automatic policy action'),
+        posting: postingReceipt().optional(),
       }),
     ),
     emptyRanges: z.array(z.strictObject({ firstStep: uint32(), endStep: uint32() })),

@@ -21,6 +21,9 @@ import { checkClosable, writeClosed } from '../../../billing/archive.ts';
 import { readBills } from '../../../billing/bills.ts';
 import { decree, testSigner } from '../../../market/testing/helpers.ts';
 import { amendmentOf, POSTING_KINDS, type PostingKind } from '../../../protocol/membership.ts';
+import { collectFrom } from '../../../reports/chain/collect.ts';
+import { prosumerCsv } from '../../../reports/chain/csv.ts';
+import { callOf } from '../../../rpc/client-pool.ts';
 import { run, serve } from '../../testing/served-chain.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'wattmesh-billing-'));
@@ -163,6 +166,17 @@ it.each([1, 7])('gives the statement that is summed from block 1, in pages of %i
       totals: { ...whole.totals, kinds: expect.arrayContaining(whole.totals.kinds) },
     });
   }
+});
+
+it('counts postings in the balances of the CSV export', async () => {
+  const { height } = chain.access.core.chain.tip();
+  const data = await collectFrom(
+    { url: server.url, call: callOf({ url: server.url }) },
+    { height, steps: 11 },
+  );
+  const rows = parse(prosumerCsv(data, { startMs: 0, stepMs: 3_600_000 }), { columns: true });
+  // Eleven steps of 0.2731, a payment of 1.09, a correction of 0.30 and a penalty of 0.05.
+  expect(rows.at(-2)).toMatchObject({ money_balance: '-2.264100000' });
 });
 
 it('itemises a month with proofs of its postings', async () => {
