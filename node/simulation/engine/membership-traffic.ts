@@ -59,7 +59,8 @@ function randomAmendment(rng: Rng, { members, step }: MembershipView): Amendment
   };
 }
 
-export function randomMembershipBody(rng: Rng, view: MembershipView): TransactionBody {
+/** In a short run, admissions are favoured so that one occurs. */
+export function randomMembershipBody(rng: Rng, view: MembershipView, isShortRun = true): TransactionBody {
   const { step, members, registrations } = view;
   const decree = {
     step: step + pick(rng, [0, 0, 0, 100, 672, 673]),
@@ -68,7 +69,7 @@ export function randomMembershipBody(rng: Rng, view: MembershipView): Transactio
   };
   const own = { step, account: rng.below(members.length), sequence: 0 };
   const registers = () => ({ importWh: rng.below(1e7), exportWh: rng.below(1e7) });
-  const isAdmitting = registrations.length > 0 && members.length < 14 && rng.below(2) === 0;
+  const isAdmitting = isShortRun && registrations.length > 0 && members.length < 14 && rng.below(2) === 0;
   switch (isAdmitting ? 0 : rng.below(8)) {
     case 0: {
       const registration = registrations[0]?.id ?? new Uint8Array(32);

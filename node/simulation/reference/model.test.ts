@@ -165,7 +165,7 @@ function compareChain(seed: number, protocol: 5 | 6 | 'upgrade', hasMembership =
   const rules = { genesis, genesisRoot: genesisRoot(genesis), verifier: testVerifier };
   const timestamps = randomTimestamps(rng, genesis, BLOCKS);
   const market = protocol === 5 ? randomTraffic(rng, genesis) : randomTrafficV6(rng, genesis, BLOCKS / 4);
-  const traffic = hasMembership ? withMembership(rng, genesis, market) : market;
+  const traffic = hasMembership ? withMembership(rng, genesis, market, { isShortRun: false }) : market;
   let bills = NO_BILLS;
   let tip = fakeNode(null, { timestampMs: timestamps[0]! });
   let node = createGenesisState(genesis);

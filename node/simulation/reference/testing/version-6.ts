@@ -73,11 +73,16 @@ export function randomTrafficV6(rng: Rng, genesis: Genesis, fromHeight: number):
 }
 
 /** Adds postings, amendments and meter records to other traffic. */
-export function withMembership(rng: Rng, genesis: Genesis, traffic: Traffic): Traffic {
+export function withMembership(
+  rng: Rng,
+  genesis: Genesis,
+  traffic: Traffic,
+  { isShortRun = true } = {},
+): Traffic {
   const { orderWindowMs, stepMs } = genesis.params;
   return (before) => {
     const step = Math.max(0, Math.floor((before.clockMs + orderWindowMs - startMs(genesis, 0)) / stepMs));
-    const body = randomMembershipBody(rng, { ...before.state, step });
+    const body = randomMembershipBody(rng, { ...before.state, step }, isShortRun);
     return [...traffic(before), unsigned(body)].sort(compareTransactions);
   };
 }
