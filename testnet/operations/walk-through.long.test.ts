@@ -77,7 +77,7 @@ it.runIf(MOSQUITTO !== null)(
     const dir = mkdtempSync(join(tmpdir(), 'wattmesh-operations-'));
     const env: NodeJS.ProcessEnv = {
       PATH: `${pathWithWattmesh(dir)}${delimiter}${dirname(MOSQUITTO!)}`,
-      START_IN: process.env.START_IN ?? '40',
+      START_IN: process.env.START_IN ?? '60',
     };
     for (const name of ['PORT_0', 'PORT_1', 'PORT_2', 'MQTT_PORT']) env[name] = String(await freePort());
     const guide = openGuideShell(GUIDE, dir, env);

@@ -21,7 +21,7 @@ const genesis = { timeMs: 0, params } as unknown as Genesis;
 const end = (step: number) => calendarMs(genesis, step + 1);
 
 /** A store of readings whose import register is their calendar time, in minutes. */
-function world(firstStep = 0) {
+function world(firstStep = 0, readingWindowMs = params.readingWindowMs) {
   // With an offset, the registers go to the chain as they are stored.
   const { metering, add } = createTestReadings({ exportOffsetWh: 1 });
   const { store } = metering;
@@ -31,7 +31,7 @@ function world(firstStep = 0) {
   let clockMs = 0;
   let fails = false;
   const reader = createStepReader({
-    genesis,
+    genesis: { ...genesis, params: { ...genesis.params, readingWindowMs } },
     account: 5,
     meterId: 'm1',
     core: { clockMs: () => clockMs },
@@ -83,6 +83,14 @@ function world(firstStep = 0) {
 }
 
 describe('the reader of steps', () => {
+  it('starts with the oldest open step when reading windows overlap', async () => {
+    const at = world(0, 3 * params.stepMs);
+    await at.tip(deliveryStartMs(genesis, 2));
+    await at.reading(end(0));
+    await at.reading(end(1));
+    expect(at.steps()).toEqual([0, 1]);
+  });
+
   it('reports a step when a reading from its end is there, as early as others keep the transaction', async () => {
     const at = world();
     await at.tip(deliveryStartMs(genesis, 1) - params.orderWindowMs - 1);

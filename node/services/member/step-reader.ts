@@ -199,7 +199,9 @@ export function createStepReader(options: StepReaderOptions): StepReader {
     const clockMs = core.clockMs();
     const latest = store.latest(meterId);
     const isCovered = (step: number) => latest !== null && latest.atMs >= calendarMs(genesis, step + 1);
-    const delivered = stepAt(genesis, clockMs) - 1;
+    // In a rehearsal several reading windows are open at once; moving on early would abandon a step that is waiting.
+    const oldestOpen = Math.max(reported + 1, stepAt(genesis, clockMs - readingWindowMs));
+    const delivered = Math.min(oldestOpen, stepAt(genesis, clockMs) - 1);
     const { fromMs, untilMs } = readingWindow(genesis, delivered);
     if (delivered > reported && clockMs < untilMs) {
       return isCovered(delivered) || clockMs >= fromMs + readingWindowMs / 2 ? delivered : null;

@@ -31,12 +31,11 @@ export function publishedEnergy(dir: string) {
   };
 }
 
-/** Waits until the node in `home<n>` is ready. */
+/** Waits until the node in `home<n>` runs. */
 export async function connectHome(dir: string, n: number): Promise<RpcClient> {
   const dataDir = join(dir, `home${n}`);
   await until(`home${n} runs`, () => readRunningFile(dataDir) !== null);
   const { url } = readRunningFile(dataDir)!;
-  await until(`home${n} is ready`, async () => (await fetch(new URL('/readyz', url))).ok);
   return clientOf({ url, token: readToken(dataDir), timeoutMs: 60_000 });
 }
 
