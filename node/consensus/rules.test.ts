@@ -51,7 +51,11 @@ const after = (ms: number) => ({ timestampMs: tenAuthors.timestampMs + ms });
 const parentMs = genesisNode.timestampMs;
 
 const HEADER_ROWS: RuleRow[] = [
-  headerRow('BLOCK_VERSION', [{ version: 5 }, { version: 6 }], [{ version: 4 }, { version: 7 }]),
+  headerRow(
+    'BLOCK_VERSION',
+    [{ version: 5 }, { version: 6, minersRoot: genesisNode.signed.header.body.minersRoot }],
+    [{ version: 4 }, { version: 7 }],
+  ),
   headerRow('BLOCK_PARENT', [{ parent: genesisNode.id }], [{ parent: new Uint8Array(32) }]),
   headerRow('BLOCK_HEIGHT', [{ height: 1 }], [{ height: 0 }, { height: 2 }]),
   headerRow(

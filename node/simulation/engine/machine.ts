@@ -82,13 +82,12 @@ export async function boot(machine: Machine): Promise<void> {
     else scheduleMining(machine);
     if (cause === null) for (const effect of machine.unasked.splice(0)) request(machine, effect);
   });
-  const { miner } = options;
   machine.core = createCore({
     rules: world.rules,
     ...restoreChain(world.beginning, loaded.stored),
     snapshotHeights: loaded.snapshotHeights,
     damagedHeights: loaded.damagedHeights,
-    miner: miner === null ? null : { ...miner, ownBlocks: loaded.ownBlocks, signedUpTo: loaded.signedUpTo },
+    miner: options.miner && { ...options.miner, ownBlocks: loaded.ownBlocks, signedUpTo: loaded.signedUpTo },
     mining: world.eager,
     isDamaged: mayHaveLost(loaded, { genesis: world.rules.genesis, nowMs: wallMs(machine) }),
     rng: machine.rng,
