@@ -7,7 +7,7 @@ import type { Genesis } from '../protocol/types.ts';
 import type { ExpectedStep } from './forecast-errors.ts';
 import type { ChainNews, MarketView } from './interface.ts';
 import { createPriceMemory } from './price-memory.ts';
-import { outsidePrices, referenceOf } from './pricing.ts';
+import { outsidePrices, priceBand, referenceOf } from './pricing.ts';
 import { createSizing, type SizedOrder, type SizingName } from './sizing.ts';
 
 const SUBSTITUTED = 1;
@@ -61,12 +61,14 @@ export function createOrderSizing(given: {
       const isNetted = view.isNetted(step);
       const own = outsidePrices({ genesis, step, view });
       const tariff = isNetted ? own : stepPrices(genesis, view.policy, { step, wholesaleMicroEurPerKwh });
+      const { chargesMicroEurPerKwh } = priceBand({ genesis, step, view }, wholesaleMicroEurPerKwh);
       keep(tariffs, step, tariff);
       const expectedMicroEurPerKwh = memory.expected({ step, hour: coming.hour }, tariff);
       return sizing.order(step, coming, {
         tariff,
         own,
         isNetted,
+        chargesMicroEurPerKwh,
         bonusBps: view.bonusBps,
         legMicroEurPerKwh: legFeeMicroEurPerKwh(view.policy, neighbourhood, wholesaleMicroEurPerKwh),
         expectedMicroEurPerKwh,

@@ -22,6 +22,8 @@ export interface SizingMarket {
   readonly own: AggregatorPrices;
   /** Deviations are netted between members first; default false. */
   readonly isNetted?: boolean;
+  /** On shared energy, already deducted from the buying prices above; default 0. */
+  readonly chargesMicroEurPerKwh?: number;
   /** The member's bonus factor, 10 000 or more: what the fund adds to its trades with others. */
   readonly bonusBps: number;
   /** Network fee of the member's zone where a trade leaves it, >= 0. */
@@ -157,7 +159,9 @@ function nettedOrder(errors: ForecastErrors, expected: ExpectedStep, market: Siz
   const { buyMicroEurPerKwh: buy, sellMicroEurPerKwh: sell } = market.own;
   const isDeficit = expected.imbalanceWh > 0;
   const energyWh = errors.quantileWh(expected, isDeficit ? NETTED_DEFICIT_BPS : NETTED_SURPLUS_BPS);
-  const margin = Math.ceil(((buy - sell) * errors.shortfallBps(expected, energyWh)) / BPS_ONE);
+  // A seller buys its shortfall back at the full retail price.
+  const loss = buy - sell + (isDeficit ? 0 : (market.chargesMicroEurPerKwh ?? 0));
+  const margin = Math.ceil((loss * errors.shortfallBps(expected, energyWh)) / BPS_ONE);
   const limit = market.limitMicroEurPerKwh;
   return {
     energyWh,

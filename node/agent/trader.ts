@@ -60,6 +60,11 @@ export function createTrader(options: TraderOptions): Trader {
     if (isPriceLate && view.isNetted(step) && followsWholesale(view.policy.tariff)) {
       return noOrder(`the wholesale price is not reported yet, so ${leftWh} Wh are left to netting`);
     }
+    const { prices } = options.community.at(step, view);
+    const spread = prices.buyMicroEurPerKwh - prices.sellMicroEurPerKwh;
+    if (spread > 0 && prices.chargesMicroEurPerKwh >= spread) {
+      return noOrder(`charges on shared energy leave no gain, so ${leftWh} Wh are left to netting`);
+    }
     if (plan.offer !== null) {
       const { side, limitMicroEurPerKwh } = plan.offer;
       const reason =

@@ -10,7 +10,7 @@ const folder = mkdtempSync(join(tmpdir(), 'wattmesh-simulate-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Two days across a month's end. Each home draws 1 kWh an hour; the first generates 5 kWh an hour from 10:00 to 14:00. */
-function communityFile(name: string, battery?: object): string {
+function communityFile(name: string, battery?: object, networkPerKwh = 0): string {
   const rows = ['2024-06-30', '2024-07-01'].flatMap((day) =>
     Array.from(
       { length: 24 },
@@ -24,7 +24,7 @@ function communityFile(name: string, battery?: object): string {
     timeZone: 'America/New_York',
     location: { latitude: 40.7, longitude: -74 },
     currency: 'USD',
-    tariff: { buyPerKwh: 0.3, feedInPerKwh: 0.1 },
+    tariff: { buyPerKwh: 0.3, feedInPerKwh: 0.1, shared: { networkPerKwh } },
     members: [
       { name: '=1+1', load, pv: { ...load, column: 'pv', kwp: 6 }, battery },
       { name: '<b>x</b>', load },
@@ -77,6 +77,12 @@ it('agrees with the full simulation within 5 % on shared energy and saving', asy
   expect(Math.abs(Number(market.total.savingNanoEur) / Number(full.total.savingNanoEur) - 1)).toBeLessThan(
     0.05,
   );
+});
+
+it.each([0.19, 0.2])('leaves nobody worse off when charges take %f of a spread of 0.2', async (charges) => {
+  const { members, total } = await simulate({ community: communityFile('charged', undefined, charges) });
+  expect(Math.min(...members.map(({ savingNanoEur }) => Number(savingNanoEur)))).toBeGreaterThanOrEqual(0);
+  expect(Number(total.savingNanoEur) / 1e9).toBeCloseTo(16 * (0.2 - charges), 6);
 });
 
 it('leaves no files when it is aborted', async () => {
