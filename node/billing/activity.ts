@@ -1,12 +1,15 @@
 /** Reads and adds up the pages of `billing_getActivity`. Also runs in the browser. */
 import type { Statement } from '../reports/statement/rows.ts';
-import type { MethodName, ParamsInput, Result } from '../rpc/schema/methods.ts';
+import type { ParamsInput, Result } from '../rpc/schema/methods.ts';
 import { finalSteps, type Period } from './period.ts';
 
 export type Activity = Result<'billing_getActivity'>['items'][number];
 
 export interface Caller {
-  call<M extends MethodName>(method: M, params: ParamsInput<M>): Promise<Result<M>>;
+  call(
+    method: 'billing_getActivity',
+    params: ParamsInput<'billing_getActivity'>,
+  ): Promise<Result<'billing_getActivity'>>;
 }
 
 /** Adds counts and amounts field by field; null (unknown) stays null. Other fields are those of `b`. */

@@ -28,7 +28,10 @@ function billHtml(billed: BilledMonth, bill: Bill, isDraft: boolean): string {
   const rows = billRows(bill).map(({ text, note, kwh, amount }) =>
     row('td', [`${escaped(text)}<small>${escaped(note)}</small>`, number(kwh), number(amount)]),
   );
-  const request = bill.closingCents < 0 ? `Quote ${bill.number} with your payment.` : '';
+  const request =
+    bill.closingCents < 0
+      ? `Quote ${bill.number} with your payment. Deduct anything you have paid that is not listed below.`
+      : '';
   const heading = fieldList([
     ['Community', community],
     ['Member', bill.member],
