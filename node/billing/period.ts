@@ -22,10 +22,15 @@ export function addMonths(month: string, count: number): string {
 }
 
 export function notFinal(period: Period): WattmeshError {
+  const { month, finalUntilStep, timeZone } = period;
+  const settled =
+    finalUntilStep === 0
+      ? 'no step yet'
+      : `the steps before ${stepTime(period, finalUntilStep)} (${timeZone})`;
   return new WattmeshError({
     code: 'BILLING_NOT_FINAL',
-    message: `${period.month} is not final: final blocks have settled the steps before ${stepTime(period, period.finalUntilStep)} (${period.timeZone})`,
-    remedy: 'try again later; if that time does not advance, check finality with: wattmesh status',
+    message: `${month} is not final: final blocks have settled ${settled}`,
+    remedy: 'try again later; if this does not change, check finality with: wattmesh status',
   });
 }
 
