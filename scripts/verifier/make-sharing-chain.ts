@@ -1,24 +1,23 @@
 /**
- * A protocol 6 chain for the verifier's tests: seeded traffic around a fixed script of policy changes, an admission, an
- * expulsion and outages.
+ * A protocol 6 chain for the verifier's tests: seeded traffic around a fixed script of policy changes, membership
+ * changes, postings and outages.
  *
  * Usage: npx tsx scripts/verifier/make-sharing-chain.ts --out FILE [--seed N] [--upgrade] [--sealed]
  *
  * --upgrade starts at protocol 5. The clearing rule is the seed modulo 4.
  */
-import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { CHAIN_FILE } from '../../node/cli/commands/export/chain.ts';
 import { marketClockMs } from '../../node/consensus/header-chain.ts';
 import { createTestChain, mineBlock, signTransaction } from '../../node/consensus/testing/helpers.ts';
-import { accountSigner } from '../../node/market/testing/helpers.ts';
+import { accountSigner, meterSigner } from '../../node/market/testing/helpers.ts';
 import { stepAt } from '../../node/market/windows.ts';
-import { encode, kindOf } from '../../node/protocol/codec.ts';
-import { genesisToJson } from '../../node/protocol/genesis-file.ts';
-import { Receipts } from '../../node/protocol/receipts.ts';
-import { Block } from '../../node/protocol/types.ts';
-import { toHex } from '../../node/util/bytes.ts';
-import { communityOf, createTraffic, NEWCOMER } from './sharing-scenario.ts';
+import { kindOf } from '../../node/protocol/codec.ts';
+import type { StateStore } from '../../node/protocol/state-store.ts';
+import type { TransactionBody } from '../../node/protocol/types.ts';
+import { equalBytes } from '../../node/util/bytes.ts';
+import { type ChainEntry, writeChain } from './chain-file.ts';
+import { SPARE_METER } from './membership-scenario.ts';
+import { communityOf, createTraffic } from './sharing-scenario.ts';
 
 const BLOCKS = 44;
 const OUTAGE = { height: 34, steps: 70 };
@@ -33,27 +32,30 @@ const { values } = parseArgs({
 });
 if (values.out === undefined) throw new Error('--out FILE is missing');
 
+/** Undefined: the keys of the genesis. */
+function signersOf(body: TransactionBody, state: StateStore) {
+  if (kindOf(body) === 'register') return [accountSigner(state.memberCount())];
+  const spare = meterSigner(SPARE_METER);
+  const isRotated =
+    kindOf(body) === 'reading' && equalBytes(state.member(body.account).meterKey, spare.publicKey);
+  return isRotated ? [spare] : undefined;
+}
+
 const scenario = { seed: BigInt(values.seed), isUpgraded: values.upgrade, isSealed: values.sealed };
 const { rules, genesisNode, genesisState } = createTestChain(communityOf(scenario));
 const { genesis } = rules;
 const traffic = createTraffic(scenario);
-const document = JSON.parse(genesisToJson({ genesis, nonce: genesisNode.signed.header.nonce })) as object;
-const lines: object[] = [{ ...CHAIN_FILE, ...document }];
+const entries: ChainEntry[] = [];
 let tip = { parent: genesisNode, state: genesisState };
 for (let height = 1; height <= BLOCKS; height++) {
   const candidates = traffic(stepAt(genesis, marketClockMs(tip.parent)), tip.state).map((body) =>
-    signTransaction(rules, body, kindOf(body) === 'register' ? [accountSigner(NEWCOMER)] : undefined),
+    signTransaction(rules, body, signersOf(body, tip.state)),
   );
   const steps = height === OUTAGE.height ? OUTAGE.steps : 1;
   const timestampMs = tip.parent.timestampMs + steps * genesis.params.stepMs;
   const author = height % genesis.miners.length;
   const { block, node, execution } = mineBlock(rules, { ...tip, timestampMs, author }, candidates);
-  lines.push({
-    height,
-    block: toHex(encode(Block, block)),
-    receipts: toHex(encode(Receipts, execution.receipts)),
-  });
+  entries.push({ block, receipts: execution.receipts });
   tip = { parent: node, state: execution.state };
 }
-writeFileSync(values.out, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
-console.log(`${values.out}: ${BLOCKS} blocks`);
+writeChain(values.out, { rules, genesisNode, genesisState }, entries);

@@ -11,6 +11,7 @@ import {
   reading,
   register,
   sealed,
+  TEST_PARAMS,
   TEST_POLICY,
   type TestCommunity,
 } from '../../node/market/testing/helpers.ts';
@@ -18,7 +19,8 @@ import { upgradeFileBody } from '../../node/market/upgrade.ts';
 import type { StateStore } from '../../node/protocol/state-store.ts';
 import type { Policy, TransactionBody } from '../../node/protocol/types.ts';
 import { createRng, type Rng } from '../../node/util/rng.ts';
-import { HOUR_MS } from '../../node/util/time.ts';
+import { DAY_MS, HOUR_MS } from '../../node/util/time.ts';
+import { MINER_ONLY, membershipScript } from './membership-scenario.ts';
 
 interface Scenario {
   seed: bigint;
@@ -26,12 +28,35 @@ interface Scenario {
   isSealed: boolean;
 }
 
-export const NEWCOMER = 5;
+const NEWCOMER = 5;
 const EXPELLED = 3;
 /** Longer than the true-up period. */
 const METER_OUTAGE = { member: 2, fromStep: 12, untilStep: 17 };
 
 const BASE_POLICY: Policy = { ...TEST_POLICY, penaltyTiers: [{ threshold: 1, factorBps: 15_000 }] };
+
+const BANDS = [
+  { weekdays: 0b0111111, fromMinute: 660, untilMinute: 1080, energyMicroEurPerKwh: 310_000 },
+  { weekdays: 0b1111111, fromMinute: 0, untilMinute: 1440, energyMicroEurPerKwh: 150_000 },
+];
+
+/** A clock change in step 12 and a holiday on the Wednesday of steps 22 to 25. */
+function localTerms(index: number) {
+  const startMs = TEST_PARAMS.calendarStartMs;
+  const day = Math.floor(startMs / DAY_MS);
+  const offsets = [
+    { fromMs: startMs + DAY_MS, offsetMinutes: -300 },
+    { fromMs: startMs + 3 * DAY_MS, offsetMinutes: -360 },
+  ];
+  const ascii = (text: string) => new TextEncoder().encode(text);
+  return {
+    currency: ascii('USD'),
+    calendar: { timeZone: ascii('America/Chicago'), offsets, holidays: [day + 6], untilDay: day + 10 },
+    buyIndexBps: 5003 * index,
+    feedInIndexBps: 1507 * index,
+    feedInFeeMicroEurPerKwh: 3000,
+  };
+}
 
 /** The `index`th policy. They cycle through the keys; odd ones follow the wholesale price, which can be negative. */
 function policyOf(index: number, objective: number): Policy {
@@ -44,8 +69,9 @@ function policyOf(index: number, objective: number): Policy {
     lossProtection: index !== 3,
     fundReserveNanoEur: EUR / 100n,
   });
-  const bands = index % 2 === 0 ? tariff.bands : [];
-  return { ...BASE_POLICY, objective, tariff: { ...tariff, bands, sharedMicroEurPerKwh: 5000 } };
+  const bands = index % 2 === 0 ? BANDS : [];
+  const local = index === 1 ? {} : { local: localTerms(index) };
+  return { ...BASE_POLICY, objective, tariff: { ...tariff, ...local, bands, sharedMicroEurPerKwh: 5000 } };
 }
 
 export function communityOf({ seed, isUpgraded, isSealed }: Scenario): TestCommunity {
@@ -116,7 +142,7 @@ function drawTrades(rng: Rng, step: number, accounts: number[]) {
 /** Returns the candidates for a block whose market clock is in the delivery of step `now`. */
 export function createTraffic(scenario: Scenario): (now: number, state: StateStore) => TransactionBody[] {
   const rng = createRng(scenario.seed);
-  const registers = Array.from({ length: NEWCOMER + 1 }, () => ({ importWh: 0, exportWh: 0 }));
+  const registers = Array.from({ length: MINER_ONLY + 1 }, () => ({ importWh: 0, exportWh: 0 }));
   let reveals: TransactionBody[] = [];
   const read = (step: number, member: number): TransactionBody[] => {
     const meter = registers[member]!;
@@ -138,6 +164,7 @@ export function createTraffic(scenario: Scenario): (now: number, state: StateSto
     const wholesale = rng.below(400_000) - 100_000;
     return [
       ...scripted(scenario, now, state),
+      ...membershipScript(now, state),
       ...(now % 2 === 0 ? [0, 1, 2].map((oracle) => observation(now + 2, oracle, wholesale)) : []),
       ...(scenario.isSealed ? seal(orders, state.genesisRoot) : orders),
       ...contracts,

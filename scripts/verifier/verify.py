@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Verifies an exported chain by the protocol alone: docs/guides/verifier.md.
 
-Usage: verify.py CHAIN.jsonl [--genesis FILE] [--json]
+Usage: verify.py CHAIN.jsonl [--genesis FILE] [--checkpoint ID]... [--json]
 
 Exit code 0: every rule holds; 7: one is broken, or the chain is not that of --genesis; 2: the file cannot be read.
 """
@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import argparse
 import json
+import re
 import sys
 import time
 from dataclasses import asdict
@@ -22,11 +23,22 @@ EXIT_OK, EXIT_USAGE, EXIT_BROKEN = 0, 2, 7
 PROGRESS_BLOCKS = 500
 
 
+def block_id(text: str) -> bytes:
+    """Parses 64 hex digits."""
+    if re.fullmatch("[0-9a-fA-F]{64}", text) is None:
+        raise argparse.ArgumentTypeError("expected the 64 hex digits of blockHash in the checkpoint file")
+    return bytes.fromhex(text)
+
+
 def parse_arguments(given: list[str] | None) -> argparse.Namespace:
     """The command line."""
     parser = argparse.ArgumentParser(description="verifies an exported chain by the protocol alone")
     parser.add_argument("chain", help="file of `wattmesh export chain`, may end in .gz")
     parser.add_argument("--genesis", help="genesis.json of the community that you trust (default: the file's own)")
+    parser.add_argument(
+        "--checkpoint", type=block_id, action="append", default=[], metavar="ID",
+        help="blockHash of a recovery checkpoint that you trust; repeatable",
+    )
     parser.add_argument("--json", action="store_true", help="the result as JSON on stdout")
     return parser.parse_args(given)
 
@@ -54,7 +66,7 @@ def verify(arguments: argparse.Namespace) -> dict:
             genesis, nonce = read_head(file)
             if arguments.genesis:
                 check_trusted(genesis, arguments.genesis)
-            verifier = Verifier(genesis, nonce)
+            verifier = Verifier(genesis, nonce, checkpoints=arguments.checkpoint)
             verify_blocks(verifier, read_blocks(file), on_block)
     except Broken as broken:
         failure = {"code": broken.code, "where": broken.where, "message": broken.message}

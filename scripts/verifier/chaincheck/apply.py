@@ -1,8 +1,8 @@
 """Transactions by kind: windows, observations and readings, and the table of all kinds (section 9 of the protocol)."""
 from __future__ import annotations
 
-from . import decrees, trading, upgrades
-from .bodies import NO_KEY
+from . import authorities, decrees, membership, postings, trading, upgrades
+from .bodies import NO_KEY, REGULATOR_KINDS, oracle_key
 from .cleared_steps import cleared_step
 from .containers import Value
 from .errors import Broken, require
@@ -10,6 +10,9 @@ from .genesis import MAX_PRICE, MAX_TEMPERATURE, connection_wh, meter_limit_wh
 from .ledger import Ledger, Run
 from .schema import OPERATOR, kind_of
 from .schema_state import OPEN_STEPS, ObservationEntry, ReadingEntry
+
+MEMBERSHIP_KINDS = ("admitWithLimit", "amend", "post", "declare", "meter")
+COSIGNING_STEPS = 672
 
 
 def window_ms(ledger: Ledger, kind: str, step: int) -> tuple[int, int]:
@@ -28,7 +31,7 @@ def window_ms(ledger: Ledger, kind: str, step: int) -> tuple[int, int]:
 def apply_observation(run: Run, body: Value, given: Value) -> None:
     """Kind 6."""
     ledger = run.ledger
-    require(body.account < len(ledger.genesis.oracles), "TX_UNKNOWN_ACCOUNT", f"no oracle {body.account}")
+    oracle_key(ledger, body.account)
     require(body.sequence == 0, "TX_OVER_QUOTA", f"sequence {body.sequence}")
     in_range = abs(given.wholesaleMicroEurPerKwh) <= MAX_PRICE and abs(given.temperatureCentiC) <= MAX_TEMPERATURE
     require(in_range, "OBSERVATION_RANGE", "price or temperature")
@@ -102,6 +105,12 @@ APPLY = {
     "evidence": decrees.apply_evidence,
     "appeal": decrees.apply_appeal,
     "upgrade": upgrades.apply_upgrade,
+    "authority": authorities.apply_authority,
+    "admitWithLimit": membership.apply_admit_with_limit,
+    "amend": membership.apply_amend,
+    "post": postings.apply_post,
+    "declare": membership.apply_declare,
+    "meter": membership.apply_meter,
 }
 
 
@@ -111,8 +120,11 @@ def apply_transaction(run: Run, body: Value) -> None:
     if kind == "upgrade" and ledger.extension is None:
         upgrades.apply_upgrade_file(run, body, body.payload[1])
         return
+    require(ledger.extension is not None or kind not in MEMBERSHIP_KINDS, "TX_VERSION", f"{kind} needs version 6")
+    lead = COSIGNING_STEPS if ledger.extension is not None and kind in REGULATOR_KINDS else 0
     opened, closed = window_ms(ledger, kind, body.step)
+    opened -= lead * ledger.params.stepMs
     if not opened <= run.clock_ms < closed:
         raise Broken("TX_WINDOW_CLOSED", f"{kind} of step {body.step} at {run.clock_ms} ms: {opened} to {closed}")
-    require(body.step < ledger.market.nextToSettle + OPEN_STEPS, "TX_STEP_TOO_FAR", f"step {body.step}")
+    require(body.step < ledger.market.nextToSettle + OPEN_STEPS + lead, "TX_STEP_TOO_FAR", f"step {body.step}")
     APPLY[kind](run, body, body.payload[1])

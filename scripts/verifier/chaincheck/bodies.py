@@ -10,7 +10,9 @@ from .headers import FLOOR_TARGET, signing_message
 from .ledger import Ledger
 from .schema import OPERATOR, Header, Transaction, TransactionBody, kind_of
 
-REGULATOR_KINDS = ("admit", "suspend", "expel", "policy", "rotateKey", "upgrade")
+REGULATOR_KINDS = (
+    "admit", "suspend", "expel", "policy", "rotateKey", "upgrade", "authority", "admitWithLimit", "amend", "post",
+)
 NO_KEY = bytes(32)
 
 
@@ -41,9 +43,10 @@ def reading_key(ledger: Ledger, account: int) -> bytes:
 
 def oracle_key(ledger: Ledger, account: int) -> bytes:
     """The key of an oracle. Raises `Broken`."""
-    if account >= len(ledger.genesis.oracles):
+    oracles = ledger.authorities().oracles
+    if account >= len(oracles) or oracles[account] == NO_KEY:
         raise Broken("TX_UNKNOWN_ACCOUNT", f"no oracle {account}")
-    return ledger.genesis.oracles[account]
+    return oracles[account]
 
 
 def keys_of(ledger: Ledger, body: Value) -> list[bytes]:
@@ -58,13 +61,13 @@ def keys_of(ledger: Ledger, body: Value) -> list[bytes]:
     return special[kind]() if kind in special else [member_key(ledger, body.account)]
 
 
-def check_decree(genesis: Value, message: bytes, signatures: tuple) -> None:
+def check_decree(authorities: Value, message: bytes, signatures: tuple) -> None:
     """Exactly as many regulators as the threshold says, in ascending order."""
-    require(len(signatures) == genesis.regulatorThreshold, "TX_SIGNATURE", f"{len(signatures)} signatures")
+    require(len(signatures) == authorities.regulatorThreshold, "TX_SIGNATURE", f"{len(signatures)} signatures")
     start = 0
     for signature in signatures:
-        signers = range(start, len(genesis.regulators))
-        found = next((i for i in signers if ed25519.verify(genesis.regulators[i], message, signature)), None)
+        signers = range(start, len(authorities.regulators))
+        found = next((i for i in signers if ed25519.verify(authorities.regulators[i], message, signature)), None)
         if found is None:
             raise Broken("TX_SIGNATURE", "a signature is of no regulator that may come here")
         start = found + 1
@@ -77,7 +80,7 @@ def check_signatures(ledger: Ledger, transaction: Value) -> None:
     domain = "reading" if kind == "reading" else "transaction"
     message = signing_message(domain, ledger.genesis_root, TransactionBody.root(body))
     if kind in REGULATOR_KINDS:
-        check_decree(ledger.genesis, message, signatures)
+        check_decree(ledger.authorities(), message, signatures)
         return
     keys = keys_of(ledger, body)
     require(len(signatures) == len(keys), "TX_SIGNATURE", f"{len(signatures)} signatures instead of {len(keys)}")
@@ -99,7 +102,7 @@ def check_evidence(ledger: Ledger, evidence: Value) -> None:
         or first.body.conflicts != second.body.conflicts
     )
     require(same and differ, "EVIDENCE_NONE", "no two blocks of one author on one parent")
-    key = next((miner.key for miner in ledger.genesis.miners if miner.member == first.body.author), None)
+    key = next((miner.key for miner in ledger.miners if miner.member == first.body.author), None)
     if key is None:
         raise Broken("EVIDENCE_NONE", f"{first.body.author} is no miner")
     for signed in pair:

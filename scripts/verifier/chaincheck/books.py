@@ -5,6 +5,7 @@ from collections import defaultdict
 
 from .containers import Value
 from .errors import Broken, require
+from .postings import FIRST_ACTION, parties
 from .schema import AGGREGATOR, FUND, NOBODY, OPERATOR, TREASURY, kind_of
 from .schema_receipts import AUCTION, GRID_BUY, P2P
 
@@ -88,6 +89,9 @@ class Books:
         for step in sorted(by_step):
             self._check_clearing(by_step[step], list(receipts.trades))
         self._check_lines(receipts.settlements)
+        for action in receipts.actions:
+            if action.posting is not None:
+                self._move(*parties(action.kind - FIRST_ACTION, action.member), action.posting.amountNanoEur)
         self._note(transactions)
         total = sum(self.balances.values())
         require(total == 0, "BOOKS_BALANCE", f"the balances add up to {total} nanoEUR")

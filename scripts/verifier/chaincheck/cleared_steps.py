@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 def departed_members(ledger: Ledger) -> tuple[int, ...]:
-    return tuple(number for number, member in enumerate(ledger.members) if member.status != 0)
+    return tuple(i for i, member in enumerate(ledger.members) if member.status != 0 or member.connectionW == 0)
 
 
 def valid_contracts(ledger: Ledger, step: int) -> list[Value]:

@@ -11,23 +11,23 @@ class Value:
     """A value of a container: its fields by name, never changed once made."""
 
     __slots__ = ("_root",)
-    fields: tuple[str, ...] = ()
+    _fields: tuple[str, ...] = ()
 
     def __init__(self, *values: Any) -> None:
-        for name, value in zip(self.fields, values, strict=True):
+        for name, value in zip(self._fields, values, strict=True):
             setattr(self, name, value)
         self._root: bytes | None = None
 
     def replace(self, **changes: Any) -> "Value":
         """The same value with other fields."""
-        made = type(self)(*(changes.pop(name) if name in changes else getattr(self, name) for name in self.fields))
+        made = type(self)(*(changes.pop(name) if name in changes else getattr(self, name) for name in self._fields))
         if changes:
             raise AttributeError(f"no field {', '.join(changes)}")
         return made
 
     def __eq__(self, other: object) -> bool:
         return type(self) is type(other) and all(
-            getattr(self, name) == getattr(other, name) for name in self.fields
+            getattr(self, name) == getattr(other, name) for name in self._fields
         )
 
     def __deepcopy__(self, memo: dict) -> "Value":
@@ -36,7 +36,7 @@ class Value:
     __hash__ = None
 
     def __repr__(self) -> str:
-        return f"{type(self).__name__}({', '.join(f'{name}={getattr(self, name)!r}' for name in self.fields)})"
+        return f"{type(self).__name__}({', '.join(f'{name}={getattr(self, name)!r}' for name in self._fields)})"
 
 
 class Container(Type):
@@ -45,7 +45,7 @@ class Container(Type):
     def __init__(self, name: str, /, **types: Type) -> None:
         self.name = name
         self.types = types
-        self.value = type(name, (Value,), {"__slots__": tuple(types), "fields": tuple(types)})
+        self.value = type(name, (Value,), {"__slots__": tuple(types), "_fields": tuple(types)})
         sizes = [field.size for field in types.values()]
         self.size = None if None in sizes else sum(sizes)
         self.head = sum(OFFSET if size is None else size for size in sizes)

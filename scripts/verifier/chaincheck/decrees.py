@@ -19,10 +19,12 @@ MAX_PENDING = 64
 LONGEST_SUSPENSION = 672
 MOST_OFFENCES = 8
 ZERO = bytes(32)
-EXPULSION, NEW_KEY, APPEALED = 0, 1, 2
+EXPULSION, NEW_KEY, APPEALED, DEPARTURE, NEW_METER_KEY = range(5)
+EXPULSIONS = (EXPULSION, APPEALED)
 (
     ADMIT, SUSPEND, LIFT, EXPEL, EXPELLED, POLICY, IN_FORCE, ROTATE, ROTATED, APPEAL, EQUIVOCATION, BY_POLICY
 ) = range(12)
+METER_KEY_ROTATED, LEFT = 26, 29
 
 
 def waiting(ledger: Ledger) -> list[Value]:
@@ -75,8 +77,8 @@ def start_decree(ledger: Ledger, body: Value) -> None:
     ledger.set_market(adminSequence=(expected + 1) % 65536)
 
 
-def apply_admit(run: Run, body: Value, given: Value) -> None:
-    """Kind 1."""
+def apply_admit(run: Run, body: Value, given: Value, **changes: int) -> None:
+    """Kind 1; `changes` replace fields of the registered member."""
     ledger, params = run.ledger, run.ledger.params
     start_decree(ledger, body)
     require(not given.miner, "ADMIT_MINER", "the miners are those of the genesis")
@@ -90,8 +92,9 @@ def apply_admit(run: Run, body: Value, given: Value) -> None:
     fits = count * max(3, entries_of(params)) <= MAX_STEP_RECEIPTS
     fits = fits and (not crowded or params.stepMs >= 4 * params.spacingMs)
     require(fits, "REGISTER_FULL", "the community is full")
-    check_household(ledger, found.member)
-    ledger.members.append(found.member)
+    member = found.member.replace(**changes)
+    check_household(ledger, member)
+    ledger.members.append(member)
     account = Account(
         bonusBps=10_000, penaltyBps=10_000, ownFactorBps=10_000, nextMeteredStep=ledger.market.nextToClear,
         **dict.fromkeys(WORST, 0),
@@ -118,7 +121,7 @@ def apply_suspend(run: Run, body: Value, given: Value) -> None:
         return
     ledger.set_member(given.member, suspendedUntilStep=0)
     ledger.pendingChanges = [
-        change for change in ledger.pendingChanges if change.member != given.member or change.kind == NEW_KEY
+        change for change in ledger.pendingChanges if change.member != given.member or change.kind not in EXPULSIONS
     ]
     run.act(LIFT, given.member, untilStep=until, transaction=root)
 
@@ -131,7 +134,7 @@ def check_room(ledger: Ledger) -> None:
 
 def has_expulsion(ledger: Ledger, member: int) -> bool:
     """Whether an expulsion of the member is pending."""
-    return any(change.member == member and change.kind != NEW_KEY for change in ledger.pendingChanges)
+    return any(change.member == member and change.kind in EXPULSIONS for change in ledger.pendingChanges)
 
 
 def add_change(run: Run, body: Value, change: Value, action: int) -> None:
@@ -175,7 +178,8 @@ def apply_rotate_key(run: Run, body: Value, given: Value) -> None:
     check_active(ledger, given.member)
     check_room(ledger)
     require(ed25519.is_acceptable_key(given.key), "REGISTER_KEY", "the key is not acceptable")
-    mines = any(miner.member == given.member for miner in ledger.genesis.miners)
+    key = ledger.members[given.member].key
+    mines = any(miner.member == given.member and miner.key == key for miner in ledger.miners)
     require(not mines, "ROTATE_MINER", f"member {given.member} is a miner")
     require(not is_key_taken(ledger, given.key, waiting(ledger)), "TX_DUPLICATE", "the key is taken")
     add_change(run, body, PendingChange(kind=NEW_KEY, member=given.member, key=given.key), ROTATE)
@@ -225,11 +229,13 @@ def take_effect(run: Run, step: int) -> None:
     for change in ledger.pendingChanges:
         if change.fromStep > step:
             continue
-        if change.kind == NEW_KEY:
-            ledger.set_member(change.member, key=change.key)
-        else:
-            ledger.set_member(change.member, status=1)
-        action = ROTATED if change.kind == NEW_KEY else EXPELLED
+        action, changed = {
+            NEW_KEY: (ROTATED, {"key": change.key}),
+            NEW_METER_KEY: (METER_KEY_ROTATED, {"meterKey": change.key}),
+            DEPARTURE: (LEFT, {"status": 2}),
+            **dict.fromkeys(EXPULSIONS, (EXPELLED, {"status": 1})),
+        }[change.kind]
+        ledger.set_member(change.member, **changed)
         run.act(action, change.member, fromStep=change.fromStep, transaction=change.transaction)
     ledger.pendingPolicies = [entry for entry in ledger.pendingPolicies if entry.fromStep > step]
     ledger.pendingChanges = [change for change in ledger.pendingChanges if change.fromStep > step]

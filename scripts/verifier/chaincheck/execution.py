@@ -165,6 +165,6 @@ def execute(ledger: Ledger, line: Line, clock_ms: int) -> Value:
     hint = "" if root == body.receiptsRoot else root_hint(made, line.receipts, body.receiptsRoot)
     check_root(root, body.receiptsRoot, "BLOCK_RECEIPTS_ROOT", hint)
     check_root(State.root(ledger.value()), body.stateRoot, "BLOCK_STATE_ROOT")
-    check_root(MINERS.root(ledger.genesis.miners), body.minersRoot, "BLOCK_MINERS_ROOT")
+    check_root(MINERS.root(ledger.miners), body.minersRoot, "BLOCK_MINERS_ROOT")
     ledger.check_balances()
     return made

@@ -10,16 +10,20 @@ MARKER = b"\xff" * 16
 
 
 class Extensible(Container):
-    """`base` plus one field. While that field is None, bytes, JSON and root are those of `base`."""
+    """`base` plus one field. While that field is None, bytes, JSON and root are those of `base`.
+
+    If `base` is itself extensible, the field requires the optional field of `base`.
+    """
 
     def __init__(self, base: Container, field: str, field_type: Type) -> None:
         super().__init__(base.name, **base.types, **{field: field_type})
         self.base = base
         self.field = field
         self.size = None
+        self.absent: dict[str, None] = {**(base.absent if isinstance(base, Extensible) else {}), field: None}
 
     def __call__(self, **given: Any) -> Value:
-        return super().__call__(**{self.field: None, **given})
+        return super().__call__(**{**self.absent, **given})
 
     def is_extended(self, value: Value) -> bool:
         return getattr(value, self.field) is not None

@@ -5,6 +5,7 @@ from . import ed25519
 from .containers import Value
 from .errors import Broken, require
 from .headers import FLOOR_TARGET, Link, link_of
+from .local_terms import check_local_terms
 from .prices import gross_price
 from .schema import (
     BASE_VERSION, MINERS, NOBODY, SHARING_VERSION, TRANSACTIONS, Genesis, Header, HeaderBody,
@@ -56,10 +57,13 @@ def check_policy(policy: Value) -> None:
     require(holds, "POLICY_RANGE", "a number of the policy is out of its range")
     if tariff.sharing is not None:
         check_sharing_terms(tariff.sharing)
+    if tariff.local is not None:
+        check_local_terms(tariff.local)
+    is_indexed = tariff.local is not None and tariff.local.buyIndexBps > 0
     for band in tariff.bands:
         fits = 1 <= band.weekdays <= 127 and band.fromMinute < band.untilMinute <= 1440
         gross = gross_price(tariff, band.energyMicroEurPerKwh)
-        require(fits and tariff.feedInMicroEurPerKwh <= gross, "POLICY_RANGE", "a band of the tariff")
+        require(fits and (is_indexed or tariff.feedInMicroEurPerKwh <= gross), "POLICY_RANGE", "a band of the tariff")
 
 
 def check_prediction(params: Value) -> None:
@@ -72,7 +76,7 @@ def check_prediction(params: Value) -> None:
     factors = [*tables.region, *tables.heating, *tables.season, *tables.hour]
     factors += [band.factorBps for bands in banded for band in bands]
     froms = [[getattr(band, "from") for band in bands] for bands in banded]
-    points = [getattr(given, name) for name in given.fields if name.endswith("Bps")]
+    points = [getattr(given, name) for name in given._fields if name.endswith("Bps")]
     holds = (
         params.referencePrice <= 1
         and 1 <= given.windowDays <= 28
@@ -86,10 +90,10 @@ def check_prediction(params: Value) -> None:
     require(holds, "GENESIS_PREDICTION", "a number of the prediction is out of its range")
 
 
-def check_windows(params: Value, members: int) -> None:
+def check_windows(params: Value, members: int, max_spacing_ms: int) -> None:
     """`GENESIS_SPACING` and `GENESIS_WINDOWS`."""
     spacing, step, order, reading = params.spacingMs, params.stepMs, params.orderWindowMs, params.readingWindowMs
-    require(2000 <= spacing <= 10_000, "GENESIS_SPACING", f"{spacing} ms")
+    require(2000 <= spacing <= max_spacing_ms, "GENESIS_SPACING", f"{spacing} ms")
     crowded = members * (entries_of(params) + 3) > MAX_SLOT_ENTRIES
     holds = (
         order >= 12 * spacing
@@ -126,7 +130,7 @@ def check_genesis(genesis: Value, development: bool = True) -> None:
     for miner in genesis.miners:
         known = miner.member < count and members[miner.member].key == miner.key
         require(known, "GENESIS_MINERS", f"miner {miner.member} is no member with that key")
-    check_windows(params, count)
+    check_windows(params, count, 10_000 if is_base else 60_000)
     check_keys(genesis)
     require(params.clearingRule <= 3, "GENESIS_RULE", f"rule {params.clearingRule}")
     threshold = genesis.regulatorThreshold

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from . import ed25519
 from .containers import Value
 from .errors import Broken, require
+from .miner_sets import MinerSets
 from .schema import BASE_VERSION, NOBODY, SHARING_VERSION, Header
 
 FLOOR_TARGET = (1 << 244) - 1
@@ -68,12 +69,12 @@ def check_author_spacing(params: Value, miners: int, header: Value, path: list[L
     waived = 6 * params.spacingMs + max(2 * params.spacingMs, 10_000)
     if header.body.timestampMs - path[-1].timestamp_ms >= waived:
         return
-    recent = path[len(path) - (longest - 1) :] if longest > 1 else []
+    recent = path[-(longest - 1) :] if longest > 1 else []
     authors = [link.author for link in recent if link.height > 0 and link.author != NOBODY]
     require(header.body.author not in authors, "BLOCK_AUTHOR_SPACING", "the author made one of the last blocks")
 
 
-def check_header(genesis: Value, genesis_root: bytes, signed: Value, path: list[Link]) -> Link:
+def check_header(genesis: Value, genesis_root: bytes, signed: Value, path: list[Link], sets: MinerSets) -> Link:
     """Checks a header on its ancestors, block 0 first. Raises `Broken`; gives the header's link."""
     params, body, parent = genesis.params, signed.header.body, path[-1]
     require(parent.version <= body.version <= SHARING_VERSION, "BLOCK_VERSION", f"version {body.version}")
@@ -85,11 +86,12 @@ def check_header(genesis: Value, genesis_root: bytes, signed: Value, path: list[
     require(body.timestampMs >= earliest, "BLOCK_TIME_TOO_OLD", f"{body.timestampMs} ms, earliest {earliest} ms")
     link = link_of(signed.header)
     require(int.from_bytes(link.id, "big") <= target, "BLOCK_WORK", f"id {link.id.hex()} is above the target")
-    key = next((miner.key for miner in genesis.miners if miner.member == body.author), None)
+    miners = sets.authors_of(body)
+    key = next((miner.key for miner in miners if miner.member == body.author), None)
     if key is None:
         raise Broken("BLOCK_AUTHOR", f"{body.author} is no miner")
     if params.authorSpacing == 1:
-        check_author_spacing(params, len(genesis.miners), signed.header, path)
+        check_author_spacing(params, len(miners), signed.header, path)
     message = signing_message("header", genesis_root, link.id)
     require(ed25519.verify(key, message, signed.signature), "BLOCK_SIGNATURE", "the signature is not the author's")
     return link

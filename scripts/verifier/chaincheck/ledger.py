@@ -9,7 +9,7 @@ from .errors import Broken
 from .genesis import genesis_state
 from .schema import AGGREGATOR, FUND, Genesis
 from .schema_receipts import RegulatorAction, Receipts
-from .schema_state import OPEN_STEPS, State, StepBook
+from .schema_state import OPEN_STEPS, Authorities, State, StepBook
 
 LISTS = (
     "members", "accounts", "reservedNanoEur", "systemBalances", "steps", "usageWh", "registrations",
@@ -47,6 +47,7 @@ class Ledger:
         self.policy = state.policy
         self.prediction = state.prediction
         self.extension = state.extension
+        self.miners = state.miners
         self.members: list[Value] = list(state.members)
         self.accounts: list[Value] = list(state.accounts)
         self.reservedNanoEur: list[int] = list(state.reservedNanoEur)
@@ -62,9 +63,15 @@ class Ledger:
         """As an SSZ value."""
         lists = {name: tuple(getattr(self, name)) for name in LISTS}
         return State(
-            genesisRoot=self.genesis_root, market=self.market, policy=self.policy, miners=self.genesis.miners,
+            genesisRoot=self.genesis_root, market=self.market, policy=self.policy, miners=self.miners,
             prediction=self.prediction, extension=self.extension, **lists,
         )
+
+    def authorities(self) -> Value:
+        """The current regulators, their threshold, and the oracles."""
+        if self.extension is not None and self.extension.authorities.regulatorThreshold > 0:
+            return self.extension.authorities
+        return Authorities(**{name: getattr(self.genesis, name) for name in Authorities.types})
 
     def set_market(self, **changes: Any) -> None:
         """Changes scalars of the market."""

@@ -39,16 +39,17 @@ class Market:
     reported: int
 
 
-def season_of(history: History, step: int) -> int:
-    """Season factor of a step, by the month in local time."""
-    local = local_time(calendar_ms(history.ledger.params, step))
+def season_of(history: History, step: int, policy: Value) -> int:
+    """Season factor of a step, by the month in the policy's local time."""
+    local = local_time(calendar_ms(history.ledger.params, step), policy.tariff.local)
     return listed(history.params.factors.season, local.month - 1)
 
 
 def shape_of(history: History, step: int) -> int:
     """Factors of the hour and the month of a step, in local time."""
-    local = local_time(calendar_ms(history.ledger.params, step))
-    return scaled(listed(history.params.factors.hour, local.hour), season_of(history, step))
+    policy = history.ledger.policy
+    local = local_time(calendar_ms(history.ledger.params, step), policy.tariff.local)
+    return scaled(listed(history.params.factors.hour, local.hour), season_of(history, step, policy))
 
 
 def levels(history: History, newest: int) -> tuple[int, int]:
@@ -134,11 +135,11 @@ def settled_row(run: Run, step: int, entries: list["Settled"]) -> tuple[Value, i
     paid = sum(member_paid(entry)[0] for entry in entries)
     bought = sum(member_paid(entry)[1] for entry in entries)
     price = paid_price(paid, bought)
-    if price is None:
-        price = book.wholesaleMicroEurPerKwh
     record = cleared_step(ledger, step)
     policy = ledger.policy if record is None else record.policy
     buy = aggregator_prices(ledger.params, policy, step, book.wholesaleMicroEurPerKwh).buy
+    if price is None:
+        price = book.wholesaleMicroEurPerKwh if ledger.policy.tariff.local is None else buy
     row = PriceRow(
         stepPlus1=step + 1, observedMicroEurPerKwh=book.observedMicroEurPerKwh,
         temperatureCentiC=book.temperatureCentiC, priceMicroEurPerKwh=price,
@@ -170,7 +171,7 @@ def community_factors(history: History, inputs: Value, push: Push) -> tuple[int,
 
     reference = inputs.referencesMicroEurPerKwh[0]
     return (
-        ratio(season_of(history, first), season_of(history, newest)),
+        ratio(*(season_of(history, step, history.ledger.genesis.policy) for step in (first, newest))),
         ratio(reference, inputs.newestMicroEurPerKwh),
         ratio(inputs.askedMicroEurPerKwh[0], reference),
         inputs.usualShareBps[0],

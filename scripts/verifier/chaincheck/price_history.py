@@ -7,7 +7,7 @@ from functools import lru_cache
 from .containers import Value
 from .genesis import DAY_MS
 from .ledger import Ledger
-from .prices import HOUR_MS, calendar_ms, scaled, utc
+from .prices import HOUR_MS, calendar_ms, local_time, scaled, utc
 from .schema_receipts import PriceRow
 
 UNSET = -(1 << 31)
@@ -76,8 +76,9 @@ class History:
         return None if row is None else row.demandWh
 
     def is_weekend(self, step: int) -> bool:
-        """The kind of a step's day: an hour after its calendar instant it is Saturday or Sunday in UTC."""
-        return utc(calendar_ms(self.ledger.params, step) + HOUR_MS).weekday() >= 5
+        """Whether a step is on a Saturday or Sunday, by the local terms or else at UTC+1."""
+        instant, terms = calendar_ms(self.ledger.params, step), self.ledger.policy.tariff.local
+        return (utc(instant + HOUR_MS) if terms is None else local_time(instant, terms)).weekday() >= 5
 
     def usual(self, known: Known, step: int, until: int, prior: int) -> int:
         """Usual value of a quantity for a step, known up to `until`, with a prior; rounded down."""

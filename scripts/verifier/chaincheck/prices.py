@@ -6,8 +6,10 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from .containers import Value
+from .local_terms import is_holiday, local_ms, price_additions
 
 HOUR_MS = 3_600_000
+SUNDAY = 6
 EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 
 
@@ -46,8 +48,10 @@ def last_sunday_ms(year: int, month: int) -> int:
     return round((sunday - EPOCH) / timedelta(milliseconds=1))
 
 
-def local_time(instant_ms: int) -> datetime:
-    """Central European time."""
+def local_time(instant_ms: int, terms: Value | None = None) -> datetime:
+    """Local time by a tariff's local terms; central European time without them."""
+    if terms is not None:
+        return utc(local_ms(terms, instant_ms))
     year = utc(instant_ms).year
     summer = last_sunday_ms(year, 3) <= instant_ms < last_sunday_ms(year, 10)
     return utc(instant_ms + (2 if summer else 1) * HOUR_MS)
@@ -66,10 +70,11 @@ def gross_price(tariff: Value, energy_price: int) -> int:
 
 def band_price(tariff: Value, instant_ms: int) -> int:
     """Energy price of the first band that holds the instant; else the greatest of all."""
-    local = local_time(instant_ms)
+    local = local_time(instant_ms, tariff.local)
+    weekday = SUNDAY if is_holiday(tariff.local, instant_ms) else local.weekday()
     minute = 60 * local.hour + local.minute
     for band in tariff.bands:
-        if band.weekdays >> local.weekday() & 1 and band.fromMinute <= minute < band.untilMinute:
+        if band.weekdays >> weekday & 1 and band.fromMinute <= minute < band.untilMinute:
             return band.energyMicroEurPerKwh
     return max(band.energyMicroEurPerKwh for band in tariff.bands)
 
@@ -79,7 +84,9 @@ def aggregator_prices(params: Value, policy: Value, step: int, wholesale: int) -
     tariff = policy.tariff
     if tariff.bands:
         energy = band_price(tariff, calendar_ms(params, step))
-        return Prices(gross_price(tariff, energy), tariff.feedInMicroEurPerKwh)
+        to_buy, to_sell = price_additions(tariff.local, wholesale)
+        buy = gross_price(tariff, energy + to_buy)
+        return Prices(buy, min(buy, tariff.feedInMicroEurPerKwh + to_sell))
     margin = ceil_div(abs(wholesale) * policy.aggregatorFeeBps, 10_000)
     return Prices(wholesale + margin, wholesale - margin)
 

@@ -45,6 +45,15 @@ SharingTerms = Container(
     leviesMicroEurPerKwh=UINT32, vatBps=UINT16, lossProtection=BOOLEAN, fundReserveNanoEur=UINT64,
 )
 Tariff = Extensible(Tariff, "sharing", SharingTerms)
+UtcOffset = Container("UtcOffset", fromMs=UINT53, offsetMinutes=INT32)
+LocalCalendar = Container(
+    "LocalCalendar", timeZone=ByteList(64), offsets=List(UtcOffset, 128), holidays=List(UINT32, 1024), untilDay=UINT32
+)
+LocalTerms = Container(
+    "LocalTerms", currency=Bytes(3), calendar=LocalCalendar, buyIndexBps=UINT32, feedInIndexBps=UINT32,
+    feedInFeeMicroEurPerKwh=UINT32,
+)
+Tariff = Extensible(Tariff, "local", LocalTerms)
 Policy = Container(
     "Policy", objective=UINT8, aggregatorFeeBps=UINT16, networkFeeBps=UINT16, minerFeeShareBps=UINT16,
     bonusTiers=List(Tier, 8), penaltyTiers=List(Tier, 8), zoneFeeMicroEurPerKwh=List(UINT32, ZONES), tariff=Tariff,
@@ -78,9 +87,20 @@ Genesis = Container(
     grantNanoEur=UINT64,
 )
 Genesis = Extensible(Genesis, "version", UINT32)
+Genesis = Extensible(Genesis, "membersOnly", BOOLEAN)
 
 Upgrade = Container("Upgrade", version=UINT32, fromStep=UINT32)
 Order = Container("Order", side=UINT8, energyWh=UINT32, limitMicroEurPerKwh=INT32)
+Amendment = Container(
+    "Amendment", member=UINT32, fields=UINT8, pvWp=UINT32, batteryWh=UINT32, leaveStep=UINT32, connectionW=UINT32,
+    creditLimitNanoEur=UINT64, meterKey=BYTES32,
+)
+Posting = Container(
+    "Posting", kind=UINT8, account=UINT32, amountNanoEur=UINT64, reference=UINT64, fromStep=UINT32, untilStep=UINT32,
+    importWh=INT32, exportWh=INT32,
+)
+Registers = Container("Registers", importWh=UINT53, exportWh=UINT53)
+MeterChange = Container("MeterChange", closing=Registers, opening=Registers, base=Registers)
 KINDS = {
     "register": Container("Register", member=Member),
     "admit": Container("Admit", registration=BYTES32, miner=BOOLEAN),
@@ -103,6 +123,14 @@ KINDS = {
     "evidence": Container("Evidence", first=SignedHeader, second=SignedHeader),
     "appeal": Container("Appeal", action=BYTES32, evidence=BYTES32),
     "upgrade": Upgrade,
+    "authority": Container(
+        "AuthorityChange", role=UINT8, oldKey=BYTES32, newKey=BYTES32, member=UINT32, threshold=UINT8
+    ),
+    "admitWithLimit": Container("AdmitWithLimit", registration=BYTES32, creditLimitNanoEur=UINT64),
+    "amend": Amendment,
+    "post": Container("Post", entries=List(Posting, 1024)),
+    "declare": Amendment,
+    "meter": MeterChange,
 }
 KIND_NAMES = tuple(KINDS)
 TransactionBody = Container(

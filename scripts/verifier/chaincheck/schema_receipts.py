@@ -56,10 +56,14 @@ PredictionInputs = Container(
 RegulatorAction = Container(
     "RegulatorAction", kind=UINT8, member=UINT32, fromStep=UINT32, untilStep=UINT32, transaction=BYTES32
 )
+PostingReceipt = Container(
+    "PostingReceipt", amountNanoEur=UINT64, reference=UINT64, bookedStep=UINT32, importWh=INT32, exportWh=INT32
+)
+RegulatorAction = Extensible(RegulatorAction, "posting", PostingReceipt)
 StepRange = Container("StepRange", first=UINT32, end=UINT32)
 Receipts = Container(
     "Receipts", trades=List(Trade, MAX_ENTRIES), clearings=List(ClearingReceipt, 8),
     settlements=ExtensibleList(SettlementLine, MAX_ENTRIES), predictions=List(Prediction, MAX_ENTRIES),
-    feederChecks=List(FeederCheck, 8), actions=List(RegulatorAction, 16384), emptyRanges=List(StepRange, 8),
+    feederChecks=List(FeederCheck, 8), actions=ExtensibleList(RegulatorAction, 16384), emptyRanges=List(StepRange, 8),
     predictionInputs=List(PredictionInputs, 8),
 )

@@ -5,7 +5,7 @@ from .containers import Container
 from .extensible import Extensible
 from .schema import (
     BYTES32, INT32, MAX_ENTRIES, MAX_MEMBERS, MEMBERS, MINERS, UINT8, UINT16, UINT32, UINT53, UINT64, Member, Policy,
-    Upgrade,
+    MeterChange, Upgrade,
 )
 from .schema_receipts import TARGETS, PriceRow
 from .ssz import List, Vector
@@ -13,6 +13,7 @@ from .ssz import List, Vector
 OPEN_STEPS = 64
 USAGE_PER_MEMBER = 96
 ROWS = 2048
+MAX_REFERENCES = 16384
 
 Balance = Container("Balance", creditNanoEur=UINT64, debitNanoEur=UINT64)
 Account = Container(
@@ -75,8 +76,14 @@ ClearedStep = Container(
     "ClearedStep", step=UINT32, policy=Policy, departed=List(UINT32, MAX_ENTRIES),
     agreements=List(Agreement, MAX_ENTRIES), offers=List(Offer, MAX_ENTRIES),
 )
+Authorities = Container(
+    "Authorities", regulatorThreshold=UINT8, regulators=List(BYTES32, 16), oracles=List(BYTES32, 16)
+)
+PostingState = Container("PostingState", policyNextStep=UINT32, references=List(UINT64, MAX_REFERENCES))
+MeterRecord = Container("MeterRecord", member=UINT32, fromStep=UINT32, **MeterChange.types)
 StateExtension = Container(
     "StateExtension", schedule=VersionSchedule, clearedSteps=List(ClearedStep, OPEN_STEPS),
-    savings=List(Balance, MAX_MEMBERS),
+    savings=List(Balance, MAX_MEMBERS), authorities=Authorities, postings=PostingState,
+    meters=List(MeterRecord, MAX_MEMBERS),
 )
 State = Extensible(State, "extension", StateExtension)

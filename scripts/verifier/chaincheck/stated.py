@@ -12,7 +12,7 @@ from .ssz import Malformed
 def difference(ours: Any, theirs: Any, name: str = "") -> str:
     """Path of the first field in which two values differ."""
     if isinstance(ours, Value) and isinstance(theirs, Value):
-        for field in ours.fields:
+        for field in ours._fields:
             if getattr(ours, field) != getattr(theirs, field):
                 return difference(getattr(ours, field), getattr(theirs, field), f"{name}.{field}".lstrip("."))
     if isinstance(ours, tuple) and isinstance(theirs, tuple):

@@ -1,7 +1,7 @@
 """Verification of a chain, block by block: header, body, execution, receipts, books, proofs."""
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 
@@ -14,6 +14,7 @@ from .execution import execute
 from .genesis import check_genesis, genesis_block
 from .headers import Link, check_header, market_clock_ms, work_of
 from .ledger import Ledger
+from .miner_sets import MinerSets
 from .proofs import check_proofs, trees_of
 from .schema import AGGREGATOR, TRANSACTIONS
 from .stated import check_receipts
@@ -50,7 +51,9 @@ def located(where: str) -> Iterator[None]:
 class Verifier:
     """A chain being verified; `take` goes on by one block. Raises `Broken` at the first rule that is broken."""
 
-    def __init__(self, genesis: Value, nonce: bytes, development: bool = True) -> None:
+    def __init__(
+        self, genesis: Value, nonce: bytes, development: bool = True, checkpoints: Iterable[bytes] = ()
+    ) -> None:
         with located("genesis"):
             check_genesis(genesis, development)
             _, link = genesis_block(genesis, nonce)
@@ -58,6 +61,7 @@ class Verifier:
         self.ledger = Ledger(genesis)
         self.books = Books(genesis)
         self.path: list[Link] = [link]
+        self.miner_sets = MinerSets(genesis, checkpoints)
         self.totals = Totals()
 
     def _find_forged(self, line: Line) -> str:
@@ -91,7 +95,7 @@ class Verifier:
         clock_ms = market_clock_ms([entry.timestamp_ms for entry in self.path[-5:]])
         with located(f"{where}, header"):
             check_supported(self.ledger, clock_ms)
-            link = check_header(self.genesis, self.ledger.genesis_root, signed, self.path)
+            link = check_header(self.genesis, self.ledger.genesis_root, signed, self.path, self.miner_sets)
         with located(f"{where}, body"):
             self._check_body(line)
             receipts = execute(self.ledger, line, clock_ms)
@@ -100,6 +104,7 @@ class Verifier:
                 check_receipts(receipts, line.receipts)
             self._check_books(line, receipts)
         self.path.append(link)
+        self.miner_sets.advance(link.id, signed.header.body)
         self._count(line, receipts)
 
     def _count(self, line: Line, receipts: Value) -> None:

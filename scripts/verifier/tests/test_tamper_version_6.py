@@ -26,6 +26,11 @@ def with_transactions(line: Line, *transactions: Value) -> Line:
     return line._replace(block=line.block.replace(transactions=transactions))
 
 
+def with_payload(transaction: Value, **changes: object) -> Value:
+    selector, payload = transaction.body.payload
+    return transaction.replace(body=transaction.body.replace(payload=(selector, payload.replace(**changes))))
+
+
 class SharingReceipts(unittest.TestCase):
     def setUp(self) -> None:
         self.line = next(line for line in chain("sharing")[2] if Receipts.decode(line.receipts).settlements)

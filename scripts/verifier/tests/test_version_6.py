@@ -5,7 +5,7 @@ from chaincheck.allocation import apportion, receive
 from chaincheck.errors import Broken
 from chaincheck.extensible import MARKER
 from chaincheck.genesis import check_genesis, genesis_block
-from chaincheck.schema import Genesis, Header, SharingTerms, Transaction, kind_of
+from chaincheck.schema import Genesis, Header, SharingTerms, Tariff, Transaction, TransactionBody, kind_of
 from chaincheck.schema_receipts import GRID_BUY, Receipts, SettlementLine, Sharing
 from chaincheck.schema_state import StateExtension
 from chaincheck.ssz import Malformed
@@ -20,13 +20,14 @@ class Vectors(unittest.TestCase):
     def test_bytes_and_roots(self) -> None:
         types = {
             "genesis": Genesis, "genesisHeader": Header, "upgrade": Transaction, "receipts": Receipts,
-            "stateExtension": StateExtension,
+            "stateExtension": StateExtension, "localTariff": Tariff, "membershipBodies": TransactionBody,
+            "membershipActions": Receipts.types["actions"], "membershipExtension": StateExtension,
         }
-        for name, entry in vector("version-6").items():
-            with self.subTest(name):
+        for name, entries in vector("version-6").items():
+            for entry in entries if isinstance(entries, list) else [entries]:
                 value = types[name].from_json(entry["value"])
-                self.assertEqual(types[name].encode(value).hex(), entry["bytes"])
-                self.assertEqual(types[name].root(value).hex(), entry["root"])
+                self.assertEqual(types[name].encode(value).hex(), entry["bytes"], name)
+                self.assertEqual(types[name].root(value).hex(), entry["root"], name)
                 self.assertEqual(types[name].decode(bytes.fromhex(entry["bytes"])), value)
 
     def test_genesis_block(self) -> None:
@@ -79,5 +80,6 @@ class Chains(unittest.TestCase):
                 trades = [trade for entry in receipts for trade in entry.trades if trade.step >= lines[0].step]
                 self.assertTrue(any(trade.kind == GRID_BUY and trade.penaltyNanoEur for trade in trades))
                 self.assertTrue(any(gap.end - gap.first > 64 for entry in receipts for gap in entry.emptyRanges))
-                # Member 3 was expelled and member 5 admitted.
-                self.assertEqual([line.member for line in lines if line.step == lines[-1].step], [0, 1, 2, 4, 5])
+                self.assertLessEqual(set(range(17, 31)), {act.kind for entry in receipts for act in entry.actions})
+                # Member 3 was expelled, 4 left, 5 was admitted, and 6 has no connection.
+                self.assertEqual([line.member for line in lines if line.step == lines[-1].step], [0, 1, 2, 5])
