@@ -37,6 +37,23 @@ export const PRICE_READ_FIELDS = {
     .meta({ description: 'Workbook sheet with the prices; absent: detected.' }),
 };
 
+const DayAheadConfig = z.strictObject({
+  service: z.enum(['energy-charts', 'entsoe']).meta({ description: 'Provider of the prices.' }),
+  zone: z.string().min(1).meta({ description: 'Bidding zone, such as `DE-LU` or `IT-North`.' }),
+  tokenFile: z.string().min(1).optional().meta({
+    description: 'File with the ENTSO-E token, relative to the data folder; absent: `entsoe-token`.',
+  }),
+  url: z
+    .string()
+    .refine(
+      (url) => /^https?:\/\/[^\s?#]+$/.test(url) && URL.canParse(url),
+      'expected an HTTP or HTTPS URL without a query',
+    )
+    .check(withoutUser('use feeds.dayAhead.tokenFile instead'))
+    .optional()
+    .meta({ description: "Endpoint of a mirror, including its path; absent: the provider's." }),
+});
+
 export const FeedsConfig = z
   .strictObject({
     prices: z.string().nullable().default(null).meta({
@@ -47,6 +64,10 @@ export const FeedsConfig = z
       description: 'Time (UTC ms) in the price file that maps to the calendar start; null: no shift.',
     }),
     ...PRICE_READ_FIELDS,
+    dayAhead: DayAheadConfig.optional().meta({
+      description:
+        'Online prices that an oracle reports instead of `feeds.prices`; absent: none are fetched.',
+    }),
     seed: z
       .string()
       .regex(/^\d+$/)

@@ -204,6 +204,7 @@ function openFeeds({ config, folder, log, stack }: Assembly, { document }: OpenC
   return openObservations({
     config,
     genesis: document.genesis,
+    dataDir: folder.root,
     cacheDir: folder.weather,
     log,
     signal: looking.signal,

@@ -9,6 +9,7 @@ import { coreTargets } from './targets/core.ts';
 import { fileTargets } from './targets/files.ts';
 import { foundingTargets } from './targets/founding.ts';
 import { p2pTargets } from './targets/p2p.ts';
+import { priceFeedTargets } from './targets/price-feed.ts';
 import { proofTargets } from './targets/proof.ts';
 import { rpcTargets } from './targets/rpc.ts';
 import { sszTargets } from './targets/ssz.ts';
@@ -28,6 +29,7 @@ export const TARGETS: readonly Target[] = [
   communityTarget,
   ...tableTargets,
   ...tariffTargets,
+  ...priceFeedTargets,
   ...billingTargets,
   ...telemetryTargets,
   ...transactionTargets,

@@ -1,4 +1,4 @@
-/** Where answers of the weather service are kept: in memory, or in a folder that outlives the process. */
+/** Where answers of the weather and price services are kept: in memory, or in a folder that outlives the process. */
 import { createHash } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ export interface CachedAnswer {
 }
 
 /** Answers by question. A cache that fails is one that holds nothing: it never throws. */
-export interface WeatherCache {
+export interface ResponseCache {
   get(key: string): CachedAnswer | null;
   put(key: string, answer: CachedAnswer): void;
 }
@@ -21,7 +21,7 @@ export interface WeatherCache {
 const KEPT_ANSWERS = 64;
 
 /** The newest 64 answers, until the process ends. */
-export function createMemoryCache(): WeatherCache {
+export function createMemoryCache(): ResponseCache {
   const answers = new Map<string, CachedAnswer>();
   return {
     get: (key) => answers.get(key) ?? null,
@@ -36,7 +36,7 @@ export function createMemoryCache(): WeatherCache {
 const CachedFile = z.object({ key: z.string(), savedAtMs: z.int(), text: z.string() });
 
 /** One file per question in a folder, which is made when the first is written; damaged files count as none. */
-export function createFolderCache(folder: string): WeatherCache {
+export function createFolderCache(folder: string): ResponseCache {
   const memory = createMemoryCache();
   const pathOf = (key: string) =>
     join(folder, `${createHash('sha256').update(key).digest('hex').slice(0, 32)}.json`);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { HOUR_MS, MINUTE_MS } from '../../util/time.ts';
 import { usualTemperatureAt } from '../climate.ts';
-import { createFolderCache, createMemoryCache, type WeatherCache } from './cache.ts';
+import { createFolderCache, createMemoryCache, type ResponseCache } from './cache.ts';
 import { createWeatherClient } from './client.ts';
 import { ASK_LIMITS, ask, retryAfterMs } from './retry.ts';
 import { createTestService, hourlyAnswer, NO_BACKOFF, type TestAnswer } from './testing/service.ts';
@@ -20,7 +20,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 function start(
   answers: readonly TestAnswer[],
-  cache: WeatherCache = createMemoryCache(),
+  cache: ResponseCache = createMemoryCache(),
   signal?: AbortSignal,
 ) {
   const service = createTestService(answers, NOW_MS);

@@ -4,7 +4,7 @@ import { localDayStartUtcMs } from '../../time/local-time.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import { usualTemperatureAt } from '../climate.ts';
-import type { CachedAnswer, WeatherCache } from './cache.ts';
+import type { CachedAnswer, ResponseCache } from './cache.ts';
 import {
   type CurrentWeather,
   OPEN_METEO,
@@ -57,7 +57,7 @@ export interface WeatherClient {
 export interface WeatherClientOptions {
   readonly place: WeatherPlace;
   readonly ports: AskPorts;
-  readonly cache: WeatherCache;
+  readonly cache: ResponseCache;
   readonly limits?: AskLimits;
   readonly addresses?: ServiceAddresses;
   /** Aborted when nobody needs answers any more. */

@@ -1,4 +1,4 @@
-/** HTTP requests to the weather service, with retries and rate-limit handling. */
+/** HTTP requests to the weather and price services, with retries and rate-limit handling. */
 import pRetry from 'p-retry';
 import { WattmeshError } from '../../util/errors.ts';
 import { MINUTE_MS } from '../../util/time.ts';

@@ -14,6 +14,7 @@ const RESOLUTIONS = new Map(
   Object.entries({ PT15M: QUARTER_MS, PT30M: HOUR_MS / 2, PT60M: HOUR_MS, PT1H: HOUR_MS }),
 );
 const LONGEST_DAY_MS = 25 * HOUR_MS;
+export const OTHER_AUCTION = 'the file lacks the coupled day-ahead auction, so another auction is used';
 const UNNAMED = 'an unnamed zone';
 
 const invalid = (problem: string): TableError =>
@@ -141,8 +142,7 @@ export function entsoePrices(document: XmlNode, options: PriceReadOptions): Pric
   const notes: string[] = [];
   if (chosen.length < all.length)
     notes.push(`skipped ${all.length - chosen.length} series of other zones, auctions or currencies`);
-  if (!isDayAhead(first) || !isCoupled(first))
-    notes.push('the file lacks the coupled day-ahead auction, so another auction is used');
+  if (!isDayAhead(first) || !isCoupled(first)) notes.push(OTHER_AUCTION);
   return {
     format: 'ENTSO-E A44 (XML)',
     column: null,

@@ -85,3 +85,20 @@ export function chooseZone(labels: readonly string[], wanted: string | undefined
     `choose one with ${optionName('price')}`,
   );
 }
+
+export interface ZoneCodes {
+  /** As Energy-Charts spells it. */
+  readonly name: string;
+  readonly eic: string;
+}
+
+export const ZONE_NAMES = Object.keys(ZONES);
+
+/** The codes of a listed zone, given any of its spellings. */
+export function zoneCodes(spelling: string): ZoneCodes | undefined {
+  const zone = SPELLINGS.find(({ words }) => words === padded(spelling))?.zone;
+  if (zone === undefined) return undefined;
+  const [eic, alias] = ZONES[zone]!.split(', ');
+  const name = alias?.startsWith('IT-') ? alias : zone;
+  return { name: zone === 'IE' ? 'IE(SEM)' : name, eic: eic! };
+}

@@ -12,7 +12,13 @@ import type { Genesis, TransactionBody } from '../../protocol/types.ts';
 
 /** Why an oracle has no price for a step, or soon will have none. */
 export interface PriceProblem {
-  readonly code: 'PRICE_FILE_GAP' | 'PRICE_FILE_ENDED' | 'PRICE_FILE_ENDS_SOON' | 'PRICE_FILE_UNREADABLE';
+  readonly code:
+    | 'PRICE_FILE_GAP'
+    | 'PRICE_FILE_ENDED'
+    | 'PRICE_FILE_ENDS_SOON'
+    | 'PRICE_FILE_UNREADABLE'
+    | 'PRICE_FEED_MISSING'
+    | 'PRICE_FEED_LATE';
   readonly message: string;
   readonly remedy: string;
 }

@@ -10,7 +10,7 @@ import type { PriceProblem } from './oracle.ts';
 /** A file that was written to so recently may not be whole yet. */
 const UNFINISHED_MS = 2000;
 /** So long before its last price ends a file should have been continued; the auction publishes a day half a day ahead. */
-const SOON_MS = 6 * 3_600_000;
+export const SOON_MS = 6 * 3_600_000;
 
 const ENDS_SOON = 'the price file ends soon: extend it, or this oracle will stop reporting';
 const NO_PRICE = 'the price file has no price for this time: oracle reports are paused';
@@ -22,12 +22,12 @@ export interface PriceFileOptions extends PriceReadOptions {
   readonly log: Pick<Logger, 'warn'>;
 }
 
-export interface PriceFile {
-  /** Mean price over an interval (default: an instant), integer microEUR/kWh; null unless the file covers all of it. */
+export interface PriceSource {
+  /** Mean price over an interval (default: an instant), integer microEUR/kWh; null unless the source covers all of it. */
   at(utcMs: number, lengthMs?: number): number | null;
-  /** Current problems with the file and with the intervals requested last. */
+  /** Current problems with the source and with the intervals requested last. */
   problems(): PriceProblem[];
-  /** The end of a look at the file that is under way, for whoever wants to wait. */
+  /** Resolves when the current background refresh ends. */
   settled(): Promise<void>;
 }
 
@@ -42,7 +42,7 @@ function versionOf(path: string): { readonly name: string; readonly writtenMs: n
   }
 }
 
-type Interval = readonly [startMs: number, lengthMs: number];
+export type Interval = readonly [startMs: number, lengthMs: number];
 
 function coverageProblems(series: PriceSeries, requests: readonly Interval[]): PriceProblem[] {
   const [start, end] = [series.startMs, series.endMs].map((ms) => new Date(ms).toISOString());
@@ -80,7 +80,12 @@ const unreadable = (error: Error): PriceProblem => ({
  * Every question has the file looked at in the background, because an oracle cannot wait; a later question gets what was
  * found. A file that has become unreadable leaves the prices that are known. Throws PRICE_FILE_MISSING, PRICE_FILE_FORMAT.
  */
-export async function openPriceFile({ path, nowMs, log, ...options }: PriceFileOptions): Promise<PriceFile> {
+export async function openPriceFile({
+  path,
+  nowMs,
+  log,
+  ...options
+}: PriceFileOptions): Promise<PriceSource> {
   const read = async () => priceSeries(await loadWholesaleFile(path, options));
   // Before the reading: what is written meanwhile counts as new.
   let version = versionOf(path);

@@ -9,14 +9,17 @@ import type { Logger } from '../../log/logger.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { meanBy } from '../../util/statistics.ts';
 import { forbidsSimulation } from '../setup/real-home.ts';
+import { openDayAheadPrices } from './day-ahead.ts';
 import { createSyntheticObservations, type ObservationSource } from './oracle.ts';
-import { openPriceFile } from './prices.ts';
+import { openPriceFile, type PriceSource } from './prices.ts';
 import { createWeatherObservations } from './weather.ts';
 
 export interface ObservationsOptions {
   readonly config: Pick<NodeConfig, 'feeds' | 'oracle'> & Partial<Pick<NodeConfig, 'dev'>>;
   readonly genesis: Genesis;
-  /** Answers of the weather service are kept there. */
+  /** Base of a relative token path. */
+  readonly dataDir?: string;
+  /** Cache of the weather and price services. */
   readonly cacheDir: string;
   readonly nowMs: () => number;
   readonly log: Pick<Logger, 'warn'>;
@@ -24,24 +27,28 @@ export interface ObservationsOptions {
   readonly signal: AbortSignal;
 }
 
-/** A source whose prices come from the configured file, at the instants that stand for the calendar's. */
-async function withPriceFile(
+/** Replaces the prices of `source` with those of the configured service or file. */
+async function withPrices(
   source: ObservationSource,
-  { config, genesis, nowMs, log }: ObservationsOptions,
+  options: ObservationsOptions,
 ): Promise<ObservationSource> {
-  const { prices: path, pricesFromMs } = config.feeds;
+  const { config, genesis, nowMs, log } = options;
+  const { dayAhead, prices: path, pricesFromMs } = config.feeds;
+  const { calendarStartMs, stepNominalMs } = genesis.params;
+  const using = (prices: PriceSource, firstStepMs: number): ObservationSource => ({
+    ...source,
+    wholesaleMicroEurPerKwhAt(utcMs) {
+      const step = Math.floor((utcMs - calendarStartMs) / stepNominalMs);
+      return prices.at(firstStepMs + step * stepNominalMs, stepNominalMs);
+    },
+    priceProblems: prices.problems,
+  });
+  if (dayAhead !== undefined) return using(openDayAheadPrices(dayAhead, options), calendarStartMs);
   if (path === null) {
     return forbidsSimulation(config, genesis) ? { ...source, wholesaleMicroEurPerKwhAt: () => null } : source;
   }
   const file = await openPriceFile({ ...pickReadOptions(config.feeds), path, nowMs, log });
-  const { calendarStartMs, stepNominalMs } = genesis.params;
-  const stepStartInFile = (utcMs: number) =>
-    (pricesFromMs ?? calendarStartMs) + Math.floor((utcMs - calendarStartMs) / stepNominalMs) * stepNominalMs;
-  return {
-    ...source,
-    wholesaleMicroEurPerKwhAt: (utcMs) => file.at(stepStartInFile(utcMs), stepNominalMs),
-    priceProblems: file.problems,
-  };
+  return using(file, pricesFromMs ?? calendarStartMs);
 }
 
 const addressesOf = (weather: string): ServiceAddresses => {
@@ -60,15 +67,14 @@ function placeOf({ members }: Genesis) {
 }
 
 /**
- * Null: this node is no oracle. Prices come from the file of any form that the configuration names, temperatures from the
- * weather service; what is not configured, and every hour of which the service says nothing, from the seeded year and
- * climate. A founded community gets no synthetic prices. Throws the price file's errors before anything runs.
+ * Null: this node is no oracle. Prices are synthetic only if no source is configured, and never in a founded community.
+ * Missing temperatures come from the seeded climate. Throws the price file's errors and CONFIG_INVALID.
  */
 export async function openObservations(options: ObservationsOptions): Promise<ObservationSource | null> {
   const { config, genesis, cacheDir, nowMs, log, signal } = options;
   if (config.oracle === null) return null;
   const { seed, weather } = config.feeds;
-  const usual = await withPriceFile(createSyntheticObservations(BigInt(seed)), options);
+  const usual = await withPrices(createSyntheticObservations(BigInt(seed)), options);
   if (weather === 'climate') return usual;
   const client = createWeatherClient({
     place: placeOf(genesis),

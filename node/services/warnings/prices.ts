@@ -9,6 +9,12 @@ import { forbidsSimulation } from '../setup/real-home.ts';
 
 type PriceConfig = Pick<NodeConfig, 'feeds' | 'oracle'> & Partial<Pick<NodeConfig, 'dev'>>;
 
+/** The setting that supplies this node's prices, if any. */
+function priceSetting({ feeds }: PriceConfig): string | null {
+  if (feeds.dayAhead !== undefined) return 'feeds.dayAhead';
+  return feeds.prices === null ? null : 'feeds.prices';
+}
+
 const perMwh = (microEurPerKwh: number): string => `${microEurPerKwh / 1000} EUR/MWh`;
 
 /** `market` is null when the chain state is unavailable; only the genesis is checked then. */
@@ -22,7 +28,8 @@ export function priceWarnings(
   if (genesis.membersOnly && !followsWholesale(policy.tariff) && policy.networkFeeBps === 0) return [];
   const { params, oracles } = genesis;
   if (oracles.length < MIN_REPORTS) {
-    const unused = config.feeds.prices === null ? '' : ', so feeds.prices has no effect on settlement';
+    const setting = priceSetting(config);
+    const unused = setting === null ? '' : `, so ${setting} has no effect on settlement`;
     return [
       {
         code: 'PRICE_DEFAULT',
@@ -45,19 +52,20 @@ export function priceWarnings(
       code: isStale ? 'PRICE_STALE' : 'PRICE_DEFAULT',
       message: `step ${step} uses ${used}, ${price}: fewer than ${MIN_REPORTS} oracles have reported since step ${since}`,
       remedy:
-        'run wattmesh status on each oracle node: it must be running, with a price file that covers these steps',
+        'run wattmesh status on each oracle node: it must be running, with feeds.dayAhead or a price file that covers these steps',
     },
   ];
 }
 
 export function priceNotices(config: PriceConfig, genesis: Genesis): Warning[] {
-  if (config.oracle === null || config.feeds.prices !== null) return [];
+  if (config.oracle === null || priceSetting(config) !== null) return [];
   if (forbidsSimulation(config, genesis) || genesis.oracles.length < MIN_REPORTS) return [];
   return [
     {
       code: 'PRICES_SIMULATED',
       message: 'this oracle reports simulated wholesale prices',
-      remedy: 'for real prices, set feeds.prices in node.json, or create the testnet with --prices',
+      remedy:
+        'for real prices, set feeds.prices or feeds.dayAhead in node.json, or create the testnet with --prices',
     },
   ];
 }

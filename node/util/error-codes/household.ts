@@ -28,6 +28,8 @@ export const HOUSEHOLD_ERRORS = {
   PRICE_DATE_MISSING: ['failure', 'The price file does not cover the run; change `--date` or `--steps`.'],
   PRICE_DATE_NEEDED: ['usage', '`--prices` requires `--date`.'],
   PRICE_DEFAULT: ['failure', 'The default price applies because too few oracles report.'],
+  PRICE_FEED_LATE: ['failure', 'Fetched day-ahead prices run out within six hours.'],
+  PRICE_FEED_MISSING: ['failure', 'The day-ahead service gave no usable price for a step.'],
   PRICE_FILE_ENDED: ['failure', 'The price file has no prices for the current step or later.'],
   PRICE_FILE_ENDS: ['failure', "The price history ends before the chain's prices begin."],
   PRICE_FILE_ENDS_SOON: ['failure', 'The price file is about to run out; extend it.'],

@@ -1,0 +1,99 @@
+/** Keeps the day-ahead prices around an instant, with a cache and back-off. It never estimates a price. */
+import { TableError } from '../../tables/table.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS, QUARTER_MS } from '../../util/time.ts';
+import type { ResponseCache } from '../weather/cache.ts';
+import { ASK_LIMITS, type AskLimits, type AskPorts, ask } from '../weather/retry.ts';
+import type { PriceReply } from './energy-charts.ts';
+import { openPriceStore } from './price-store.ts';
+import type { PriceService } from './services.ts';
+
+/** The next day is published about 11 hours before it begins. */
+const LOOK_AHEAD_MS = 9 * HOUR_MS;
+const FIRST_BACKOFF_MS = 5 * MINUTE_MS;
+const MAX_BACKOFF_MS = 2 * QUARTER_MS;
+
+export interface PriceClientOptions {
+  readonly service: PriceService;
+  readonly ports: AskPorts;
+  readonly cache: ResponseCache;
+  readonly signal: AbortSignal;
+  readonly limits?: AskLimits | undefined;
+  readonly warn: (message: string) => void;
+}
+
+export interface PriceClient {
+  /** Integer microEUR/kWh; null unless the whole interval is known. */
+  meanOver(startMs: number, lengthMs: number): number | null;
+  /** Fetches prices if some are missing in or soon after the interval, unless backing off. */
+  refresh(startMs: number, lengthMs: number): Promise<void>;
+  /** Why the last request left prices missing; free of credentials. */
+  failure(): string | null;
+}
+
+interface Failure {
+  readonly reason: string;
+  readonly notBeforeMs?: number | null;
+}
+
+async function request(options: PriceClientOptions, dayMs: number): Promise<PriceReply | Failure> {
+  const { service, ports, limits = ASK_LIMITS, signal } = options;
+  const reply = await ask(service.url(dayMs, dayMs + 2 * DAY_MS), ports, limits, signal);
+  if ('problem' in reply) {
+    const { details, message } = reply.problem;
+    // An error body may quote part of the URL.
+    const reason = details?.status === undefined ? message : `HTTP status ${details.status}`;
+    return { reason, notBeforeMs: reply.notBeforeMs };
+  }
+  if (reply.text.trim() === '') return { reason: 'the reply is empty' };
+  try {
+    return service.parse(reply.text);
+  } catch (error) {
+    if (!(error instanceof TableError)) throw error;
+    return { reason: `unusable reply: ${error.message}` };
+  }
+}
+
+export function createPriceClient(options: PriceClientOptions): PriceClient {
+  const { service, ports, signal, warn } = options;
+  const store = openPriceStore(options.cache, service.name, warn);
+  let failed: { reason: string; count: number; atMs: number; waitMs: number } | null = null;
+  let pending: Promise<void> | null = null;
+  let licence: string | null = null;
+
+  const backOff = ({ reason, notBeforeMs }: Failure): void => {
+    const atMs = ports.nowMs();
+    const count = failed?.count ?? 0;
+    const ownMs = Math.min(FIRST_BACKOFF_MS * 2 ** count, MAX_BACKOFF_MS);
+    const waitMs = Math.min(Math.max(ownMs, (notBeforeMs ?? 0) - atMs), DAY_MS);
+    failed = { reason: service.redact(reason).slice(0, 300), count: count + 1, atMs, waitMs };
+    warn(`day-ahead prices are incomplete: ${failed.reason}`);
+  };
+  const update = async (startMs: number, spanMs: number): Promise<void> => {
+    const dayMs = Math.floor(startMs / DAY_MS) * DAY_MS;
+    const reply = await request(options, dayMs);
+    if (signal.aborted) return;
+    if ('reason' in reply) return backOff(reply);
+    if (reply.licence !== licence && reply.licence?.includes('CC BY') === false) {
+      warn(`the licence of these prices may forbid sharing them: ${reply.licence.slice(0, 300)}`);
+    }
+    licence = reply.licence;
+    store.merge(reply.prices, dayMs, ports.nowMs());
+    if (store.meanOver(startMs, spanMs) === null) backOff({ reason: 'not published yet' });
+    else failed = null;
+  };
+
+  return {
+    meanOver: store.meanOver,
+    failure: () => failed?.reason ?? null,
+    async refresh(startMs, lengthMs) {
+      const spanMs = Math.max(lengthMs, LOOK_AHEAD_MS);
+      // The absolute value limits the wait after the clock is set back.
+      const isWaiting = failed !== null && Math.abs(ports.nowMs() - failed.atMs) < failed.waitMs;
+      if (isWaiting || store.meanOver(startMs, spanMs) !== null) return;
+      pending ??= update(startMs, spanMs).finally(() => {
+        pending = null;
+      });
+      await pending;
+    },
+  };
+}
