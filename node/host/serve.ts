@@ -1,6 +1,7 @@
 /** What a running node offers to others on its machine: the RPC with its subscriptions, the dashboard, the running file. */
 
 import { rmSync } from 'node:fs';
+import { evccRates } from '../api/evcc.ts';
 import { createHandlers } from '../api/index.ts';
 import { lightHandlers } from '../api/light.ts';
 import { meterEvent } from '../api/meters.ts';
@@ -11,8 +12,9 @@ import { writeFileAtomic } from '../files/atomic-write.ts';
 import type { Logger } from '../log/logger.ts';
 import { createRpcServer } from '../rpc/server.ts';
 import { declaredLocale } from '../services/chain/locale.ts';
+import { calendarNow } from '../services/member/metering.ts';
 import type { NodeAccess } from '../services/node-access.ts';
-import { tipState } from '../services/node-access.ts';
+import { genesisOf, tipState } from '../services/node-access.ts';
 import { startWarningMonitor, withWarnings } from '../services/warnings/monitor.ts';
 
 export interface Served {
@@ -31,6 +33,7 @@ export async function serveRpc(given: {
 }): Promise<Served> {
   const { access, folder, log } = given;
   const { config, startedMs, network } = access;
+  const genesis = genesisOf(access);
   const isLight = config.roles.includes('light');
   const monitor = await startWarningMonitor(access, log);
   const handlers = withWarnings(createHandlers(access), monitor.report);
@@ -44,6 +47,7 @@ export async function serveRpc(given: {
     handlers: isLight ? lightHandlers(access, handlers) : handlers,
     metrics: async () => (await import('./metrics.ts')).renderMetrics(access, monitor.report()),
     health: () => healthOf(access),
+    evccRates: () => evccRates(genesis, tipState(access), calendarNow(genesis, Date.now())),
     log: (level, message, fields) => log[level](fields, message),
     pagesDir: given.pagesDir,
   });

@@ -29,6 +29,8 @@ export interface RpcServerOptions {
   metrics: () => Promise<string>;
   /** For `/healthz` and `/readyz`. */
   health: () => Result<'node_health'>;
+  /** For `/evcc/grid`. */
+  evccRates?: () => readonly object[];
   log: Log;
   /** Folder of the built dashboard; null or absent: GET / only says what this is. */
   pagesDir?: string | null;
@@ -196,6 +198,7 @@ function addRoutes(parts: Parts): void {
     app.post('/', (request, reply) => answer(parts, request, reply));
     addPageRoutes(app, parts.pages, (reply) => refuse(reply, 404, noSuchPath()));
     addHealthRoutes(parts);
+    addEvccRoute(parts);
   });
 }
 
@@ -231,6 +234,18 @@ function addHealthRoutes({ app, options }: Parts): void {
   app.get('/metrics', async (_request, reply) =>
     reply.type('text/plain; version=0.0.4; charset=utf-8').send(await options.metrics()),
   );
+}
+
+function addEvccRoute({ app, options: { evccRates } }: Parts): void {
+  if (evccRates === undefined) return;
+  app.get('/evcc/grid', (_request, reply) => {
+    try {
+      return reply.header('cache-control', 'no-store').send(evccRates());
+    } catch (error) {
+      if (error instanceof WattmeshError && error.code === 'LIGHT_DISABLED') return refuse(reply, 501, error);
+      throw error;
+    }
+  });
 }
 
 /** An answer to what never became a call; the connection ends, for its body may be unread. */
@@ -276,7 +291,7 @@ function noSuchPath(): WattmeshError {
   return new WattmeshError({
     code: 'RPC_PATH_NOT_FOUND',
     message: 'path not found',
-    remedy: 'POST JSON-RPC to /, or GET /healthz, /readyz or /metrics',
+    remedy: 'POST JSON-RPC to /, or GET /healthz, /readyz, /metrics or /evcc/grid',
   });
 }
 

@@ -20,7 +20,7 @@ export interface RetainedMessage {
 }
 
 interface Sensor {
-  readonly id: keyof typeof VALUES;
+  readonly id: string;
   readonly name: string;
   readonly unit: string;
   readonly device_class?: string;
@@ -91,13 +91,45 @@ export function availabilityTopic(member: string): string {
   return `wattmesh/${member}/availability`;
 }
 
-/** One retained `{prefix}/sensor/wattmesh_{member}/{sensor}/config` for each figure; `member` is letters, digits, dashes. */
-export function discoveryMessages(
+export function setPointTopic(member: string): string {
+  return `wattmesh/${member}/battery`;
+}
+
+/** Home Assistant marks the battery sensors unavailable after this long without a message. */
+export const SET_POINT_EXPIRY_S = 30;
+
+const BATTERY_SENSORS: readonly Sensor[] = [
+  { id: 'grid_setpoint', name: 'Grid set-point', unit: 'W', device_class: 'power', precision: 0 },
+  { id: 'battery_floor', name: 'Battery floor', unit: 'Wh', device_class: 'energy_storage', precision: 0 },
+  { id: 'battery_cap', name: 'Battery cap', unit: 'Wh', device_class: 'energy_storage', precision: 0 },
+];
+
+interface DiscoveryOptions {
+  readonly prefix: string;
+  readonly version: string;
+  readonly currency?: string | undefined;
+}
+
+export function discoveryMessages(member: string, options: DiscoveryOptions): RetainedMessage[] {
+  return sensorConfigs(member, options, sensorsIn(currencyOf(options)), {
+    state_topic: figuresTopic(member),
+  });
+}
+
+export function batteryDiscoveryMessages(member: string, options: DiscoveryOptions): RetainedMessage[] {
+  const state = { state_topic: setPointTopic(member), expire_after: SET_POINT_EXPIRY_S };
+  return sensorConfigs(member, options, BATTERY_SENSORS, state);
+}
+
+/** One retained `{prefix}/sensor/wattmesh_{member}/{sensor}/config` each; `member` is letters, digits, dashes. */
+function sensorConfigs(
   member: string,
-  options: { prefix: string; version: string; currency?: string | undefined },
+  options: DiscoveryOptions,
+  sensors: readonly Sensor[],
+  state: { state_topic: string; expire_after?: number },
 ): RetainedMessage[] {
   const node = `wattmesh_${member}`;
-  return sensorsIn(currencyOf(options)).map(({ id, unit, precision, ...sensor }) => ({
+  return sensors.map(({ id, unit, precision, ...sensor }) => ({
     topic: `${options.prefix}/sensor/${node}/${id}/config`,
     payload: JSON.stringify({
       ...sensor,
@@ -105,7 +137,7 @@ export function discoveryMessages(
       default_entity_id: `sensor.${`${node}_${id}`.toLowerCase().replace(/[^a-z0-9]+/g, '_')}`,
       // For Home Assistant before 2025.10; ignored since 2026.4.
       object_id: `${node}_${id}`,
-      state_topic: figuresTopic(member),
+      ...state,
       value_template: `{{ value_json.${id} }}`,
       unit_of_measurement: unit,
       suggested_display_precision: precision,

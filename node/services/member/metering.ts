@@ -8,12 +8,8 @@ import type { Broker } from '../../metering/mqtt/broker.ts';
 import { brokerPassword, brokerSecret } from '../../metering/mqtt/credentials.ts';
 import { connectGateway, type External } from '../../metering/mqtt/external.ts';
 import { createGateway, type Gateway } from '../../metering/mqtt/gateway.ts';
-import {
-  availabilityTopic,
-  discoveryMessages,
-  figuresMessage,
-  type MemberFigures,
-} from '../../metering/mqtt/home-assistant.ts';
+import { availabilityTopic, type MemberFigures } from '../../metering/mqtt/home-assistant.ts';
+import { startHomeAssistant } from '../../metering/mqtt/home-assistant-publisher.ts';
 import {
   type BatteryBounds,
   batteryTopic,
@@ -186,24 +182,22 @@ async function startInside(
   return broker;
 }
 
-function createShow(
-  options: MeteringOptions,
-  metering: MeteringConfig,
-  given: { member: string; publish: Broker['publish'] },
-): (figures: MemberFigures) => void {
-  const { homeAssistant: prefix } = metering;
-  if (prefix === null) return () => {};
-  const { member, publish } = given;
-  return (figures) => {
-    const discovery = discoveryMessages(member, {
-      prefix,
-      version: options.version,
-      currency: figures.currency,
-    });
-    // Repeated: another broker may have been emptied since.
-    for (const { topic, payload } of discovery) publish(topic, payload, { retain: true });
-    const { topic, payload } = figuresMessage(member, figures);
-    publish(topic, payload, { retain: true });
+/** What the node publishes to the home: battery commands, and sensors if Home Assistant is configured. */
+function startOutputs(
+  { config, version, nowMs }: MeteringOptions,
+  ownNames: ReadonlySet<string>,
+  publish: Broker['publish'],
+) {
+  const prefix = config.metering?.homeAssistant ?? null;
+  const member = [...ownNames][0]!;
+  const sensors = prefix === null ? null : startHomeAssistant({ member, prefix, version, nowMs, publish });
+  return {
+    guideBattery(bounds: BatteryBounds | null): void {
+      for (const name of ownNames) publish(batteryTopic(name), JSON.stringify(bounds), { retain: true });
+      sensors?.guideBattery(bounds);
+    },
+    show: (figures: MemberFigures) => sensors?.show(figures),
+    stop: () => sensors?.stop(),
   };
 }
 
@@ -272,6 +266,7 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
   }, PRUNE_EVERY_MS);
   timer.unref();
   const secret = meteringSecret(options.keys);
+  const outputs = startOutputs(options, ownNames, transport.publish);
   log.info({ url: transport.url, meters: ids }, 'metering started');
   return {
     store,
@@ -291,12 +286,10 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
       gateway.addAlias(meters[0]!, name);
       if ('addAlias' in transport) transport.addAlias(name);
     },
-    guideBattery(bounds) {
-      for (const name of ownNames)
-        transport.publish(batteryTopic(name), JSON.stringify(bounds), { retain: true });
-    },
-    show: createShow(options, metering, { member: ids[0]!, publish: transport.publish }),
+    guideBattery: outputs.guideBattery,
+    show: outputs.show,
     async stop() {
+      outputs.stop();
       clearInterval(timer);
       await transport.close();
       await store.close();

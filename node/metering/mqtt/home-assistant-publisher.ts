@@ -1,0 +1,70 @@
+/** Publishes a member's figures and battery set-point for Home Assistant. */
+import { MINUTE_MS } from '../../util/time.ts';
+import type { Broker } from './broker.ts';
+import {
+  batteryDiscoveryMessages,
+  discoveryMessages,
+  figuresMessage,
+  type MemberFigures,
+  type RetainedMessage,
+  SET_POINT_EXPIRY_S,
+  setPointTopic,
+} from './home-assistant.ts';
+import type { BatteryBounds } from './home-link.ts';
+
+const REPEAT_MS = (SET_POINT_EXPIRY_S * 1000) / 3;
+/** Without a block or a new command for this long, the plan is stale and the sensors are left to expire. */
+const STALE_MS = 10 * MINUTE_MS;
+
+interface PublisherOptions {
+  readonly member: string;
+  readonly prefix: string;
+  readonly version: string;
+  /** The community's calendar, as in `untilMs`. */
+  readonly nowMs: () => number;
+  readonly publish: Broker['publish'];
+}
+
+export function startHomeAssistant(options: PublisherOptions) {
+  const { member, nowMs, publish } = options;
+  /** Undefined until the agent has run. */
+  let command: BatteryBounds | null | undefined;
+  let idleMs = 0;
+
+  const retain = (messages: readonly RetainedMessage[]): void => {
+    for (const { topic, payload } of messages) publish(topic, payload, { retain: true });
+  };
+  const publishSetPoint = (): void => {
+    if (command === undefined) return;
+    const { gridW = 0, untilMs = 0, floorWh = null, capWh = null } = command ?? {};
+    const values = {
+      grid_setpoint: nowMs() < untilMs ? gridW : 0,
+      battery_floor: floorWh,
+      battery_cap: capWh,
+    };
+    // A retained message would revive an expired set-point when Home Assistant restarts.
+    publish(setPointTopic(member), JSON.stringify(values), { retain: false });
+  };
+  const timer = setInterval(() => {
+    idleMs += REPEAT_MS;
+    if (idleMs <= STALE_MS) publishSetPoint();
+  }, REPEAT_MS);
+  timer.unref();
+
+  return {
+    /** Call after each block. Discovery is repeated because an external broker may have lost it. */
+    show(figures: MemberFigures): void {
+      idleMs = 0;
+      retain(discoveryMessages(member, { ...options, currency: figures.currency }));
+      if (command !== undefined) retain(batteryDiscoveryMessages(member, options));
+      retain([figuresMessage(member, figures)]);
+    },
+    guideBattery(next: BatteryBounds | null): void {
+      if (command === undefined) retain(batteryDiscoveryMessages(member, options));
+      command = next;
+      idleMs = 0;
+      publishSetPoint();
+    },
+    stop: () => clearInterval(timer),
+  };
+}
