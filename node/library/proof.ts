@@ -73,7 +73,14 @@ export type ProvenFact = {
 export interface VerifiedProof {
   ok: true;
   genesisRoot: string;
-  headers: { height: number; id: string; author: number; timestampMs: number }[];
+  headers: {
+    height: number;
+    id: string;
+    author: number;
+    timestampMs: number;
+    /** Present if the signing key is not in the genesis: the founding miner on whose signature alone it rests. */
+    vouchedBy?: number;
+  }[];
   /** The last header, if the proof has an unbroken chain of headers above its block. */
   tip: string | null;
   facts: ProvenFact[];

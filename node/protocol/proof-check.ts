@@ -32,7 +32,7 @@ import {
   type SignedHeader as SignedHeaderValue,
   Transaction,
 } from './types.ts';
-import { isKnownVersion } from './versions.ts';
+import { isKnownVersion, rulesOfVersion } from './versions.ts';
 
 export interface ProofRules {
   verifier: Verifier;
@@ -78,6 +78,14 @@ export interface ProvenHeader {
   id: Uint8Array;
   author: number;
   timestampMs: number;
+  /** Present if the signing key is not in the genesis: the founding miner on whose signature alone it rests. */
+  vouchedBy?: number;
+}
+
+interface ProvenKey {
+  publicKey: Uint8Array;
+  /** Of a key that a header at `height` introduced. */
+  later?: { height: number; vouchedBy: number };
 }
 
 export interface ProvenFile {
@@ -125,8 +133,8 @@ export function checkProofText(text: string, rules: ProofRules): ProvenFile | Pr
   return { ok: true, genesisRoot: file.genesisRoot, headers: shown, tip: file.tip, facts };
 }
 
-function checkMiners(file: ProofFile): Map<number, Uint8Array[]> | ProofFailure {
-  const keys = new Map<number, Uint8Array[]>();
+function checkMiners(file: ProofFile): Map<number, ProvenKey[]> | ProofFailure {
+  const keys = new Map<number, ProvenKey[]>();
   for (const [i, { index, encoded, branch }] of file.miners.entries()) {
     const where = `miners[${i}]`;
     const miner: MinerValue | null = decode(Miner, encoded);
@@ -138,16 +146,17 @@ function checkMiners(file: ProofFile): Map<number, Uint8Array[]> | ProofFailure 
       return failure('genesis', where, 'the key proof does not match the genesis root');
     }
     if (keys.has(miner.member)) return failure('key', where, 'is given twice');
-    keys.set(miner.member, [miner.key]);
+    keys.set(miner.member, [{ publicKey: miner.key }]);
   }
   return keys;
 }
 
+/** Returns the key that signed the header. */
 function checkAuthor(
   { header, signature }: SignedHeaderValue,
   where: string,
-  { file, keys, rules }: { file: ProofFile; keys: ReadonlyMap<number, Uint8Array[]>; rules: ProofRules },
-): ProofFailure | null {
+  { file, keys, rules }: { file: ProofFile; keys: ReadonlyMap<number, ProvenKey[]>; rules: ProofRules },
+): ProvenKey | ProofFailure {
   if (!rules.hasWork(header, blockId(header))) {
     return failure('work', where, 'the hash of the header does not meet its target');
   }
@@ -155,15 +164,17 @@ function checkAuthor(
   const known = keys.get(header.body.author);
   if (known === undefined) return failure('author', `${where}.author`, `the file has no key of ${name}`);
   const message = headerMessage(file.genesisRoot, header);
-  return known.some((publicKey) => verifySignature(rules.verifier, { publicKey, message, signature }))
-    ? null
-    : failure('signature', `${where}.signature`, `${name} did not sign this header`);
+  const { changesAuthorities } = rulesOfVersion(header.body.version);
+  const key = known
+    .filter(({ later }) => later === undefined || (changesAuthorities && later.height < header.body.height))
+    .find(({ publicKey }) => verifySignature(rules.verifier, { publicKey, message, signature }));
+  return key ?? failure('signature', `${where}.signature`, `${name} did not sign this header`);
 }
 
 /** Like any fact in the file, a later key rests on the signature of one miner. */
 function addLaterKeys(
   file: ProofFile,
-  keys: Map<number, Uint8Array[]>,
+  keys: Map<number, ProvenKey[]>,
   rules: ProofRules,
 ): ProofFailure | null {
   for (const [i, bytes] of (file.minerChanges ?? []).entries()) {
@@ -173,16 +184,18 @@ function addLaterKeys(
     if (signed === null || signal?.kind !== 'change' || !isAcceptableKey(signal.newKey)) {
       return failure('key', where, 'is not a header that adds a miner key');
     }
-    const unsigned = checkAuthor(signed, where, { file, keys, rules });
-    if (unsigned !== null) return unsigned;
-    keys.set(signal.member, [signal.newKey, ...(keys.get(signal.member) ?? [])]);
+    const key = checkAuthor(signed, where, { file, keys, rules });
+    if ('ok' in key) return key;
+    const { height, author } = signed.header.body;
+    const later = { height, vouchedBy: key.later?.vouchedBy ?? author };
+    keys.set(signal.member, [...(keys.get(signal.member) ?? []), { publicKey: signal.newKey, later }]);
   }
   return null;
 }
 
 function checkHeaders(
   file: ProofFile,
-  keys: ReadonlyMap<number, Uint8Array[]>,
+  keys: ReadonlyMap<number, ProvenKey[]>,
   rules: ProofRules,
 ): CheckedHeader[] | ProofFailure {
   const headers: CheckedHeader[] = [];
@@ -197,10 +210,17 @@ function checkHeaders(
     if (last !== undefined && height <= last.height) {
       return failure('header', `${where}.height`, `is ${height} after ${last.height}`);
     }
-    const unsigned = checkAuthor(signed, where, { file, keys, rules });
-    if (unsigned !== null) return unsigned;
+    const key = checkAuthor(signed, where, { file, keys, rules });
+    if ('ok' in key) return key;
     const id = blockId(signed.header);
-    headers.push({ height, id, author, timestampMs, parent });
+    headers.push({
+      height,
+      id,
+      author,
+      timestampMs,
+      parent,
+      ...(key.later && { vouchedBy: key.later.vouchedBy }),
+    });
   }
   return headers;
 }

@@ -116,6 +116,7 @@ export function provenLines(
     .slice(0, limit)
     .map((fact) => `proven: ${factText(fact, currency)}, block ${fact.height}`);
   const [first] = headers;
+  const vouching = new Set(headers.flatMap(({ vouchedBy }) => vouchedBy ?? []));
   return [
     ...shown,
     ...(facts.length > limit ? [`and ${facts.length - limit} more`] : []),
@@ -124,6 +125,10 @@ export function provenLines(
           `header ${first.height} ${toHex(first.id)}: work and signature of ${accountName(first.author)}, ${timeText(first.timestampMs)}`,
         ]
       : [`${headers.length} headers: work and signatures of their authors`]),
+    ...[...vouching].map(
+      (miner) =>
+        `note: only ${accountName(miner)} vouches for a signing key that is not in the genesis; compare the block hash with a node`,
+    ),
     ...(tip === null ? [] : [`unbroken chain up to ${toHex(tip)}`]),
     `genesis root ${toHex(genesisRoot)}`,
   ];
