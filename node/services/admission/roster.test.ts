@@ -60,9 +60,12 @@ test('after a restart a departed member is refused unless it still mines', () =>
   expect(follow()(accountSigner(0), { state: without(0) })).toBe('current');
 });
 
-test('a restarted light node admits members, but no authority key that may have been revoked', () => {
+test('a restarted light node admits only miners until it has a state, and renews no grace period', () => {
   const statusOf = follow();
   const state = memberState({ members: genesis.members, root: new Uint8Array(32) }, founded.genesisRoot);
-  expect(statusOf(accountSigner(11), { state })).toBe('current');
+  expect(statusOf(accountSigner(0), { state, height: 900 })).toBe('current');
+  expect(statusOf(accountSigner(11))).toBe('unknown');
   expect(statusOf(regulatorSigner(0))).toBe('unknown');
+  expect(statusOf(accountSigner(11), { state: without(11), height: 901 })).toBe('departed');
+  expect(statusOf(accountSigner(10))).toBe('current');
 });

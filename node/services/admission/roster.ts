@@ -52,7 +52,9 @@ export function createRoster(chain: RosterChain): (keys: readonly Uint8Array[]) 
     const { height } = chain.tip();
     if (state === read?.state && height === read.height) return;
     statuses.clear();
-    for (let member = 0; member < state.memberCount(); member++)
+    // A restarted light node has only the founders' list, with keys that may have been retired years ago.
+    const memberCount = isProven(state) ? state.memberCount() : 0;
+    for (let member = 0; member < memberCount; member++)
       statuses.set(toHex(state.member(member).key), hasAccess(state, member) ? 'current' : 'departed');
     for (const key of serviceKeys(chain, state)) statuses.set(toHex(key), 'current');
     read = { state, height };
