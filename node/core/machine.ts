@@ -58,6 +58,8 @@ export interface Machine {
   /** Mining waits until peers have told what this node may have lost, or until nobody is there to tell. */
   listening: boolean;
   listenUntilMs: number;
+  /** Height downloaded so far by a node that started empty on an existing chain; null for any other. */
+  resyncedHeight: number | null;
   /** It was said that an operator must decide. */
   notifiedSafeMode: boolean;
   /** Grows when the pending transactions change. */

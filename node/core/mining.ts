@@ -67,7 +67,7 @@ export function setUpgradeFile(machine: Machine, upgrade: Transaction): Violatio
   return null;
 }
 
-/** A node that lost records listens this long at most: with no peer to ask, somebody must go on. */
+/** Longest wait of a node that lost records, since no peer may have them. Each block of a resync restarts it. */
 const LISTEN_MS = 60_000;
 
 /**
@@ -84,7 +84,12 @@ function isListening(machine: Machine): boolean {
   const tip = chain.tip();
   const hasWork = best !== null && best.work <= tip.work;
   const hasAll = hasWork && best.justifiedHeight <= chain.justifiedHeight(tip) && chain.bestHeader() === tip;
-  machine.listening = !hasAll && now.monoMs < machine.listenUntilMs;
+  const { resyncedHeight } = machine;
+  // Matching a peer proves nothing while the tip is old: the peer may have started empty too.
+  const isStale = resyncedHeight !== null && tip.timestampMs < now.wallMs - LISTEN_MS;
+  if (isStale && !hasAll && tip.height > resyncedHeight) machine.listenUntilMs = now.monoMs + LISTEN_MS;
+  if (isStale) machine.resyncedHeight = tip.height;
+  machine.listening = (isStale || !hasAll) && now.monoMs < machine.listenUntilMs;
   return machine.listening;
 }
 

@@ -48,6 +48,8 @@ export interface CoreOptions {
   mining: boolean;
   /** Records were lost: this node may have signed what it no longer knows, so it listens before it mines. */
   isDamaged?: boolean;
+  /** With `isDamaged`: the whole chain is missing, so only a recent tip shows that the node has caught up. */
+  isResyncing?: boolean;
   /** At least so many blocks below the tip are kept; null, the default: all. */
   keepBlocks?: number | null;
   /** A node without blocks asks peers for the state after a final one instead of executing the chain from genesis. */
@@ -147,6 +149,7 @@ function createMachine(options: CoreOptions): Machine {
     minesOnce: false,
     listening: options.isDamaged ?? false,
     listenUntilMs: Number.POSITIVE_INFINITY,
+    resyncedHeight: options.isResyncing ? 0 : null,
     notifiedSafeMode: false,
     poolVersion: 0,
     upgradeFile: null,

@@ -57,6 +57,17 @@ export function mayHaveLost(
   return damage.length > 0 || (stored === null && hasBlocks);
 }
 
+/** Founders who start within this time, and before the first step, do not wait for an existing chain. */
+const LAUNCH_MS = 600_000;
+
+/** Whether the folder is empty although the chain should be running by now. */
+export function needsResync(
+  { stored }: Pick<LoadedChain, 'stored'>,
+  { genesis, nowMs }: { genesis: Genesis; nowMs: number },
+): boolean {
+  return stored === null && nowMs > genesis.timeMs + Math.min(genesis.params.firstStepDelayMs, LAUNCH_MS);
+}
+
 /**
  * Reads all headers and the blocks above the snapshot that the commit record names: what a start stands on. Older
  * blocks are left for later where nothing is missing so far: a batch brings a block together with its header, so what

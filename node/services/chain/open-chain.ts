@@ -23,7 +23,7 @@ import { folderDamagedError } from '../../storage/store-errors.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { createRng } from '../../util/rng.ts';
 import { type ChainStore, createChainStore } from './chain-store.ts';
-import { loadChain, mayHaveLost } from './load-chain.ts';
+import { loadChain, mayHaveLost, needsResync } from './load-chain.ts';
 import { type Beginning, beginningOf, restoreChain } from './restore.ts';
 import type { Damage } from './stored-records.ts';
 
@@ -82,6 +82,7 @@ export async function readChain(
     keys: [miner?.signer, miner?.nextSigner].flatMap((signer) => (signer ? [signer.publicKey] : [])),
     hasLosses,
   });
+  const start = { genesis: rules.genesis, nowMs: options.nowMs ?? 0 };
   const core = createCore({
     rules,
     ...restoreChain(beginning, loaded.stored),
@@ -89,7 +90,8 @@ export async function readChain(
     damagedHeights: loaded.damagedHeights,
     miner: miner === null ? null : { ...miner, ownBlocks: loaded.ownBlocks, signedUpTo: loaded.signedUpTo },
     mining: options.mining,
-    isDamaged: hasLosses || mayHaveLost(loaded, { genesis: rules.genesis, nowMs: options.nowMs ?? 0 }),
+    isDamaged: hasLosses || mayHaveLost(loaded, start),
+    isResyncing: needsResync(loaded, start),
     keepBlocks: options.keepBlocks ?? null,
     fromSnapshot: options.fromSnapshot ?? false,
     rng: createRng(options.randomSeed),
