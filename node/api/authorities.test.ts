@@ -93,6 +93,12 @@ it('leaves changes pending without a quorum, and accepts only a complete checkpo
   expect(existsSync(join(dataDir, 'checkpoints.json'))).toBe(false);
 });
 
+it('needs the confirmed hash on a light node, whose regulator keys come from a header that is not final', async () => {
+  const light = fixture.as({ dataDir, config: { ...fixture.access.config, roles: ['light'] } });
+  expect((await light.fail('recovery_acceptFile', { file })).data.hint).toContain('--trust');
+  expect((await light.call('recovery_acceptFile', { file, trust: file.blockHash })).status).toBe('accepted');
+});
+
 it('restores finality only on nodes that accept the checkpoint', async () => {
   const { simulation } = fixture;
   const { height } = await fixture.as({ dataDir }).call('recovery_acceptFile', { file });
@@ -123,4 +129,18 @@ it('proves headers signed by later keys, but not without their changes', async (
   expect(check([])).toMatchObject({ ok: false, check: 'signature' });
   const altered = row.minerChanges!.map((hex) => hex.replace(key(13), key(9)));
   expect(check(altered)).toMatchObject({ ok: false, where: 'minerChanges[0].signature' });
+});
+
+it('signs no checkpoint for a change that a quorum has voted for', async () => {
+  const { chain } = coreOf(0);
+  const action = { kind: 'changeMiner', remove: 'p-0002', add: 'p-0002', key: key(12) } as const;
+  const { transaction } = await regulator(1).call('regulator_propose', { action });
+  await regulator(2).call('regulator_cosign', { transaction });
+  for (let seconds = 0; seconds < 120; seconds++) {
+    await fixture.run(1000);
+    const [change] = (await authorities()).pendingMiners;
+    if (change !== undefined && chain.justifiedHeight(chain.tip()) >= change.height) break;
+  }
+  expect((await authorities()).pendingMiners).toHaveLength(1);
+  expect((await regulator(1).fail('recovery_createFile')).data.reason).toBe('RECOVERY_NOT_NEEDED');
 });

@@ -51,7 +51,7 @@ export function authorityHandlers({ access }: Queries): Pick<RpcHandlers, keyof 
     recovery_signFile: ({ file }) => sign(file),
     recovery_inspectFile: ({ file }) => inspect(access, file),
     recovery_acceptFile({ file, trust }) {
-      requireAcceptable(access.core.chain, file, trust);
+      requireAcceptable(access.core.chain, file, { trust, isLight: access.config.roles.includes('light') });
       storeAccepted(dataFolder(access.dataDir).checkpoints, access.core.chain, file);
       return inspect(access, file);
     },

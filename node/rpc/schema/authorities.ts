@@ -132,7 +132,7 @@ export const authorityMethods = {
       fileParams().extend({
         trust: hashParam()
           .optional()
-          .describe("the checkpoint's block hash, for a node that has not synced up to it"),
+          .describe("the checkpoint's block hash, for a light node or one that has not synced up to it"),
       }),
     result: inspection,
     example: () => ({ params: { file }, result: { ...result, status: 'accepted' as const } }),

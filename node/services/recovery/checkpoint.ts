@@ -88,6 +88,14 @@ export function signCheckpoint(chain: Chain, file: CheckpointFile, signer: Signe
     throw notSynced(file, 'let the node sync; if the block was reorganised away, create a new checkpoint');
   const tip = chain.tip();
   const { sinceHeight } = chain.minerSchedule(tip);
+  if (pending.length > 0 && chain.justifiedHeight(tip) >= Math.max(height, sinceHeight)) {
+    throw new WattmeshError({
+      code: 'RECOVERY_NOT_NEEDED',
+      message: 'a quorum of the current miners has voted for this change, so a recovery would be unsafe',
+      remedy:
+        'wait for it to take effect; if a miner was lost since, replace it too and create a new checkpoint',
+    });
+  }
   const wait = Math.max(height, sinceHeight) + chain.rules.genesis.params.finalityDepth - tip.height;
   if (pending.length > 0 && wait > 0) {
     throw new WattmeshError({
@@ -104,9 +112,14 @@ export function signCheckpoint(chain: Chain, file: CheckpointFile, signer: Signe
 
 /**
  * A node that has not synced to the checkpoint may know only retired regulator keys, so there the operator vouches for
- * the block hash instead. Throws RECOVERY_CHAIN, RECOVERY_BLOCK or RECOVERY_QUORUM.
+ * the block hash instead. A light node needs both checks: it takes the regulator keys from its tip, whose state one
+ * miner can invent. Throws RECOVERY_CHAIN, RECOVERY_BLOCK or RECOVERY_QUORUM.
  */
-export function requireAcceptable(chain: Chain, file: CheckpointFile, trust: string | undefined): void {
+export function requireAcceptable(
+  chain: Chain,
+  file: CheckpointFile,
+  { trust, isLight }: { trust: string | undefined; isLight: boolean },
+): void {
   const { isSynced, signedBy, missing } = reviewCheckpoint(chain, file);
   if (trust !== undefined && trust.toLowerCase() !== file.blockHash) {
     throw new WattmeshError({
@@ -115,10 +128,17 @@ export function requireAcceptable(chain: Chain, file: CheckpointFile, trust: str
       remedy: 'confirm the file and the hash with the regulator',
     });
   }
+  if (isLight && trust === undefined) {
+    throw new WattmeshError({
+      code: 'RECOVERY_BLOCK',
+      message: 'a light node cannot verify the regulator keys while blocks are not final',
+      remedy: 'get the block hash from the regulator, not from the file, and add --trust HASH',
+    });
+  }
   if (!isSynced && trust === undefined) {
     throw notSynced(
       file,
-      'let the node sync; on a new light or snapshot node, get the hash from the regulator and add --trust HASH',
+      'let the node sync; on a new snapshot node, get the hash from the regulator and add --trust HASH',
     );
   }
   if (!isSynced || missing === 0) return;

@@ -43,7 +43,7 @@ export function recoveryCommand(y: Argv): Argv {
             .option('trust', {
               type: 'string',
               describe:
-                'Block hash confirmed by the regulator, for a node that cannot sync up to the checkpoint',
+                'Block hash confirmed by the regulator, for a light node or one that cannot sync up to the checkpoint',
             })
             .example('$0 recovery accept checkpoint.json', 'On every node, the new miners last'),
         async (args) => (await load()).acceptFile(args),
