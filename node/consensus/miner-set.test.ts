@@ -70,6 +70,13 @@ it('hands over one change at a time, after two quorums each', () => {
   ]);
 });
 
+it('never puts a signal in force that fewer than a quorum build on', () => {
+  let tip = first;
+  for (let height = 2; height <= 24; height++) tip = extend(tip, { author: height % 6 });
+  expect(finalHeight(tip)).toBe(0);
+  expect(verdict(tip, { author: 10 })).toBe('BLOCK_AUTHOR');
+});
+
 it('recovers once, and only up to the named change', () => {
   expect(verdict(second, { author: 11, ...recovering(second) })).toBeNull();
   expect(verdict(second, { author: 11, ...recovering(first) })).toBe('BLOCK_AUTHOR');

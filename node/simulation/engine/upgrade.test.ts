@@ -7,6 +7,7 @@ import { SILENT } from '../../host/testing/node.ts';
 import { openSteps } from '../../market/windows.ts';
 import { blockId, createBody } from '../../protocol/codec.ts';
 import { State } from '../../protocol/state.ts';
+import { createRoster } from '../../services/admission/roster.ts';
 import { createLightServer } from '../../services/light/light-server.ts';
 import { toHex } from '../../util/bytes.ts';
 import { createRng } from '../../util/rng.ts';
@@ -182,6 +183,9 @@ it('light and snapshot nodes of an upgraded chain follow a miner change and a re
   simulation.crash(3);
   const checkpoint = await rekey(FULL);
   const stalled = core.chain.tip().height;
+  // On a members-only chain the new key must be admitted before it is in force.
+  const newKeys = [community.members[FULL]!.meter.publicKey];
+  expect(createRoster(core.chain)(newKeys)).toBe('current');
   for (const node of [HOLDER, PRUNED, FULL]) chain(node).checkpoints.accept(checkpoint);
   await until(() => core.chain.final().height > stalled + 70);
   expect((await follow(checkpoint)).finalHeight).toBeGreaterThan(stalled);
@@ -189,8 +193,20 @@ it('light and snapshot nodes of an upgraded chain follow a miner change and a re
   await simulation.restart(JOINER);
   await simulation.run(20_000);
   expect(chain(JOINER).checkpoints.awaited()).toBe(toHex(checkpoint));
+  const statusOf = createRoster(chain(JOINER));
+  expect(statusOf(newKeys)).toBe('unknown');
   chain(JOINER).checkpoints.accept(checkpoint);
   await until(() => chain(JOINER).tip().idHex === core.chain.tip().idHex);
   expect(chain(JOINER).baseHeight()).toBeGreaterThan(stalled);
+  expect(statusOf(newKeys)).toBe('current');
+
+  // Neither has the blocks of the changes, nor the accepted checkpoint after a restart. The quorum needs PRUNED.
+  await until(() => chain(PRUNED).baseHeight() > stalled + 20);
+  for (const node of [PRUNED, JOINER]) {
+    simulation.crash(node);
+    await simulation.restart(node);
+  }
+  const restarted = core.chain.tip().height;
+  await until(() => chain(JOINER).final().height > restarted);
   expect(simulation.machines.flatMap(({ bans }) => bans)).toEqual([]);
 });
