@@ -10,6 +10,7 @@ import { encodeOnce, transactionIdHex } from '../protocol/codec.ts';
 import type { Transaction } from '../protocol/types.ts';
 import { rulesOfState } from '../protocol/versions.ts';
 import { MAX_REORG_DEPTH } from './block-tree.ts';
+import type { Chain } from './chain.ts';
 import { advance, emit, type Machine, nextClockMs } from './machine.ts';
 
 /** Its window may open soon, or a step be settled; what is too late is dropped by the clock. */
@@ -100,6 +101,11 @@ function isListening(machine: Machine): boolean {
 function isTooEarly({ chain, now }: Machine): boolean {
   const { spacingMs } = chain.rules.genesis.params;
   return earliestTimestampMs(chain.tip(), spacingMs) > latestTimestampMs(now.wallMs, spacingMs);
+}
+
+/** Whether author spacing delays a job on the tip. */
+export function awaitsWaiver(chain: Chain, earliestMs: number): boolean {
+  return earliestMs > earliestTimestampMs(chain.tip(), chain.rules.genesis.params.spacingMs);
 }
 
 export function setMining(machine: Machine, on: boolean | 'once'): void {

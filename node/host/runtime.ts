@@ -1,7 +1,7 @@
 /** Drives the core in the daemon: events in from the adapters, effects out to them. */
 
-import { earliestTimestampMs } from '../consensus/header.ts';
 import type { CoreEvent, Effect, Notice } from '../core/events.ts';
+import { awaitsWaiver } from '../core/mining.ts';
 import type { Core } from '../core/node.ts';
 import type { Logger } from '../log/logger.ts';
 import type { Violation } from '../market/violation.ts';
@@ -211,7 +211,7 @@ function mine(runtime: RuntimeState, effect: Extract<Effect, { type: 'mine' }>):
     earliestMs,
     // A block dated at the end of the author-spacing waiver would be too far ahead for any node, this one included,
     // and a miner signs only once per parent.
-    waitsForClock: earliestMs > earliestTimestampMs(chain.tip(), chain.rules.genesis.params.spacingMs),
+    waitsForClock: awaitsWaiver(chain, earliestMs),
     rootAt: (timestampMs) => HeaderBody.hashTreeRoot({ ...body, timestampMs }),
   });
 }
