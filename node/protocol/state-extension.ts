@@ -60,6 +60,13 @@ export function extensionMethods(
     setMeterRecords(records) {
       view.extension.meters = StateExtension.fields.meters.toViewDU(records);
     },
+    nextOwnSteps: () => (isExtended() ? view.extension.nextOwnSteps.toValue() : []),
+    setNextOwnStep(index, step) {
+      const steps = view.extension.nextOwnSteps.toValue();
+      while (steps.length < index) steps.push(0);
+      steps[index] = step;
+      view.extension.nextOwnSteps = StateExtension.fields.nextOwnSteps.toViewDU(steps);
+    },
     savingsNanoEur() {
       const savings = isExtended() ? view.extension.savings.getAllReadonlyValues() : [];
       return Array.from({ length: view.members.length }, (_, member) => {

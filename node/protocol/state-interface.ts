@@ -44,6 +44,8 @@ export interface ExtensionMethods {
   setPostings(postings: PostingState): void;
   meterRecords(): readonly Readonly<MeterRecord>[];
   setMeterRecords(records: MeterRecord[]): void;
+  nextOwnSteps(): readonly number[];
+  setNextOwnStep(index: number, step: number): void;
 }
 
 /** A mutable state. `fork()` is cheap: the tree is shared until it is written. */

@@ -60,7 +60,8 @@ function placesOf({ account, steps }: StateScope, isExtended: boolean): Place[] 
     for (const field of ['step', 'observations', 'sealed']) places.push(placeOf('steps', slot, field));
   }
   if (isExtended) places.push(placeOf('extension', 'schedule'), placeOf('extension', 'authorities'));
-  if (isExtended && account !== null) places.push(placeOf('extension', 'meters'));
+  if (isExtended && account !== null)
+    places.push(placeOf('extension', 'meters'), placeOf('extension', 'nextOwnSteps'));
   return places;
 }
 

@@ -263,6 +263,8 @@ export const StateExtension = new ContainerType(
     postings: PostingState,
     /** At most one per member. */
     meters: new ListCompositeType(MeterRecord, MAX_MEMBERS),
+    /** Two per member: the least step of its next `declare` and of its next `meter`. Missing entries are 0. */
+    nextOwnSteps: new ListBasicType(Uint32, 2 * MAX_MEMBERS),
   },
   { typeName: 'StateExtension' },
 );

@@ -31,6 +31,13 @@ const ENTRIES: readonly Omit<Mutant, 'class' | 'protocol'>[] = [
     why: 'a member is billed after it has left',
   },
   {
+    name: 'own-change-replayed',
+    file: 'node/market/rules/membership.ts',
+    find: 'body.step + 1',
+    replace: 'body.step',
+    why: "a miner can repeat a member's change",
+  },
+  {
     name: 'meter-record-dropped',
     file: 'node/market/rules/membership.ts',
     find: 'record.member !== member',

@@ -40,6 +40,13 @@ const NETTING: readonly Entry[] = [
     why: 'energy of earlier steps is shared in this one',
   },
   {
+    name: 'charges-on-undelivered-energy',
+    file: 'node/market/sharing/netting.ts',
+    find: 'proRata(exportedWh, fromMembersWh)',
+    replace: 'fromMembersWh',
+    why: 'energy that a seller bought back is charged twice',
+  },
+  {
     name: 'pool-price-ignores-charges',
     file: 'node/market/sharing/terms.ts',
     find: '(buy - charges + sell)',

@@ -78,6 +78,7 @@ export function provenState(
     pendingPolicies: () => parts.get('pendingPolicies')!,
     pendingChanges: () => parts.get('pendingChanges')!,
     meterRecords: () => parts.get('extension', 'meters') ?? [],
+    nextOwnSteps: () => parts.get('extension', 'nextOwnSteps') ?? [],
     orders: given.ownOrders,
     observations: (step) => stepParts(parts, step)?.observations ?? [],
     sealed: (step) => stepParts(parts, step)?.sealed ?? [],

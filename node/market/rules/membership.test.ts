@@ -138,7 +138,7 @@ describe('a member', () => {
   it('is billed up to its final reading, and can pay afterwards', () => {
     const chain = community();
     chain.declare(1, { leaveStep: 4 });
-    chain.declare(2, { leaveStep: 4 });
+    chain.amend(2, { leaveStep: 4 });
     chain.declare(2, { leaveStep: NEVER });
     chain.send(decree('suspend', chain.place(), { member: 1, untilStep: 0, evidence: new Uint8Array(32) }));
     for (let step = 0; step < 8; step++) {
@@ -162,6 +162,48 @@ describe('a member', () => {
     chain.at(2);
     expect(chain.receipts.at(-1)!.settlements.map(({ member }) => member)).toEqual([0, 1]);
   });
+});
+
+describe('a replay within the window', () => {
+  const slot = (step: number) => ({ step, account: 1, sequence: 0 });
+
+  it('cannot restore a cancelled departure', () => {
+    const chain = community();
+    const leave = (step: number, leaveStep: number) =>
+      createBody({ kind: 'declare', ...slot(step), payload: amendmentOf(1, { leaveStep }) });
+    const verdicts = [leave(1, 0), leave(2, NEVER), leave(1, 0)].map((body) => chain.send(body));
+    chain.at(9);
+    expect(chain.state().member(1).status).toBe(0);
+    expect(verdicts).toEqual([null, null, 'TX_DUPLICATE']);
+  });
+
+  it('cannot restore or postdate a meter record', () => {
+    const chain = community();
+    const meter = (step: number) => {
+      const zero = { importWh: 0, exportWh: 0 };
+      const payload = { closing: zero, opening: { ...zero, importWh: 1000 * step }, base: zero };
+      return createBody({ kind: 'meter', ...slot(step), payload });
+    };
+    expect([1, 2, 1].map((step) => chain.send(meter(step)))).toEqual([null, null, 'TX_DUPLICATE']);
+    expect(chain.at(1, meter(2))).toBe('TX_DUPLICATE');
+    expect(chain.declare(1, { pvWp: 1 })).toBeNull();
+  });
+});
+
+it('an expulsion drops the scheduled departure, which nobody could cancel afterwards', () => {
+  const chain = community();
+  for (const member of [1, 2]) chain.declare(member, { leaveStep: NEVER - 1 });
+  chain.send(decree('expel', chain.place(), { member: 1, evidence: new Uint8Array(32).fill(1) }));
+  chain.at(9);
+  expect(chain.state().pendingChanges()).toMatchObject([{ member: 2 }]);
+});
+
+it('a day ends with nobody left to bill', () => {
+  const chain = community();
+  chain.state().setMember(0, { ...chain.state().member(0), connectionW: 0 });
+  for (const member of [1, 2]) chain.declare(member, { leaveStep: 0 });
+  for (let step = 0; step < 25; step++) chain.at(step + 1, reading(step, 0, 0));
+  expect(chain.receipts.at(-1)).toMatchObject({ settlements: [], predictionInputs: [{ issuedStep: 23 }] });
 });
 
 it('sixty months of payments, corrections and turnover among 30 members reach no bound', () => {

@@ -92,17 +92,32 @@ export const amendRule: Rule = adminRule({
   apply: (context, body) => applyAmendment(context, payloadOf(body, 'amend'), bodyRoot(body)),
 });
 
-export const declareRule: Rule = {
+/** Requires ascending steps, so that no miner can replay an older change while its window is open. */
+function oncePerStep(offset: 0 | 1, rule: Rule): Rule {
+  return {
+    check: (context, body) =>
+      rule.check(context, body) ??
+      (body.step < (context.state.nextOwnSteps()[2 * body.account + offset] ?? 0)
+        ? violation('TX_DUPLICATE', 'the member has already made such a change for this step or a later one')
+        : null),
+    apply(context, body) {
+      context.state.setNextOwnStep(2 * body.account + offset, body.step + 1);
+      rule.apply(context, body);
+    },
+  };
+}
+
+export const declareRule: Rule = oncePerStep(0, {
   check(context, body) {
     const amendment = payloadOf(body, 'declare');
     const allowed = amendment.member === body.account ? MEMBER_FIELDS : 0;
     return checkMemberSlot(context, body) ?? checkAmendment(context, amendment, allowed);
   },
   apply: (context, body) => applyAmendment(context, payloadOf(body, 'declare'), bodyRoot(body)),
-};
+});
 
 /** A record moves no register, so it cannot disturb readings that are in flight. */
-export const meterRule: Rule = {
+export const meterRule: Rule = oncePerStep(1, {
   check: (context, body) => checkMemberSlot(context, body) ?? checkMember(context, body.account),
   apply(context, body) {
     const { state } = context;
@@ -118,4 +133,4 @@ export const meterRule: Rule = {
       transaction: bodyRoot(body),
     });
   },
-};
+});

@@ -252,5 +252,8 @@ export function applyPending(context: BlockContext, step: number): void {
     state.setMember(member, { ...state.member(member), ...change });
     addAction(context, { kind: name, member, fromStep, untilStep: 0, transaction });
   }
-  if (due.length > 0) state.setPendingChanges(changes.filter(({ fromStep }) => fromStep > step));
+  const isObsolete = ({ kind, member }: PendingChange) =>
+    kind === CHANGE.departure && state.member(member).status !== STATUS.active;
+  if (due.length > 0)
+    state.setPendingChanges(changes.filter((change) => change.fromStep > step && !isObsolete(change)));
 }

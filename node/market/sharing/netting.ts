@@ -79,9 +79,13 @@ export function net(participants: readonly Participant[], terms: SharingTerms, p
     sharing.nettedSoldWh = netted.soldWh[i]!;
     sharing.sharedWh = shared.boughtWh[i]! + shared.soldWh[i]!;
   }
-  for (const { metered, sharing, netImportWh } of exact) {
-    const chargedWh = Math.max(0, netImportWh - (metered.shortWh - sharing.nettedBoughtWh));
-    sharing.chargesNanoEur = valueNanoEur(chargedWh, pool.chargesMicroEurPerKwh);
+  const fromMembersWh = exact.map(({ metered, sharing, netImportWh }) =>
+    Math.max(0, netImportWh - (metered.shortWh - sharing.nettedBoughtWh)),
+  );
+  // Sellers bought the rest from the aggregator, whose price already includes charges.
+  const exportedWh = sum(exact.map(({ netExportWh }) => netExportWh));
+  for (const [i, chargedWh] of proRata(exportedWh, fromMembersWh).entries()) {
+    exact[i]!.sharing.chargesNanoEur = valueNanoEur(chargedWh, pool.chargesMicroEurPerKwh);
   }
 }
 

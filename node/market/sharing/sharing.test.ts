@@ -33,6 +33,17 @@ describe('netting', () => {
     ]);
   });
 
+  it.each([
+    ['a seller that fell short', 0, -400, 2.4],
+    ['a delivery beyond the static share', 1, -1000, 6],
+  ])('bills charges on exported energy only: %s', (_, key, sellerWh, expected) => {
+    const tariff = flatTariff({ key, sharesBps: [0, 1000], networkMicroEurPerKwh: 60_000 });
+    const { state } = runSteps([{ flowsWh: [sellerWh, 1000], bodies: [sale(0, 1000)] }], {
+      policy: { tariff },
+    });
+    expect([balanceOf(state, NETWORK_OPERATOR)]).toEqual(cents(expected));
+  });
+
   it('splits the spread that is left after the charges', () => {
     const tariff = flatTariff({ networkMicroEurPerKwh: 30_000, leviesMicroEurPerKwh: 20_000, vatBps: 2000 });
     const { balances, state } = runSteps([{ flowsWh: [-1000, 1000] }], { policy: { tariff } });

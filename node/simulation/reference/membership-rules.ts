@@ -63,8 +63,26 @@ export function applyAmendment(begun: Progress, body: TransactionBody): Progress
   return { ...progress, state: { ...state, pendingChanges } };
 }
 
+const ownIndex = (body: TransactionBody): number => 2 * body.account + Number(kindOf(body) === 'meter');
+
+export function replayCheck({ state }: Progress, body: TransactionBody): Check {
+  return ['TX_DUPLICATE', (state.extension!.nextOwnSteps[ownIndex(body)] ?? 0) > body.step];
+}
+
+export function withOwnStep(progress: Progress, body: TransactionBody): Progress {
+  const old = progress.state.extension!.nextOwnSteps;
+  const nextOwnSteps = Array.from({ length: Math.max(old.length, ownIndex(body) + 1) }, (_, i) =>
+    i === ownIndex(body) ? body.step + 1 : (old[i] ?? 0),
+  );
+  return { ...progress, state: withExtension(progress.state, { nextOwnSteps }) };
+}
+
 export function recordChecks(progress: Progress, body: TransactionBody): Check[] {
-  return [...complaintChecks(progress, body), ...activeChecks(progress.state, body.account)];
+  return [
+    ...complaintChecks(progress, body),
+    ...activeChecks(progress.state, body.account),
+    replayCheck(progress, body),
+  ];
 }
 
 export function applyMeter(progress: Progress, body: TransactionBody): Progress {

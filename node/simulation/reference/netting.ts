@@ -13,6 +13,7 @@ export interface Netted {
   readonly sharedWh: bigint;
   readonly deliveredWh: bigint;
   readonly avoidableWh: bigint;
+  readonly chargedWh: bigint;
 }
 
 export const isExact = (line: Audited): boolean => line.metering === 'exact';
@@ -100,6 +101,8 @@ export function netStep(lines: readonly Audited[], cleared: ClearedStep, terms: 
     line.metering === 'catch-up' ? 0n : line.gridBoughtWh - netted.received[i]!,
   );
   const avoidable = serve(purchasesWh, sumOf(unusedWh));
+  const claimsWh = lines.map((line, i) => greatest(0n, inWh(line) - purchasesWh[i]!));
+  const charged = serve(claimsWh, sumOf(lines.map(outWh)));
   return lines.map((line, i) => {
     const own = deliveries.filter(({ seller, buyer }) => seller === line || buyer === line);
     return {
@@ -108,6 +111,7 @@ export function netStep(lines: readonly Audited[], cleared: ClearedStep, terms: 
       sharedWh: shared.received[i]! + shared.given[i]!,
       deliveredWh: sumOf(own.map(({ exportedWh, importedWh }) => least(exportedWh, importedWh))),
       avoidableWh: avoidable[i]!,
+      chargedWh: charged[i]!,
     };
   });
 }

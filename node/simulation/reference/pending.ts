@@ -42,7 +42,9 @@ export function applyPending(begun: Progress, step: number): Progress {
     state: {
       ...progress.state,
       pendingPolicies: pendingPolicies.filter((entry) => !isDue(entry)),
-      pendingChanges: pendingChanges.filter((entry) => !isDue(entry)),
+      pendingChanges: pendingChanges.filter(
+        (entry) => !isDue(entry) && (entry.kind !== 3 || progress.state.members[entry.member]!.status === 0),
+      ),
     },
   };
 }

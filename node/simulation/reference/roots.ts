@@ -179,6 +179,7 @@ function extensionValue(extension: ReferenceExtension): ValueOf<typeof StateExte
     clearedSteps: [...extension.clearedSteps],
     postings: extension.postings,
     meters: [...extension.meters],
+    nextOwnSteps: [...extension.nextOwnSteps],
     savings: extension.savingsNanoEur.map((saving) => ({
       creditNanoEur: saving > 0n ? saving : 0n,
       debitNanoEur: saving < 0n ? -saving : 0n,

@@ -50,7 +50,7 @@ function payPool(sheet: Sheet, line: Line): void {
   const gridBoughtWh = line.gridBoughtWh - line.nettedBoughtWh;
   const gridSoldWh = line.gridSoldWh - line.nettedSoldWh;
   const pooled = (line.nettedBoughtWh - line.nettedSoldWh) * pool;
-  const charged = greatest(0n, inWh(line) - gridBoughtWh) * charges;
+  const charged = line.chargedWh * charges;
   sheet.state = pay(pay(sheet.state, member, AGGREGATOR, pooled), member, NETWORK_OPERATOR, charged);
   line.sharing.chargesNanoEur = charged;
   if (!isExact(line)) return;

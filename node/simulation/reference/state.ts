@@ -124,6 +124,7 @@ export interface ReferenceExtension {
   readonly savingsNanoEur: readonly bigint[];
   readonly postings: PostingState;
   readonly meters: readonly MeterRecord[];
+  readonly nextOwnSteps: readonly number[];
 }
 
 /** What the protocol calls the state. Plain data: a block makes a new one and leaves its parent's as it is. */

@@ -7,7 +7,14 @@ import * as admin from './admin-rules.ts';
 import { applyAuthority, authorityChecks, isOracle } from './authority-rules.ts';
 import { applyContract, contractChecks } from './contract-rules.ts';
 import { admitChecks, applyAdmit, applyRegister, registerChecks } from './joining-rules.ts';
-import { amendmentChecks, applyAmendment, applyMeter, recordChecks } from './membership-rules.ts';
+import {
+  amendmentChecks,
+  applyAmendment,
+  applyMeter,
+  recordChecks,
+  replayCheck,
+  withOwnStep,
+} from './membership-rules.ts';
 import { greatest, least, sumOf } from './numbers.ts';
 import { applyCancel, cancelChecks, entryOf, orderChecks, withOrder } from './order-rules.ts';
 import { applyPost, postChecks } from './posting-rules.ts';
@@ -105,7 +112,11 @@ function checksOf(progress: Progress, body: TransactionBody): Check[] {
     case 'post':
       return [...admin.adminChecks(progress, body), ...postChecks(progress, body)];
     case 'declare':
-      return [...admin.complaintChecks(progress, body), ...amendmentChecks(progress, body)];
+      return [
+        ...admin.complaintChecks(progress, body),
+        ...amendmentChecks(progress, body),
+        replayCheck(progress, body),
+      ];
     case 'meter':
       return recordChecks(progress, body);
     case 'admitWithLimit':
@@ -210,9 +221,9 @@ export function applied(progress: Progress, body: TransactionBody): Progress {
     case 'post':
       return admin.withNextAdminSequence(applyPost(progress, body));
     case 'declare':
-      return applyAmendment(progress, body);
+      return withOwnStep(applyAmendment(progress, body), body);
     case 'meter':
-      return applyMeter(progress, body);
+      return withOwnStep(applyMeter(progress, body), body);
     case 'admitWithLimit':
     case 'admit':
       return admin.withNextAdminSequence(applyAdmit(progress, body));

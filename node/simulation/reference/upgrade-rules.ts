@@ -14,6 +14,7 @@ export function newExtension(fromStep: number): ReferenceExtension {
     savingsNanoEur: [],
     postings: { policyNextStep: 0, references: [] },
     meters: [],
+    nextOwnSteps: [],
   };
 }
 

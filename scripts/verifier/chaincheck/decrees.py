@@ -238,4 +238,7 @@ def take_effect(run: Run, step: int) -> None:
         ledger.set_member(change.member, **changed)
         run.act(action, change.member, fromStep=change.fromStep, transaction=change.transaction)
     ledger.pendingPolicies = [entry for entry in ledger.pendingPolicies if entry.fromStep > step]
-    ledger.pendingChanges = [change for change in ledger.pendingChanges if change.fromStep > step]
+    ledger.pendingChanges = [
+        change for change in ledger.pendingChanges
+        if change.fromStep > step and (change.kind != DEPARTURE or ledger.members[change.member].status == 0)
+    ]

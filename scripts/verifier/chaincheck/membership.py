@@ -73,6 +73,15 @@ def check_sender(ledger: Ledger, body: Value) -> None:
     require(body.sequence == 0, "TX_OVER_QUOTA", f"sequence {body.sequence}")
 
 
+def use_step(ledger: Ledger, index: int, step: int) -> None:
+    """Replay protection of `declare` and `meter`."""
+    steps = list(ledger.extension.nextOwnSteps)
+    steps += [0] * (index + 1 - len(steps))
+    require(step >= steps[index], "TX_DUPLICATE", f"step {step}, earliest {steps[index]}")
+    steps[index] = step + 1
+    ledger.extension = ledger.extension.replace(nextOwnSteps=tuple(steps))
+
+
 def apply_amend(run: Run, body: Value, given: Value) -> None:
     start_decree(run.ledger, body)
     amend(run, body, given, REGULATOR_FIELDS)
@@ -81,12 +90,14 @@ def apply_amend(run: Run, body: Value, given: Value) -> None:
 def apply_declare(run: Run, body: Value, given: Value) -> None:
     check_sender(run.ledger, body)
     amend(run, body, given, OWN_FIELDS if given.member == body.account else 0)
+    use_step(run.ledger, 2 * body.account, body.step)
 
 
 def apply_meter(run: Run, body: Value, given: Value) -> None:
     ledger, member = run.ledger, body.account
     check_sender(ledger, body)
     check_active(ledger, member)
+    use_step(ledger, 2 * member + 1, body.step)
     record = MeterRecord(
         member=member, fromStep=ledger.market.nextToClear, closing=given.closing, opening=given.opening, base=given.base
     )

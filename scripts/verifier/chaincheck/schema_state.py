@@ -84,6 +84,6 @@ MeterRecord = Container("MeterRecord", member=UINT32, fromStep=UINT32, **MeterCh
 StateExtension = Container(
     "StateExtension", schedule=VersionSchedule, clearedSteps=List(ClearedStep, OPEN_STEPS),
     savings=List(Balance, MAX_MEMBERS), authorities=Authorities, postings=PostingState,
-    meters=List(MeterRecord, MAX_MEMBERS),
+    meters=List(MeterRecord, MAX_MEMBERS), nextOwnSteps=List(UINT32, 2 * MAX_MEMBERS),
 )
 State = Extensible(State, "extension", StateExtension)

@@ -1,6 +1,7 @@
 """Pool, charges, relief, penalties, rewards and refund (section 16.6 of the protocol)."""
 from __future__ import annotations
 
+from .allocation import serve
 from .containers import Value
 from .genesis import DAY_MS
 from .ledger import Ledger
@@ -49,9 +50,11 @@ class Payments:
 
     def _pay_pool(self) -> None:
         rate = charges_of(self.terms, self.prices)
+        claims = {number: max(0, member.net_import - member.grid_bought) for number, member in self.members.items()}
+        charged = serve(sum(member.net_export for member in self.members.values()), claims)
         for number, member in self.members.items():
             pool = (member.netted_bought - member.netted_sold) * self.pool
-            member.charges = max(0, member.net_import - member.grid_bought) * rate
+            member.charges = charged[number] * rate
             self.ledger.pay(number, AGGREGATOR, pool)
             self.ledger.pay(number, OPERATOR, member.charges)
             if member.is_exact:

@@ -44,6 +44,11 @@ class Tampering(unittest.TestCase):
         for changes in ({"fields": 16}, {"member": 0}):
             self.assertIn("AMEND_RANGE", verdict(NAME, with_transactions(line, with_payload(declare, **changes))))
 
+    def test_a_replay_in_the_next_block(self) -> None:
+        for kind in ("declare", "meter"):
+            line, transaction = occurrences(kind)[0]
+            self.assertIn("TX_DUPLICATE", verdict(NAME, with_transactions(chain(NAME)[2][line.height], transaction)))
+
     def test_every_kind_needs_a_signature_and_version_6(self) -> None:
         for kind in ("admitWithLimit", "amend", "post", "declare", "meter"):
             _, transaction = occurrences(kind)[0]
