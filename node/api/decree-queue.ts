@@ -12,7 +12,7 @@ import { foresee } from './submit.ts';
 const SEQUENCES = 65_536;
 
 /** Leaves out decrees that have become invalid, which only a miner drops from its mempool. */
-function waitingDecrees(access: NodeAccess): TransactionBody[] {
+export function waitingDecrees(access: NodeAccess): TransactionBody[] {
   return access.core.mempool.list().flatMap(({ transaction: { body } }) => {
     if (!isAdministrative(kindOf(body))) return [];
     const refused = foresee(access, body);

@@ -9,6 +9,7 @@ import { WattmeshError } from '../util/errors.ts';
 import { basePresetOf, type CommunityPlan, plannedPreset } from './file/plan.ts';
 import { isInFittedClimate } from './fitted-climate.ts';
 import { fittedParams } from './params.ts';
+import { objectiveOf } from './policy-choice.ts';
 
 /** The preset under a configuration file when none is named. */
 export const CONFIGURED_PRESET = 'polito-2025';
@@ -105,8 +106,14 @@ export function presetOf(given: {
   prices?: object | null | undefined;
   /** A community file; takes the place of `config`. */
   community?: CommunityPlan | undefined;
+  /** Name of a built-in policy that overrides all of these. */
+  objective?: string | undefined;
 }): Preset {
-  const { preset, config, protocol, community } = given;
+  const { preset, config, protocol, community, objective } = given;
+  if (objective !== undefined) {
+    const base = presetOf({ ...given, objective: undefined });
+    return { ...base, policy: { ...base.policy, objective: objectiveOf(objective) } };
+  }
   if (community) return plannedPreset(community, requirePreset(preset, protocol));
   // A configuration file asks for the rules of the Prosumers project, which are those of version 5.
   const named = requirePreset(preset, protocol ?? (config === null ? undefined : BASE_VERSION));

@@ -10,6 +10,7 @@ import { WattmeshError } from '../util/errors.ts';
 import { drawHashPowers, drawHomes, Home } from './community.ts';
 import { presetOf } from './configured.ts';
 import { CommunityPlan } from './file/plan.ts';
+import type { PolicyChoice } from './policy-choice.ts';
 
 const port = z.int().min(1).max(65_535);
 const count = z.int().min(0);
@@ -47,6 +48,9 @@ export const Manifest = z.strictObject({
   config: z.string().nullable().default(null),
   /** The community file that lies over the preset. */
   community: CommunityPlan.optional(),
+  /** From `--policy`: the built-in policy, and the absolute path of a policy file. */
+  objective: z.string().optional(),
+  policyFile: z.string().optional(),
   /** Keys, homes, weather and hash powers follow from it. */
   seed: z.string().regex(/^\d{1,19}$/),
   /** Genesis time, UTC ms. */
@@ -66,7 +70,7 @@ export const Manifest = z.strictObject({
 });
 export type Manifest = z.infer<typeof Manifest>;
 
-export interface ManifestOptions {
+export interface ManifestOptions extends PolicyChoice {
   preset: string;
   /** Protocol version of the genesis; default: the preset's newest. */
   protocol?: number | undefined;
@@ -182,6 +186,8 @@ export function createManifest(options: ManifestOptions): Manifest {
     protocol: preset.protocol,
     config,
     ...(options.community && { community: options.community }),
+    ...(options.objective && { objective: options.objective }),
+    ...(options.policyFile && { policyFile: options.policyFile }),
     seed: options.seed,
     timeMs: options.timeMs,
     prices: options.prices ?? null,

@@ -1,5 +1,11 @@
 /** The public API of the `wattmesh` package: docs/guides/library.md. Every export is a compatibility promise. */
 
+export type {
+  PolicyDecision,
+  PolicyMember,
+  PolicyStep,
+  RegulatorPolicy,
+} from '../services/policy/interface.ts';
 export type { MemberSavings, SavingsReport, SavingsRow, StudyProgress } from '../studies/savings/types.ts';
 export { WattmeshError } from '../util/errors.ts';
 export { type Client, type ClientOptions, createClient, type Subscription } from './client.ts';

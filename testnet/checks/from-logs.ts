@@ -37,19 +37,20 @@ export function expiredIn(logs: readonly string[]): Expired[] {
   return [...new Map(found).values()];
 }
 
+export function readNodeLog(dir: string, name: string): string {
+  try {
+    // A line that is being written is left out.
+    const text = readFileSync(dataFolder(nodeFolder(dir, name)).log, 'utf8');
+    return text.slice(0, text.lastIndexOf('\n') + 1);
+  } catch {
+    return '';
+  }
+}
+
 export function readLoggedRun({ dir, manifest }: Testnet): LoggedRun {
-  const textOf = (name: string): string => {
-    try {
-      // A line that is being written is left out.
-      const text = readFileSync(dataFolder(nodeFolder(dir, name)).log, 'utf8');
-      return text.slice(0, text.lastIndexOf('\n') + 1);
-    } catch {
-      return '';
-    }
-  };
   const full = manifest.nodes.filter(({ roles }) => !roles.includes('light'));
   return {
-    propagationMs: propagationMsOf(full.map(({ name }) => textOf(name))),
-    expired: expiredIn(manifest.nodes.map(({ name }) => textOf(name))),
+    propagationMs: propagationMsOf(full.map(({ name }) => readNodeLog(dir, name))),
+    expired: expiredIn(manifest.nodes.map(({ name }) => readNodeLog(dir, name))),
   };
 }

@@ -7,6 +7,7 @@ import { impliedPreset, presetOf, requirePreset } from '../../node/community/con
 import type { LoadedCommunity } from '../../node/community/file/plan.ts';
 import { nodeFolder, readManifest } from '../../node/community/folder.ts';
 import { createManifest, lightOf, type Manifest, portsOf } from '../../node/community/manifest.ts';
+import { type PolicyChoice, requirePolicySupport } from '../../node/community/policy-choice.ts';
 import { loadRunPrices } from '../../node/community/prices.ts';
 import { readRunningFile } from '../../node/config/running-file.ts';
 import type { PriceReadOptions } from '../../node/feeds/wholesale/options.ts';
@@ -29,7 +30,7 @@ import {
 /** How long a node has to end in order before it is killed. */
 export const STOP_GRACE_MS = 10_000;
 
-export interface UpOptions {
+export interface UpOptions extends PolicyChoice {
   /** Undefined: the preset of the testnet that is there, or `demo`; with a configuration `polito-2025`. */
   preset: string | undefined;
   /** Text of a configuration file that lies over the preset; null or left out: none. */
@@ -86,6 +87,7 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
   const community = options.community?.plan;
   const name = options.preset ?? impliedPreset(config, community) ?? DEFAULT_PRESET;
   const preset = presetOf({ preset: name, config, community });
+  requirePolicySupport(options, preset);
   const prices = (await loadRunPrices(preset, options))?.source ?? null;
   const dir = resolve(options.dir ?? freshDir(community ? 'community' : name));
   if (existsSync(dir) && readdirSync(dir).length > 0) throw exists(dir, 'is not empty');
@@ -99,6 +101,8 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
       preset: name,
       community,
       config,
+      objective: options.objective,
+      policyFile: options.policyFile && resolve(options.policyFile),
       seed: options.seed ?? DEFAULT_SEED,
       // Its orders can be given once the households are there.
       timeMs: Date.now() + (light === null ? 0 : START_MS_PER_NODE * total),

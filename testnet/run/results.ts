@@ -32,6 +32,7 @@ import { staleCheck } from '../checks/stale.ts';
 import { verifyTestnet } from '../checks/verify.ts';
 import { nodeCall } from '../launcher/observe.ts';
 import { usageLines, usageSince } from '../launcher/usage.ts';
+import { readPolicyReport } from './policy.ts';
 import type { Watch } from './watch.ts';
 
 /** A node that replays its chain under another policy executes it twice. */
@@ -91,6 +92,11 @@ const NO_DATA: ChainData = {
   complete: false,
 };
 
+/** A policy's expired transactions are issued again, and its own check covers them. */
+function isReissued({ testnet }: Watch, kind: string): boolean {
+  return testnet.manifest.policyFile !== undefined && ['suspend', 'expel', 'post'].includes(kind);
+}
+
 /** Those of them that no block holds. */
 async function withoutBlock(watch: Watch, expired: readonly Expired[]): Promise<Expired[]> {
   const full = watch.addresses.find(({ isLight }) => isLight !== true)!;
@@ -133,7 +139,10 @@ export async function judge(watch: Watch, finished: Check): Promise<Summary> {
   const logged = readLoggedRun(testnet);
   // What light nodes hand to others must arrive; a full node's own word is in the log.
   if (watch.addresses.some(({ isLight }) => isLight)) {
-    const expired = await withoutBlock(watch, logged.expired);
+    const expired = await withoutBlock(
+      watch,
+      logged.expired.filter(({ kind }) => !isReissued(watch, kind)),
+    );
     checks.push(lostCheck(buildGenesis(testnet.manifest), (data ?? NO_DATA).blocks, expired));
   }
   const audit = data === null ? null : await auditProofs(nodeCall(data), data, () => performance.now());
@@ -144,6 +153,7 @@ export async function judge(watch: Watch, finished: Check): Promise<Summary> {
     checks.push(staleCheck(figures, preset.maxStaleBps / 10_000));
   }
   const summary = summarise({
+    customPolicy: readPolicyReport(testnet, steps),
     outcome:
       data &&
       outcomeOf(

@@ -11,6 +11,7 @@ import { observe, settledHeight, type TestnetView } from '../launcher/observe.ts
 import { runningNodes, type Testnet, takeStartRequest } from '../launcher/state.ts';
 import type { Counters } from '../launcher/usage.ts';
 import { durationText, type ViewFrame } from '../launcher/view.ts';
+import { isPolicyComplete } from './policy.ts';
 
 export interface RunOutput {
   line(text: string): void;
@@ -90,15 +91,19 @@ export async function watchUntilFinal(watch: Watch): Promise<Check> {
   const limitMs = 2 * expectedMs(preset, steps) + 180_000;
   const endMs = performance.now() + limitMs;
   const full = addresses.filter(({ isLight }) => isLight !== true);
+  const hasPolicy = watch.testnet.manifest.policyFile !== undefined;
   let settled: number | null = null;
   let firstFinalMs: number | null = null;
   while (performance.now() < endMs) {
     startOptions.signal.throwIfAborted();
     await serveRequests(watch);
+    // Read before the nodes' heights, so that those cover the policy's last transactions.
+    const isDecided = hasPolicy && isPolicyComplete(watch.testnet, steps);
     const view = await observe(addresses);
     output.frame(frameOf(watch, view));
-    if (settled === null) settled = await findSettled(full, steps - 1);
     const finals = view.nodes.flatMap((node) => (node.up === null ? [] : [node.up.finalHeight]));
+    if (!hasPolicy) settled ??= await findSettled(full, steps - 1);
+    else if (isDecided && finals.length > 0) settled ??= Math.max(...finals);
     const height = settled;
     if (height !== null && finals.length > 0 && Math.max(...finals) >= height) {
       firstFinalMs ??= performance.now();
@@ -111,6 +116,7 @@ export async function watchUntilFinal(watch: Watch): Promise<Check> {
       signal: startOptions.signal,
     });
   }
-  const reached = settled === null ? 'never settled' : `settled by block ${settled}, which is not final`;
+  const missing = hasPolicy ? "no final decision from the regulator's node" : 'never settled';
+  const reached = settled === null ? missing : `settled by block ${settled}, which is not final`;
   return { name, ok: false, detail: `${reached} after ${durationText(limitMs)}` };
 }

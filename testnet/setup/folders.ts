@@ -78,6 +78,7 @@ export function configOf(manifest: Manifest, node: ManifestNode, seeds: readonly
         },
     metering: node.mqttPort === null ? null : { port: node.mqttPort, meters: node.meter ? [node.meter] : [] },
     log: {},
+    ...(manifest.policyFile && node.roles.includes('regulator') && { policyFile: manifest.policyFile }),
     // Its keys are no secret: a testnet is for play, and its faults are part of the play.
     dev: true,
     lab: '../..',

@@ -6,6 +6,7 @@ import { AGGREGATOR } from '../../protocol/accounts.ts';
 import { METERINGS, type SettlementLine, TRADE_KINDS, type Trade } from '../../protocol/receipts.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
 import { getOrInsert } from '../../util/maps.ts';
+import type { RegulatedLine } from './policy.ts';
 
 /** Returns a look-up of the trades that an account is a party to, in their order. */
 export function indexTrades(trades: readonly Trade[]): (account: number) => readonly Trade[] {
@@ -71,14 +72,15 @@ export function energyByTier({ member, sharing }: SettlementLine, trades: readon
 }
 
 /**
- * The member's net cost, and its bonuses (with incentives), penalties and fees on trades, which are part of it.
+ * The member's net cost, and its bonuses (with incentives and rewards), penalties and fees on trades, which are part of it.
  * Mining income and forfeited deposits are not in the receipts.
  */
-export function paymentsOf({ member, sharing }: SettlementLine, trades: readonly Trade[]) {
+export function paymentsOf(line: RegulatedLine, trades: readonly Trade[]) {
+  const { member, sharing, policyRewardNanoEur: reward = 0n, policyPenaltyNanoEur: penalty = 0n } = line;
   const paid = {
-    costNanoEur: sharing ? sharingCostNanoEur(sharing) : 0n,
-    bonusNanoEur: sharing ? sharing.bonusNanoEur + sharing.incentiveNanoEur : 0n,
-    penaltyNanoEur: 0n,
+    costNanoEur: sharing ? sharingCostNanoEur(sharing) + penalty - reward : 0n,
+    bonusNanoEur: sharing ? sharing.bonusNanoEur + sharing.incentiveNanoEur + reward : 0n,
+    penaltyNanoEur: penalty,
     feeNanoEur: 0n,
   };
   for (const trade of trades) {

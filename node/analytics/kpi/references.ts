@@ -8,6 +8,7 @@ import { welfareNanoEur } from '../baselines/welfare.ts';
 import { bestWelfareNanoEur } from './best-welfare.ts';
 import type { KpiReferences } from './kpi-table.ts';
 import { indexTrades, meteredCostNanoEur, meteringOf, paymentsOf } from './member-step.ts';
+import { policyTotal } from './policy.ts';
 import { breakEvenPrices, isBetweenMembers, isContract, type SettledStep } from './settled-step.ts';
 
 function zoneFees({ policy, members }: Genesis, { clearing }: SettledStep): number[] {
@@ -104,6 +105,8 @@ export function createReferenceBook(genesis: Genesis): ReferenceBook {
         optimumCostNanoEur += meteredCostNanoEur(line, tradesOf(line.member), settled.prices);
         bonuses.paidNanoEur += paymentsOf(line, tradesOf(line.member)).bonusNanoEur;
       }
+      // Trades do not promise a policy file's rewards.
+      bonuses.paidNanoEur -= policyTotal(settled.lines, 'policyRewardNanoEur');
       if (bonusesDueNanoEur === undefined) areBonusesKnown = false;
       else bonuses.promisedNanoEur += bonusesDueNanoEur;
       last = settled;

@@ -15,6 +15,7 @@ import { valueNanoEur } from '../../protocol/units.ts';
 import type { HouseholdFlows } from '../baselines/to-community-step.ts';
 import type { CommunityStep, MemberStep } from './community-step.ts';
 import { energyByTier, indexTrades, meteredCostNanoEur, meteringOf, paymentsOf } from './member-step.ts';
+import { policyTotal, type RegulatedLine } from './policy.ts';
 import type { StandAloneFlow } from './stand-alone.ts';
 
 /** A step after its settlement. */
@@ -29,7 +30,7 @@ export interface SettledStep {
   /** Bonuses that its trades earned, whatever the fund could pay of them; absent: not known. */
   readonly bonusesDueNanoEur?: bigint;
   /** Ascending by member; expelled members have none. */
-  readonly lines: readonly SettlementLine[];
+  readonly lines: readonly RegulatedLine[];
   /** By member number. Where one is missing, import and export stand in for load and PV. */
   readonly flows: readonly (HomeStep | undefined)[];
 }
@@ -94,7 +95,10 @@ export function communityStepOf(settled: Omit<SettledStep, 'clearing' | 'orders'
     gridBuyMicroEurPerKwh: prices.buyMicroEurPerKwh,
     gridSellMicroEurPerKwh: prices.sellMicroEurPerKwh,
     members,
-    fundDeltaNanoEur: trades.reduce((sum, trade) => sum + trade.penaltyNanoEur, -fundOutNanoEur),
+    fundDeltaNanoEur: trades.reduce(
+      (sum, trade) => sum + trade.penaltyNanoEur,
+      policyTotal(lines, 'policyPenaltyNanoEur') - fundOutNanoEur,
+    ),
     fundOutNanoEur,
     deliveredWh,
     networkFeesNanoEur,

@@ -1,5 +1,6 @@
 /** Everything that a testnet's chain says about a range of steps, read from its blocks by RPC. */
 
+import { addPolicyAmount, type PolicyAmounts } from '../../analytics/kpi/policy.ts';
 import { hasHousehold } from '../../protocol/households.ts';
 import { callOf, type RpcCall } from '../../rpc/client-pool.ts';
 import { mapPool } from '../../rpc/concurrency.ts';
@@ -9,7 +10,7 @@ type Block = Result<'chain_getBlock'>;
 type Receipts = NonNullable<Block['receipts']>;
 export type TradeReceipt = Receipts['trades'][number];
 export type Clearing = Receipts['clearings'][number];
-export type Settlement = Receipts['settlements'][number];
+export type Settlement = Receipts['settlements'][number] & PolicyAmounts;
 export type Prosumer = Result<'prosumer_list'>['items'][number];
 
 /** An order as it stands in a block; one that was sealed: as it was shown. */
@@ -43,7 +44,7 @@ export interface ChainData {
   feederChecks: Receipts['feederChecks'];
   /** Steps closed as an outage. */
   emptyRanges: Receipts['emptyRanges'];
-  /** Payments, corrections, rewards and penalties, in the order of booking. */
+  /** Postings that are not part of a settlement row, in the order of booking. */
   postings?: { member: string; bookedStep: number; amountNanoEur: string }[];
   prosumers: Prosumer[];
   /** The node showed the receipts of every block. */
@@ -67,6 +68,21 @@ function ordersOf(block: Block): OrderSeen[] {
       limitMicroEurPerKwh: limitMicroEurPerKwh ?? 0,
     } as const;
   });
+}
+
+/** Adds rewards and penalties to the row of the last step that they respond to, and returns the other postings. */
+function assignPostings(blocks: readonly Block[], settlements: readonly Settlement[]) {
+  const rows = new Map(settlements.map((row) => [`${row.member} ${row.step}`, row]));
+  return blocks
+    .flatMap((block) => block.receipts?.actions ?? [])
+    .flatMap(({ kind, member, untilStep, posting }) => {
+      if (!posting) return [];
+      const row =
+        kind === 'reward' || kind === 'penalty' ? rows.get(`${member} ${untilStep - 1}`) : undefined;
+      if (!row?.sharing) return { member, ...posting };
+      addPolicyAmount(row, BigInt(posting.amountNanoEur));
+      return [];
+    });
 }
 
 /** All members, page by page. */
@@ -104,6 +120,9 @@ export async function collectFrom(
   const blocks = await mapPool(heights, PARALLEL_CALLS, (height) =>
     call('chain_getBlock', { height, transactions: 'full' }),
   );
+  const settlements = blocks.flatMap((block) =>
+    (block.receipts?.settlements ?? []).map((line) => ({ ...line, height: block.height })),
+  );
   const inRange = (entry: { step: number }) => entry.step < range.steps;
   return {
     url,
@@ -119,16 +138,10 @@ export async function collectFrom(
     orders: blocks.flatMap(ordersOf).filter(inRange),
     trades: blocks.flatMap((block) => block.receipts?.trades ?? []).filter(inRange),
     clearings: blocks.flatMap((block) => block.receipts?.clearings ?? []).filter(inRange),
-    settlements: blocks
-      .flatMap((block) =>
-        (block.receipts?.settlements ?? []).map((line) => ({ ...line, height: block.height })),
-      )
-      .filter(inRange),
+    settlements: settlements.filter(inRange),
     feederChecks: blocks.flatMap((block) => block.receipts?.feederChecks ?? []).filter(inRange),
     emptyRanges: blocks.flatMap((block) => block.receipts?.emptyRanges ?? []),
-    postings: blocks
-      .flatMap((block) => block.receipts?.actions ?? [])
-      .flatMap(({ member, posting }) => (posting ? { member, ...posting } : [])),
+    postings: assignPostings(blocks, settlements),
     prosumers: (await listProsumers(call)).filter(hasHousehold),
     complete: blocks.every((block) => block.receipts !== null),
   };

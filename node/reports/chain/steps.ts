@@ -1,10 +1,12 @@
 /** Converts the RPC rows of a chain into settled steps in protocol types. */
+
+import type { RegulatedLine } from '../../analytics/kpi/policy.ts';
 import { billedPrices, type HomeStep, type SettledStep } from '../../analytics/kpi/settled-step.ts';
 import type { StandAloneFlow } from '../../analytics/kpi/stand-alone.ts';
 import { ASK, BID } from '../../market/clearing/interface.ts';
 import { type AggregatorPrices, stepPrices } from '../../market/tariff.ts';
 import { accountFromName } from '../../protocol/accounts.ts';
-import { METERINGS, type SettlementLine, TRADE_KINDS, type Trade } from '../../protocol/receipts.ts';
+import { METERINGS, TRADE_KINDS, type Trade } from '../../protocol/receipts.ts';
 import type { OrderEntry } from '../../protocol/state.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { getOrInsert } from '../../util/maps.ts';
@@ -52,7 +54,7 @@ function tradeOf(trade: TradeReceipt): Trade {
 }
 
 /** Drops the regulator's reasons, which no report reads. */
-export function lineOf({ sharing, substituted, ...row }: Settlement): SettlementLine {
+export function lineOf({ sharing, substituted, ...row }: Settlement): RegulatedLine {
   const line = { ...row, member: accountFromName(row.member)!, flags: substituted ? 1 : 0, reasons: 0 };
   if (sharing === undefined) return line;
   return {

@@ -6,6 +6,7 @@ import { TRADE_KINDS, type TradeKind } from '../../protocol/receipts.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
 import { kwhText, moneyText, priceText } from '../format.ts';
 import { type Outcome, outcomeLines } from '../outcome.ts';
+import { type PolicyReport, policyCheck, policyLines } from '../policy.ts';
 import { tableLines } from '../terminal/table.ts';
 import type { BlockSeen, ChainData } from './collect.ts';
 import { eurText } from './csv.ts';
@@ -36,6 +37,8 @@ export interface StepSummary {
 }
 
 export interface Summary {
+  /** Present with a policy file. */
+  customPolicy?: PolicyReport;
   ok: boolean;
   outcome: Outcome | null;
   preset: string;
@@ -118,6 +121,7 @@ function blocksPerAuthor(blocks: readonly BlockSeen[]): Record<string, number> {
 }
 
 export interface SummaryInput {
+  customPolicy?: PolicyReport | undefined;
   preset: string;
   seed: string;
   steps: number;
@@ -141,15 +145,17 @@ export function meanBlockMsOf(blocks: readonly BlockSeen[]): number | null {
 }
 
 export function summarise(input: SummaryInput): Summary {
-  const { verdict, data, blocksMined, blocksStale } = input;
+  const { verdict, data, blocksMined, blocksStale, customPolicy } = input;
+  const checks = customPolicy ? [...verdict.checks, policyCheck(customPolicy, data)] : verdict.checks;
   return {
-    ok: verdict.checks.every((check) => check.ok),
+    ok: checks.every((check) => check.ok),
     outcome: input.outcome,
+    ...(customPolicy && { customPolicy }),
     preset: input.preset,
     seed: input.seed,
     steps: input.steps,
     members: data.prosumers.length,
-    checks: verdict.checks,
+    checks,
     nodes: verdict.nodes.map(({ problem: _, failedHeight: __, ...node }) => node),
     tiers: tiersOf(data.trades),
     netted: totalOf(poolPurchases(data.settlements)),
@@ -223,6 +229,7 @@ export function summaryLines(summary: Summary): string[] {
     summary.meanBlockMs === null ? '' : `, one every ${(summary.meanBlockMs / 1000).toFixed(2)} s`;
   return [
     ...outcomeLines(summary.outcome),
+    ...policyLines(summary.customPolicy),
     'Energy and money by tier',
     ...tiers.slice(0, 2),
     netted,

@@ -1,44 +1,57 @@
-/** The thread of a user's negotiation strategy: loads the file, answers one call after the other. */
+/** The thread of a user's negotiation strategy or regulator policy: loads the file, answers one call after the other. */
+
+import { format } from 'node:util';
 import { type MessagePort, workerData } from 'node:worker_threads';
 import { createRng } from '../../util/rng.ts';
-import {
-  STRATEGY_METHODS,
-  type StrategyAnswer,
-  type StrategyCall,
-  type StrategyThreadData,
-} from './strategy-messages.ts';
+import type { PluginAnswer, PluginCall, PluginThreadData } from '../plugins/messages.ts';
 
-const { url, port, answers } = workerData as StrategyThreadData;
+const { url, port, answers, methods, scriptSeed } = workerData as PluginThreadData;
 const count = new Int32Array(answers);
 type Plugin = Record<string, unknown>;
 
-const textOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+const isScript = scriptSeed !== undefined;
+if (isScript) Math.random = createRng(scriptSeed).next;
 
-function give(answer: StrategyAnswer): void {
+/** Console output travels with the answer: a worker's streams lose it while the main thread is blocked. */
+let printed = '';
+for (const level of ['debug', 'log', 'info', 'warn', 'error'] as const) {
+  console[level] = (...values: unknown[]) => {
+    printed += `${format(...values)}\n`;
+  };
+}
+
+function textOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  const line = isScript && error.stack?.split(`${url}:`)[1]?.match(/^\d+/);
+  return line ? `${error.message} (line ${line[0]})` : error.message;
+}
+
+function give(answer: PluginAnswer): void {
   try {
-    port.postMessage(answer);
+    port.postMessage({ ...answer, printed });
   } catch (error) {
-    port.postMessage({ type: 'threw', message: `the result is not plain data: ${textOf(error)}` });
+    port.postMessage({ type: 'threw', printed, message: `the result is not plain data: ${textOf(error)}` });
   }
+  printed = '';
   Atomics.add(count, 0, 1);
   Atomics.notify(count, 0);
 }
 
-function perform(plugin: Plugin, { method, args, seed }: StrategyCall): StrategyAnswer {
+async function perform(plugin: Plugin, { method, args, seed }: PluginCall): Promise<PluginAnswer> {
   const rng = createRng((BigInt(seed[0]) << 32n) | BigInt(seed[1]));
   try {
     const value: unknown = (plugin[method] as (...args: unknown[]) => unknown)(...args, rng);
-    return { type: 'value', value };
+    return { type: 'value', value: isScript ? await value : value };
   } catch (error) {
     return { type: 'threw', message: textOf(error) };
   }
 }
 
-/** Why a module is no strategy; null: it is one. */
+/** Why a module is no plug-in; null: it is one. */
 function unusable(plugin: unknown): string | null {
   if (plugin === undefined) return 'it has no default export';
   if (typeof plugin !== 'object' || plugin === null) return 'its default export is not an object';
-  const missing = STRATEGY_METHODS.filter((method) => typeof (plugin as Plugin)[method] !== 'function');
+  const missing = methods.filter((method) => typeof (plugin as Plugin)[method] !== 'function');
   return missing.length === 0 ? null : `its default export lacks the function ${missing.join(', ')}`;
 }
 
@@ -51,7 +64,7 @@ async function main(from: MessagePort): Promise<void> {
   }
   const why = unusable(plugin);
   if (why !== null) return give({ type: 'unusable', why });
-  from.on('message', (call: StrategyCall) => give(perform(plugin as Plugin, call)));
+  from.on('message', async (call: PluginCall) => give(await perform(plugin as Plugin, call)));
   const { name } = plugin as Plugin;
   give({ type: 'loaded', name: typeof name === 'string' && name !== '' ? name.slice(0, 40) : null });
 }

@@ -34,13 +34,15 @@ export interface RunLimits {
   preset: Preset;
   steps: number;
   signal: AbortSignal;
+  /** The run also waits for this policy's decisions. */
+  policy?: { follow(): Promise<void>; isComplete(): boolean };
   onProgress?: ((progress: StudyProgress) => void) | undefined;
 }
 
 /** Lets time pass until the last step is settled in a block that is final on every node; says what is missing. */
 export async function runUntilFinal(
   run: HouseholdRun,
-  { preset, steps, signal, onProgress }: RunLimits,
+  { preset, steps, signal, onProgress, policy }: RunLimits,
 ): Promise<Check> {
   const name = `step ${steps - 1} settled and final`;
   const limitMs = 2 * expectedMs(preset, steps) + 180_000;
@@ -52,6 +54,11 @@ export async function runUntilFinal(
     await run.simulation.run(spacingMs);
     const delivered = Math.floor((run.simulation.nowMs() - firstStepDelayMs) / stepMs);
     onProgress?.({ completedSteps: Math.max(0, Math.min(steps, delivered)), steps });
+    if (policy && !policy.isComplete()) {
+      await restDisks(run);
+      await policy.follow();
+      continue;
+    }
     // Before the end of the last delivery there is nothing to ask.
     if (run.simulation.nowMs() < firstStepDelayMs + steps * stepMs) continue;
     await restDisks(run);
@@ -62,6 +69,8 @@ export async function runUntilFinal(
     }
     if (await isFinalOnAll(run, settledAt)) return { name, ok: true, detail: `by block ${settledAt}` };
   }
+  if (policy && !policy.isComplete())
+    return { name, ok: false, detail: `the policy's decisions are not final after ${limitMs / 1000} s` };
   const reached = settledAt === null ? 'never settled' : `settled by block ${settledAt}, which is not final`;
   return { name, ok: false, detail: `${reached} after ${limitMs / 1000} s` };
 }

@@ -4,6 +4,7 @@ import { presetOf } from '../../community/configured.ts';
 import type { LoadedCommunity } from '../../community/file/plan.ts';
 import { buildGenesis } from '../../community/genesis.ts';
 import { createManifest, type Manifest } from '../../community/manifest.ts';
+import type { PolicyChoice } from '../../community/policy-choice.ts';
 import type { PriceReplay } from '../../community/prices.ts';
 import { requireGenesis } from '../../consensus/genesis.ts';
 import { hasHousehold } from '../../protocol/households.ts';
@@ -13,7 +14,7 @@ import type { Genesis } from '../../protocol/types.ts';
 /** First of the ports in the manifest; nothing listens. */
 const NO_PORTS = 1;
 
-export interface CommunityOptions {
+export interface CommunityOptions extends PolicyChoice {
   /** Default: the preset's newest. */
   readonly protocol?: number | undefined;
   /** Must cover every step. Default: synthetic prices. */
@@ -31,14 +32,14 @@ export function drawCommunity(
   presetName: string,
   seed: string,
   config: string | null,
-  { protocol, prices: replay, community: loaded, householdsOnly }: CommunityOptions = {},
+  { protocol, prices: replay, community: loaded, householdsOnly, objective }: CommunityOptions = {},
 ): { preset: Preset; manifest: Manifest; genesis: Genesis } {
   const prices = replay?.source ?? null;
   const community = loaded?.plan;
-  const preset = presetOf({ preset: presetName, config, protocol, prices, community });
+  const preset = presetOf({ preset: presetName, config, protocol, prices, community, objective });
   const timeMs = preset.params.calendarStartMs;
   const drawn = { preset: presetName, protocol, config, seed, timeMs, portBase: NO_PORTS, light: null };
-  const manifest = createManifest({ ...drawn, prices, community });
+  const manifest = createManifest({ ...drawn, prices, community, objective });
   const genesis = buildGenesis(manifest);
   requireGenesis(genesis, { development: false });
   if (!householdsOnly) return { preset, manifest, genesis };

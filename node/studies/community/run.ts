@@ -4,6 +4,7 @@ import type { KpiTable } from '../../analytics/kpi/kpi-table.ts';
 import { communityStepOf } from '../../analytics/kpi/settled-step.ts';
 import { createStandAloneHomes, homeBatteries } from '../../analytics/kpi/stand-alone.ts';
 import { type LoadedCommunity, memberNames } from '../../community/file/plan.ts';
+import type { PolicyChoice } from '../../community/policy-choice.ts';
 import type { PriceReplay } from '../../community/prices.ts';
 import { FLOOR_TARGET, workOf } from '../../consensus/target.ts';
 import { installHasher } from '../../crypto/hasher.ts';
@@ -21,6 +22,7 @@ import type { FlowsOf } from '../../reports/chain/steps.ts';
 import { type Summary, summarise } from '../../reports/chain/summary.ts';
 import type { Check } from '../../reports/chain/verdict.ts';
 import { outcomeOf } from '../../reports/outcome.ts';
+import { policyWarnings } from '../../reports/policy.ts';
 import type { FileStrategy } from '../../services/member/strategy-file.ts';
 import { createSyntheticObservations } from '../../services/oracle/oracle.ts';
 import { createHouseholdRun, type HouseholdRun } from '../../simulation/engine/household-run.ts';
@@ -30,7 +32,8 @@ import { deriveSeed } from '../../util/rng.ts';
 import { createSavingsReporter } from '../savings/reporter.ts';
 import { savingsFiles } from '../savings/text.ts';
 import type { SavingsReport } from '../savings/types.ts';
-import { checksOf, type RunLimits, runUntilFinal, settlementCheck, verdictsOf } from './checks.ts';
+import { checksOf, type RunLimits, settlementCheck, verdictsOf } from './checks.ts';
+import { runRegulated } from './regulated-run.ts';
 import { communityOf } from './simulated-community.ts';
 
 /** The summary of a testnet's run, and what only a simulation can say. */
@@ -145,7 +148,7 @@ export interface SimulatedBooks {
   files: Record<string, string>;
 }
 
-interface SimulationOptions extends Pick<RunLimits, 'onProgress'> {
+interface SimulationOptions extends PolicyChoice, Pick<RunLimits, 'onProgress'> {
   preset: string;
   /** Text of a configuration file. */
   config?: string | null;
@@ -188,17 +191,14 @@ export async function simulateCommunity(
   signal: AbortSignal,
 ): Promise<SimulatedBooks> {
   await installHasher();
-  const {
-    preset,
-    document,
-    nodes: plain,
-  } = communityOf(given.preset, given.seed, given.config ?? null, given);
+  const community = communityOf(given.preset, given.seed, given.config ?? null, given);
+  const { preset, document, nodes: plain } = community;
   const nodes = withStrategy(withPrices(plain, given.prices ?? null), given.strategy ?? null);
   const steps = given.steps ?? preset.steps;
   const hashesPerSecond = floorHashesPerSecond(preset);
   const seed = deriveSeed(BigInt(given.seed), 'simulation');
   const run = await createHouseholdRun({ seed, document, nodes, hashesPerSecond });
-  const finished = await runUntilFinal(run, { preset, steps, signal, onProgress: given.onProgress });
+  const { result: finished, customPolicy } = await runRegulated(run, community, { ...given, steps, signal });
   const verdicts = await verdictsOf(run);
   const { name, call } = run.nodes[0]!;
   const data = await collectFrom({ url: name, call }, { height: verdicts[0]!.height, steps });
@@ -221,6 +221,7 @@ export async function simulateCommunity(
   const measured = runKpis(data, { ...homes, references });
   const summary: SimulationSummary = {
     ...summarise({
+      customPolicy,
       outcome: outcomeOf(measured.kpis, localeOf(preset.policy)),
       preset: preset.name,
       seed: given.seed,
@@ -242,6 +243,7 @@ export async function simulateCommunity(
       residualNanoEur,
     },
   };
+  summary.savings.warnings.push(...policyWarnings(customPolicy));
   return {
     summary,
     kpis: measured.kpis,

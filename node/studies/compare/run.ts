@@ -9,10 +9,12 @@ import {
   schemeOfRun,
   yardstickOf,
 } from '../../analytics/kpi/schemes.ts';
+import { policyChoiceOf } from '../../community/policy-choice.ts';
 import { payAsBid } from '../../market/clearing/pay-as-bid.ts';
 import { stepsPerDay } from '../../market/windows.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import type { FigureData } from '../../reports/html/data.ts';
+import type { PolicyReport } from '../../reports/policy.ts';
 import type { CommunityOptions } from '../community/drawn-community.ts';
 import { createSavingsTracker, type SavingParts } from '../market/bill-breakdown.ts';
 import {
@@ -29,10 +31,13 @@ import { figureDataOf } from '../market/figures.ts';
 import { createPredictionTracker } from '../market/prediction-accuracy.ts';
 import { schemeOfRule } from '../market/replica.ts';
 import { runStudy, type SettledStep } from '../market/run.ts';
+import { withPolicyFile } from '../policy.ts';
 import type { RuleFile } from './rule-file.ts';
 
 /** The rule, without a policy, that paired differences and replicas go by. */
 export const REFERENCE_RULE: RuleName = 'kda';
+
+export type SchemePolicyReport = PolicyReport & { scheme: string; seed: string };
 
 export interface CompareChoice extends CommunityOptions {
   readonly preset: string;
@@ -42,6 +47,7 @@ export interface CompareChoice extends CommunityOptions {
   readonly rules: readonly RuleName[];
   readonly policies: readonly string[];
   readonly file: RuleFile | null;
+  readonly onPolicyReport?: (report: SchemePolicyReport) => void;
   /** Undefined: as the preset's studies have it. */
   readonly forecast: 'own' | 'perfect' | undefined;
   readonly pricing: PricingName | null;
@@ -116,27 +122,36 @@ async function runSeed(
   given: { rule: RuleName; policy: string; choice: CompareChoice; signal: AbortSignal },
 ): Promise<SeedRun> {
   const { rule, policy, choice, signal } = given;
+  const { objective, policyFile } = policyChoiceOf(policy);
   // No subsidy from outside: what the fund pays, members have paid in.
-  const genesis = genesisUnder(community, { rule, policy, grantNanoEur: 0n });
+  const genesis = genesisUnder(community, { rule, policy: objective, grantNanoEur: 0n });
   const steps: SettledStep[] = [];
   const pricing = pricingOf(community, choice.pricing);
   const { forecast, sizing, battery } = knowledgeOf(community, choice);
   const onStep = (step: SettledStep) => steps.push(step);
   const predicted = createPredictionTracker(stepsPerDay(genesis));
-  await runStudy(
-    {
-      ...community,
-      genesis,
-      forecast,
-      pricing,
-      sizing,
-      battery,
-      replay: false,
-      onStep,
-      onReceipts: predicted.add,
-    },
-    signal,
+  const { seed, exogenous } = community;
+  const { customPolicy } = await withPolicyFile(
+    policyFile,
+    { genesis, seed, steps: exogenous.steps },
+    (file) =>
+      runStudy(
+        {
+          ...community,
+          genesis,
+          forecast,
+          pricing,
+          sizing,
+          battery,
+          replay: false,
+          onStep,
+          regulator: file?.regulator,
+          onReceipts: predicted.add,
+        },
+        signal,
+      ),
   );
+  if (customPolicy) choice.onPolicyReport?.({ scheme: nameOf(rule, policy), seed, ...customPolicy });
   return { community, genesis, steps, priceForecasts: predicted.pairs() };
 }
 

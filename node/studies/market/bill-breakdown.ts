@@ -12,7 +12,7 @@ export interface SavingParts {
   /** What was agreed and not needed, or not delivered, cost the margin between the aggregator's prices; never below 0. */
   forecastLossNanoEur: bigint;
   bonusNanoEur: bigint;
-  /** The regulator's surcharge on purchases from the aggregator. */
+  /** The regulator's surcharge on purchases from the aggregator, and a policy file's penalties. */
   penaltyNanoEur: bigint;
   /** Netted energy at the pool price instead of the aggregator's. */
   nettingGainNanoEur: bigint;
@@ -63,7 +63,16 @@ export function createSavingsTracker(members: number): SavingsTracker {
         seller.bonusNanoEur += trade.sellerBonusNanoEur;
       }
       const grid = (netWh: number) => valueNanoEur(netWh, netWh > 0 ? buy : sell);
-      for (const { member, importWh, exportWh, boughtWh, soldWh, sharing } of lines) {
+      for (const {
+        member,
+        importWh,
+        exportWh,
+        boughtWh,
+        soldWh,
+        sharing,
+        policyRewardNanoEur = 0n,
+        policyPenaltyNanoEur = 0n,
+      } of lines) {
         const netWh = importWh - exportWh;
         const part = parts[member]!;
         part.forecastLossNanoEur +=
@@ -73,7 +82,8 @@ export function createSavingsTracker(members: number): SavingsTracker {
         const nettedWh = sharing.nettedBoughtWh - sharing.nettedSoldWh;
         part.nettingGainNanoEur += grid(nettedWh) - valueNanoEur(nettedWh, sharing.poolMicroEurPerKwh);
         part.chargesNanoEur += sharing.chargesNanoEur;
-        part.bonusNanoEur += sharing.bonusNanoEur + sharing.incentiveNanoEur;
+        part.bonusNanoEur += sharing.bonusNanoEur + sharing.incentiveNanoEur + policyRewardNanoEur;
+        part.penaltyNanoEur += policyPenaltyNanoEur;
         part.lossProtectionNanoEur += sharing.reliefNanoEur - sharing.reliefPaidNanoEur;
         part.refundNanoEur += sharing.refundNanoEur;
       }

@@ -3,6 +3,7 @@
 import { PRICING, type PricingStrategy } from '../../agent/pricing.ts';
 import { SIZINGS, type SizingName } from '../../agent/sizing.ts';
 import type { LoadedCommunity } from '../../community/file/plan.ts';
+import { objectiveOf } from '../../community/policy-choice.ts';
 import { expectedLoadW } from '../../forecast/load-profile.ts';
 import { householdPeakW } from '../../household/home/thermal.ts';
 import type { HomeModel } from '../../household/model.ts';
@@ -61,14 +62,14 @@ export interface StudyChoice extends CommunityOptions {
  * Throws PRESET_UNKNOWN, CONFIG_KEY_UNKNOWN, CONFIG_INVALID.
  */
 export function studyCommunity(
-  { preset: name, config, seed, steps, prices, protocol, community = null }: StudyChoice,
+  { preset: name, config, seed, steps, prices, protocol, objective, community = null }: StudyChoice,
   draw: (options: ExogenousOptions) => ExogenousSeries = drawExogenousSeries,
 ): StudiedCommunity {
   const {
     preset,
     manifest,
     genesis: drawn,
-  } = drawCommunity(name, seed, config, { protocol, prices, community, householdsOnly: true });
+  } = drawCommunity(name, seed, config, { protocol, objective, prices, community, householdsOnly: true });
   const models = community?.models ?? [];
   const householdSeeds = manifest.nodes
     .filter(({ member }) => member !== null)
@@ -156,18 +157,6 @@ export function knowledgeOf(
     },
     label: preset.study?.label ?? null,
   };
-}
-
-/** The number of a policy; throws USAGE. */
-export function objectiveOf(name: string): number {
-  const objective = POLICY_NAMES.indexOf(name);
-  if (objective >= 0) return objective;
-  throw new WattmeshError({
-    code: 'USAGE',
-    message: `unknown policy "${name}"`,
-    remedy: `choose from: ${POLICY_NAMES.join(', ')}`,
-    details: { policy: name },
-  });
 }
 
 /** A rule by its name; throws USAGE. */

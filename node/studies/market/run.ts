@@ -6,6 +6,7 @@ import { createOutlook, type Outlook } from '../../agent/outlook.ts';
 import type { PricingStrategy } from '../../agent/pricing.ts';
 import type { SizingName } from '../../agent/sizing.ts';
 import type { PastStep } from '../../agent/warm-up.ts';
+import { addPolicyAmount, type RegulatedLine } from '../../analytics/kpi/policy.ts';
 import {
   billedPrices,
   type HomeStep,
@@ -20,12 +21,13 @@ import { executeBody, isViolation } from '../../consensus/apply-block.ts';
 import { createGenesisState } from '../../consensus/genesis.ts';
 import { type HomeModel, isMeasured } from '../../household/model.ts';
 import { forecastReference } from '../../market/observations.ts';
+import { postedNanoEur } from '../../market/postings.ts';
 import { stepPrices } from '../../market/tariff.ts';
 import { openSteps, stepsPerDay } from '../../market/windows.ts';
 import type { ClearingReceipt, Receipts, SettlementLine, Trade } from '../../protocol/receipts.ts';
 import type { OrderEntry } from '../../protocol/state.ts';
 import type { StateStore } from '../../protocol/state-interface.ts';
-import type { Genesis, TransactionBody } from '../../protocol/types.ts';
+import type { Genesis } from '../../protocol/types.ts';
 import { rulesOfStep } from '../../protocol/versions.ts';
 import { clearedNews, homesOf } from '../../services/member/market-events.ts';
 import { PRIORS } from '../../services/member/priors.ts';
@@ -64,10 +66,7 @@ export interface StudyOptions {
   readonly replay: boolean;
   /** Told of every settled step, in order. */
   readonly onStep: (step: SettledStep) => void;
-  /** Awaited after `onStep`; the transactions go into the next block. It must not change the state. */
-  readonly afterStep?:
-    | ((step: SettledStep, state: StateStore) => Promise<readonly TransactionBody[]>)
-    | undefined;
+  readonly regulator?: Participants['regulator'];
   /** Told of the receipts of every block. */
   readonly onReceipts?: (receipts: Receipts) => void;
 }
@@ -76,7 +75,6 @@ export interface StudyOptions {
 export interface SettledStep extends MarketStep {
   readonly clearing: ClearingReceipt;
   readonly orders: readonly OrderEntry[];
-  readonly lines: readonly SettlementLine[];
   readonly flows: readonly (HouseFlow & HomeStep)[];
 }
 
@@ -108,7 +106,6 @@ interface Study {
   readonly outlook: Outlook;
   readonly community: CommunityForecast;
   readonly open: Map<number, OpenStep>;
-  readonly submitted: TransactionBody[];
 }
 
 function createStudy(options: StudyOptions): Study {
@@ -147,7 +144,7 @@ function createStudy(options: StudyOptions): Study {
       rng: createRng(agentSeeds[account]!),
     });
   });
-  return { options, state, members, outlook, community, open: new Map(), submitted: [] };
+  return { options, state, members, outlook, community, open: new Map() };
 }
 
 /** What a member knows of its home from before the study. */
@@ -206,7 +203,7 @@ function participantsOf(study: Study): Participants {
     orders: (step) => members.map((member, account) => member.order(step, memberView(study, view, account))),
     deliver: (step) =>
       members.map((member, account) => member.deliver(step, energyAt(exogenous, account, step))),
-    submitted: () => study.submitted.splice(0),
+    regulator: study.options.regulator,
   };
 }
 
@@ -246,8 +243,13 @@ function* record(study: Study, block: StudyBlock, standAlone: StandAloneHomes): 
     if (at !== undefined) Object.assign(at, { clearing, bonusesDueNanoEur });
   }
   for (const trade of receipts.trades) open.get(trade.step)!.trades.push(trade);
-  const settled = new Map<number, SettlementLine[]>();
+  const settled = new Map<number, RegulatedLine[]>();
   for (const line of receipts.settlements) getOrInsert(settled, line.step, () => []).push(line);
+  for (const action of block.decrees?.receipts.actions ?? []) {
+    if (action.posting === undefined) continue;
+    const line = settled.get(action.fromStep)!.find(({ member }) => member === action.member)!;
+    addPolicyAmount(line, postedNanoEur(action));
+  }
   for (const [step, lines] of settled) {
     const { clearing, ...rest } = open.get(step)!;
     assert(clearing !== null, `step ${step} is settled before it is cleared`);
@@ -292,16 +294,15 @@ export async function runStudy(options: StudyOptions, signal?: AbortSignal): Pro
   const standAlone = createStandAloneHomes(options.genesis, options.battery, options.models);
   let transactions = 0;
   for (const block of runBlocks(options.genesis, study.state, participantsOf(study))) {
-    const { step, height } = block;
+    const { step, height } = block.decrees ?? block;
     inform(study, block.receipts);
-    for (const settled of record(study, block, standAlone)) {
-      options.onStep(settled);
-      if (options.afterStep) study.submitted.push(...(await options.afterStep(settled, study.state)));
+    for (const settled of record(study, block, standAlone)) options.onStep(settled);
+    for (const executed of block.decrees ? [block, block.decrees] : [block]) {
+      options.onReceipts?.(executed.receipts);
+      for (const { code } of executed.refusals) refused[code] = (refused[code] ?? 0) + 1;
+      transactions += executed.bodies.length;
+      replayed &&= replayBlock(options.genesis, replayed, executed);
     }
-    options.onReceipts?.(block.receipts);
-    for (const { code } of block.refusals) refused[code] = (refused[code] ?? 0) + 1;
-    transactions += block.bodies.length;
-    replayed &&= replayBlock(options.genesis, replayed, block);
     if ((step + 1) % perDay !== 0 && step !== steps + BLOCKS_AFTER - 1) continue;
     const stateRoot = toHex(study.state.root());
     if (replayed)

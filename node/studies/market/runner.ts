@@ -9,10 +9,11 @@ import type { HomeEnergy } from '../../agent/home-forecast.ts';
 import { MIN_ORDER_WH } from '../../agent/trader.ts';
 import { executeBlock } from '../../market/pipeline.ts';
 import { connectionLimitWh, deliveryStartMs } from '../../market/windows.ts';
-import { compareTransactions, createBody } from '../../protocol/codec.ts';
+import { createBody } from '../../protocol/codec.ts';
 import type { Receipts } from '../../protocol/receipts.ts';
 import type { StateStore } from '../../protocol/state-interface.ts';
 import type { Genesis, Payloads, TransactionBody } from '../../protocol/types.ts';
+import type { Regulator } from '../../services/policy/regulator.ts';
 
 /** Blocks before step 0 whose order windows are open, and after the last step until it is settled. */
 export const BLOCKS_BEFORE = 2;
@@ -51,8 +52,7 @@ export interface Participants {
   /** Null: no order. The runner caps each order at the member's connection limit. */
   orders(step: number): (Payloads['order'] | null)[];
   deliver(step: number): HouseFlow[];
-  /** Other transactions for the next block, such as the regulator's. */
-  submitted?(): readonly TransactionBody[];
+  readonly regulator?: Regulator | undefined;
 }
 
 export interface StudyBlock {
@@ -67,6 +67,28 @@ export interface StudyBlock {
   readonly bonusesDueNanoEur: bigint;
   /** Of step - 1; empty outside the study. */
   readonly flows: readonly HouseFlow[];
+  /** The regulator's response to this block's settlement: one more block at the same clock, already executed. */
+  readonly decrees?: StudyBlock;
+}
+
+/** Study blocks have no hash that a sanction could cite. */
+const EVIDENCE = new Uint8Array(32).fill(1);
+
+function execute(
+  genesis: Genesis,
+  state: StateStore,
+  at: Pick<StudyBlock, 'step' | 'height' | 'clockMs' | 'flows'>,
+  candidates: readonly TransactionBody[],
+): StudyBlock {
+  const { height, clockMs } = at;
+  const author = genesis.miners[(height - 1) % genesis.miners.length]!.member;
+  const input = { genesis, genesisRoot: state.genesisRoot, state, clockMs, height, author };
+  const { receipts, bonusesDueNanoEur, outcome } = executeBlock(input, (apply) => candidates.map(apply));
+  const bodies = candidates.filter((_, i) => outcome[i] === null);
+  const refusals = outcome.flatMap((broken, i) =>
+    broken ? { body: candidates[i]!, code: broken.code } : [],
+  );
+  return { ...at, author, bodies, refusals, receipts, bonusesDueNanoEur };
 }
 
 /** Executes a study on the genesis `state`, mutating it, and yields each block. Throws on a broken invariant. */
@@ -75,7 +97,7 @@ export function* runBlocks(
   state: StateStore,
   participants: Participants,
 ): Generator<StudyBlock> {
-  const { steps } = participants;
+  const { steps, regulator } = participants;
   const during = <T>(step: number, of: (step: number) => T[]) => (step >= 0 && step < steps ? of(step) : []);
   const registers = genesis.members.map(() => ({ importWh: 0, exportWh: 0 }));
   const observations = (step: number) =>
@@ -111,18 +133,14 @@ export function* runBlocks(
     const flows = during(step - 1, participants.deliver);
     const readings = flows.map((flow, account) => reading(step - 1, account, flow));
     const candidates = [...during(step + 2, observations), ...during(step + 1, orders), ...readings];
-    const submitted = participants.submitted?.() ?? [];
-    if (submitted.length > 0) {
-      candidates.push(...submitted);
-      candidates.sort((a, b) => compareTransactions({ body: a }, { body: b }));
+    const block = execute(genesis, state, { step, height, clockMs, flows }, candidates);
+    regulator?.observe(block.receipts, state, EVIDENCE);
+    const ordered = regulator?.decrees(state, clockMs) ?? [];
+    if (ordered.length === 0) yield block;
+    else {
+      const decrees = execute(genesis, state, { step, height: ++height, clockMs, flows: [] }, ordered);
+      regulator!.observe(decrees.receipts, state, EVIDENCE);
+      yield { ...block, decrees };
     }
-    const author = genesis.miners[(height - 1) % genesis.miners.length]!.member;
-    const input = { genesis, genesisRoot: state.genesisRoot, state, clockMs, height, author };
-    const { receipts, bonusesDueNanoEur, outcome } = executeBlock(input, (apply) => candidates.map(apply));
-    const bodies = candidates.filter((_, i) => outcome[i] === null);
-    const refusals = outcome.flatMap((broken, i) =>
-      broken ? { body: candidates[i]!, code: broken.code } : [],
-    );
-    yield { step, height, clockMs, author, bodies, refusals, receipts, bonusesDueNanoEur, flows };
   }
 }

@@ -17,6 +17,8 @@ import type { PriceReplay } from '../../community/prices.ts';
 import { stepsPerDay } from '../../market/windows.ts';
 import { localeOf } from '../../protocol/locale.ts';
 import { type Outcome, outcomeOf } from '../../reports/outcome.ts';
+import { type PolicyReport, policyWarnings } from '../../reports/policy.ts';
+import { withPolicyFile } from '../policy.ts';
 import { createSavingsReporter } from '../savings/reporter.ts';
 import { savingsFiles } from '../savings/text.ts';
 import type { SavingsReport, StudyProgress } from '../savings/types.ts';
@@ -61,6 +63,8 @@ export interface MarketOnlySummary {
   pricing: string;
   rule: string;
   policy: string;
+  /** Present with a policy file. */
+  customPolicy?: PolicyReport;
   blocks: number;
   transactions: number;
   /** By code. */
@@ -80,14 +84,19 @@ export interface MarketOnlySummary {
   savings: SavingsReport;
 }
 
-export interface StudyRun extends MarketOnlyOptions, Pick<StudyOptions, 'reached' | 'afterStep'> {
+export interface StudyRun extends MarketOnlyOptions, Pick<StudyOptions, 'reached'> {
+  policyFile?: string | undefined;
   /** Absent: no files. */
   write?: WriteResult | undefined;
   prices?: PriceReplay | null | undefined;
   onProgress?: ((progress: StudyProgress) => void) | undefined;
 }
 
-async function measureStudy(community: StudiedCommunity, options: StudyRun, signal: AbortSignal) {
+async function measureStudy(
+  community: StudiedCommunity,
+  options: StudyRun & Pick<StudyOptions, 'regulator'>,
+  signal: AbortSignal,
+) {
   const { genesis, preset, models, source, exogenous } = community;
   const knowledge = knowledgeOf(community, options);
   const totals = createRunTotals();
@@ -133,7 +142,13 @@ export async function summariseStudy(
 ): Promise<MarketOnlySummary> {
   const { genesis, preset, seed, exogenous } = community;
   const { forecast, sizing, battery, label } = knowledgeOf(community, options);
-  const { result, kpis, quality, predictions, savings } = await measureStudy(community, options, signal);
+  const { result: measured, customPolicy } = await withPolicyFile(
+    options.policyFile,
+    { genesis, seed, steps: exogenous.steps },
+    (policy) => measureStudy(community, { ...options, regulator: policy?.regulator }, signal),
+  );
+  const { result, kpis, quality, predictions, savings } = measured;
+  savings.warnings.push(...policyWarnings(customPolicy));
   const summary: MarketOnlySummary = {
     kind: 'market-only',
     outcome: outcomeOf(kpis, localeOf(genesis.policy)),
@@ -147,7 +162,8 @@ export async function summariseStudy(
     study: label,
     pricing: pricingOf(community, null).name,
     rule: RULE_NAMES[genesis.params.clearingRule]!,
-    policy: POLICY_NAMES[genesis.policy.objective]!,
+    policy: customPolicy?.name ?? POLICY_NAMES[genesis.policy.objective]!,
+    ...(customPolicy && { customPolicy }),
     blocks: result.blocks,
     transactions: result.transactions,
     refused: result.refused,

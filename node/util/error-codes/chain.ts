@@ -73,6 +73,11 @@ export const CHAIN_ERRORS = {
   PEER_SNAPSHOT: ['failure', "A peer's snapshot does not match the state root."],
   PEER_WITHHELD: ['failure', "A peer withheld one of the light node's transactions."],
   PEER_WRONG_CHAIN: ['failure', 'The peer is on a different chain.'],
+  POLICY_FILE: ['usage', 'The file does not export a regulator policy.'],
+  POLICY_UNSUPPORTED: [
+    'usage',
+    'A policy file needs protocol 6 and a full node that can sign alone as the regulator.',
+  ],
   POLICY_RANGE: ['adminRejected', 'A policy value is out of range, or the tariff rewards round trips.'],
   POLICY_TIME_LOCK: ['adminRejected', 'The change is scheduled before the time lock allows.'],
   PROTOCOL_UNSUPPORTED: ['failure', 'The chain needs a newer protocol; install a newer release.'],

@@ -3,6 +3,7 @@
 import type { Argv } from 'yargs';
 import { COMMUNITY_OPTION } from '../../community-option.ts';
 import { checkSeed } from '../../options.ts';
+import { POLICY_OPTION } from '../../policy-option.ts';
 import { withPriceReplayOptions } from '../../price-options.ts';
 import { compareCommand } from './compare.ts';
 import { manipulationCommand } from './manipulation.ts';
@@ -59,6 +60,7 @@ function runCommand(y: Argv): Argv {
             describe: 'Community preset (default: turin-100; with --config polito-2025)',
           })
           .option('community', COMMUNITY_OPTION)
+          .option('policy', POLICY_OPTION)
           .option('protocol', PROTOCOL_OPTION)
           .option('config', {
             type: 'string',

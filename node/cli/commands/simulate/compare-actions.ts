@@ -4,10 +4,11 @@ import type { SizingName } from '../../../agent/sizing.ts';
 import { installHasher } from '../../../crypto/hasher.ts';
 import { DEFAULT_LOCALE } from '../../../protocol/locale.ts';
 import { notebookFigures } from '../../../reports/html/figures.ts';
+import { policyWarnings } from '../../../reports/policy.ts';
 import { tableLines } from '../../../reports/terminal/table.ts';
 import { compareFigures } from '../../../studies/compare/figures.ts';
 import { loadRuleFile } from '../../../studies/compare/rule-file.ts';
-import { type CompareChoice, runComparison } from '../../../studies/compare/run.ts';
+import { type CompareChoice, runComparison, type SchemePolicyReport } from '../../../studies/compare/run.ts';
 import {
   type CompareDocument,
   compareCsv,
@@ -15,12 +16,7 @@ import {
   compareMarkdown,
   summaryText,
 } from '../../../studies/compare/table.ts';
-import {
-  type DispatcherName,
-  objectiveOf,
-  type PricingName,
-  ruleOf,
-} from '../../../studies/market/community.ts';
+import { type DispatcherName, type PricingName, ruleOf } from '../../../studies/market/community.ts';
 import { jsonText, makeOutFolder, writeOutFiles } from '../../../studies/market/files.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { withInterrupt } from '../../interrupt.ts';
@@ -61,7 +57,6 @@ function seedsOf({ seeds, firstSeed }: CompareArguments): string[] {
 
 async function choiceOf(args: CompareArguments): Promise<CompareChoice> {
   const input = await loadSimulateInput(args);
-  for (const policy of args.policies) objectiveOf(policy);
   const rules = [...new Set(args.rules)].map(ruleOf);
   const policies = [...new Set(args.policies)];
   if ((rules.length === 0 && args.rule === undefined) || policies.length === 0) {
@@ -109,19 +104,35 @@ function tableOf({ schemes, currency = DEFAULT_LOCALE.currency }: CompareDocumen
   );
 }
 
+/** One seed per scheme: the first with errors, or else the first with unpaid rewards. */
+function schemeWarnings(reports: readonly SchemePolicyReport[]): string[] {
+  const affected = reports.filter((report) => policyWarnings(report).length > 0);
+  return [...new Set(affected.map(({ scheme }) => scheme))].flatMap((scheme) => {
+    const own = affected.filter((report) => report.scheme === scheme);
+    const shown = own.find(({ failedSteps }) => failedSteps > 0) ?? own[0]!;
+    return policyWarnings(shown).map(
+      (text) => `${scheme}, seed ${shown.seed} (${own.length} affected): ${text}`,
+    );
+  });
+}
+
 /** Throws USAGE, PRESET_UNKNOWN, CONFIG_*, RULE_FILE, RULE_INVARIANT, RULE_FAILED, OUT_FOLDER. */
 export async function compare(args: CompareArguments): Promise<void> {
   const choice = await choiceOf(args);
   const folder = makeOutFolder(args.out);
   await installHasher();
   let done = 0;
+  const customPolicies: SchemePolicyReport[] = [];
   const comparison = await withInterrupt((signal) =>
-    runComparison(choice, signal, (seed) => {
+    runComparison({ ...choice, onPolicyReport: (report) => customPolicies.push(report) }, signal, (seed) => {
       done++;
       printNote(`seed ${seed}: ${done} of ${choice.seeds.length} communities`);
     }),
   );
-  const document = compareDocument(choice, comparison);
+  const document = {
+    ...compareDocument(choice, comparison),
+    ...(customPolicies.length > 0 && { customPolicies }),
+  };
   const figures = [...compareFigures(document), ...notebookFigures(comparison.figures)];
   const paths = writeOutFiles(folder, {
     'compare.csv': compareCsv(document),
@@ -138,5 +149,6 @@ export async function compare(args: CompareArguments): Promise<void> {
   ]) {
     print(line);
   }
+  for (const warning of schemeWarnings(customPolicies)) printNote(`warning: ${warning}`);
   if (args.json) printJson(document);
 }

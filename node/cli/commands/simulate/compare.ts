@@ -31,7 +31,7 @@ export function compareCommand(y: Argv): Argv {
         .option('policies', {
           type: 'string',
           default: 'none',
-          describe: 'Comma-separated policies; every rule runs under each policy',
+          describe: 'Comma-separated policy names or files (./file.mjs); every rule runs under each policy',
         })
         .option('rule', { type: 'string', describe: 'Custom clearing rule file' })
         .option('seeds', { type: 'number', describe: 'Number of seeds (default: 30; with --community 1)' })

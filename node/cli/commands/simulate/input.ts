@@ -1,12 +1,14 @@
 /** Inputs shared by `simulate run` and `simulate compare`, validated before any output is written. */
 import { configWarnings, impliedPreset, presetOf, readConfig } from '../../../community/configured.ts';
 import type { LoadedCommunity } from '../../../community/file/plan.ts';
+import { type PolicyChoice, requirePolicySupport } from '../../../community/policy-choice.ts';
 import type { PriceReplay } from '../../../community/prices.ts';
 import { loadRunPrices } from '../../../community/prices.ts';
 import { REFERENCE_PRICES } from '../../../market/observations.ts';
 import { loadCommunityOption } from '../../community-option.ts';
 import { checkSteps } from '../../options.ts';
 import { printNote } from '../../output.ts';
+import { checkPolicyOption } from '../../policy-actions.ts';
 import { type PriceReadArguments, priceReadOptions } from '../../price-options.ts';
 
 const DEFAULT_PRESET = 'turin-100';
@@ -19,6 +21,9 @@ export interface SimulateArguments extends PriceReadArguments {
   /** Path of a community file. */
   community?: string | undefined;
   protocol?: number | undefined;
+  /** A built-in name or a path; `policies` is that of `simulate compare`. */
+  policy?: string | undefined;
+  policies?: readonly string[];
   steps: number | undefined;
   seed: string;
   /** Path of a wholesale price file. Default: synthetic prices. */
@@ -29,7 +34,7 @@ export interface SimulateArguments extends PriceReadArguments {
   json: boolean;
 }
 
-interface SimulateInput {
+interface SimulateInput extends PolicyChoice {
   /** The preset's name; with a file, that of the preset beneath it. */
   preset: string;
   /** Text of the configuration file. */
@@ -46,6 +51,9 @@ export async function loadSimulateInput(args: Omit<SimulateArguments, 'seed'>): 
   const community = await loadCommunityOption(args);
   const preset = args.preset ?? impliedPreset(config, community?.plan) ?? DEFAULT_PRESET;
   const terms = presetOf({ preset, config, protocol: args.protocol, community: community?.plan });
+  const policy = checkPolicyOption(args.policy);
+  for (const choice of [policy, ...(args.policies ?? []).map(checkPolicyOption)])
+    requirePolicySupport(choice, terms);
   const prices = await loadRunPrices(terms, {
     ...args,
     config,
@@ -57,5 +65,5 @@ export async function loadSimulateInput(args: Omit<SimulateArguments, 'seed'>): 
       `preset ${preset} settles at the chain's forecast of these prices; use --preset ${DEFAULT_PRESET} to settle at the file's prices`,
     );
   }
-  return { preset, config, community, prices };
+  return { preset, config, community, prices, ...policy };
 }

@@ -4,6 +4,7 @@ import { setFlagsFromString } from 'node:v8';
 import type { KpiTable } from '../../../analytics/kpi/kpi-table.ts';
 import { priceText, withKwh } from '../../../reports/format.ts';
 import { outcomeLines } from '../../../reports/outcome.ts';
+import { policyLines } from '../../../reports/policy.ts';
 import { fieldLines } from '../../../reports/terminal/table.ts';
 import { jsonText } from '../../../studies/market/files.ts';
 import type { HorizonAccuracy } from '../../../studies/market/prediction-accuracy.ts';
@@ -12,6 +13,7 @@ import type { MarketOnlyOptions, MarketOnlySummary } from '../../../studies/mark
 import { savingsLines } from '../../../studies/savings/text.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
+import { printPolicyWarnings } from '../../policy-actions.ts';
 import { loadSimulateInput, type SimulateArguments } from './input.ts';
 import { withProgress } from './progress.ts';
 
@@ -62,6 +64,7 @@ export async function runMarketOnly(args: MarketOnlyArguments): Promise<void> {
   const print = args.json ? printNote : printLine;
   for (const line of [
     ...outcomeLines(summary.outcome),
+    ...policyLines(summary.customPolicy),
     ...savingsLines(summary.savings, { listMembers: !isPreset }),
     ...summaryLines(summary, isPreset),
     ...paths,
@@ -73,5 +76,6 @@ export async function runMarketOnly(args: MarketOnlyArguments): Promise<void> {
   printNote(
     `${summary.steps} steps in ${seconds(performance.now() - startedMs)} s, ${seconds((cpu.user + cpu.system) / 1000)} s of CPU`,
   );
+  printPolicyWarnings(summary.customPolicy);
   if (args.json) printJson(JSON.parse(jsonText(summary)));
 }

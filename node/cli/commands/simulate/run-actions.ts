@@ -15,6 +15,7 @@ import { savingsLines } from '../../../studies/savings/text.ts';
 import { defaultSteps } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
+import { printPolicyWarnings } from '../../policy-actions.ts';
 import { loadSimulateInput, type SimulateArguments } from './input.ts';
 import { withProgress } from './progress.ts';
 
@@ -38,12 +39,13 @@ function strategyOf({ strategy, strategyMember }: SimulateRunArguments): MemberS
 
 /** `simulate run`. Throws CHECK_FAILED after the files are written, OUT_FOLDER, PRESET_UNKNOWN, CONFIG_*, PRICE_*, USAGE. */
 export async function run(args: SimulateRunArguments): Promise<void> {
-  const { preset, config, community, prices } = await loadSimulateInput(args);
+  const input = await loadSimulateInput(args);
+  const { community } = input;
   const steps = args.steps ?? defaultSteps(community, MAX_DEFAULT_STEPS);
   const folder = makeOutFolder(args.out);
   const startedMs = performance.now();
   const strategy = strategyOf(args);
-  const given = { ...args, preset, config, community, steps, strategy, prices };
+  const given = { ...args, ...input, steps, strategy };
   const { summary, files } = await withInterrupt((signal) =>
     withProgress((onProgress) => simulateCommunity({ ...given, onProgress }, signal)),
   ).finally(() => strategy?.use.close());
@@ -57,6 +59,7 @@ export async function run(args: SimulateRunArguments): Promise<void> {
   printNote(
     `${seconds(summary.simulation.durationMs)} s simulated in ${seconds(performance.now() - startedMs)} s, ${seconds((cpu.user + cpu.system) / 1000)} s of CPU`,
   );
+  printPolicyWarnings(summary.customPolicy);
   if (args.json) printJson(summary);
   requireChecks(summary);
 }

@@ -28,6 +28,7 @@ import { withInterrupt } from '../../interrupt.ts';
 import { checkCount, checkSteps } from '../../options.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { nodeScriptPath } from '../../paths.ts';
+import { checkPolicyOption, printPolicyWarnings } from '../../policy-actions.ts';
 import { type PriceReadArguments, priceReadOptions } from '../../price-options.ts';
 
 /** About six minutes of wall time. */
@@ -116,14 +117,21 @@ function runOutput(json: boolean): RunOutput {
 }
 
 export async function run(
-  args: LaunchArguments & { steps: number | undefined; keep: boolean; json: boolean },
+  args: LaunchArguments & {
+    steps: number | undefined;
+    policy?: string | undefined;
+    keep: boolean;
+    json: boolean;
+  },
 ): Promise<void> {
   const options = await upOptions(args, { steps: checkSteps(args.steps), fresh: true });
   options.steps ??= defaultSteps(options.community ?? null, MAX_DEFAULT_STEPS);
+  const policy = checkPolicyOption(args.policy);
   const output = runOutput(args.json);
   const { summary } = await withInterrupt((signal) =>
-    runTestnet({ ...options, keep: args.keep, start: startBase(signal) }, output),
+    runTestnet({ ...options, ...policy, keep: args.keep, start: startBase(signal) }, output),
   );
+  printPolicyWarnings(summary.customPolicy);
   if (args.json) printJson(summary);
   const failed = summary.checks.filter((check) => !check.ok);
   if (failed.length === 0) return;

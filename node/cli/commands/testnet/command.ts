@@ -4,6 +4,7 @@ import type { Argv } from 'yargs';
 import { LOG_LEVELS } from '../../../../testnet/launcher/log-lines.ts';
 import { COMMUNITY_OPTION } from '../../community-option.ts';
 import { checkSeed, withTestnetOptions } from '../../options.ts';
+import { POLICY_OPTION } from '../../policy-option.ts';
 import { withPriceReplayOptions } from '../../price-options.ts';
 import type { LaunchArguments } from './actions.ts';
 import { faultCommands } from './faults.ts';
@@ -59,6 +60,7 @@ function runCommand(y: Argv): Argv {
           describe:
             'Number of market steps, excluding any that begin during startup (default: from the preset or config)',
         })
+        .option('policy', POLICY_OPTION)
         .option('keep', { type: 'boolean', default: false, describe: 'Leave the nodes running at the end' })
         .option('json', { type: 'boolean', default: false, describe: 'Print the summary as JSON' })
         .example('$0 testnet run', 'Run the demo: 12 nodes, 24 steps, about 6 minutes')

@@ -1,0 +1,34 @@
+/** The effects of a regulator's policy file, by step and by member. */
+import type { SettlementLine } from '../../protocol/receipts.ts';
+
+/** What reached the chain for one step. The limits on postings keep the amounts safe integers. */
+export interface PolicyResult {
+  readonly step: number;
+  error: string | null;
+  /** Rewards before they were reduced to the fund's balance. */
+  requestedNanoEur: number;
+  rewardsNanoEur: number;
+  penaltiesNanoEur: number;
+  suspensions: number;
+  expulsions: number;
+}
+
+/** Posted after the settlement, and counted in the step that they respond to. */
+export interface PolicyAmounts {
+  policyRewardNanoEur?: bigint;
+  policyPenaltyNanoEur?: bigint;
+}
+
+export type RegulatedLine = SettlementLine & PolicyAmounts;
+
+/** `changeNanoEur` is the change to the member's balance. */
+export function addPolicyAmount(line: PolicyAmounts, changeNanoEur: bigint): void {
+  if (changeNanoEur > 0n) line.policyRewardNanoEur = (line.policyRewardNanoEur ?? 0n) + changeNanoEur;
+  else line.policyPenaltyNanoEur = (line.policyPenaltyNanoEur ?? 0n) - changeNanoEur;
+}
+
+export function policyTotal(lines: readonly PolicyAmounts[], key: keyof PolicyAmounts): bigint {
+  let total = 0n;
+  for (const line of lines) if (line[key] !== undefined) total += line[key];
+  return total;
+}

@@ -1,0 +1,131 @@
+/**
+ * Runs a user's plug-in or policy file in a worker thread. The caller blocks until the answer; a thread that takes too
+ * long is replaced. This guards against mistakes only: the file runs with the rights of the node.
+ */
+import { statSync } from 'node:fs';
+import { basename } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
+import type { Rng } from '../../util/rng.ts';
+import type { PluginAnswer, PluginCall, PluginKind, PluginThreadData } from './messages.ts';
+
+const LOAD_MS = 10_000;
+/** A file that was loaded before is loaded again while the node does other things. */
+const RELOAD_MS = 2000;
+/** Answers missed in a row before the plug-in is switched off. */
+const MAX_MISSED = 3;
+const MEMORY_MB = 128;
+
+export interface ThreadOptions {
+  readonly path: string;
+  readonly answerMs: number;
+  readonly onSwitchedOff: (reason: string) => void;
+  /** For a thread that takes the place of one that hung. */
+  readonly reloadMs?: number;
+  /** The thread's program; by default it lies beside the caller's bundle. */
+  readonly workerUrl?: URL | undefined;
+}
+
+interface PluginOptions extends ThreadOptions, PluginKind {
+  fileError(why: string): Error;
+  timeoutError(): Error;
+}
+
+interface Thread {
+  /** The next answer; null: none came in time. */
+  wait(timeoutMs: number): PluginAnswer | null;
+  send(call: PluginCall): void;
+  end(): void;
+  isLoaded: boolean;
+}
+
+function startThread(url: string, workerUrl: URL, { methods, scriptSeed }: PluginKind): Thread {
+  const { port1: port, port2: theirs } = new MessageChannel();
+  const answers = new SharedArrayBuffer(4);
+  const count = new Int32Array(answers);
+  const data: PluginThreadData = { url, methods, scriptSeed, port: theirs as MessagePort, answers };
+  const worker = new Worker(workerUrl, {
+    workerData: data,
+    transferList: [theirs],
+    execArgv: [],
+    stdout: true,
+    stderr: true,
+    resourceLimits: { maxOldGenerationSizeMb: MEMORY_MB },
+  });
+  // A node's stdout is for answers; what a plug-in prints is for its author.
+  for (const stream of [worker.stdout, worker.stderr])
+    stream.on('data', (text) => process.stderr.write(text));
+  // A thread that ended by itself gives no answer, and that is what counts.
+  worker.on('error', () => {});
+  worker.unref();
+  let seen = 0;
+  return {
+    isLoaded: false,
+    send: (call) => port.postMessage(call),
+    wait(timeoutMs) {
+      if (Atomics.wait(count, 0, seen, timeoutMs) === 'timed-out') return null;
+      seen++;
+      const answer = receiveMessageOnPort(port)!.message as PluginAnswer & { printed: string };
+      if (answer.printed !== '') process.stderr.write(answer.printed);
+      return answer;
+    },
+    end() {
+      port.close();
+      void worker.terminate();
+    },
+  };
+}
+
+/** Waits for the thread to have loaded its file; the name it gives itself. Null: not in time. */
+function load(
+  thread: Thread,
+  { fileError }: PluginOptions,
+  timeoutMs: number,
+): { name: string | null } | null {
+  const answer = thread.wait(timeoutMs);
+  if (answer === null) return null;
+  if (answer.type !== 'loaded') throw fileError(answer.type === 'unusable' ? answer.why : answer.type);
+  thread.isLoaded = true;
+  return answer;
+}
+
+/** Blocks until the file is loaded. Throws `fileError`. */
+export function loadPlugin(options: PluginOptions) {
+  const { path, fileError, answerMs, reloadMs = RELOAD_MS } = options;
+  const workerUrl = options.workerUrl ?? new URL('./strategy-worker.mjs', import.meta.url);
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) throw fileError('file not found');
+  const url = pathToFileURL(path).href;
+  const start = () => startThread(url, workerUrl, options);
+  let thread: Thread | null = start();
+  let inRow = 0;
+  const stop = (): void => {
+    thread?.end();
+    thread = null;
+  };
+  let loaded: ReturnType<typeof load>;
+  try {
+    loaded = load(thread, options, LOAD_MS);
+    if (loaded === null) throw fileError(`loading timed out after ${LOAD_MS / 1000} s`);
+  } catch (error) {
+    stop();
+    throw error;
+  }
+  const name = loaded.name ?? basename(path);
+
+  const miss = (): never => {
+    stop();
+    if (++inRow < MAX_MISSED) thread = start();
+    else options.onSwitchedOff(`${MAX_MISSED} consecutive calls took longer than ${answerMs} ms`);
+    throw options.timeoutError();
+  };
+  const ask = (method: string, args: readonly unknown[], rng: Rng): unknown => {
+    const running = thread!;
+    if (!running.isLoaded && load(running, options, reloadMs) === null) miss();
+    running.send({ method, args, seed: [rng.below(2 ** 32), rng.below(2 ** 32)] });
+    const answer = running.wait(answerMs) ?? miss();
+    inRow = 0;
+    if (answer.type === 'value') return answer.value;
+    throw new Error(answer.type === 'threw' ? answer.message : answer.type);
+  };
+  return { name, ask, isOff: () => thread === null, close: stop };
+}

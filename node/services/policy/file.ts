@@ -1,0 +1,48 @@
+/** Loads a regulator policy file into a plug-in thread. */
+import { resolve } from 'node:path';
+import { WattmeshError } from '../../util/errors.ts';
+import { createRng, deriveSeed } from '../../util/rng.ts';
+import { loadPlugin } from '../plugins/thread.ts';
+import type { PolicyStep } from './interface.ts';
+
+const ANSWER_MS = 2000;
+
+export interface PolicyFile {
+  readonly name: string;
+  /** The unchecked result. Throws if the policy throws, times out or is disabled. */
+  decide(step: PolicyStep): unknown;
+  close(): void;
+}
+
+/** Each load starts with fresh module variables. `seed` determines `Math.random`. Throws POLICY_FILE. */
+export function loadPolicyFile(path: string, seed: string, workerUrl?: URL): PolicyFile {
+  const rng = createRng(deriveSeed(BigInt(seed), 'policy'));
+  let disabled: string | null = null;
+  const plugin = loadPlugin({
+    path: resolve(path),
+    methods: ['decide'],
+    scriptSeed: BigInt(rng.below(2 ** 32)),
+    answerMs: ANSWER_MS,
+    workerUrl,
+    onSwitchedOff(reason) {
+      disabled = reason;
+    },
+    timeoutError: () => new Error(`timed out after ${ANSWER_MS} ms, or exited; its variables are reset`),
+    fileError: (why) =>
+      new WattmeshError({
+        code: 'POLICY_FILE',
+        message: `${path} is not a regulator policy: ${why}`,
+        remedy:
+          'name an .mjs file like "export default { decide(step) { return {}; } }"; see docs/guides/policies.md',
+        details: { path },
+      }),
+  });
+  return {
+    name: plugin.name,
+    close: plugin.close,
+    decide(step) {
+      if (disabled !== null) throw new Error(`disabled: ${disabled}`);
+      return plugin.ask('decide', [step], rng);
+    },
+  };
+}

@@ -1,0 +1,23 @@
+/** Runs a full simulation with the policy file, if any, at the regulator's node. */
+import { keySeedsOf } from '../../community/genesis.ts';
+import { signerFromSeed } from '../../crypto/ed25519.ts';
+import type { HouseholdRun } from '../../simulation/engine/household-run.ts';
+import { withPolicyFile } from '../policy.ts';
+import { type RunLimits, runUntilFinal } from './checks.ts';
+import type { Community } from './simulated-community.ts';
+
+export function runRegulated(
+  run: HouseholdRun,
+  { preset, manifest, document }: Community,
+  options: Pick<RunLimits, 'steps' | 'signal' | 'onProgress'> & { policyFile?: string | undefined },
+) {
+  const { steps, signal, onProgress, policyFile } = options;
+  const limits = { preset, steps, signal, onProgress };
+  return withPolicyFile(policyFile, { genesis: document.genesis, seed: manifest.seed, steps }, (policy) => {
+    if (policy === undefined) return runUntilFinal(run, limits);
+    const index = manifest.nodes.findIndex(({ roles }) => roles.includes('regulator'));
+    const signer = signerFromSeed(keySeedsOf(manifest, manifest.nodes[index]!).regulator!);
+    const follow = run.nodes[index]!.regulate(policy.regulator, signer);
+    return runUntilFinal(run, { ...limits, policy: { follow, isComplete: policy.isComplete } });
+  });
+}

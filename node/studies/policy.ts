@@ -1,0 +1,32 @@
+/** A policy file for the duration of one simulation. */
+import type { PolicyResult } from '../analytics/kpi/policy.ts';
+import { localeOf } from '../protocol/locale.ts';
+import type { Genesis } from '../protocol/types.ts';
+import { type PolicyReport, policyReportOf } from '../reports/policy.ts';
+import { loadPolicyFile } from '../services/policy/file.ts';
+import type { PolicyStep } from '../services/policy/interface.ts';
+import { createRegulator, type Regulator } from '../services/policy/regulator.ts';
+
+export interface PolicyRun {
+  readonly regulator: Regulator;
+  /** The decisions on all steps are final. */
+  isComplete(): boolean;
+}
+
+/** Calls `run` with the loaded policy, or with undefined if there is no file. Throws POLICY_FILE. */
+export async function withPolicyFile<T>(
+  path: string | undefined,
+  { genesis, seed, steps }: { genesis: Genesis; seed: string; steps: number },
+  run: (policy?: PolicyRun) => Promise<T>,
+): Promise<{ result: T; customPolicy?: PolicyReport }> {
+  if (path === undefined) return { result: await run() };
+  const file = loadPolicyFile(path, seed);
+  const results: PolicyResult[] = [];
+  // Nodes keep trading while the last step becomes final.
+  const decide = (view: PolicyStep) => (view.step < steps ? file.decide(view) : {});
+  const regulator = createRegulator(genesis, { decide }, (result) => results.push(result));
+  const isComplete = () => results.some(({ step }) => step >= steps - 1);
+  const result = await run({ regulator, isComplete }).finally(file.close);
+  const counted = results.filter(({ step }) => step < steps);
+  return { result, customPolicy: policyReportOf(file.name, localeOf(genesis.policy).currency, counted) };
+}
