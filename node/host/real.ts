@@ -33,6 +33,7 @@ import { createAccess, type Served } from './access.ts';
 import { type Assembly, isLight, type LiveNode, type StartOptions, VERSION, wallMs } from './assembly.ts';
 import { createPeerNetwork } from './network.ts';
 import { createPeerSide } from './peer-handlers.ts';
+import { startPolicy } from './policy.ts';
 import { createRuntime, type Runtime } from './runtime.ts';
 import { serveRpc } from './serve.ts';
 import { startVersionGuard } from './version-guard.ts';
@@ -300,9 +301,11 @@ async function serve(node: LiveNode, parts: Served): Promise<string> {
   stack.push({ name: 'rpc', stop: served.stop });
   const guard = startVersionGuard(access, (error) => fail(node, error));
   stack.push({ name: 'version guard', stop: guard.stop });
+  const regulate = startPolicy(node.assembly, access);
   node.onTip = (notice) => {
     served.onTip(notice);
     guard.onTip();
+    regulate?.();
   };
   return served.url;
 }

@@ -1,8 +1,11 @@
-/** The RPC handlers over a simulated node: reading only. */
+/** The RPC handlers over a simulated node, which only read, and the regulator's access. */
 
 import { createHandlers } from '../../api/index.ts';
+import { followChain } from '../../api/policy-follower.ts';
 import type { Miner } from '../../miner/miner.ts';
 import type { Network } from '../../p2p/interface.ts';
+import { transactionIdHex } from '../../protocol/codec.ts';
+import type { Signer } from '../../protocol/signing.ts';
 import type { RpcClient } from '../../rpc/client.ts';
 import { answerOf } from '../../rpc/client-errors.ts';
 import { createDispatcher } from '../../rpc/dispatch.ts';
@@ -10,6 +13,7 @@ import { DEFAULT_LIMITS } from '../../rpc/limits.ts';
 import { verifyChain } from '../../services/chain/verify-chain.ts';
 import { type MemberServices, withMember } from '../../services/member/member-services.ts';
 import type { NodeAccess } from '../../services/node-access.ts';
+import type { Regulator } from '../../services/policy/regulator.ts';
 import { assert, WattmeshError } from '../../util/errors.ts';
 import type { HouseholdNode } from './members.ts';
 import { type Machine, wallMs } from './world.ts';
@@ -29,7 +33,7 @@ function refuse(): never {
 export function createAccess(given: {
   machine: Machine;
   node: HouseholdNode;
-  services: MemberServices;
+  services?: MemberServices;
   /** Hashes that this node has performed. */
   hashesTotal: () => number;
 }): NodeAccess {
@@ -38,7 +42,7 @@ export function createAccess(given: {
   assert(core !== null && store !== null, 'the machine is up');
   const isMiner = machine.options.miner !== null && node.config.roles.includes('miner');
   return {
-    config: withMember(node.config, services),
+    config: services ? withMember(node.config, services) : node.config,
     dataDir: '',
     version: AGENT,
     startedMs: world.startMs,
@@ -48,7 +52,7 @@ export function createAccess(given: {
     network: networkOf(machine, node.peerId),
     miner: isMiner ? minerOf(given, hashesTotal) : null,
     get agent() {
-      return services.agent;
+      return services?.agent ?? null;
     },
     agentFailures: () => 0,
     signer: node.keys.account,
@@ -62,6 +66,17 @@ export function createAccess(given: {
     unready: () => [],
     shutdown: refuse,
   };
+}
+
+/** Runs a policy on a machine; see `followChain`. */
+export function attachRegulator(machine: Machine, node: HouseholdNode, regulator: Regulator, signer: Signer) {
+  // The core answers later; the follower reissues a transaction that did not reach the mempool.
+  const submit: NodeAccess['submit'] = async (transaction) => {
+    machine.deliver({ type: 'submit', requestId: 0, transaction });
+    return { idHex: transactionIdHex(transaction), violation: null };
+  };
+  const access = createAccess({ machine, node, hashesTotal: refuse });
+  return followChain({ ...access, regulator: signer, submit }, regulator);
 }
 
 function networkOf(machine: Machine, peerId: string): Network {

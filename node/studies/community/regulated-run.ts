@@ -1,6 +1,7 @@
 /** Runs a full simulation with the policy file, if any, at the regulator's node. */
 import { keySeedsOf } from '../../community/genesis.ts';
 import { signerFromSeed } from '../../crypto/ed25519.ts';
+import { attachRegulator } from '../../simulation/engine/household-access.ts';
 import type { HouseholdRun } from '../../simulation/engine/household-run.ts';
 import { withPolicyFile } from '../policy.ts';
 import { type RunLimits, runUntilFinal } from './checks.ts';
@@ -8,7 +9,7 @@ import type { Community } from './simulated-community.ts';
 
 export function runRegulated(
   run: HouseholdRun,
-  { preset, manifest, document }: Community,
+  { preset, manifest, document, nodes }: Community,
   options: Pick<RunLimits, 'steps' | 'signal' | 'onProgress'> & { policyFile?: string | undefined },
 ) {
   const { steps, signal, onProgress, policyFile } = options;
@@ -17,7 +18,13 @@ export function runRegulated(
     if (policy === undefined) return runUntilFinal(run, limits);
     const index = manifest.nodes.findIndex(({ roles }) => roles.includes('regulator'));
     const signer = signerFromSeed(keySeedsOf(manifest, manifest.nodes[index]!).regulator!);
-    const follow = run.nodes[index]!.regulate(policy.regulator, signer);
+    const { machines } = run.simulation;
+    const follow = attachRegulator(
+      machines[index % machines.length]!,
+      nodes[index]!,
+      policy.regulator,
+      signer,
+    );
     return runUntilFinal(run, { ...limits, policy: { follow, isComplete: policy.isComplete } });
   });
 }
