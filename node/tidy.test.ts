@@ -38,7 +38,7 @@ const MAY_IMPORT: Record<string, string> = {
   config: 'files time',
   community: 'config crypto feeds files forecast household market profiles tables tariffs time',
   services:
-    'agent community config consensus core crypto feeds files forecast household log market metering miner p2p rpc storage tariffs time',
+    'agent analytics community config consensus core crypto feeds files forecast household log market metering miner p2p rpc storage tariffs time',
   api: 'agent analytics community config consensus core market metering p2p rpc services tariffs time',
   host: 'api community config consensus core crypto files log market metrics miner p2p rpc services storage',
   proofs: 'consensus crypto market rpc',
@@ -48,12 +48,12 @@ const MAY_IMPORT: Record<string, string> = {
     'agent analytics api community config consensus core crypto feeds files forecast host household market metering miner p2p reports rpc services storage',
   studies:
     'agent analytics charts community config consensus crypto feeds files forecast household market p2p reports services simulation tables tariffs time',
-  library: 'agent community consensus market proofs rpc studies',
+  library: 'agent community consensus market proofs rpc services studies',
   dashboard: 'billing charts consensus market rpc',
   'testnet/setup': 'community config feeds files p2p services',
   'testnet/launcher': 'community config feeds files p2p reports rpc services testnet/setup',
   'testnet/checks': 'community config market reports rpc testnet/launcher',
-  'testnet/run': 'community files market reports rpc testnet/checks testnet/launcher',
+  'testnet/run': 'analytics community files market reports rpc testnet/checks testnet/launcher',
   'testnet/byzantine': 'consensus crypto market p2p rpc',
   'testnet/chaos':
     'community config files p2p reports rpc testnet/byzantine testnet/checks testnet/launcher testnet/setup',
