@@ -226,13 +226,9 @@ export const NodeConfig = z.strictObject({
         .meta({ description: 'Minimum log level; silent: no logging.' }),
     })
     .meta({ description: 'Logging, as JSON lines.' }),
-  policyFile: z
-    .string()
-    .min(1)
-    .optional()
-    .meta({
-      description: 'Custom regulator policy file, relative to the data folder; needs the regulator key.',
-    }),
+  policyFile: z.string().min(1).optional().meta({
+    description: 'Custom regulator policy file, relative to the data folder; needs the regulator key.',
+  }),
   dev: z.boolean().default(false).meta({
     description:
       'Development mode: allows fewer than ten miners, and link and clock fault injection over RPC.',
