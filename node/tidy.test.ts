@@ -40,7 +40,7 @@ const MAY_IMPORT: Record<string, string> = {
   services:
     'agent analytics community config consensus core crypto feeds files forecast household log market metering miner p2p rpc storage tariffs time',
   api: 'agent analytics community config consensus core market metering p2p rpc services tariffs time',
-  host: 'api community config consensus core crypto files log market metrics miner p2p rpc services storage',
+  host: 'api community config core crypto files log market metrics miner p2p rpc services storage',
   proofs: 'consensus crypto market rpc',
   reports: 'analytics charts community consensus crypto files market proofs rpc tariffs time',
   billing: 'files market profiles reports rpc tables',
