@@ -5,7 +5,7 @@ import { browserVerifier } from '../dashboard/pages/ledger/signature.ts';
 import { isAcceptableKey, type Verifier, verifySignature } from '../protocol/signing.ts';
 import vectors from '../protocol/vectors/mixed-order.json' with { type: 'json' };
 import { fromHex } from '../util/bytes.ts';
-import { loadVerifier, signerFromSeed } from './ed25519.ts';
+import { loadVerifier, SIGNERS, signerFromSeed } from './ed25519.ts';
 
 const cofactored: Verifier = {
   verify: (publicKey, message, signature) => ed25519.verify(signature, message, publicKey, { zip215: false }),
@@ -45,6 +45,17 @@ describe.each(Object.entries(verifiers))('the %s verifier', (_name, verifier) =>
       { seed: 11, numRuns: 30 },
     );
   });
+});
+
+it.each(hasSodium ? (['node', 'sodium'] as const) : (['node'] as const))('%s signs as noble does', (name) => {
+  fc.assert(
+    fc.property(fc.uint8Array({ minLength: 32, maxLength: 32 }), fc.uint8Array(), (seed, message) => {
+      const { publicKey, sign } = SIGNERS[name](seed);
+      expect(publicKey).toEqual(ed25519.getPublicKey(seed));
+      expect([sign(message), sign(seed)]).toEqual([ed25519.sign(message, seed), ed25519.sign(seed, seed)]);
+    }),
+    { seed: 12, numRuns: 30 },
+  );
 });
 
 describe('a library that verifies with the cofactor', () => {

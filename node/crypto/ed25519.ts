@@ -10,8 +10,32 @@ const SPKI_PREFIX = Buffer.from('302a300506032b6570032100', 'hex');
 /** Parsed public keys kept: parsing costs as much as a third of a verification. */
 const KEY_CACHE_MAX = 4096;
 
-/** A signer from a 32-byte seed (RFC 8032). */
+let signingLibrary: 'sodium' | 'node' | undefined;
+
+/** A signer from a 32-byte seed. RFC 8032 signatures are deterministic, so both libraries give the same bytes. */
 export function signerFromSeed(seed: Uint8Array): Signer {
+  signingLibrary ??= loadVerifier().name;
+  return SIGNERS[signingLibrary](seed);
+}
+
+export const SIGNERS = { sodium: createSodiumSigner, node: createNodeSigner };
+
+function createSodiumSigner(seed: Uint8Array): Signer {
+  const sodium = loadSodium();
+  const publicKey = new Uint8Array(32);
+  const secretKey = new Uint8Array(64);
+  const signature = new Uint8Array(64);
+  sodium.crypto_sign_seed_keypair(publicKey, secretKey, seed);
+  return {
+    publicKey,
+    sign(message) {
+      sodium.crypto_sign_detached(signature, message, secretKey);
+      return signature.slice();
+    },
+  };
+}
+
+function createNodeSigner(seed: Uint8Array): Signer {
   const key = createPrivateKey({ key: Buffer.concat([PKCS8_PREFIX, seed]), format: 'der', type: 'pkcs8' });
   const spki = createPublicKey(key).export({ format: 'der', type: 'spki' });
   return {
@@ -36,11 +60,15 @@ function createNodeVerifier(): Verifier {
 }
 
 interface Sodium {
+  crypto_sign_seed_keypair(publicKey: Uint8Array, secretKey: Uint8Array, seed: Uint8Array): void;
+  crypto_sign_detached(signature: Uint8Array, message: Uint8Array, secretKey: Uint8Array): void;
   crypto_sign_verify_detached(signature: Uint8Array, message: Uint8Array, publicKey: Uint8Array): boolean;
 }
 
+const loadSodium = () => createRequire(import.meta.url)('sodium-native') as Sodium;
+
 function createSodiumVerifier(): Verifier {
-  const sodium = createRequire(import.meta.url)('sodium-native') as Sodium;
+  const sodium = loadSodium();
   return {
     verify: (publicKey, message, signature) =>
       sodium.crypto_sign_verify_detached(signature, message, publicKey),
