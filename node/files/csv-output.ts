@@ -1,11 +1,24 @@
 /** The writer of every CSV file: RFC 4180 with line feeds, safe to open in a spreadsheet. */
-import { stringify } from 'csv-stringify/sync';
 
 /** Null is an empty cell. Exact amounts may be given as decimal strings, such as `-0.000000001`. */
 export type CsvCell = string | number | bigint | boolean | null;
 
 const NEGATIVE_DECIMAL = /^-\d+(\.\d+)?(e[+-]?\d+)?$/;
-const FORMULA_ESCAPE = /^'(?=[-=+@\t\r\uFF1D\uFF0B\uFF0D\uFF20])/;
+const FORMULA = /^[-=+@\t\r\uFF1D\uFF0B\uFF0D\uFF20]/;
+const NEEDS_QUOTES = /[",\r\n]/;
+
+function textField(text: string, isQuoted: boolean): string {
+  const safe = FORMULA.test(text) && (isQuoted || !NEGATIVE_DECIMAL.test(text)) ? `'${text}` : text;
+  return (isQuoted && text !== '') || NEEDS_QUOTES.test(text) ? `"${safe.replaceAll('"', '""')}"` : safe;
+}
+
+/** Inspects text cells only. csv-stringify scans every number too, and a study writes tens of millions. */
+function csvLine(cells: readonly CsvCell[], quotedIndex: number): string {
+  const fields = cells.map((cell, i) =>
+    typeof cell === 'string' ? textField(cell, i === quotedIndex) : cell,
+  );
+  return `${fields.join(',')}\n`;
+}
 
 /** A header line and the rows. Text that a spreadsheet would evaluate gets a leading apostrophe; numbers never do. */
 export function csvText(
@@ -14,21 +27,11 @@ export function csvText(
   options: { alwaysQuote?: string; header?: boolean } = {},
 ): string {
   const quotedIndex = options.alwaysQuote === undefined ? -1 : columns.indexOf(options.alwaysQuote);
-  return stringify([...rows], {
-    header: options.header ?? true,
-    columns: [...columns],
-    escape_formulas: true,
-    cast: {
-      boolean: String,
-      string(value, { header, index }) {
-        if (!header && index === quotedIndex) return { value, quoted: true };
-        return NEGATIVE_DECIMAL.test(value) ? { value, escape_formulas: false } : value;
-      },
-    },
-  });
+  const header = options.header === false ? '' : csvLine(columns, -1);
+  return header + rows.map((row) => csvLine(row.slice(0, columns.length), quotedIndex)).join('');
 }
 
 /** The original text of a parsed cell that `csvText` wrote. */
 export function unescapeFormula(cell: string): string {
-  return cell.replace(FORMULA_ESCAPE, '');
+  return cell.startsWith("'") && FORMULA.test(cell.slice(1)) ? cell.slice(1) : cell;
 }
