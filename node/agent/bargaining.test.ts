@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ASK, BID } from '../market/clearing/interface.ts';
 import { createTestGenesis } from '../market/testing/helpers.ts';
@@ -238,6 +239,31 @@ describe('what others say before this member knows what it wants', () => {
 });
 
 describe('a step', () => {
+  it('skips only ticks without effect: it acts as on empty tips, which are never skipped', () => {
+    const moment = fc.record({ gapMs: fc.nat(400), action: fc.nat(24) });
+    fc.assert(
+      fc.property(fc.array(moment, { minLength: 80, maxLength: 80 }), (moments) => {
+        const play = (isTip: boolean) => {
+          const buyer = bargainingOf(2, { quietUntilHeight: 11 });
+          buyer.open(mandateOf(BID), viewAt(START_MS));
+          let [nowMs, height] = [START_MS, 10];
+          const effects = moments.map(({ gapMs, action }) => {
+            nowMs += gapMs;
+            if (action < 2) height++;
+            else if (action < 6) hear(buyer, intentOf(action), nowMs);
+            else if (action === 6) buyer.open(mandateOf(ASK, { step: STEP + 1 }), viewAt(nowMs));
+            return isTip
+              ? tip(buyer, nowMs, {}, height)
+              : buyer.step(tickAt(nowMs), viewAt(nowMs, { height }));
+          });
+          return { effects, decisions: buyer.decisions() };
+        };
+        expect(play(false)).toEqual(play(true));
+      }),
+      { seed: 26, numRuns: 50 },
+    );
+  });
+
   it('wants ticks while it is negotiated, and some after', () => {
     const buyer = bargainingOf(2);
     expect(buyer.nextTickMs()).toBeNull();

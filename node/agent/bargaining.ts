@@ -94,6 +94,9 @@ interface Table {
   readonly decisions: NegotiationDecision[];
   /** Others may decide a block sooner: what they would like is kept until this member knows what it wants. */
   readonly early: Map<number, Intent[]>;
+  /** Ticks at `height` before this time are skipped, as they would have no effect. */
+  idleUntilMs: number;
+  height: number;
   closedBefore: number;
   nowMs: number;
 }
@@ -105,6 +108,8 @@ export function createBargaining(options: BargainingOptions): Bargaining {
     history: new Map(),
     decisions: [],
     early: new Map(),
+    idleUntilMs: 0,
+    height: 0,
     closedBefore: 0,
     nowMs: 0,
   };
@@ -115,6 +120,7 @@ export function createBargaining(options: BargainingOptions): Bargaining {
       if (negotiators.has(mandate.step)) return;
       const negotiator = openNegotiator(options, table, mandate, view);
       negotiators.set(mandate.step, { negotiator, endMs: mandate.endMs });
+      table.idleUntilMs = 0;
       hearEarly(table, mandate);
     },
     step(event, view) {
@@ -123,7 +129,11 @@ export function createBargaining(options: BargainingOptions): Bargaining {
       if (event.type === 'tip') remember(table, event.news);
       if (event.type === 'intent' && !negotiators.has(event.intent.step)) keepEarly(table, event.intent);
       const height = view?.height ?? 0;
-      return eventsOf(event, height, table.nowMs).flatMap((wanted) => deliver(table, wanted));
+      if (event.type === 'tick' && height === table.height && table.nowMs < table.idleUntilMs) return [];
+      table.height = height;
+      const effects: AgentEffect[] = [];
+      for (const wanted of eventsOf(event, height, table.nowMs)) effects.push(...deliver(table, wanted));
+      return effects;
     },
     remainingWh: (step) => negotiators.get(step)?.negotiator.remainingWh() ?? null,
     contractedWh: (step) =>
@@ -138,8 +148,10 @@ export function createBargaining(options: BargainingOptions): Bargaining {
         : open.negotiator.hasRoomFor(what);
     },
     nextTickMs() {
-      const running = [...negotiators.values()].some(({ endMs }) => table.nowMs < endMs + 10 * TICK_MS);
-      return running ? table.nowMs + TICK_MS : null;
+      for (const { endMs } of negotiators.values()) {
+        if (table.nowMs < endMs + 10 * TICK_MS) return table.nowMs + TICK_MS;
+      }
+      return null;
     },
     decisions: () => table.decisions,
     closeBefore(step) {
@@ -276,13 +288,17 @@ function eventsOf(
 
 function deliver(table: Table, { step, event }: Wanted): AgentEffect[] {
   const effects: AgentEffect[] = [];
+  let idleUntilMs = event.type === 'tick' ? Number.POSITIVE_INFINITY : 0;
+  table.idleUntilMs = 0;
   for (const [open, { negotiator }] of table.negotiators) {
     if (step !== null && step !== open) continue;
     for (const effect of negotiator.step(event)) {
       const performed = perform(table, effect);
       if (performed !== null) effects.push(performed);
     }
+    if (event.type === 'tick') idleUntilMs = Math.min(idleUntilMs, negotiator.idleUntilMs());
   }
+  table.idleUntilMs = idleUntilMs;
   return effects;
 }
 

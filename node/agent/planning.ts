@@ -3,7 +3,7 @@ import { type Battery, type BatteryBounds, powerLimitWh } from '../household/bat
 import { BPS_ONE } from '../protocol/units.ts';
 import type { HomeEnergy } from './home-forecast.ts';
 import type { PriceBand } from './pricing.ts';
-import { levelWh, type Opportunities, storageValue, type ValueCurve } from './storage-value.ts';
+import { levelWh, type Opportunities, storageValue, type Tranche, type ValueCurve } from './storage-value.ts';
 
 export const DISPATCHERS = ['look-ahead', 'greedy'] as const;
 export type Dispatcher = (typeof DISPATCHERS)[number];
@@ -114,6 +114,17 @@ function askPremium(refillPrice: number | null, prices: PriceBand): number {
   return Math.max(0, Math.ceil(refillPrice) + 1 - priceAt(prices, ASK_POSITION - LATER_POSITION));
 }
 
+const NONE: readonly Tranche[] = [];
+
+const within = (wh: number, limitWh: number) => Math.max(0, Math.min(limitWh, wh));
+
+/** Appends a tranche of whole Wh unless it is empty, as most are. */
+function extend(tranches: readonly Tranche[], wh: number, price: number): readonly Tranche[] {
+  if (wh < 1) return tranches;
+  const tranche = { wh: Math.floor(wh), price };
+  return tranches === NONE ? [tranche] : [...tranches, tranche];
+}
+
 function opportunitiesOf(
   { battery, durationMs, refillPrice }: Planning,
   step: StepForecast,
@@ -123,13 +134,8 @@ function opportunitiesOf(
   const netWh = Math.round(scenario.load * loadWh - scenario.pv * pvWh);
   const demandWh = Math.round(step.demandWh * (step.demandWh > 0 ? scenario.demand : scenario.surplus));
   const limitWh = powerLimitWh(battery.powerW, durationMs);
-  const within = (wh: number) => Math.max(0, Math.min(limitWh, wh));
   const efficiency = battery.efficiencyBps / BPS_ONE;
-  const charge = (wh: number, price: number) => ({
-    wh: Math.floor(wh * efficiency),
-    price: price / efficiency,
-  });
-  const discharge = (wh: number, price: number) => ({ wh, price: price - battery.wearMicroEurPerKwh });
+  const wear = battery.wearMicroEurPerKwh;
   const local =
     demandWh > 0
       ? priceAt(prices, ASK_POSITION - LATER_POSITION) + askPremium(refillPrice, prices)
@@ -137,20 +143,16 @@ function opportunitiesOf(
   // Between the home's own flow and that flow with the neighbours', the local price applies; beyond, the aggregator's.
   const lowWh = netWh + Math.min(0, demandWh);
   const highWh = netWh + Math.max(0, demandWh);
-  return {
-    charges: [
-      charge(within(-highWh), prices.sellMicroEurPerKwh),
-      charge(within(-lowWh) - within(-highWh), local),
-      {
-        wh: refillPrice === null ? 0 : Math.floor((limitWh - within(-lowWh)) * efficiency),
-        price: gridChargePrice(battery, prices),
-      },
-    ],
-    discharges: [
-      discharge(within(lowWh), prices.buyMicroEurPerKwh),
-      discharge(within(highWh) - within(lowWh), local),
-    ],
-  };
+  const ownSurplusWh = within(-highWh, limitWh);
+  const surplusWh = within(-lowWh, limitWh);
+  const ownDeficitWh = within(lowWh, limitWh);
+  let charges = extend(NONE, ownSurplusWh * efficiency, prices.sellMicroEurPerKwh / efficiency);
+  charges = extend(charges, (surplusWh - ownSurplusWh) * efficiency, local / efficiency);
+  if (refillPrice !== null) {
+    charges = extend(charges, (limitWh - surplusWh) * efficiency, gridChargePrice(battery, prices));
+  }
+  const ownUse = extend(NONE, ownDeficitWh, prices.buyMicroEurPerKwh - wear);
+  return { charges, discharges: extend(ownUse, within(highWh, limitWh) - ownDeficitWh, local - wear) };
 }
 
 /** The value of the charge after the first step of `day`. */
@@ -167,10 +169,15 @@ function curveOf(options: Planning, day: readonly StepForecast[], scenario: Scen
 
 /** Plans the first step of `day`. The battery never sells to the aggregator. */
 export function planBattery(given: PlanOptions, day: readonly StepForecast[]): BatteryPlan {
-  const options = { ...given, refillPrice: refillPriceOf(given, day) };
+  const options = { refillPrice: refillPriceOf(given, day), ...given };
   const { battery, durationMs, reserveWh } = options;
   const { loadWh, pvWh, prices } = day[0]!;
   const curve = curveOf(options, day, options.isTrading ? SELLING : OWN_HOME);
+  let cachedBuyingCurve: ValueCurve | undefined;
+  const buyingCurve = () => {
+    cachedBuyingCurve ??= curveOf(options, day, buying(options.confidence));
+    return cachedBuyingCurve;
+  };
   const efficiency = battery.efficiencyBps / BPS_ONE;
   const wear = battery.wearMicroEurPerKwh;
   const limitWh = powerLimitWh(battery.powerW, durationMs);
@@ -192,7 +199,7 @@ export function planBattery(given: PlanOptions, day: readonly StepForecast[]): B
   let floorWh = levelWh(curve, keptAbove);
   // Importing in order to keep the charge is a purchase, and is judged like one.
   if (floorWh > 0 && options.isTrading) {
-    floorWh = Math.min(floorWh, levelWh(curveOf(options, day, buying(options.confidence)), keptAbove));
+    floorWh = Math.min(floorWh, levelWh(buyingCurve(), keptAbove));
   }
   return {
     bounds: {
@@ -204,10 +211,7 @@ export function planBattery(given: PlanOptions, day: readonly StepForecast[]): B
     },
     gridWh(storedWh) {
       if (options.refillPrice === null) return 0;
-      const targetWh = levelWh(
-        curveOf(options, day, buying(options.confidence)),
-        gridChargePrice(battery, prices),
-      );
+      const targetWh = levelWh(buyingCurve(), gridChargePrice(battery, prices));
       const chargeWh = Math.min(limitWh, Math.floor((targetWh - storedWh) / efficiency));
       return chargeWh > 0 ? Math.max(0, loadWh - pvWh + chargeWh) : 0;
     },
@@ -216,15 +220,7 @@ export function planBattery(given: PlanOptions, day: readonly StepForecast[]): B
       limitMicroEurPerKwh: ask,
     }),
     bid: (storedWh) => ({
-      energyWh: Math.max(
-        0,
-        meterWh(
-          curveOf(options, day, buying(options.confidence)),
-          storedWh,
-          bid + prices.chargesMicroEurPerKwh,
-          0,
-        ),
-      ),
+      energyWh: Math.max(0, meterWh(buyingCurve(), storedWh, bid + prices.chargesMicroEurPerKwh, 0)),
       limitMicroEurPerKwh: bid,
     }),
   };

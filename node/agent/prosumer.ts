@@ -94,9 +94,8 @@ export function createProsumer(options: ProsumerOptions): Agent {
     step: (event) => onEvent(prosumer, event),
     guide: trader.guide,
     nextTickMs() {
-      const orders = [...prosumer.open.values()].map(({ orderAtMs }) => orderAtMs);
-      const talk = prosumer.bargaining?.nextTickMs() ?? null;
-      const next = Math.min(...orders, talk ?? Number.POSITIVE_INFINITY);
+      let next = prosumer.bargaining?.nextTickMs() ?? Number.POSITIVE_INFINITY;
+      for (const { orderAtMs } of prosumer.open.values()) next = Math.min(next, orderAtMs);
       return Number.isFinite(next) ? next : null;
     },
     decisions: () => prosumer.decisions,
@@ -115,7 +114,6 @@ function onEvent(prosumer: Prosumer, event: AgentEvent): AgentEffect[] {
     prosumer.trader.learn(event.delivered);
     return [];
   }
-  const effects: AgentEffect[] = [];
   if (event.type === 'tip') {
     prosumer.view = event.view;
     prosumer.outlook.observe(event.view);
@@ -123,8 +121,8 @@ function onEvent(prosumer: Prosumer, event: AgentEvent): AgentEffect[] {
     prosumer.trader.news(event.news);
     decide(prosumer, event.view, event.nowMs);
   }
-  effects.push(...(prosumer.bargaining?.step(event, prosumer.view) ?? []));
-  effects.push(...placeOrders(prosumer, event.nowMs));
+  const effects = prosumer.bargaining?.step(event, prosumer.view) ?? [];
+  if (prosumer.open.size > 0) effects.push(...placeOrders(prosumer, event.nowMs));
   return effects;
 }
 
@@ -164,8 +162,9 @@ function mandateOf(decision: Decision, time: Pick<Mandate, 'startMs' | 'endMs'>)
 /** Orders for what negotiation has left of the decisions whose time has come. */
 function placeOrders(prosumer: Prosumer, nowMs: number): AgentEffect[] {
   const effects: AgentEffect[] = [];
-  for (const [step, { decision, orderAtMs }] of prosumer.open) {
+  for (const { decision, orderAtMs } of prosumer.open.values()) {
     if (nowMs < orderAtMs) continue;
+    const { step } = decision;
     prosumer.open.delete(step);
     const energyWh = prosumer.bargaining?.remainingWh(step) ?? decision.energyWh;
     decision.contractedWh = decision.energyWh - energyWh;

@@ -46,8 +46,15 @@ function scarcityShift(
   const { tariff } = options;
   const marginMicroEurPerKwh = riskMargin(tariff);
   const [demandWh, supplyWh] = [totals[BID]!, totals[ASK]!];
-  const given = { expectedMicroEurPerKwh, tariff, slackMicroEurPerKwh, marginMicroEurPerKwh };
-  return scarcityPrice({ ...given, demandWh, supplyWh }) - expectedMicroEurPerKwh;
+  const given = {
+    expectedMicroEurPerKwh,
+    tariff,
+    slackMicroEurPerKwh,
+    marginMicroEurPerKwh,
+    demandWh,
+    supplyWh,
+  };
+  return scarcityPrice(given) - expectedMicroEurPerKwh;
 }
 
 /** Prices with every partner, from the public expectations moved by `shift`. */

@@ -170,6 +170,8 @@ export interface MessageCount {
 }
 
 export interface Negotiator {
+  /** Valid directly after a tick: further ticks at that height have no effect before this time. */
+  idleUntilMs(): number;
   step(event: NegotiationEvent): NegotiationEffect[];
   /** Neither offered nor promised. */
   freeWh(): number;

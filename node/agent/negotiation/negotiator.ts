@@ -103,6 +103,7 @@ export function createNegotiator(options: NegotiatorOptions): Negotiator {
       handle(session, pace, event);
       return session.effects;
     },
+    idleUntilMs: () => idleUntilMs(session, pace),
     freeWh: () => session.commitments.freeWh(),
     remainingWh: () => Math.max(0, quantityWh - session.commitments.committedWh()),
     contracts: () => session.commitments.contracts(),
@@ -246,6 +247,17 @@ function handleTick(session: Session, pace: Pace): void {
     intents.settle();
     attempt(session, pace);
   }
+}
+
+/** The earliest of the deadlines that `handleTick` compares the clock with. */
+function idleUntilMs(session: Session, pace: Pace): number {
+  if (elapsedBps(session) < GATHERING_BPS) return session.nowMs;
+  let untilMs = pace.ended ? Number.POSITIVE_INFINITY : session.options.endMs;
+  if (pace.nextAttemptMs > session.nowMs) untilMs = Math.min(untilMs, pace.nextAttemptMs);
+  for (const { phase, deadlineMs } of session.dialogues.values()) {
+    if (phase === 'open') untilMs = Math.min(untilMs, deadlineMs);
+  }
+  return untilMs;
 }
 
 function publishIntent(session: Session, pace: Pace): void {
