@@ -122,9 +122,12 @@ function createSyntheticPower<Attributes extends HouseholdAttributes>(
   };
   const drawPv = (index: number, { roof, temperatureCentiC }: Draft): void => {
     const { pvWp, location } = options;
+    // One object for all ticks: on Node 20 a spread costs more than the solar model.
+    const system = { utcMs: 0, pvWp, temperatureCentiC, ...location };
     for (let tick = 0; tick < TICKS_PER_HOUR; tick++) {
       const utcMs = index * HOUR_MS + tick * TICK_MS + TICK_MS / 2;
-      const clearW = world.clearSkyPvW({ ...location, utcMs, pvWp, temperatureCentiC });
+      system.utcMs = utcMs;
+      const clearW = world.clearSkyPvW(system);
       const pvW = clearW === 0 ? 0 : (clearW * world.clearnessBpsAt(utcMs) * roof) / BPS_ONE;
       trace.pvW[tick] = Math.max(0, Math.min(pvWp, pvW));
     }

@@ -50,9 +50,13 @@ export function transactionMessage(genesisRoot: Uint8Array, body: TransactionBod
 /** By what is signed, which is never changed: a signature is checked at the mempool's door and in the block. */
 const messages = new WeakMap<object, { genesisRoot: Uint8Array; message: Uint8Array }>();
 
-function rememberedMessage(signed: object, genesisRoot: Uint8Array, make: () => Uint8Array): Uint8Array {
+export function rememberedMessage(
+  signed: object,
+  genesisRoot: Uint8Array,
+  make: () => Uint8Array,
+): Uint8Array {
   const known = messages.get(signed);
-  if (known?.genesisRoot === genesisRoot) return known.message;
+  if (known !== undefined && equalBytes(known.genesisRoot, genesisRoot)) return known.message;
   const message = make();
   messages.set(signed, { genesisRoot, message });
   return message;

@@ -13,8 +13,21 @@ function checkInteger(value: number, min: number, max: number): void {
   }
 }
 
+const leaf = new Uint8Array(32);
+const leafViews: ByteViews = { uint8Array: leaf, dataView: new DataView(leaf.buffer) };
+
+/** Computes Merkle leaves in one shared buffer; the library allocates two views for every number. */
+class NumberType extends UintNumberType {
+  override hashTreeRootInto(value: number, output: Uint8Array, offset: number): void {
+    // Clears the eight bytes that the widest number occupies.
+    leafViews.dataView.setFloat64(0, 0);
+    this.value_serializeToBytes(leafViews, 0, value);
+    output.set(leaf, offset);
+  }
+}
+
 /** An unsigned integer of 1, 2, 4 or 8 bytes; 8-byte ones end at 2^53 - 1. Throws RangeError both ways. */
-class CheckedUintType extends UintNumberType {
+class CheckedUintType extends NumberType {
   private readonly max: number;
 
   constructor(byteLength: 1 | 2 | 4 | 8) {
@@ -52,7 +65,7 @@ class CheckedUintType extends UintNumberType {
 const INT32_OFFSET = 2 ** 31;
 
 /** A signed integer in -2^31..2^31-1, stored as the unsigned 32-bit number `value + 2^31`. */
-class OffsetInt32Type extends UintNumberType {
+class OffsetInt32Type extends NumberType {
   constructor() {
     super(4);
   }

@@ -72,5 +72,5 @@ export function centralEuropeanTime(utcMs: number): CivilTime & { readonly offse
   const { year } = utcTime(utcMs);
   const summer = utcMs >= lastSundayUtcMs(year, 3) && utcMs < lastSundayUtcMs(year, 10);
   const offsetMs = summer ? 2 * HOUR_MS : HOUR_MS;
-  return { ...utcTime(utcMs + offsetMs), offsetMs };
+  return Object.assign(utcTime(utcMs + offsetMs), { offsetMs });
 }

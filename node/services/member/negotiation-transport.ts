@@ -140,7 +140,14 @@ const TYPES = ['propose', 'counter', 'accept', 'reject'] as const;
 
 function frameOf(from: number, to: number, message: NegotiationMessage): FrameBody {
   const { step, opener, number, round, type } = message;
-  const empty = {
+  const base = {
+    from,
+    to,
+    step,
+    opener,
+    number,
+    round,
+    type: TYPES.indexOf(type),
     seller: 0,
     buyer: 0,
     energyWh: 0,
@@ -150,7 +157,6 @@ function frameOf(from: number, to: number, message: NegotiationMessage): FrameBo
     reason: 0,
     contractSignature: NO_SIGNATURE,
   };
-  const base = { ...empty, from, to, step, opener, number, round, type: TYPES.indexOf(type) };
   switch (message.type) {
     case 'accept':
       return { ...base, sequence: message.sequence, contractSignature: message.signature };
@@ -169,16 +175,16 @@ function messageOf(body: FrameBody): NegotiationMessage | null {
   const type = TYPES[body.type];
   switch (type) {
     case 'accept':
-      return { ...id, type, sequence, signature: body.contractSignature };
+      return { type, sequence, signature: body.contractSignature, ...id };
     case 'reject': {
       const reason = REJECT_REASONS[body.reason];
-      return reason === undefined ? null : { ...id, type, reason };
+      return reason === undefined ? null : { type, reason, ...id };
     }
     case undefined:
       return null;
     default: {
       const { seller, buyer, energyWh, priceMicroEurPerKwh, expiryHeight } = body;
-      return { ...id, type, seller, buyer, energyWh, priceMicroEurPerKwh, expiryHeight, sequence };
+      return { type, seller, buyer, energyWh, priceMicroEurPerKwh, expiryHeight, sequence, ...id };
     }
   }
 }

@@ -2,8 +2,21 @@
 import type { Priors } from '../../agent/outlook.ts';
 import { usualTemperatureAt } from '../../feeds/climate.ts';
 import { typicalPriceAt } from '../../feeds/synthetic-year.ts';
+import { createLru } from '../../util/lru.ts';
+
+/** Every forecast asks for the same hours again, and each costs a time zone lookup. */
+const typicalPrices = createLru<number, number>(1024);
+
+function cachedTypicalPriceAt(utcMs: number): number {
+  let price = typicalPrices.get(utcMs);
+  if (price === undefined) {
+    price = typicalPriceAt(utcMs);
+    typicalPrices.set(utcMs, price);
+  }
+  return price;
+}
 
 export const PRIORS: Priors = {
-  priceEurPerMwh: typicalPriceAt,
+  priceEurPerMwh: cachedTypicalPriceAt,
   temperatureCentiC: usualTemperatureAt,
 };

@@ -6,6 +6,7 @@ import type { DeliveredStep } from '../../agent/interface.ts';
 import type { NegotiationEffort } from '../../analytics/kpi/welfare-kpis.ts';
 import { loadVerifier } from '../../crypto/ed25519.ts';
 import { installHasher } from '../../crypto/hasher.ts';
+import { loadBatchHasher } from '../../miner/native-hash.ts';
 import type { GenesisDocument } from '../../protocol/genesis-file.ts';
 import type { RpcClient } from '../../rpc/client.ts';
 import type { MemberServices } from '../../services/member/member-services.ts';
@@ -17,7 +18,7 @@ import type { HouseholdNode } from './members.ts';
 import { createSimMembers } from './members.ts';
 import { GOOD_LINKS } from './network.ts';
 import { createSimulation, type Simulation } from './simulation.ts';
-import { realWork, type WorkPort } from './work.ts';
+import { createRealWork, type WorkPort } from './work.ts';
 
 export interface HouseholdRunOptions {
   /** Links, delays and the times at which work succeeds follow from it. */
@@ -36,7 +37,7 @@ export interface HouseholdRun {
   readonly deliveries: readonly (readonly DeliveredStep[])[];
   /** What negotiation took so far, over all members. */
   negotiation(): NegotiationEffort;
-  /** Hashes really performed so far, over all miners. */
+  /** Hashes up to each winning nonce so far, over all miners. */
   hashes(): number;
 }
 
@@ -55,7 +56,7 @@ export async function createHouseholdRun(options: HouseholdRunOptions): Promise<
   const machineOf = attach(nodes);
   const { genesis } = document;
   const members = createSimMembers({ genesis, nodes, machineOf, verifier, simulation: () => simulation });
-  const work = createCountingWork();
+  const work = createCountingWork(createRealWork((await loadBatchHasher()).hashInto));
   const simulation: Simulation = await createSimulation({
     seed,
     document,
@@ -118,7 +119,7 @@ function minersOf({ nodes, document, hashesPerSecond }: HouseholdRunOptions) {
 }
 
 /** Real work that is counted: the search of a node begins at 0 and stands in the last bytes of the nonce. */
-function createCountingWork(): { port: WorkPort; of(rng: Rng): number; total(): number } {
+function createCountingWork(realWork: WorkPort): { port: WorkPort; of(rng: Rng): number; total(): number } {
   const hashes = new Map<Rng, number>();
   return {
     port: {

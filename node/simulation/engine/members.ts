@@ -44,7 +44,8 @@ interface SimMember {
   readonly topics: readonly string[];
   /** The simulated full node that serves this member: its own, or the one to which its device is attached. */
   readonly machine: number;
-  tickId: number;
+  /** Null: no tick is pending. The scheduler would keep a cancelled id that has already run for ever. */
+  tickId: number | null;
 }
 
 /** A meter's memory that lasts as long as the simulation; `deliveries` keeps what lay behind it. */
@@ -143,7 +144,7 @@ export function createSimMembers(given: SimMembersOptions): SimMembers {
         nowMs: () => wallMs(machine()),
       }),
     });
-    return { services, topics: topicsOf(genesis, household.config), machine: machineOf[node]!, tickId: 0 };
+    return { services, topics: topicsOf(genesis, household.config), machine: machineOf[node]!, tickId: null };
   });
 
   const served = servedBy(machineOf);
@@ -172,11 +173,13 @@ export function createSimMembers(given: SimMembersOptions): SimMembers {
   function scheduleTick(node: number): void {
     const member = members[node]!;
     const { scheduler } = simulation().world;
-    scheduler.cancel(member.tickId);
+    if (member.tickId !== null) scheduler.cancel(member.tickId);
+    member.tickId = null;
     const nextMs = member.services.nextTickMs();
     if (nextMs === null) return;
     const delayMs = Math.max(1, nextMs - wallMs(simulation().machines[member.machine]!));
     member.tickId = scheduler.after(delayMs, () => {
+      member.tickId = null;
       const isUp = simulation().machines[member.machine]!.core !== null;
       if (isUp) submitAll(simulation(), machineOf[node]!, member.services.tick());
       scheduleTick(node);

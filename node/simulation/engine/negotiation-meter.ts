@@ -1,6 +1,6 @@
 /** Counts what members say to each other, as it goes over the network. */
 import type { NegotiationEffort } from '../../analytics/kpi/welfare-kpis.ts';
-import { decode } from '../../protocol/codec.ts';
+import { decode, shareDecoded } from '../../protocol/codec.ts';
 import { SignedFrame } from '../../protocol/negotiation-wire.ts';
 import type { NegotiationPorts } from '../../services/member/negotiation-transport.ts';
 import { assert } from '../../util/errors.ts';
@@ -25,6 +25,7 @@ export function createNegotiationMeter(nowMs: () => number): NegotiationMeter {
   };
   const countFrame = (bytes: Uint8Array): void => {
     count(bytes);
+    shareDecoded(bytes);
     const frame = decode(SignedFrame, bytes);
     assert(frame !== null, 'members send sound frames');
     const { step, type } = frame.body;

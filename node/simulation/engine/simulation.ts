@@ -89,7 +89,7 @@ export async function createSimulation(options: SimulationOptions): Promise<Simu
       while (scheduler.runNext(endMs)) {
         events = scheduler.nowMs() === instantMs ? events + 1 : 0;
         instantMs = scheduler.nowMs();
-        assert(events < EVENTS_AT_ONCE, `virtual time stands still at ${instantMs} ms`);
+        if (events >= EVENTS_AT_ONCE) assert(false, `virtual time stands still at ${instantMs} ms`);
         while (pending.length > 0) await pending.shift();
         if (!world.busy) continue;
         world.busy = false;

@@ -1,8 +1,9 @@
 /** Work in a simulation: real hashing where the target is easy, or a nonce that says so. */
-import { digest64 } from '@chainsafe/as-sha256';
-import { isBelowTarget } from '../../consensus/target.ts';
+import { hashInto as wasmHashInto } from '@chainsafe/as-sha256';
+import type { HashInto } from '../../miner/native-hash.ts';
+import { createSearcher } from '../../miner/search.ts';
 import { type Header, HeaderBody } from '../../protocol/types.ts';
-import { concatBytes } from '../../util/bytes.ts';
+import { bytesFromBigint } from '../../util/bytes.ts';
 import type { Rng } from '../../util/rng.ts';
 
 /** How a miner proves its work, and how everybody checks it. */
@@ -13,19 +14,24 @@ export interface WorkPort {
   readonly hasWork?: (header: Header, id: Uint8Array) => boolean;
 }
 
-/** Hashes until the target is met: about 4 096 hashes at the floor. */
-export const realWork: WorkPort = {
-  find(body, rng) {
-    const root = HeaderBody.hashTreeRoot(body);
-    const nonce = randomNonce(rng);
-    const view = new DataView(nonce.buffer);
-    for (let i = 0; ; i++) {
-      view.setUint32(28, i);
-      const id = digest64(concatBytes(root, nonce));
-      if (id[0] === 0 && isBelowTarget(id, body.target)) return nonce;
-    }
-  },
-};
+/** A simulated block's id starts with a zero byte, however easy its target. */
+const MAX_TARGET = 2n ** 248n - 1n;
+
+/** Hashes until the target is met: about 4 096 hashes at the floor. The nonce does not depend on the hasher. */
+export function createRealWork(hashInto: HashInto): WorkPort {
+  const { search } = createSearcher(hashInto);
+  return {
+    find: (body, rng) =>
+      search({
+        bodyRoot: HeaderBody.hashTreeRoot(body),
+        target: bytesFromBigint(body.target < MAX_TARGET ? body.target : MAX_TARGET, 32),
+        nonceStart: randomNonce(rng),
+        maxHashes: Number.POSITIVE_INFINITY,
+      }).nonce!,
+  };
+}
+
+export const realWork = createRealWork(wasmHashInto);
 
 const WORKED = 0x57;
 

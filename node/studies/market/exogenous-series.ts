@@ -155,9 +155,7 @@ export function createHomes(
   const durationMs = genesis.params.stepNominalMs;
   const homes = genesis.members.map((member, m) => {
     const { attributes, pvWp, latitudeMicroDeg, longitudeMicroDeg } = homeOf(member);
-    // With the shape of what the house asks the sky about: spreading it into that then costs a third (V8 of Node 20).
-    const utcMs = genesis.params.calendarStartMs + 0.5;
-    const location = { latitudeMicroDeg, longitudeMicroDeg, utcMs, pvWp, temperatureCentiC: 0 };
+    const location = { latitudeMicroDeg, longitudeMicroDeg };
     return {
       attributes,
       location,
