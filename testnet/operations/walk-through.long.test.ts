@@ -2,24 +2,26 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 import { MOSQUITTO } from '../../node/metering/mqtt/testing/mosquitto.ts';
 import type { RpcClient } from '../../node/rpc/client.ts';
 import { freePort } from '../../node/util/testing/port.ts';
-import { build } from '../testing/daemon.ts';
+import { build, until } from '../testing/daemon.ts';
 import { openGuideShell, pathWithWattmesh } from './testing/guide-shell.ts';
+import { buildFromWrongRequests, closeAgain, closeTooEarly, payAgain } from './testing/mistakes.ts';
+import { startOutsiders } from './testing/outsiders.ts';
+import { connectHome, finalBlocks, memberId, publishedMeter, succeed } from './testing/rehearsal.ts';
 import {
-  connectHome,
-  finalBlocks,
-  publishedEnergy,
-  supplierPrices,
-  untilSettled,
-} from './testing/rehearsal.ts';
+  calculate,
+  checkActivity,
+  checkNovember,
+  checkOctober,
+  previewNovember,
+} from './testing/statements.ts';
 
 const GUIDE = new URL('../../docs/guides/operations.md', import.meta.url);
 const FOUNDERS = 10;
-/** 31 October has 25 hours. */
-const FIRST_NOVEMBER_STEP = 25;
 
 interface Run {
   dir: string;
@@ -31,6 +33,7 @@ interface Run {
 async function found({ dir, guide, nodes }: Run): Promise<void> {
   await guide.run('Agree on the terms');
   await guide.run('Sign the requests');
+  await buildFromWrongRequests(dir);
   await guide.run('Build the founding file');
   const terms = await guide.run('Accept and start');
   expect(terms).toMatch(/REHEARSAL.*2027-10-31 00:00 Europe\/Dublin/s);
@@ -42,42 +45,85 @@ async function found({ dir, guide, nodes }: Run): Promise<void> {
       secrets.add(key);
   }
   expect(secrets.size).toBe(5 * FOUNDERS);
-}
-
-async function meter({ guide, nodes }: Run): Promise<void> {
   await guide.run('Connect the meters');
-  await untilSettled(nodes[4]!, 2);
-  expect(await guide.run('Check the first steps')).not.toMatch(/warning:|SIMULATED/);
+  expect(await guide.run('Check the readings')).not.toContain('SIMULATED');
 }
 
-async function settle({ dir, guide, nodes }: Run): Promise<void> {
-  const blocks = await finalBlocks(nodes[4]!, FIRST_NOVEMBER_STEP);
-  expect(new Set(blocks.map(({ author }) => author)).size).toBe(FOUNDERS);
-  const energyOf = publishedEnergy(dir);
-  const lines = blocks
-    .flatMap(({ receipts }) => receipts!.settlements)
-    .filter(({ step }) => step <= FIRST_NOVEMBER_STEP);
-  expect(lines).toHaveLength(FOUNDERS * (FIRST_NOVEMBER_STEP + 1));
-  for (const line of lines) {
-    const { buy, feedIn } = supplierPrices(line.step);
-    expect(line, `${line.member} in step ${line.step}`).toMatchObject({
-      ...energyOf(line.member, line.step),
-      sharing: { buyMicroEurPerKwh: buy, sellMicroEurPerKwh: feedIn },
-    });
-  }
-  expect(lines.some(({ sharing }) => sharing!.sharedWh > 0)).toBe(true);
-  expect(await guide.run('Read a statement')).toContain('p-0004');
+async function changeMembers({ dir, guide, nodes }: Run): Promise<void> {
+  await guide.run('Admit an eleventh home');
+  nodes[10] = await connectHome(dir, 10);
+  await guide.run('Replace a meter');
+  await guide.run('Leave the community');
+  await closeTooEarly(join(dir, 'home0'));
+}
+
+async function changeMiners({ dir, guide, nodes }: Run): Promise<void> {
+  await guide.run('Replace a miner during an outage');
+  await expect(nodes[7]!.call('chain_getInfo')).rejects.toThrow();
+  const { miners } = await nodes[0]!.call('regulator_getAuthorities', {});
+  expect(miners.map(({ member }) => member).sort()).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 10].map(memberId));
+  await guide.run('Restart the failed node');
+  nodes[7] = await connectHome(dir, 7);
+}
+
+async function bill({ dir, guide, nodes }: Run): Promise<void> {
+  const bookkeeper = join(dir, 'home0');
+  await guide.run('Close the month');
+  await guide.run('Record the payments');
+  await payAgain(dir);
+  await closeAgain(bookkeeper);
+
+  expect((await nodes[4]!.call('member_status')).meter).toMatchObject({
+    opening: { importWh: 12_000, exportWh: 0 },
+    isApplied: true,
+  });
+  const { meter } = await nodes[10]!.call('member_status');
+  const connectedStep = publishedMeter(dir, 'p-0010').stepShowing(meter!.opening);
+  const november = await previewNovember(bookkeeper);
+  const entries = calculate(dir, await finalBlocks(nodes[0]!), connectedStep);
+  checkOctober(bookkeeper, entries);
+  checkNovember(november, entries);
+  checkActivity(entries);
+}
+
+/** The members agree on one chain, which the new miner extends and the departed member no longer receives. */
+async function checkNetwork({ dir, nodes }: Run): Promise<void> {
+  await until('a block by every miner', async () => {
+    const { miners } = await nodes[0]!.call('regulator_getAuthorities', {});
+    return miners.every(({ lastHeight }) => lastHeight !== null);
+  });
+  const { finalHeight: height } = await nodes[0]!.call('chain_getInfo');
+  const { hash } = await nodes[0]!.call('chain_getBlock', { height });
+  for (const node of nodes.filter((_, n) => n !== 9))
+    expect(await node.call('chain_getBlock', { height })).toMatchObject({ hash });
+  expect((await nodes[9]!.call('chain_getInfo')).height).toBeLessThan(height);
+  const finalBill = await succeed(
+    'billing',
+    'preview',
+    '--month=2027-10',
+    '--member=p-0009',
+    `--data-dir=${join(dir, 'home9')}`,
+  );
+  expect(finalBill).toContain('Final bill 2027-10-0009');
+}
+
+async function verify({ guide, nodes }: Run): Promise<void> {
+  const { finalHeight } = await nodes[0]!.call('chain_getInfo');
+  const verdict = await guide.run('Stop and verify');
+  expect(verdict).toContain('every rule holds');
+  expect(Number(/^tip +block (\d+)/m.exec(verdict)?.[1]), verdict).toBeGreaterThanOrEqual(finalHeight);
 }
 
 it.runIf(MOSQUITTO !== null)(
-  'founds and runs a community as the guide says',
-  { timeout: 900_000 },
+  'founds, changes and bills a community as the guide says',
+  { timeout: 1_200_000 },
   async () => {
     await build();
     const dir = mkdtempSync(join(tmpdir(), 'wattmesh-operations-'));
     const env: NodeJS.ProcessEnv = {
       PATH: `${pathWithWattmesh(dir)}${delimiter}${dirname(MOSQUITTO!)}`,
-      START_IN: process.env.START_IN ?? '60',
+      CHECKOUT: fileURLToPath(new URL('../..', import.meta.url)),
+      START_IN: process.env.START_IN ?? '70',
     };
     for (const name of ['PORT_0', 'PORT_1', 'PORT_2', 'MQTT_PORT']) env[name] = String(await freePort());
     const guide = openGuideShell(GUIDE, dir, env);
@@ -88,8 +134,10 @@ it.runIf(MOSQUITTO !== null)(
     });
 
     const run: Run = { dir, guide, nodes: [] };
-    for (const stage of [found, meter, settle]) await stage(run);
-    await guide.run('End the rehearsal');
+    await found(run);
+    const checkOutsiders = await startOutsiders(dir, `/ip4/127.0.0.1/tcp/${env.PORT_0}`);
+    for (const stage of [changeMembers, changeMiners, bill, checkNetwork, checkOutsiders, verify])
+      await stage(run);
     expect(guide.remaining()).toEqual([]);
   },
 );

@@ -1,33 +1,39 @@
-/** Reads what the walk-through's meters published and what its nodes settled. */
-import { readFileSync } from 'node:fs';
+/** Reads what the walk-through's meters published and what its nodes hold. */
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { expect } from 'vitest';
 import { readRunningFile, readToken } from '../../../node/config/running-file.ts';
 import type { RpcClient } from '../../../node/rpc/client.ts';
 import { clientOf } from '../../../node/rpc/client-pool.ts';
 import type { Result } from '../../../node/rpc/schema/methods.ts';
-import { until } from '../../testing/daemon.ts';
+import { until, wattmesh } from '../../testing/daemon.ts';
+import { type Energy, stepStartMs } from './expected-bills.ts';
 
-/** Midnight of 31 October 2027 in Dublin, still in summer time. */
-const START_MS = Date.parse('2027-10-30T23:00:00Z');
-const stepStartMs = (step: number) => START_MS + step * 3_600_000;
+export type Block = Result<'chain_getBlock'>;
 
-/** The guide's tariff by the system's time-zone data, in millionths of a euro per kWh. */
-export function supplierPrices(step: number): { buy: number; feedIn: number } {
-  const time = new Date(stepStartMs(step)).toLocaleTimeString('en-GB', { timeZone: 'Europe/Dublin' });
-  return { buy: time >= '08' && time < '23' ? 340_000 : 180_000, feedIn: 100_000 };
-}
+export const memberId = (n: number): string => `p-${String(n).padStart(4, '0')}`;
 
-/** A meter's energy in a step, from the messages sent to the broker. */
-export function publishedEnergy(dir: string) {
-  const lines = readFileSync(join(dir, 'published.jsonl'), 'utf8').trim().split('\n');
-  const messages: { meterId: string; timestamp: string; importWh: number; exportWh: number }[] = lines.map(
-    (line) => JSON.parse(line),
-  );
-  const registers = (id: string, step: number) =>
-    messages.find(({ meterId, timestamp }) => meterId === id && Date.parse(timestamp) === stepStartMs(step))!;
-  return (meterId: string, step: number) => {
-    const [from, to] = [registers(meterId, step), registers(meterId, step + 1)];
-    return { importWh: to.importWh - from.importWh, exportWh: to.exportWh - from.exportWh };
+/** A meter as the broker saw it. */
+export function publishedMeter(dir: string, member: string) {
+  const messages = readFileSync(join(dir, 'published.jsonl'), 'utf8')
+    .trim()
+    .split('\n')
+    .map((line): Energy & { meterId: string; timestamp: string } => JSON.parse(line))
+    .filter(({ meterId }) => meterId === member);
+  const startOf = (step: number) =>
+    messages.findIndex(({ timestamp }) => Date.parse(timestamp) === stepStartMs(step));
+  return {
+    /** The step at whose start the meter showed these registers; -1 if it never did. */
+    stepShowing: (shown: Energy): number =>
+      messages.findIndex(
+        ({ importWh, exportWh }) => importWh === shown.importWh && exportWh === shown.exportWh,
+      ),
+    /** Counts from the preceding message, which after a replacement is the new meter's first. */
+    energy(step: number): Energy {
+      const end = startOf(step + 1);
+      const [from, to] = [messages[end - 1]!, messages[end]!];
+      return { importWh: to.importWh - from.importWh, exportWh: to.exportWh - from.exportWh };
+    },
   };
 }
 
@@ -39,25 +45,26 @@ export async function connectHome(dir: string, n: number): Promise<RpcClient> {
   return clientOf({ url, token: readToken(dataDir), timeoutMs: 60_000 });
 }
 
-/** The time limit applies to each block, so only a stalled chain exceeds it. */
-export async function untilSettled(node: RpcClient, step: number): Promise<void> {
-  const height = async () => (await node.call('chain_getInfo', {})).height;
-  while (!(await node.call('market_getStep', { step })).settled) {
-    const last = await height();
-    await until(`a block above ${last}`, async () => (await height()) > last);
-  }
-}
-
-/** Waits until the step's settlement is final, and returns the blocks up to it. */
-export async function finalBlocks(node: RpcClient, step: number): Promise<Result<'chain_getBlock'>[]> {
-  await untilSettled(node, step);
-  await until(`step ${step} is final`, async () => {
-    const { settlementBlockHash: hash } = await node.call('market_getStep', { step });
-    return hash !== undefined && (await node.call('chain_getBlock', { hash })).final;
-  });
+export async function finalBlocks(node: RpcClient): Promise<Block[]> {
   const { finalHeight } = await node.call('chain_getInfo', {});
   const blocks = [];
   for (let height = 1; height <= finalHeight; height++)
-    blocks.push(await node.call('chain_getBlock', { height }));
+    blocks.push(await node.call('chain_getBlock', { height, transactions: 'full' }));
   return blocks;
+}
+
+/** The content of every file under a folder, by relative path. */
+export function filesIn(folder: string): Record<string, string> {
+  return Object.fromEntries(
+    readdirSync(folder, { recursive: true, encoding: 'utf8' })
+      .filter((name) => statSync(join(folder, name)).isFile())
+      .map((name) => [name, readFileSync(join(folder, name), 'utf8')]),
+  );
+}
+
+/** Runs a command that must succeed, and returns its output. */
+export async function succeed(...argv: string[]): Promise<string> {
+  const { code, out, err } = await wattmesh(...argv);
+  expect(code, err).toBe(0);
+  return out;
 }
