@@ -23,6 +23,7 @@ interface Account {
   /** From `fromStep` on. */
   readonly posted: Posted[];
   readonly readings: Reading[];
+  joinedStep: number | null;
   departedStep: number | null;
 }
 
@@ -40,7 +41,7 @@ async function activityOf(
   account: Account,
   steps: readonly StepOutcome[],
 ): Promise<Activity> {
-  const { member, posted, readings, departedStep } = account;
+  const { member, posted, readings, joinedStep, departedStep } = account;
   const within = posted.filter(({ line }) => line.step < untilStep);
   const later = posted.filter(({ line }) => line.step >= untilStep);
   const actual = readings.filter(({ substituted }) => !substituted);
@@ -58,6 +59,8 @@ async function activityOf(
     exportWh: readings.reduce((sum, { exportWh }) => sum + exportWh, 0),
     substitutedSteps: readings.length - actual.length,
     simulated: labelled.readings.some(({ simulated }) => simulated),
+    joinedStep,
+    firstReadingStep: actual[0]?.step ?? null,
     departedStep,
     laterNanoEur: moneyToJson(later.reduce((sum, { line }) => sum + line.amountNanoEur, 0n)),
     postings: rows(posted.filter(({ line }) => line.posting !== undefined && line.counterparty !== FUND)),
@@ -72,7 +75,10 @@ async function activityOf(
 export function createActivityPage(queries: Queries, asked: Asked, members: readonly number[]) {
   const { access } = queries;
   const accounts = new Map<number, Account>(
-    members.map((member) => [member, { member, posted: [], readings: [], departedStep: null }]),
+    members.map((member) => [
+      member,
+      { member, posted: [], readings: [], joinedStep: null, departedStep: null },
+    ]),
   );
   const steps: StepOutcome[] = [];
   return {
@@ -87,6 +93,7 @@ export function createActivityPage(queries: Queries, asked: Asked, members: read
       const { trades, settlements, actions } = entries.receipts;
       for (const { kind, member, fromStep } of actions) {
         const account = accounts.get(member);
+        if (account && ACTION_KINDS[kind] === 'admit') account.joinedStep = fromStep;
         if (account && (ACTION_KINDS[kind] === 'left' || ACTION_KINDS[kind] === 'expelled'))
           account.departedStep ??= fromStep;
       }

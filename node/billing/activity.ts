@@ -47,6 +47,8 @@ function addPage(a: Activity, b: Activity): Activity {
     totals: addTotals(a.totals, b.totals),
     outcome: addOutcomes(a.outcome, b.outcome),
     simulated: a.simulated || b.simulated,
+    joinedStep: a.joinedStep ?? b.joinedStep,
+    firstReadingStep: a.firstReadingStep ?? b.firstReadingStep,
     departedStep: a.departedStep ?? b.departedStep,
     balanceNanoEur: b.balanceNanoEur,
     postings: a.postings.concat(b.postings),

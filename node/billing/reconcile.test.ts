@@ -14,7 +14,10 @@ const series = (values: readonly (number | null)[], steps = 1) =>
   );
 
 /** Returns a function that reconciles and books. Null: no reading. Buys at 0.30, sells at 0.10. */
-function member(importsWh: readonly (number | null)[]) {
+function member(
+  importsWh: readonly (number | null)[],
+  { fromStep = 0, ...known }: Partial<Activity & { fromStep: number }> = {},
+) {
   const prices = { buyMicroEurPerKwh: 300_000, sellMicroEurPerKwh: 100_000 };
   const metered = importsWh.flatMap((importWh, step) =>
     importWh === null
@@ -22,15 +25,18 @@ function member(importsWh: readonly (number | null)[]) {
       : { step, importWh, exportWh: 0, isCatchUp: importsWh[step - 1] === null, ...prices },
   );
   const postings: Activity['postings'] = [];
-  const range = { calendarStartMs: 0, stepMs: 1000, fromStep: 0, untilStep: importsWh.length };
+  const range = { calendarStartMs: 0, stepMs: 1000, fromStep, untilStep: importsWh.length };
+  const steps = { joinedStep: null, firstReadingStep: metered[0]!.step, departedStep: null, ...known };
   return (official: Official) =>
-    reconcile(range, { member: 'p-0000', metered, postings }, official).corrections.map((posting) => {
-      const { kind, fromStep, untilStep, reference } = posting;
-      expect(postings.map((line) => line.posting!.reference)).not.toContain(reference);
-      const amountNanoEur = `${kind === 'correction-debit' ? '-' : ''}${posting.amountNanoEur}`;
-      postings.push({ kind, amountNanoEur, posting } as unknown as Activity['postings'][number]);
-      return { fromStep, untilStep, cents: Number(amountNanoEur) / 1e7 };
-    });
+    reconcile(range, { member: 'p-0000', metered, postings, ...steps }, official).corrections.map(
+      (posting) => {
+        const { kind, fromStep, untilStep, reference } = posting;
+        expect(postings.map((line) => line.posting!.reference)).not.toContain(reference);
+        const amountNanoEur = `${kind === 'correction-debit' ? '-' : ''}${posting.amountNanoEur}`;
+        postings.push({ kind, amountNanoEur, posting } as unknown as Activity['postings'][number]);
+        return { fromStep, untilStep, cents: Number(amountNanoEur) / 1e7 };
+      },
+    );
 }
 
 it('books nothing for gaps in the export', () => {
@@ -44,6 +50,16 @@ it('compares an outage as a whole, and leaves an open one to the next reading', 
   expect(member([100, null, 500, null])({ import: series([100, 300, 300, 900]) })).toEqual([
     { fromStep: 0, untilStep: 3, cents: -3 },
   ]);
+});
+
+it('bills the time between the start of a membership and the connection of its meter', () => {
+  const billed = [null, null, 0, 100];
+  const official = { import: series([400, 200, 100, 100]) };
+  expect(member(billed)(official)).toEqual([{ fromStep: 0, untilStep: 4, cents: -21 }]);
+  expect(member(billed, { joinedStep: 1 })(official)).toEqual([{ fromStep: 1, untilStep: 4, cents: -9 }]);
+  // The gap may follow a reading before the period, or one of protocol 5.
+  expect(member(billed, { fromStep: 1 })(official)).toEqual([]);
+  expect(member(billed, { firstReadingStep: 0 })(official)).toEqual([]);
 });
 
 it('does not spread longer or interpolated intervals over steps', () => {

@@ -15,6 +15,10 @@ interface Span {
   untilStep: number;
 }
 
+type Account = Pick<
+  Activity,
+  'member' | 'metered' | 'postings' | 'joinedStep' | 'firstReadingStep' | 'departedStep'
+>;
 type Reading = Activity['metered'][number] & Span;
 
 /** Official minus billed energy, and the credit to the member that follows. */
@@ -33,10 +37,14 @@ const spanOf = (parts: readonly Span[]): Span => ({
   untilStep: parts.at(-1)!.untilStep,
 });
 
-/** A catch-up covers the steps since the previous reading, and is left out if that one is unknown. */
-function readingsOf(metered: Activity['metered']): Reading[] {
+/**
+ * A catch-up covers the steps since the previous reading, or without one since the start of the membership. It is left
+ * out after a reading of protocol 5, which `metered` lacks.
+ */
+function readingsOf({ metered, joinedStep, firstReadingStep }: Account): Reading[] {
   return metered.flatMap((reading, i) => {
-    const previous = reading.isCatchUp ? metered[i - 1]?.step : reading.step - 1;
+    const beforeGap = reading.step === firstReadingStep ? (joinedStep ?? 0) - 1 : metered[i - 1]?.step;
+    const previous = reading.isCatchUp ? beforeGap : reading.step - 1;
     return previous === undefined
       ? []
       : [{ ...reading, fromStep: previous + 1, untilStep: reading.step + 1 }];
@@ -135,18 +143,16 @@ function correctionOf(member: string, run: readonly Difference[], booked: readon
 }
 
 /** `account.metered` may begin before the range. */
-export function reconcile(
-  range: Range,
-  account: Pick<Activity, 'member' | 'metered' | 'postings'>,
-  official: Official,
-) {
-  const { member, metered, postings } = account;
+export function reconcile(range: Range, account: Account, official: Official) {
+  const { member, postings, joinedStep, departedStep } = account;
+  const memberSteps =
+    Math.min(range.untilStep, departedStep ?? Infinity) - Math.max(range.fromStep, joinedStep ?? 0);
   const booked = postings
     .filter(({ kind }) => kind === 'correction-credit' || kind === 'correction-debit')
     .map((line) => ({ ...line.posting!, amountNanoEur: BigInt(line.amountNanoEur) }));
   const isCut = (step: number) =>
     !Object.values(official).some((series) => splits(series, stepStartMs(range, step)));
-  const readings = readingsOf(metered).filter((reading) => contains(range, reading));
+  const readings = readingsOf(account).filter((reading) => contains(range, reading));
   const intervals = groupAdjacent(readings, isCut).flatMap((group) => compare(range, group, official) ?? []);
   const runs = runsOf(intervals, booked, official);
   const compared = runs.flat();
@@ -159,7 +165,7 @@ export function reconcile(
     member,
     comparedSteps: stepsIn(compared),
     skippedSteps: {
-      noReading: stepsIn([range]) - stepsIn(readings),
+      noReading: Math.max(0, memberSteps) - stepsIn(readings),
       notInExport: stepsIn(readings) - stepsIn(intervals),
       corrected: stepsIn(intervals) - stepsIn(compared),
     },

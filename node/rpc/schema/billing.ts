@@ -43,6 +43,8 @@ function activity() {
     exportWh: uint(),
     substitutedSteps: uint32(),
     simulated: z.boolean(),
+    joinedStep: uint32().nullable().describe('first billed step, if these blocks admitted the member'),
+    firstReadingStep: uint32().nullable().describe('first step in these blocks that was not substituted'),
     departedStep: uint32().nullable().describe('first unbilled step, if these blocks ended the membership'),
     laterNanoEur: nanoEur().describe('sum of the lines from untilStep on'),
     balanceNanoEur: nanoEur().describe('balance at asOf'),
