@@ -130,13 +130,12 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
   const { close: closeThreads, ...threads } = openThreads(options);
   const unheard = (error: unknown) => log.debug({ err: error }, 'negotiation message not delivered');
 
-  const { genesis } = core.chain.rules;
   const { submit, lastReading } = createSubmitter(options);
   const priceProblems = () => options.observations?.priceProblems?.() ?? [];
   let agentFailures = 0;
   const services = createMemberServices({
     config,
-    genesis,
+    genesis: core.chain.rules.genesis,
     keys,
     verifier,
     file,
@@ -208,6 +207,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
     stop() {
       isStopped = true;
       clearTimeout(timer);
+      services.stop();
       closeThreads();
     },
   };

@@ -50,6 +50,8 @@ export interface MemberServices {
   /** Verdict on a gossiped intent. */
   onIntent(topic: string, bytes: Uint8Array): 'accept' | 'ignore' | 'reject';
   onFrame(peerId: string, bytes: Uint8Array): FrameOutcome;
+  /** Stops reading the meters; call it before their store closes. */
+  stop(): void;
 }
 
 /** A member's agent with all that serves it. */
@@ -158,6 +160,10 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
     nextTickMs: () => household?.agent.nextTickMs() ?? null,
     onIntent: (topic, bytes) => household?.talks.onIntent(topic, bytes) ?? 'ignore',
     onFrame: (peerId, bytes) => household?.talks.onFrame(peerId, bytes) ?? 'busy',
+    stop() {
+      household?.meter.stop?.();
+      feeder?.stop();
+    },
   };
 }
 
