@@ -60,6 +60,7 @@ function admissionLines(state: StateStore, body: TransactionBody): string[] {
   if (found === undefined) return [`registration ${toHex(registration)}`];
   const { key, connectionW, creditLimitNanoEur } = { ...found.member, ...terms };
   return [
+    `registration ${toHex(registration)}`,
     `key ${toHex(key)}`,
     `connection ${connectionW} W, credit limit ${amountText(state, creditLimitNanoEur)}`,
   ];

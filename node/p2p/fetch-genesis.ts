@@ -93,7 +93,9 @@ async function dial(guest: Guest, address: string, timeoutMs: number): Promise<C
     return await guest.dial(multiaddr(address), { signal: AbortSignal.timeout(timeoutMs) });
   } catch (cause) {
     const error = cause instanceof Error ? cause : new Error(String(cause));
-    if (/Timeout|Abort/.test(error.name)) throw unreachable(address, 'timed out', cause);
+    // libp2p renames a timeout during the handshake and keeps only its message.
+    if (/Timeout|Abort/.test(error.name) || /due to timeout/.test(error.message))
+      throw unreachable(address, 'timed out', cause);
     // Errors of the operating system have codes; all others come after something has answered.
     if ((error as NodeJS.ErrnoException).code !== undefined) {
       throw unreachable(address, firstLine(error), cause);

@@ -24,9 +24,11 @@ export function describeTariff({
   const { bands, local } = tariff;
   const { currency } = localeOf({ tariff });
   const perKwh = (micro: number) => `${(micro / 1e6).toFixed(micro % 100 === 0 ? 4 : 6)} ${currency}/kWh`;
-  const lines = bands.map(({ weekdays, fromMinute, untilMinute, energyMicroEurPerKwh }): Line => {
+  const lines = bands.map(({ weekdays, fromMinute, untilMinute, energyMicroEurPerKwh }, index): Line => {
     const days = DAYS.filter((_, day) => weekdays & (1 << day)).join(' ');
     const price = perKwh(energyMicroEurPerKwh) + indexText(local?.buyIndexBps);
+    const isDefault = index > 0 && weekdays === 0b111_1111 && untilMinute - fromMinute === 24 * 60;
+    if (isDefault) return ['tariff', `all other times ${price}`];
     return ['tariff', `${days} ${timeOfDay(fromMinute)}-${timeOfDay(untilMinute)} ${price}`];
   });
   if (bands.length === 0) lines.push(['tariff', 'wholesale price plus margin']);
@@ -37,7 +39,7 @@ export function describeTariff({
       ['levies', perKwh(tariff.leviesMicroEurPerKwh)],
       ['VAT', percent(tariff.vatBps)],
       ['feed-in', perKwh(feedIn) + indexText(local?.feedInIndexBps)],
-      ['shared energy', perKwh(tariff.sharedMicroEurPerKwh)],
+      ['shared energy', `${perKwh(tariff.sharedMicroEurPerKwh)} incentive from the fund`],
     );
   }
   if (local !== undefined) lines.push(calendarLine(local));

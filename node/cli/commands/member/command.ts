@@ -68,9 +68,11 @@ function statusCommand(y: Argv): Argv {
       const applicant = await findApplicant(args);
       const status = await (applicant?.status() ?? (await connectToNode(args)).client.call('member_status'));
       const until = status.memberStatus === 'suspended' ? ` until step ${status.suspendedUntilStep}` : '';
+      const meaning =
+        status.memberStatus === 'left' ? 'the membership has since ended' : MEANING[status.status];
       printResult(args.json, status, () =>
         fieldLines([
-          ['status', `${status.status}: ${MEANING[status.status]}`],
+          ['status', `${status.status}: ${meaning}`],
           [
             'member',
             status.member === null
