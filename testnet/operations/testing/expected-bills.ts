@@ -231,6 +231,8 @@ export function expectedBill(entries: Entry[]) {
       sum(items.filter((item) => item.startsWith(`${column}:`)).map((item) => toCents(amountOf(item)))),
     importWh: sum(entries.map(({ importWh, refundedWh }) => importWh - refundedWh)),
     exportWh: sum(entries.map(({ exportWh }) => exportWh)),
+    saving: sum(entries.map(saving)),
+    supplierVat: (-amountOf('purchases: supplier') * 9) / 109,
     estimatedSteps: entries.filter(({ metering }) => metering === 'estimated').length,
   };
 }

@@ -85,6 +85,10 @@ export function checkOctober(dataDir: string, entries: Entry[]): void {
       amountDue: money(-cents),
       closingNanoEur: String(bill.total),
       estimatedSteps: String(bill.estimatedSteps),
+      ...(bill.estimatedSteps === 0 && {
+        saving: money(toCents(bill.saving)),
+        supplierVat: money(toCents(bill.supplierVat)),
+      }),
       finalBill: String(member === LEAVER),
       simulated: 'false',
     });
