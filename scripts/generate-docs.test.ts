@@ -119,7 +119,7 @@ describe('the written documents', () => {
       for (const line of blocks.join('').replaceAll('\\\n', '').split('\n')) {
         const words = /^(?:npx )?wattmesh (.*?)(?:\s#.*|[|&;>].*)?$/.exec(line)?.[1]?.split(/\s+/);
         if (words === undefined) continue;
-        const help = sections.get(words.slice(0, 2).join(' ')) ?? sections.get(words[0]!);
+        const help = [3, 2, 1].map((depth) => sections.get(words.slice(0, depth).join(' '))).find(Boolean);
         checked++;
         const options = words.filter((word) => word.startsWith('--')).map((word) => word.split('=')[0]!);
         const unknown = options.filter((option) => !new RegExp(`${option}\\b`).test(help ?? ''));

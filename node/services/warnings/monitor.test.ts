@@ -22,7 +22,8 @@ const configOf = (metering: object | null) =>
 
 async function monitorOf(given: Partial<NodeAccess>, prefix: string) {
   const state = createTestMarket(genesis).state();
-  const core = { chain: { rules: { genesis }, tip: () => null, execution: () => ({ state }) } };
+  const checkpoints = { awaited: () => null };
+  const core = { chain: { rules: { genesis }, checkpoints, tip: () => null, execution: () => ({ state }) } };
   const log = { info: vi.fn(), warn: vi.fn(), error: vi.fn() };
   const access = { config: configOf(null), core, nowMs, ...given } as NodeAccess;
   const monitor = await startWarningMonitor(access, log as unknown as Logger);
