@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 import { MOSQUITTO } from '../../node/metering/mqtt/testing/mosquitto.ts';
 import type { RpcClient } from '../../node/rpc/client.ts';
-import { freePort } from '../../node/util/testing/port.ts';
+import { reservePorts } from '../setup/ports.ts';
 import { build, until } from '../testing/daemon.ts';
 import { openGuideShell, pathWithWattmesh } from './testing/guide-shell.ts';
 import { buildFromWrongRequests, closeAgain, closeTooEarly, payAgain } from './testing/mistakes.ts';
@@ -22,6 +22,7 @@ import {
 
 const GUIDE = new URL('../../docs/guides/operations.md', import.meta.url);
 const FOUNDERS = 10;
+const PORTS = ['PORT_0', 'PORT_1', 'PORT_2', 'MQTT_PORT'];
 
 interface Run {
   dir: string;
@@ -125,7 +126,10 @@ it.runIf(MOSQUITTO !== null)(
       CHECKOUT: fileURLToPath(new URL('../..', import.meta.url)),
       START_IN: process.env.START_IN ?? '70',
     };
-    for (const name of ['PORT_0', 'PORT_1', 'PORT_2', 'MQTT_PORT']) env[name] = String(await freePort());
+    // Outside the ephemeral range, from which the nodes take their other ports.
+    const ports = await reservePorts(PORTS.length);
+    await ports.releaseAll();
+    for (const [n, name] of PORTS.entries()) env[name] = String(ports.base + n);
     const guide = openGuideShell(GUIDE, dir, env);
     onTestFinished(async ({ task }) => {
       await guide.close();
