@@ -47,7 +47,7 @@ export async function fetchGenesis(
       remedy: `use /ip4/HOST/tcp/PORT/p2p/ID; ${ASK_ADDRESS}`,
     });
   }
-  const guest = await createGuest();
+  const guest = await createGuest(timeoutMs);
   try {
     const connection = await dial(guest, place.text, timeoutMs);
     const peerId = connection.remotePeer.toString();
@@ -73,10 +73,12 @@ export async function fetchGenesis(
   }
 }
 
-async function createGuest(): Promise<Guest> {
+async function createGuest(timeoutMs: number): Promise<Guest> {
   const guest = (await createLibp2p({
     start: false,
     nodeInfo: { name: 'wattmesh', userAgent: 'wattmesh guest' },
+    // The default of a few seconds would override the dial's own limit.
+    connectionManager: { addressDialTimeout: timeoutMs },
     transports: [tcp()],
     connectionEncrypters: [noise()],
     streamMuxers: [yamux()],
