@@ -56,6 +56,7 @@ export function createTestCluster(): TestCluster {
         transports: [tcp()],
         connectionEncrypters: [noise()],
         streamMuxers: [yamux()],
+        connectionManager: { dialTimeout: 30_000, addressDialTimeout: 30_000 },
         services: { identify: identify() },
       });
       running.push(peer);

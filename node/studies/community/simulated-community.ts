@@ -57,7 +57,7 @@ function nodeOf(
     oracle: node.oracle,
     p2p: { port: node.p2pPort },
     rpc: { port: node.rpcPort },
-    mining: { enabled: node.roles.includes('miner'), hashPower: node.hashPower },
+    mining: { hashPower: node.hashPower },
     feeds: { seed: String(deriveSeed(seed, 'weather')) },
     household: isMinerOnly(node)
       ? null
