@@ -4,7 +4,7 @@ import type { Membership, NetworkOptions } from '../p2p/interface.ts';
 import { Genesis } from '../protocol/types.ts';
 import { PROTOCOLS } from '../protocol/wire.ts';
 import { type ApplicantServer, answerApplicant } from '../services/admission/applicant-server.ts';
-import { createRoster } from '../services/admission/roster.ts';
+import { claimedWork, createRoster } from '../services/admission/roster.ts';
 import { membershipSigners } from '../services/admission/signers.ts';
 import { MINUTE_MS } from '../util/time.ts';
 import { isLight, type LiveNode } from './assembly.ts';
@@ -38,8 +38,13 @@ function membershipOf(node: LiveNode, peerId: string, offer: Uint8Array | null):
     ...checks,
     genesisBytes: Genesis.serialize(genesis),
     signers: membershipSigners(node.assembly.keys),
+<<<<<<< ours
     work: () => core.chain.tip().work,
     downloadProtocols: [...PROTOCOLS, 'follow'],
+=======
+    work: () => claimedWork(core.chain),
+    downloadProtocols: [...PROTOCOLS, 'follow', 'checkpoint'],
+>>>>>>> theirs
     answerApplicant: (from, request) => answerApplicant(server, from, request),
   };
 }
