@@ -38,13 +38,8 @@ function membershipOf(node: LiveNode, peerId: string, offer: Uint8Array | null):
     ...checks,
     genesisBytes: Genesis.serialize(genesis),
     signers: membershipSigners(node.assembly.keys),
-<<<<<<< ours
-    work: () => core.chain.tip().work,
-    downloadProtocols: [...PROTOCOLS, 'follow'],
-=======
     work: () => claimedWork(core.chain),
-    downloadProtocols: [...PROTOCOLS, 'follow', 'checkpoint'],
->>>>>>> theirs
+    downloadProtocols: [...PROTOCOLS, 'follow'],
     answerApplicant: (from, request) => answerApplicant(server, from, request),
   };
 }

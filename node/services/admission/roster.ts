@@ -32,7 +32,7 @@ function serviceKeys(chain: RosterChain, state: StateStore): Uint8Array[] {
 /** A restarted light node knows no members, so it must accept a peer at its own tip as a source of the state. */
 export function claimedWork(chain: RosterChain): bigint {
   const tip = chain.tip();
-  return isProven(chain.execution(tip).state) ? tip.work : tip.work - 1n;
+  return tip.work === 0n || isProven(chain.execution(tip).state) ? tip.work : tip.work - 1n;
 }
 
 /** Returns the best status among a peer's keys at the tip. */
