@@ -1,5 +1,8 @@
 import type { StudyProgress } from '../studies/savings/types.ts';
 
+/** `AbortSignal`, written so that it compiles without Node or DOM types. */
+type Signal = typeof globalThis extends { AbortSignal: { prototype: infer T } } ? T : never;
+
 export interface SimulateOptions {
   /** Path of a community file. */
   community?: string | undefined;
@@ -15,6 +18,6 @@ export interface SimulateOptions {
   optimum?: boolean | undefined;
   /** Directory for the JSON and CSV files. Default: nothing is written. */
   out?: string | undefined;
-  signal?: AbortSignal | undefined;
+  signal?: Signal | undefined;
   onProgress?: ((progress: StudyProgress) => void) | undefined;
 }
