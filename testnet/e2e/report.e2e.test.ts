@@ -16,8 +16,11 @@ it.skipIf(executable === null)('shows report charts offline; script adds tooltip
   const run = ['simulate', 'run', '--market-only', '--preset', 'demo', '--steps', '8', '--out', out];
   expect(await wattmesh(...run)).toMatchObject({ code: 0 });
   const figures = JSON.parse(readFileSync(join(out, 'figures.json'), 'utf8'));
-  for (const member of figures.members) Object.assign(member, { id: NAME, balanceNanoEur: 1_250_000_000 });
+  for (const member of figures.members) member.balanceNanoEur = 1_250_000_000;
   writeFileSync(join(out, 'figures.json'), JSON.stringify(figures));
+  const summary = JSON.parse(readFileSync(join(out, 'summary.json'), 'utf8'));
+  for (const member of summary.savings.members) member.name = NAME;
+  writeFileSync(join(out, 'summary.json'), JSON.stringify(summary));
   expect(await wattmesh('report', out)).toMatchObject({ code: 0 });
   const url = pathToFileURL(join(out, 'report.html'));
   const browser = await launchBrowser(executable!);
@@ -25,18 +28,18 @@ it.skipIf(executable === null)('shows report charts offline; script adds tooltip
 
   const plain = await browser.newPage({ javaScriptEnabled: false });
   await plain.goto(url.href);
-  expect(await plain.locator('svg:visible').count()).toBe(16);
-  expect(await plain.locator('figure table').count()).toBe(17);
+  expect(await plain.locator('svg:visible').count()).toBe(18);
+  expect(await plain.locator('figure table').count()).toBe(19);
 
   const page = await browser.newPage();
   const seen = watch(page, url.origin);
   await page.goto(url.href);
-  expect(await page.locator('svg:visible').count()).toBe(16);
+  expect(await page.locator('svg:visible').count()).toBe(18);
   const balances = page.getByRole('img', { name: 'Final balance per member' });
   await balances.hover();
   await balances.locator('.chart-tooltip b').waitFor();
   expect(await balances.locator('.chart-tooltip').innerText()).toBe(`member: ${NAME}\nbalance: 1.25`);
-  await zoomIn(page.locator('.plot').first());
+  await zoomIn(page.getByRole('img', { name: 'Energy over the day' }));
   expect(await seriousFindings(page)).toEqual([]);
   expect(seen).toEqual({ errors: [], foreign: [] });
 });
