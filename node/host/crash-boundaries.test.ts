@@ -45,6 +45,7 @@ function mortal(store: Store, operations: number, onDeath: () => void): Store {
       live();
       return store.get(key);
     },
+    getSync: store.getSync,
     async *range(from, to, limit) {
       live();
       yield* store.range(from, to, limit);

@@ -22,6 +22,9 @@ export interface Store {
   /** `null` when absent; STORE_RECORD_DAMAGED {key} when the record's own checksum fails or it cannot be read. */
   get(key: Uint8Array): Promise<Uint8Array | null>;
 
+  /** As `get`, but blocking. Throws STORE_NO_SPACE while the store is being reopened after a full disk. */
+  getSync(key: Uint8Array): Uint8Array | null;
+
   /**
    * Ascending keys in [from, to) as they stand at the first pull, at most `limit`. A damaged record is an
    * entry of its own. Where not even the keys can be read, STORE_DAMAGED is thrown: after the last readable

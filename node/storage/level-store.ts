@@ -100,20 +100,7 @@ function createStore(db: Db, dir: string, log: StoreLog): Store {
       await done;
     },
 
-    async get(wanted) {
-      checkOpen();
-      const key = Uint8Array.from(wanted);
-      let stored: Uint8Array | undefined;
-      try {
-        stored = await db.get(key);
-      } catch (error) {
-        throw isCorruption(error) ? recordDamagedError(key, error) : storeError(error, dir);
-      }
-      if (stored === undefined) return null;
-      const payload = open(key, stored);
-      if (payload === null) throw recordDamagedError(key);
-      return payload;
-    },
+    ...pointReads(db, { dir, checkOpen, open }),
 
     range(from, to, limit = Number.POSITIVE_INFINITY) {
       return entries({ gte: Uint8Array.from(from), lt: Uint8Array.from(to) }, limit);
@@ -122,6 +109,41 @@ function createStore(db: Db, dir: string, log: StoreLog): Store {
     close() {
       closing ??= lastWrite.then(() => db.close());
       return closing;
+    },
+  };
+}
+
+interface Reading {
+  dir: string;
+  checkOpen(): void;
+  open(key: Uint8Array, stored: Uint8Array): Uint8Array | null;
+}
+
+function pointReads(db: Db, { dir, checkOpen, open }: Reading): Pick<Store, 'get' | 'getSync'> {
+  function fail(key: Uint8Array, error: unknown): never {
+    throw isCorruption(error) ? recordDamagedError(key, error) : storeError(error, dir);
+  }
+  function payloadOf(key: Uint8Array, stored: Uint8Array | undefined): Uint8Array | null {
+    if (stored === undefined) return null;
+    const payload = open(key, stored);
+    if (payload === null) throw recordDamagedError(key);
+    return payload;
+  }
+  return {
+    async get(wanted) {
+      checkOpen();
+      const key = Uint8Array.from(wanted);
+      return payloadOf(key, await db.get(key).catch((error: unknown) => fail(key, error)));
+    },
+    getSync(key) {
+      checkOpen();
+      let stored: Uint8Array | undefined;
+      try {
+        stored = db.getSync(key);
+      } catch (error) {
+        fail(key, error);
+      }
+      return payloadOf(key, stored);
     },
   };
 }

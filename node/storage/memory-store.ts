@@ -21,9 +21,10 @@ export function createMemoryStore(records: Map<string, Uint8Array> = new Map()):
 
   async function* entries(from: Uint8Array, to: Uint8Array, limit: number): AsyncGenerator<StoreEntry> {
     checkOpen();
+    const [low, high] = [toHex(from), toHex(to)];
     const inside = [...records]
+      .filter(([hex]) => hex >= low && hex < high)
       .map(([hex, stored]) => ({ key: fromHex(hex)!, stored: stored.slice() }))
-      .filter(({ key }) => compareBytes(key, from) >= 0 && compareBytes(key, to) < 0)
       .sort((a, b) => compareBytes(a.key, b.key))
       .slice(0, limit);
     for (const { key, stored } of inside) {
@@ -33,6 +34,15 @@ export function createMemoryStore(records: Map<string, Uint8Array> = new Map()):
     }
   }
 
+  function getSync(key: Uint8Array): Uint8Array | null {
+    checkOpen();
+    const stored = records.get(toHex(key));
+    if (stored === undefined) return null;
+    const payload = decodeRecord(key, stored.slice());
+    if (payload === null) throw recordDamagedError(key);
+    return payload;
+  }
+
   return {
     async write(ops) {
       checkOpen();
@@ -40,14 +50,8 @@ export function createMemoryStore(records: Map<string, Uint8Array> = new Map()):
       for (const op of ops) apply(op);
     },
 
-    async get(key) {
-      checkOpen();
-      const stored = records.get(toHex(key));
-      if (stored === undefined) return null;
-      const payload = decodeRecord(key, stored.slice());
-      if (payload === null) throw recordDamagedError(key);
-      return payload;
-    },
+    get: async (key) => getSync(key),
+    getSync,
 
     range(from, to, limit = Number.POSITIVE_INFINITY) {
       return entries(Uint8Array.from(from), Uint8Array.from(to), limit);

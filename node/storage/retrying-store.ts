@@ -89,6 +89,11 @@ export function createRetryingStore(store: Store, parts: PatienceParts): Retryin
       const key = Uint8Array.from(wanted);
       return (await readable(state)).get(key);
     },
+    getSync(key) {
+      if (state.closing !== null) throw closedError();
+      if (state.store === null) throw state.cause ?? closedError();
+      return state.store.getSync(key);
+    },
     range(from, to, limit) {
       const bounds = [Uint8Array.from(from), Uint8Array.from(to)] as const;
       return (async function* () {
@@ -213,8 +218,9 @@ async function look(state: RetryState): Promise<void> {
 }
 
 async function reopen(state: RetryState): Promise<void> {
-  await state.store?.close();
+  const { store } = state;
   state.store = null;
+  await store?.close();
   state.store = await state.parts.reopen();
 }
 

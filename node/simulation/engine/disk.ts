@@ -185,6 +185,15 @@ function createStore(
     }
   }
 
+  function getSync(key: Uint8Array): Uint8Array | null {
+    begin();
+    const stored = content.volatile.byKey.get(hexOf(key));
+    if (stored === undefined) return null;
+    const payload = disk.frames.payloadOf(key, stored);
+    if (payload === null) throw recordDamagedError(key);
+    return payload;
+  }
+
   return {
     async write(ops, { sync }) {
       begin();
@@ -202,14 +211,8 @@ function createStore(
       await session.lastSync;
     },
 
-    async get(key) {
-      begin();
-      const stored = content.volatile.byKey.get(hexOf(key));
-      if (stored === undefined) return null;
-      const payload = disk.frames.payloadOf(key, stored);
-      if (payload === null) throw recordDamagedError(key);
-      return payload;
-    },
+    get: async (key) => getSync(key),
+    getSync,
 
     range(from, to, limit = Number.POSITIVE_INFINITY) {
       return entries(hexOf(from), hexOf(to), limit);
