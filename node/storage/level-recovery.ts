@@ -24,10 +24,12 @@ export type StoreFolders = {
   damaged: string;
   /** An unused path at which to keep the damaged one instead of removing it, for data that no peer has. */
   keepDamagedAs?: () => string;
+  /** Picks the tables that are checked first; the others are read only if one of these is damaged. Default: all. */
+  selectTables?: (paths: readonly string[]) => Promise<string[]>;
 };
 
 /**
- * Checks all tables of a closed LevelDB and, where one is damaged, replaces the whole by what can be read of it.
+ * Checks the tables of a closed LevelDB and, where one is damaged, replaces the whole by what can be read of it.
  *
  * Returns the key ranges whose records may be gone or older than they were; empty when all is well. A kill at any
  * moment loses nothing more: the next call starts again. Fails with STORE_DAMAGED and the errors of the file system.
@@ -36,15 +38,23 @@ export async function recoverTables(folders: StoreFolders): Promise<KeyRange[]> 
   await finishReplacement(folders);
   const names = await namesIn(folders.data);
   await requireCurrentManifest(folders.data, names);
+  const paths = names.filter((name) => TABLE_NAME.test(name)).map((name) => join(folders.data, name));
+  const selected = new Set(await (folders.selectTables?.(paths) ?? paths));
+  const suspects = await sealDamaged(selected);
+  if (suspects.length === 0) return [];
+  return rebuild(folders, [...suspects, ...(await sealDamaged(paths.filter((path) => !selected.has(path))))]);
+}
+
+/** Returns the damaged tables. */
+async function sealDamaged(paths: Iterable<string>): Promise<string[]> {
   const suspects: string[] = [];
-  for (const table of names.filter((name) => TABLE_NAME.test(name))) {
-    const path = join(folders.data, table);
+  for (const path of paths) {
     const bytes = await readFile(path);
     const found = checkTable(bytes);
     await seal(path, found);
     if (found.length > 0 || bytes.length === 0) suspects.push(path);
   }
-  return suspects.length === 0 ? [] : rebuild(folders, suspects);
+  return suspects;
 }
 
 /** Without CURRENT, or with a truncated MANIFEST, LevelDB opens and deletes every table that it does not know. */

@@ -14,6 +14,7 @@ import {
   storeError,
   writesStoppedError,
 } from './store-errors.ts';
+import { createTableScrub, type ScrubLimits } from './table-scrub.ts';
 
 /** A store on disk, and what its opening found. */
 export type LevelStore = Store & {
@@ -27,9 +28,14 @@ export type LevelStore = Store & {
  * A damaged table is dropped block by block (`losses`); after a salvage all keys are in `losses`. A damaged log shows
  * by missing records only: compare with the commit record.
  */
-export async function openLevelStore(dir: string, options: { log: StoreLog }): Promise<LevelStore> {
+export async function openLevelStore(
+  dir: string,
+  options: { log: StoreLog; scrub?: ScrubLimits },
+): Promise<LevelStore> {
   const { log } = options;
-  const { db, losses } = await openGuardedDb(dir, storeFolders, log);
+  const scrub = createTableScrub(dir, options.scrub);
+  const foldersOf = (root: string) => ({ ...storeFolders(root), selectTables: scrub.select });
+  const { db, losses } = await openGuardedDb(dir, foldersOf, log);
   for (const { from, to } of losses) {
     log.warn(
       { dir, from: toHex(from), to: toHex(to) },
@@ -37,7 +43,18 @@ export async function openLevelStore(dir: string, options: { log: StoreLog }): P
     );
   }
   log.info({ dir }, 'store opened');
-  return { ...createStore(db, dir, log), losses };
+  const warn = (error: unknown) => log.warn({ dir, err: error }, 'cannot check the tables');
+  scrub.run(db).then((table) => {
+    if (table !== null) log.warn({ dir, table }, 'a table is corrupt: restart the node to rebuild the store');
+  }, warn);
+  const onDamage = (): void => {
+    try {
+      scrub.requestFullCheck();
+    } catch (error) {
+      warn(error);
+    }
+  };
+  return { ...createStore(db, dir, log, onDamage), losses };
 }
 
 function storeFolders(root: string): StoreFolders {
@@ -49,7 +66,7 @@ function storeFolders(root: string): StoreFolders {
   };
 }
 
-function createStore(db: Db, dir: string, log: StoreLog): Store {
+function createStore(db: Db, dir: string, log: StoreLog, onDamage: () => void): Store {
   let closing: Promise<void> | null = null;
   let failure: WattmeshError | null = null;
   let lastWrite: Promise<unknown> = Promise.resolve();
@@ -64,6 +81,7 @@ function createStore(db: Db, dir: string, log: StoreLog): Store {
       await writeBatch(db, batch, { sync });
     } catch (error) {
       // LevelDB would append behind a half-written record, and lose it all at the next start.
+      if (isCorruption(error)) onDamage();
       failure = storeError(error, dir);
       log.warn({ dir, code: failure.code }, 'write failed; the store rejects further writes');
       throw failure;
@@ -72,9 +90,10 @@ function createStore(db: Db, dir: string, log: StoreLog): Store {
 
   function open(key: Uint8Array, stored: Uint8Array): Uint8Array | null {
     const payload = decodeRecord(key, stored);
-    if (payload === null)
-      log.warn({ dir, key: toHex(key) }, `the stored record ${describeKey(key)} is corrupt`);
-    return payload;
+    if (payload !== null) return payload;
+    log.warn({ dir, key: toHex(key) }, `the stored record ${describeKey(key)} is corrupt`);
+    onDamage();
+    return null;
   }
 
   async function* entries(bounds: Bounds, limit: number): AsyncGenerator<StoreEntry> {
@@ -87,6 +106,7 @@ function createStore(db: Db, dir: string, log: StoreLog): Store {
         }
       }
     } catch (error) {
+      if (isCorruption(error)) onDamage();
       throw storeError(error, dir);
     }
   }
@@ -100,7 +120,7 @@ function createStore(db: Db, dir: string, log: StoreLog): Store {
       await done;
     },
 
-    ...pointReads(db, { dir, checkOpen, open }),
+    ...pointReads(db, { dir, checkOpen, open, onDamage }),
 
     range(from, to, limit = Number.POSITIVE_INFINITY) {
       return entries({ gte: Uint8Array.from(from), lt: Uint8Array.from(to) }, limit);
@@ -116,11 +136,13 @@ function createStore(db: Db, dir: string, log: StoreLog): Store {
 interface Reading {
   dir: string;
   checkOpen(): void;
+  onDamage(): void;
   open(key: Uint8Array, stored: Uint8Array): Uint8Array | null;
 }
 
-function pointReads(db: Db, { dir, checkOpen, open }: Reading): Pick<Store, 'get' | 'getSync'> {
+function pointReads(db: Db, { dir, checkOpen, open, onDamage }: Reading): Pick<Store, 'get' | 'getSync'> {
   function fail(key: Uint8Array, error: unknown): never {
+    if (isCorruption(error)) onDamage();
     throw isCorruption(error) ? recordDamagedError(key, error) : storeError(error, dir);
   }
   function payloadOf(key: Uint8Array, stored: Uint8Array | undefined): Uint8Array | null {

@@ -23,6 +23,9 @@ export async function openDb(dir: string): Promise<Db> {
     valueEncoding: 'view',
     // A damaged compressed block takes all its records along; ids and signatures hardly compress.
     compression: false,
+    // LevelDB maps every open table into memory. These are its minimums: 64 open tables of 1 MiB.
+    maxOpenFiles: 74,
+    maxFileSize: 1024 * 1024,
   });
   await db.open();
   return db;
