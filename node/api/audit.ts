@@ -6,9 +6,8 @@ import { exportPredictions } from '../services/chain/audit-bundle.ts';
 import { verifyPredictions } from '../services/chain/verify-predictions.ts';
 import { genesisOf } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
-import { newestIssues } from './price-log.ts';
+import { newestIssues, resultsDownFrom } from './price-log.ts';
 import { accountOf, asOf, isFinal, nameOf, type Queries } from './queries.ts';
-import { mainChainFrom } from './receipt-walk.ts';
 
 type AuditHandlers = Pick<RpcHandlers, 'audit_list' | 'audit_verify' | 'audit_export'>;
 
@@ -39,7 +38,7 @@ async function list(
   };
 }
 
-/** Goes back from the tip and reads every block's record from disk, whatever is in memory. */
+/** Goes back from `toStep` and reads the receipts from disk, whatever is in memory. */
 async function verify(
   queries: Queries,
   { fromStep = 0, toStep = Number.MAX_SAFE_INTEGER, steps: most }: Params<'audit_verify'>,
@@ -50,7 +49,7 @@ async function verify(
   const checked: number[] = [];
   const failures: Result<'audit_verify'>['failures'] = [];
   let predictions = 0;
-  for (const node of mainChainFrom(access.core.chain, 1).reverse()) {
+  for await (const node of resultsDownFrom(queries, toStep)) {
     if (checked.length >= most) break;
     const block = await verifyPredictions(genesis, access.store, node);
     if (block === null) continue;

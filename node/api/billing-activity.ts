@@ -1,21 +1,18 @@
 /** Sums the statement lines of several members over one page of blocks. */
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { ACTION_KINDS } from '../market/actions.ts';
-import { deliveryStartMs } from '../market/windows.ts';
 import { accountName, FUND } from '../protocol/accounts.ts';
-import { moneyToJson } from '../rpc/codec.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
-import { genesisOf } from '../services/node-access.ts';
-import { ofMember, stepOutcomes, totalOutcome } from './outcomes.ts';
+import { ofMember, outcomesIn, totalOutcome } from './outcomes.ts';
 import type { Queries } from './queries.ts';
-import { blocksSince, readEntries } from './statement-entries.ts';
+import { readEntries } from './statement-entries.ts';
 import type { PolicyHistory } from './statement-policies.ts';
 import { type Posted, readingOf, rowOf, totalsOf } from './statement-rows.ts';
 import { labelSimulated } from './statement-simulated.ts';
 import type { StepOutcome } from './step-outcome.ts';
 
 type Asked = Params<'billing_getActivity'>;
-type Activity = Omit<Result<'billing_getActivity'>['items'][number], 'balanceNanoEur'>;
+type Activity = Omit<Result<'billing_getActivity'>['items'][number], 'balanceNanoEur' | 'laterNanoEur'>;
 type Reading = Activity['readings'][number];
 
 interface Account {
@@ -42,7 +39,6 @@ async function activityOf(
 ): Promise<Activity> {
   const { member, posted, readings, departedStep } = account;
   const within = posted.filter(({ line }) => line.step < untilStep);
-  const later = posted.filter(({ line }) => line.step >= untilStep);
   const actual = readings.filter(({ substituted }) => !substituted);
   const settled = ofMember(steps, member);
   const isItemised = detail === 'lines';
@@ -59,7 +55,6 @@ async function activityOf(
     substitutedSteps: readings.length - actual.length,
     simulated: labelled.readings.some(({ simulated }) => simulated),
     departedStep,
-    laterNanoEur: moneyToJson(later.reduce((sum, { line }) => sum + line.amountNanoEur, 0n)),
     postings: rows(posted.filter(({ line }) => line.posting !== undefined && line.counterparty !== FUND)),
     lines: isItemised ? rows(within) : [],
     readings: isItemised
@@ -70,41 +65,30 @@ async function activityOf(
 }
 
 export function createActivityPage(queries: Queries, asked: Asked, members: readonly number[]) {
-  const { access } = queries;
   const accounts = new Map<number, Account>(
     members.map((member) => [member, { member, posted: [], readings: [], departedStep: null }]),
   );
   const steps: StepOutcome[] = [];
+  const isAsked = ({ step }: { step: number }) => step >= asked.fromStep && step < asked.untilStep;
   return {
-    /** Takes the next block and returns how many receipts it had. */
-    async add(node: HeaderNode, history: PolicyHistory): Promise<number> {
+    /** Takes the next block. */
+    async add(node: HeaderNode, history: PolicyHistory): Promise<void> {
       const entries = await readEntries(queries, node, history);
-      if (entries === null) return 0;
       for (const { member, posted } of accounts.values()) {
         for (const line of entries.linesOf(member))
           if (line.step >= asked.fromStep) posted.push({ node, line });
       }
-      const { trades, settlements, actions } = entries.receipts;
+      const { settlements, actions } = entries.receipts;
       for (const { kind, member, fromStep } of actions) {
         const account = accounts.get(member);
         if (account && (ACTION_KINDS[kind] === 'left' || ACTION_KINDS[kind] === 'expelled'))
           account.departedStep ??= fromStep;
       }
-      const settled = settlements.filter(({ step }) => step >= asked.fromStep && step < asked.untilStep);
+      const settled = settlements.filter(isAsked);
       for (const line of settled) accounts.get(line.member)?.readings.push(readingOf(queries, node, line));
       if (settled.length > 0) {
-        const range = { fromStep: settled[0]!.step, toStep: settled.at(-1)!.step };
-        const clearedMs = deliveryStartMs(genesisOf(access), range.fromStep);
-        steps.push(
-          ...(await stepOutcomes(
-            queries,
-            blocksSince(access.core.chain, clearedMs, node.height),
-            range,
-            history,
-          )),
-        );
+        steps.push(...(await outcomesIn(queries, node, () => history)).filter(isAsked));
       }
-      return trades.length + settlements.length + actions.length;
     },
     async items(): Promise<Activity[]> {
       const items: Activity[] = [];

@@ -1,38 +1,31 @@
-/** Billing periods, and the pages of blocks from a period's start to the tip. */
+/** Billing periods, and members' activity in pages of blocks. */
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import type { Chain } from '../core/chain.ts';
-import { calendarMs, deliveryStartMs } from '../market/windows.ts';
+import { calendarMs } from '../market/windows.ts';
 import { DEFAULT_LOCALE } from '../protocol/locale.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { declaredLocale } from '../services/chain/locale.ts';
-import { genesisOf, tipState } from '../services/node-access.ts';
+import { genesisOf } from '../services/node-access.ts';
 import { stepsOfMonth } from '../tariffs/periods.ts';
 import { localDateAt } from '../time/local-time.ts';
 import { WattmeshError } from '../util/errors.ts';
-import { createLru } from '../util/lru.ts';
 import { createActivityPage } from './billing-activity.ts';
+import { requireStep } from './history/base.ts';
+import { blockAt, firstHeightOfStep } from './history/branch.ts';
+import { amountOf, combine, zeroSums } from './history/sums.ts';
+import type { View } from './history/view.ts';
+import { viewOf } from './history/view.ts';
 import { chainName } from './node.ts';
 import { asOf, type Queries } from './queries.ts';
-import { firstHeightAt } from './receipt-walk.ts';
-import { blocksBetween, memberOf } from './statement-entries.ts';
-import { finalPolicyHistory, type PolicyHistory } from './statement-policies.ts';
+import { requireKept } from './retention.ts';
+import { memberOf } from './statement-entries.ts';
 
-/** A page ends after `blocks` or `receipts`, but not within `tipBlocks` of the tip, where reorganisations happen. */
-const PAGE = { blocks: 2000, receipts: 6000, tipBlocks: 32 };
-const MAX_OPEN_CURSORS = 64;
+/** A page covers at most `blocks`, and about `readings` settlement lines. */
+const PAGE = { blocks: 4000, readings: 3000 };
 
-async function finalUntilStep({ access, walk }: Queries): Promise<number> {
-  const { chain } = access.core;
-  if (tipState(access).market().nextToSettle === 0) return 0;
-  const first = firstHeightAt(chain, deliveryStartMs(genesisOf(access), 0));
-  for (let height = chain.finalOnDisk().height; height >= first; height--) {
-    const { steps, emptyRanges } = await walk.digest(chain.mainChainAt(height)!);
-    const ends = [...steps].flatMap(([step, { settled }]) => (settled ? [step + 1] : []));
-    const end = Math.max(0, ...ends, ...emptyRanges.map((range) => range.end));
-    if (end > 0) return end;
-  }
-  return 0;
+function finalHeightOf({ access }: Queries, { tip, base }: View): number {
+  return Math.max(base.node.height, Math.min(tip.height, access.core.chain.finalOnDisk().height));
 }
 
 /** Throws DATE_INVALID. */
@@ -41,7 +34,8 @@ async function getPeriod(queries: Queries, asked: string | undefined): Promise<R
   const genesis = genesisOf(access);
   const locale = { ...DEFAULT_LOCALE, ...declaredLocale(access) };
   const monthOf = (step: number) => localDateAt(calendarMs(genesis, step), locale.timeZone).slice(0, 7);
-  const finalUntil = await finalUntilStep(queries);
+  const view = await viewOf(queries);
+  const finalUntil = (await view.totals(finalHeightOf(queries, view))).nextToSettle;
   const month = asked ?? monthOf(Math.max(0, finalUntil - 1));
   const { fromStep, untilStep } = stepsOfMonth(genesis, month, locale.timeZone);
   if (untilStep === 0) {
@@ -67,70 +61,70 @@ async function getPeriod(queries: Queries, asked: string | undefined): Promise<R
 
 const cursorOf = ({ height, idHex }: HeaderNode): string => `${height}:${idHex}`;
 
-/** The block before the page. Throws BILLING_CURSOR. */
-function blockBefore(chain: Chain, { fromStep, cursor }: Params<'billing_getActivity'>): HeaderNode {
-  if (cursor === undefined) {
-    // Postings made before the market opened belong to step 0.
-    const first = fromStep === 0 ? 1 : firstHeightAt(chain, deliveryStartMs(chain.rules.genesis, fromStep));
-    return chain.mainChainAt(first - 1)!;
-  }
-  const node = chain.mainChainAt(Number.parseInt(cursor, 10));
-  if (node !== null && cursorOf(node) === cursor) return node;
-  throw expired();
-}
-
-const expired = () =>
-  new WattmeshError({
+/** The first height of the page after a cursor. Throws BILLING_CURSOR, HISTORY_NOT_KEPT. */
+function heightAfter(chain: Chain, cursor: string): number {
+  const height = Number.parseInt(cursor, 10);
+  requireKept(chain, height + 1);
+  const node = chain.mainChainAt(height);
+  if (node !== null && cursorOf(node) === cursor) return height + 1;
+  throw new WattmeshError({
     code: 'BILLING_CURSOR',
     message: 'the chain or the node changed while the pages were read',
     remedy: 'repeat the request from the start',
   });
+}
+
+/** Pages end in final blocks, which no reorganisation replaces. The last one adds what followed the period. */
+async function getActivity(
+  queries: Queries,
+  params: Params<'billing_getActivity'>,
+  limits: typeof PAGE,
+): Promise<Result<'billing_getActivity'>> {
+  const { access } = queries;
+  const { chain } = access.core;
+  const { fromStep, untilStep, cursor } = params;
+  const only = params.member === undefined ? null : memberOf(access, params.member);
+  const view = await viewOf(queries);
+  const { tip, state } = view;
+  const finalHeight = finalHeightOf(queries, view);
+  requireStep(view.base, fromStep);
+  if (untilStep > (await view.totals(finalHeight)).nextToSettle) {
+    throw new WattmeshError({
+      code: 'BILLING_NOT_FINAL',
+      message: `step ${untilStep - 1} is not settled in a final block`,
+      remedy: 'end the range at finalUntilStep of billing_getPeriod',
+    });
+  }
+  const end = await view.boundary(untilStep);
+  const lastHeight = Math.min(end.endHeight, finalHeight);
+  const { stepMs, spacingMs } = genesisOf(access).params;
+  const length = Math.ceil((limits.readings / state.memberCount()) * (stepMs / spacingMs));
+  const from =
+    cursor === undefined ? await firstHeightOfStep(access, fromStep, tip) : heightAfter(chain, cursor);
+  const to = Math.min(lastHeight, from + Math.min(length, limits.blocks) - 1);
+  const isLast = to === lastHeight;
+
+  const members = only === null ? Array.from({ length: state.memberCount() }, (_, i) => i) : [only];
+  const page = createActivityPage(queries, params, members);
+  const afterwards = isLast ? view.blocks('billing', to + 1, tip.height) : [];
+  for (const blocks of [view.blocks('results', from, to), afterwards]) {
+    for await (const node of blocks) await page.add(node, await view.policies(node));
+  }
+  const later = isLast ? combine((await view.totals()).sums, end.sums, -1) : zeroSums();
+  const items = (await page.items()).map((item, i) => {
+    const { creditNanoEur, debitNanoEur } = state.account(members[i]!);
+    const laterNanoEur = moneyToJson(amountOf(later, members[i]!));
+    return { ...item, laterNanoEur, balanceNanoEur: moneyToJson(creditNanoEur - debitNanoEur) };
+  });
+  return { items, nextCursor: isLast ? null : cursorOf(blockAt(chain, tip, to)), asOf: view.asOf };
+}
 
 export function billingHandlers(
   queries: Queries,
   limits = PAGE,
 ): Pick<RpcHandlers, 'billing_getPeriod' | 'billing_getActivity'> {
-  const { access } = queries;
-  const historyUpTo = finalPolicyHistory(queries, limits.blocks);
-  const atCursor = createLru<string, PolicyHistory>(MAX_OPEN_CURSORS);
-
-  async function getActivity(params: Params<'billing_getActivity'>): Promise<Result<'billing_getActivity'>> {
-    const { chain } = access.core;
-    const only = params.member === undefined ? null : memberOf(access, params.member);
-    if (params.untilStep > (await finalUntilStep(queries))) {
-      throw new WattmeshError({
-        code: 'BILLING_NOT_FINAL',
-        message: `step ${params.untilStep - 1} is not settled in a final block`,
-        remedy: 'end the range at finalUntilStep of billing_getPeriod',
-      });
-    }
-    // Blocks and state are taken together, so that both are of one branch.
-    let last = blockBefore(chain, params);
-    const nodes = blocksBetween(chain, last.height + 1, last.height + limits.blocks + limits.tipBlocks);
-    const [tip, state] = [asOf(access), tipState(access)];
-    const members = only === null ? Array.from({ length: state.memberCount() }, (_, i) => i) : [only];
-    const balances = members.map((member) => {
-      const { creditNanoEur, debitNanoEur } = state.account(member);
-      return moneyToJson(creditNanoEur - debitNanoEur);
-    });
-    const resumed = atCursor.get(last.idHex);
-    if (resumed === undefined && last.height > chain.final().height) throw expired();
-    const history = resumed?.copy() ?? (await historyUpTo(last.height));
-    if (history === null) return { items: [], nextCursor: cursorOf(last), asOf: tip };
-
-    const page = createActivityPage(queries, params, members);
-    let receipts = 0;
-    for (const [read, node] of nodes.entries()) {
-      const isFull = read >= limits.blocks || receipts >= limits.receipts;
-      if (isFull && tip.height - last.height >= limits.tipBlocks) break;
-      await history.follow(node);
-      receipts += await page.add(node, history);
-      last = node;
-    }
-    atCursor.set(last.idHex, history);
-    const items = (await page.items()).map((item, i) => ({ ...item, balanceNanoEur: balances[i]! }));
-    return { items, nextCursor: last.height === tip.height ? null : cursorOf(last), asOf: tip };
-  }
-
-  return { billing_getPeriod: ({ month }) => getPeriod(queries, month), billing_getActivity: getActivity };
+  return {
+    billing_getPeriod: ({ month }) => getPeriod(queries, month),
+    billing_getActivity: (params) => getActivity(queries, params, limits),
+  };
 }

@@ -31,7 +31,7 @@ export type TradeReceipt = ReceiptsRow['trades'][number];
 
 /** The block of a node of the tree. Throws HISTORY_NOT_KEPT, BLOCK_NOT_FOUND, or what the store throws for a damaged record. */
 export async function readBlock(access: NodeAccess, node: HeaderNode): Promise<BlockValue> {
-  if (node.parent === null) return { signedHeader: node.signed, transactions: [] };
+  if (node.height === 0) return { signedHeader: node.signed, transactions: [] };
   const block = access.core.chain.block(node.idHex) ?? (await access.store.block(node.height, node.id));
   if (block !== null) return block;
   requireKept(access.core.chain, node.height);
@@ -167,9 +167,9 @@ export function postingFieldOf(action: RegulatorAction) {
   return { posting: { ...posting, amountNanoEur, reference: referenceHex(posting.reference) } };
 }
 
-export function receiptsOf(receipts: Receipts, tradeIds: readonly string[]): ReceiptsRow {
+export function receiptsOf(receipts: Receipts, tradeId: (index: number) => string): ReceiptsRow {
   return {
-    trades: receipts.trades.map((trade, i) => tradeOf(trade, tradeIds[i]!)),
+    trades: receipts.trades.map((trade, i) => tradeOf(trade, tradeId(i))),
     clearings: receipts.clearings.map(clearingOf),
     settlements: receipts.settlements.map(settlementOf),
     predictions: receipts.predictions.map((prediction) => ({

@@ -3,7 +3,7 @@ import type { Auction, AuctionRule } from '../market/clearing/auction.ts';
 import { AUCTION_RULES } from '../market/clearing/auction-rules.ts';
 import { BID, type Book } from '../market/clearing/interface.ts';
 import { type BookOrder, bookOf, callAuction, termsOf } from '../market/order-book.ts';
-import { orderWindow } from '../market/windows.ts';
+import { openSteps } from '../market/windows.ts';
 import { accountName } from '../protocol/accounts.ts';
 import { kindOf, payloadOf, transactionId } from '../protocol/codec.ts';
 import type { ClearingReceipt } from '../protocol/receipts.ts';
@@ -12,12 +12,15 @@ import { valueNanoEur } from '../protocol/units.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { CLEARING_RULES } from '../rpc/schema/shared.ts';
+import { TERMS } from '../services/chain/index/terms.ts';
 import { genesisOf, tipState } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
 import { readBlock } from './blocks.ts';
+import { requireStep } from './history/base.ts';
+import { clockOf, lookUp } from './history/branch.ts';
+import { blocksOfStep } from './history/step-blocks.ts';
+import { viewOf } from './history/view.ts';
 import { asOf, type Queries } from './queries.ts';
-import { firstHeightAt, mainChainFrom } from './receipt-walk.ts';
-import { createPolicyHistory } from './statement-policies.ts';
 
 type BookHandlers = Pick<RpcHandlers, 'market_getOrders' | 'market_compareRules'>;
 type Contract = Result<'market_getOrders'>['contracts'][number];
@@ -54,12 +57,15 @@ function contractIn(body: TransactionBody, transaction: string): Contract | null
 /** Collects contracts, orders and their cancellations from the blocks of the step's window up to its clearing. */
 async function stepBook(queries: Queries, step: number): Promise<StepBook> {
   const { access, walk } = queries;
-  const { chain } = access.core;
   const orders = new Map<string, StepOrder>();
   const contracts: Contract[] = [];
-  const { fromMs } = orderWindow(genesisOf(access), step);
-  let clearing: ClearingReceipt | null = null;
-  for (const node of mainChainFrom(chain, firstHeightAt(chain, fromMs))) {
+  const { base, tip } = await viewOf(queries);
+  if (base.node.height > 0) {
+    requireStep({ ...base, firstStep: openSteps(genesisOf(access), clockOf(base.node)).end }, step);
+  }
+  const [cleared] = await blocksOfStep(queries, step, tip);
+  const clearing = cleared === undefined ? null : (await walk.digest(cleared)).steps.get(step)!.clearing;
+  for (const node of await lookUp(access, TERMS.transactionsOfStep(step), cleared ?? tip)) {
     for (const { body, signatures } of (await readBlock(access, node)).transactions) {
       if (body.step !== step) continue;
       const id = toHex(transactionId({ body, signatures }));
@@ -70,8 +76,6 @@ async function stepBook(queries: Queries, step: number): Promise<StepBook> {
       else if (kindOf(body) === 'cancel')
         orders.delete(`${body.account}/${payloadOf(body, 'cancel').orderSequence}`);
     }
-    clearing = (await walk.digest(node)).steps.get(step)?.clearing ?? null;
-    if (clearing !== null) break;
   }
   const listed = [...orders.values()].filter(({ energyWh }) => energyWh > 0);
   listed.sort((a, b) => a.account - b.account || a.sequence - b.sequence);
@@ -79,12 +83,8 @@ async function stepBook(queries: Queries, step: number): Promise<StepBook> {
 }
 
 async function policyOf(queries: Queries, step: number): Promise<Policy> {
-  const history = createPolicyHistory(queries);
-  for (const node of mainChainFrom(queries.access.core.chain, 1)) {
-    await history.follow(node);
-    if ((await queries.walk.digest(node)).steps.get(step)?.clearing) break;
-  }
-  return history.atClearing(step);
+  const view = await viewOf(queries);
+  return (await view.policies(view.tip)).atClearing(step);
 }
 
 interface Auctioned {
@@ -147,10 +147,10 @@ function compare(
 const newestCleared = ({ access }: Queries): number => Math.max(0, tipState(access).market().nextToClear - 1);
 const ruleName = (rule: number): Comparison['rule'] => CLEARING_RULES[rule] ?? 'posted-rate';
 
-async function tradedInAuction({ walk }: Queries, step: number): Promise<number> {
+async function tradedInAuction(queries: Queries, step: number): Promise<number> {
   let tradedWh = 0;
-  for (const node of await walk.blocksOfStep(step)) {
-    tradedWh += (await walk.digest(node)).steps.get(step)?.auctionWh ?? 0;
+  for (const node of await blocksOfStep(queries, step)) {
+    tradedWh += (await queries.walk.digest(node)).steps.get(step)?.auctionWh ?? 0;
   }
   return tradedWh;
 }

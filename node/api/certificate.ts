@@ -12,6 +12,7 @@ import { Policy, STEP_RING } from '../protocol/types.ts';
 import { invalidParams, notFound } from '../rpc/errors.ts';
 import type { Result } from '../rpc/schema/methods.ts';
 import { tipState } from '../services/node-access.ts';
+import { blocksOfStep } from './history/step-blocks.ts';
 import { type Proven, proofRow } from './proofs.ts';
 import { asOf, type Queries } from './queries.ts';
 
@@ -53,9 +54,9 @@ interface Cleared {
   index: number;
 }
 
-async function findClearing({ walk }: Queries, step: number): Promise<Cleared | null> {
-  for (const node of await walk.blocksOfStep(step)) {
-    const { receipts } = await walk.receipts(node);
+async function findClearing(queries: Queries, step: number): Promise<Cleared | null> {
+  for (const node of await blocksOfStep(queries, step)) {
+    const { receipts } = await queries.walk.receipts(node);
     const index = receipts.clearings.findIndex((clearing) => clearing.step === step);
     if (index >= 0) return { node, receipts, index };
   }

@@ -1,6 +1,8 @@
 /** Handlers of `chain_*`. */
 import { quorumOf } from '../consensus/finality.ts';
 import { ancestorAt, type HeaderNode } from '../consensus/header-chain.ts';
+import { MAX_REORG_DEPTH } from '../core/block-tree.ts';
+import type { Chain } from '../core/chain.ts';
 import { transactionId } from '../protocol/codec.ts';
 import { numberToHex, targetToHex } from '../rpc/codec.ts';
 import { invalidParams, limitExceeded, notFound } from '../rpc/errors.ts';
@@ -11,10 +13,10 @@ import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
 import { blockBytes, headerOf, leadingZeros, readBlock, readSummary, receiptsOf } from './blocks.ts';
+import { blocksFrom, clockOf } from './history/branch.ts';
 import { chainName } from './node.ts';
 import { getProof } from './proofs.ts';
 import { asOf, confirmations, isFinal, nameOf, type Queries } from './queries.ts';
-import { clockOf } from './receipt-walk.ts';
 import { firstKept, requireKept } from './retention.ts';
 import { deliveringStep, phaseOf } from './steps.ts';
 import { transactionOf } from './transactions.ts';
@@ -36,13 +38,10 @@ const MEAN_BLOCKS = 50;
 /** Finality depths of newest blocks whose authors tell whether there is a quorum at present. */
 const QUORUM_LOOKBACK = 3;
 
-/** Distinct authors of the blocks from the tip down to above `floorHeight`. */
-function authorsAbove(tip: HeaderNode, floorHeight: number): number {
-  const authors = new Set<number>();
-  for (let node: HeaderNode | null = tip; node !== null && node.height > floorHeight; node = node.parent) {
-    authors.add(node.author);
-  }
-  return authors.size;
+/** Distinct authors of the blocks above `floorHeight`, within the depth that a reorganisation can reach. */
+function authorsAbove(chain: Chain, floorHeight: number): number {
+  const from = Math.max(floorHeight, chain.tip().height - MAX_REORG_DEPTH) + 1;
+  return new Set(Array.from(blocksFrom(chain, from), ({ author }) => author)).size;
 }
 
 function finalityOf(access: NodeAccess): Info['finality'] {
@@ -51,11 +50,11 @@ function finalityOf(access: NodeAccess): Info['finality'] {
   const tip = chain.tip();
   const quorum = quorumOf(chain.miners(tip).length);
   // A healthy chain shows a quorum well within this window; a partition or dead miners do not.
-  const recent = authorsAbove(tip, Math.max(0, tip.height - QUORUM_LOOKBACK * params.finalityDepth));
+  const recent = authorsAbove(chain, Math.max(0, tip.height - QUORUM_LOOKBACK * params.finalityDepth));
   return {
     depth: params.finalityDepth,
     quorum,
-    authors: authorsAbove(tip, chain.finalOnDisk().height),
+    authors: authorsAbove(chain, chain.finalOnDisk().height),
     reached: recent >= quorum,
   };
 }
@@ -129,7 +128,7 @@ async function getBlock(
       params.transactions === 'full'
         ? block.transactions.map(transactionOf)
         : block.transactions.map((transaction) => toHex(transactionId(transaction))),
-    receipts: entry === null ? null : receiptsOf(entry.receipts, entry.tradeIds),
+    receipts: entry === null ? null : receiptsOf(entry.receipts, entry.tradeId),
     mainChain: access.core.chain.mainChainAt(node.height) === node,
     confirmations: confirmations(access, node),
     final: isFinal(access, node),

@@ -1,42 +1,33 @@
 /** Handlers of `community_*`. */
 
 import { totalBalanceNanoEur } from '../market/ledger.ts';
-import { deliveryStartMs, stepAt } from '../market/windows.ts';
+import { deliveryStartMs } from '../market/windows.ts';
 import { AGGREGATOR, accountName, FUND, NETWORK_OPERATOR, TREASURY } from '../protocol/accounts.ts';
 import type { StateStore } from '../protocol/state-store.ts';
 import { BPS_ONE, floorDiv } from '../protocol/units.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import type { NodeAccess } from '../services/node-access.ts';
-import { genesisOf, tipState } from '../services/node-access.ts';
-import { addTotals, closes, residualWh, type Totals, zeroTotals } from './digest.ts';
-import { stepOutcomes, totalOutcome } from './outcomes.ts';
+import { genesisOf } from '../services/node-access.ts';
+import { residualWh, type Totals } from './digest.ts';
+import { firstHeightAt } from './history/branch.ts';
+import { combine, outcomeOf } from './history/sums.ts';
+import type { View } from './history/view.ts';
+import { storedRange, viewOf } from './history/view.ts';
 import { getOverview } from './overview.ts';
-import { asOf, type Queries } from './queries.ts';
-import { clockOf, firstHeightAt, mainChainFrom } from './receipt-walk.ts';
+import type { Queries } from './queries.ts';
 
 type CommunityHandlers = Pick<RpcHandlers, 'community_getKpis' | 'community_getOverview'>;
 type Kpis = Result<'community_getKpis'>;
 
 /** Totals of a range of steps; the residual covers those that are settled. */
-async function totalsOf(queries: Queries, range: { fromStep: number; toStep: number; settledEnd: number }) {
-  const { access, walk } = queries;
-  const { fromStep, toStep, settledEnd } = range;
-  const { chain } = access.core;
-  const totals = zeroTotals();
-  const settled = zeroTotals();
-  const nodes = mainChainFrom(chain, firstHeightAt(chain, deliveryStartMs(genesisOf(access), fromStep)));
-  for (const node of nodes) {
-    const digest = await walk.digest(node);
-    for (const [step, part] of digest.steps) {
-      if (step < fromStep || step > toStep) continue;
-      addTotals(totals, part);
-      if (step < settledEnd) addTotals(settled, part);
-    }
-    if (closes(digest, toStep)) break;
-  }
-  const outcome = totalOutcome(await stepOutcomes(queries, nodes, range));
-  return { totals, outcome, residualWh: residualWh(settled) };
+async function totalsOf(view: View, fromStep: number, toStep: number) {
+  const start = await view.boundary(fromStep);
+  const until = async (step: number) => combine((await view.boundary(step)).sums, start.sums, -1);
+  const sums = await until(toStep + 1);
+  const { nextToSettle } = view.state.market();
+  const settled = toStep < nextToSettle ? sums : await until(Math.max(fromStep, nextToSettle));
+  return { totals: sums.market, outcome: outcomeOf(sums), residualWh: residualWh(settled.market) };
 }
 
 /** (P2P + auction + netting) / all that members bought, rounded down; null: they bought nothing. */
@@ -69,14 +60,21 @@ function balancesOf(state: StateStore): Kpis['balances'] {
   };
 }
 
-/** Blocks of the main chain by author, over all of it or over those executed while the given steps delivered. */
-function blocksPerMiner(access: NodeAccess, params: Params<'community_getKpis'>): Kpis['blocksPerMiner'] {
+/** Stored blocks by author: all, or those executed while the given steps delivered. */
+async function blocksPerMiner(
+  access: NodeAccess,
+  view: View,
+  { fromStep, toStep }: Params<'community_getKpis'>,
+): Promise<Kpis['blocksPerMiner']> {
   const genesis = genesisOf(access);
-  const { fromStep = Number.NEGATIVE_INFINITY, toStep = Number.POSITIVE_INFINITY } = params;
+  const heightBefore = (step: number) =>
+    firstHeightAt(access.core.chain, deliveryStartMs(genesis, step), view.tip) - 1;
+  const start = await view.totals(fromStep === undefined ? view.base.node.height : heightBefore(fromStep));
+  const end = await view.totals(toStep === undefined ? view.tip.height : heightBefore(toStep + 1));
   const counts = new Map(genesis.miners.map(({ member }) => [member, 0]));
-  for (const node of mainChainFrom(access.core.chain, 1)) {
-    const step = stepAt(genesis, clockOf(node));
-    if (step >= fromStep && step <= toStep) counts.set(node.author, (counts.get(node.author) ?? 0) + 1);
+  for (const [author, total] of Object.entries(end.blocksByAuthor)) {
+    const blocks = total - (start.blocksByAuthor[Number(author)] ?? 0);
+    if (blocks > 0) counts.set(Number(author), blocks);
   }
   return [...counts]
     .sort(([a], [b]) => a - b)
@@ -88,17 +86,12 @@ export function communityHandlers(queries: Queries): CommunityHandlers {
   return {
     community_getOverview: (params) => getOverview(queries, params),
     async community_getKpis(params) {
-      const state = tipState(access);
-      const at = asOf(access);
-      const { nextToClear, nextToSettle } = state.market();
-      const fromStep = params.fromStep ?? 0;
-      const toStep = params.toStep ?? Math.max(fromStep, nextToClear - 1);
-      const blocks = blocksPerMiner(access, params);
-      const { totals, outcome, residualWh } = await totalsOf(queries, {
-        fromStep,
-        toStep,
-        settledEnd: nextToSettle,
-      });
+      const view = await viewOf(queries);
+      const { state } = view;
+      const { nextToSettle } = state.market();
+      const { fromStep, toStep } = storedRange(view, params);
+      const blocks = await blocksPerMiner(access, view, params);
+      const { totals, outcome, residualWh } = await totalsOf(view, fromStep, toStep);
       const { p2pWh, auctionWh, gridBuyWh, gridSellWh } = totals;
       return {
         fromStep,
@@ -117,7 +110,7 @@ export function communityHandlers(queries: Queries): CommunityHandlers {
         penaltiesNanoEur: moneyToJson(totals.penaltiesNanoEur),
         balances: balancesOf(state),
         blocksPerMiner: blocks,
-        asOf: at,
+        asOf: view.asOf,
       };
     },
   };

@@ -1,4 +1,4 @@
-/** What a block's receipts add to the totals of steps: small enough to keep for every block. */
+/** What a block's receipts add to the totals of steps. */
 import {
   type ClearingReceipt,
   type FeederCheck,
@@ -47,7 +47,6 @@ export interface BlockDigest {
   tradeCount: number;
   tradedWh: number;
   steps: ReadonlyMap<number, StepDigest>;
-  emptyRanges: readonly { first: number; end: number }[];
 }
 
 export function zeroTotals(): Totals {
@@ -94,12 +93,12 @@ export function residualWh(totals: Totals): number {
   );
 }
 
-const NOTHING: BlockDigest = { tradeCount: 0, tradedWh: 0, steps: new Map(), emptyRanges: [] };
+const NOTHING: BlockDigest = { tradeCount: 0, tradedWh: 0, steps: new Map() };
 const TIER_FIELDS = ['p2pWh', 'auctionWh', 'gridBuyWh', 'gridSellWh'] as const;
 
 export function digestOf(receipts: Receipts): BlockDigest {
-  const { trades, clearings, settlements, feederChecks, emptyRanges } = receipts;
-  if (trades.length + clearings.length + settlements.length + emptyRanges.length === 0) return NOTHING;
+  const { trades, clearings, settlements, feederChecks } = receipts;
+  if (trades.length + clearings.length + settlements.length === 0) return NOTHING;
   const steps = new Map<number, StepDigest>();
   const at = (step: number): StepDigest =>
     getOrInsert(steps, step, () => ({ ...zeroTotals(), settled: false, clearing: null, feederCheck: null }));
@@ -111,7 +110,6 @@ export function digestOf(receipts: Receipts): BlockDigest {
     tradeCount: trades.length,
     tradedWh: trades.reduce((sum, trade) => sum + trade.energyWh, 0),
     steps,
-    emptyRanges,
   };
 }
 
@@ -162,10 +160,4 @@ function addSharing(totals: Totals, line: SettlementLine, sharing: Sharing): voi
   totals.paidNanoEur +=
     valueNanoEur(sharing.nettedBoughtWh, sharing.poolMicroEurPerKwh) + sharing.chargesNanoEur;
   if (line.importWh > line.exportWh) totals.paidNanoEur -= rewardsNanoEur;
-}
-
-/** Whether a block settled the step, or closed it within an outage. */
-export function closes(digest: BlockDigest, step: number): boolean {
-  if (digest.steps.get(step)?.settled === true) return true;
-  return digest.emptyRanges.some(({ first, end }) => first <= step && step < end);
 }

@@ -3,6 +3,7 @@ import { notHeld } from '../core/light/proven-state.ts';
 import { accountName } from '../protocol/accounts.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
 import type { NodeAccess } from '../services/node-access.ts';
+import { baseOf } from './history/base.ts';
 
 /** Answered as on a full node: everything that these read is here, and proven. */
 const ANSWERED: ReadonlySet<string> = new Set<keyof RpcHandlers>([
@@ -65,7 +66,11 @@ export function lightHandlers(access: NodeAccess, all: RpcHandlers): RpcHandlers
       if (!checked.ok || member === null) return checked;
       // The member's receipts must add up to the balance that was proven.
       const id = accountName(member);
-      const statement = await all.prosumer_getStatement({ id, fromStep: 0, toStep: 0 }, context);
+      const { firstStep } = await baseOf(access);
+      const statement = await all.prosumer_getStatement(
+        { id, fromStep: firstStep, toStep: firstStep },
+        context,
+      );
       const { residualNanoEur, asOf } = statement;
       if (residualNanoEur === '0') return checked;
       const message = `receipts and balance of ${id} differ by ${residualNanoEur} nanoEUR`;

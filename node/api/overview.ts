@@ -5,10 +5,13 @@ import { sum } from '../market/sharing/keys.ts';
 import { calendarMs, stepsPerDay } from '../market/windows.ts';
 import { accountName } from '../protocol/accounts.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
-import { genesisOf, tipState } from '../services/node-access.ts';
-import { ofMember, stepOutcomes, totalOutcome } from './outcomes.ts';
-import { accountOf, asOf, type Queries } from './queries.ts';
-import { mainChainFrom } from './receipt-walk.ts';
+import { TERMS } from '../services/chain/index/terms.ts';
+import { genesisOf } from '../services/node-access.ts';
+import { findBlocks, firstHeightOfStep } from './history/branch.ts';
+import { combine, outcomeOf } from './history/sums.ts';
+import { viewOf } from './history/view.ts';
+import { ofMember, outcomesIn } from './outcomes.ts';
+import { accountOf, type Queries } from './queries.ts';
 import type { StepOutcome } from './step-outcome.ts';
 
 const UNKNOWN = { sharedWh: null, gridWh: null, loadWh: null, pvWh: null, batteryWh: null };
@@ -27,7 +30,7 @@ function energyOf({ step, sharedWh, members }: StepOutcome, homeOf: ReturnType<t
   };
 }
 
-/** Throws PROSUMER_NOT_FOUND, HISTORY_NOT_KEPT. */
+/** The outcome covers the stored steps. Throws PROSUMER_NOT_FOUND. */
 export async function getOverview(
   queries: Queries,
   params: Params<'community_getOverview'>,
@@ -35,16 +38,18 @@ export async function getOverview(
   const { access } = queries;
   const genesis = genesisOf(access);
   const member = params.member === undefined ? null : accountOf(access, params.member);
-  const at = asOf(access);
-  const { nextToSettle } = tipState(access).market();
-  const all = await stepOutcomes(queries, mainChainFrom(access.core.chain, 1), {
-    fromStep: 0,
-    toStep: nextToSettle - 1,
-  });
-  const steps = member === null ? all : ofMember(all, member);
+  const view = await viewOf(queries);
+  const { nextToSettle } = view.state.market();
+  const { firstStep } = view.base;
+  const sums = combine((await view.totals()).sums, (await view.boundary(firstStep)).sums, -1);
 
   const length = stepsPerDay(genesis);
-  const latest = new Map(steps.slice(-length).map((settled) => [settled.step, settled]));
+  const from = await firstHeightOfStep(access, Math.max(firstStep, nextToSettle - length), view.tip);
+  const latest = new Map<number, StepOutcome>();
+  for await (const node of findBlocks(access, TERMS.results, { from }, view.tip)) {
+    const all = (await outcomesIn(queries, node, view.policies)).filter(({ step }) => step >= firstStep);
+    for (const settled of member === null ? all : ofMember(all, member)) latest.set(settled.step, settled);
+  }
   const { lab } = access.config;
   const homeOf = lab === null ? null : readHomes(resolve(access.dataDir, lab));
   const day = Array.from({ length }, (_, i) => {
@@ -56,5 +61,5 @@ export async function getOverview(
       ...(settled ? energyOf(settled, homeOf) : UNKNOWN),
     };
   });
-  return { outcome: totalOutcome(steps), day, asOf: at };
+  return { outcome: outcomeOf(sums, member), day, asOf: view.asOf };
 }

@@ -4,12 +4,17 @@ import { type Purchases, realisedPrice } from '../market/prediction/realised.ts'
 import { AGGREGATOR, NOBODY } from '../protocol/accounts.ts';
 import type { Prediction, PredictionInputs, Receipts } from '../protocol/receipts.ts';
 import { valueNanoEur } from '../protocol/units.ts';
+import { TERMS } from '../services/chain/index/terms.ts';
+import { tipState } from '../services/node-access.ts';
 import { createLru, type Lru } from '../util/lru.ts';
+import { baseOf } from './history/base.ts';
+import { findBlocks, lookUp } from './history/branch.ts';
+import { blocksOfStep } from './history/step-blocks.ts';
+import { viewOf } from './history/view.ts';
 import type { Queries } from './queries.ts';
-import { mainChainFrom } from './receipt-walk.ts';
 
 /** Blocks whose issues are remembered. */
-const MAX_BLOCKS = 65_536;
+const MAX_BLOCKS = 2048;
 
 /** What a block said after it had settled a step. */
 export interface Issue {
@@ -45,18 +50,34 @@ async function issuesOf(queries: Queries, node: HeaderNode): Promise<readonly Is
   return made;
 }
 
+/** Blocks with receipts, newest first, starting no earlier than the settlement of a step. */
+export async function* resultsDownFrom(queries: Queries, step: number): AsyncGenerator<HeaderNode> {
+  const { access } = queries;
+  const { chain } = access.core;
+  const tip = chain.tip();
+  let to = tip.height;
+  if (step < tipState(access).market().nextToSettle) {
+    const settled = (await lookUp(access, TERMS.step(step), tip)).at(-1);
+    const view = await viewOf(queries);
+    // The index lacks the steps of an outage.
+    to = settled?.height ?? (await view.boundary(Math.max(step + 1, view.base.firstStep))).endHeight;
+  }
+  yield* findBlocks(access, TERMS.results, { to, order: 'desc' }, tip);
+}
+
 /** The newest issues whose step is at most `to`, newest first, at most `count`, down to step `from`. */
 export async function newestIssues(
   queries: Queries,
   { from = 0, to = Number.MAX_SAFE_INTEGER, count }: { from?: number; to?: number; count: number },
 ): Promise<Issue[]> {
   const found: Issue[] = [];
-  const nodes = mainChainFrom(queries.access.core.chain, 1);
-  for (let i = nodes.length - 1; i >= 0 && found.length < count; i--) {
-    const issues = await issuesOf(queries, nodes[i]!);
+  const first = Math.max(from, (await baseOf(queries.access)).firstStep);
+  for await (const node of resultsDownFrom(queries, to)) {
+    if (found.length >= count) break;
+    const issues = await issuesOf(queries, node);
     for (let k = issues.length - 1; k >= 0; k--) {
       const issue = issues[k]!;
-      if (issue.step < from) return found;
+      if (issue.step < first) return found;
       if (issue.step <= to && found.length < count) found.push(issue);
     }
   }
@@ -79,7 +100,7 @@ export async function predictionOf(
 export async function realisedOf(queries: Queries, issue: Issue, account: number): Promise<number | null> {
   if (account === NOBODY) return issue.inputs.settled.priceMicroEurPerKwh;
   const sum: Purchases = { energyWh: 0, paidNanoEur: 0n };
-  for (const node of await queries.walk.blocksOfStep(issue.step)) {
+  for (const node of await blocksOfStep(queries, issue.step)) {
     const { receipts } = await queries.walk.receipts(node);
     for (const trade of receipts.trades) {
       if (trade.step !== issue.step || trade.buyer !== account || account === AGGREGATOR) continue;

@@ -8,8 +8,8 @@ import { RegulatorAction } from '../protocol/receipts.ts';
 import { SignedHeader } from '../protocol/types.ts';
 import type { ParamsInput } from '../rpc/schema/methods.ts';
 import { fromHex, toHex } from '../util/bytes.ts';
+import { blocksFrom } from './history/branch.ts';
 import { queriesOf } from './queries.ts';
-import { mainChainFrom } from './receipt-walk.ts';
 import { createPolicyHistory } from './statement-policies.ts';
 import { createFixture, type Fixture } from './testing/access.ts';
 
@@ -90,7 +90,7 @@ describe('the history of policies', () => {
     const { items } = await fixture.call('regulator_listActions', { kind: 'policy-in-force' });
     const [second, first] = items.map(({ fromStep }) => fromStep);
     const fees = new Map<number, number>();
-    for (const node of mainChainFrom(fixture.core.chain, 1)) {
+    for (const node of blocksFrom(fixture.core.chain, 1)) {
       await history.follow(node);
       const { receipts } = await queries.walk.receipts(node);
       for (const { step } of receipts.clearings) fees.set(step, history.atClearing(step).networkFeeBps);

@@ -16,12 +16,14 @@ import { Policy, Transaction } from '../protocol/types.ts';
 import { invalidParams, notFound } from '../rpc/errors.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
 import { proveAuthors } from '../services/chain/author-proofs.ts';
+import { TERMS } from '../services/chain/index/terms.ts';
 import { genesisOf } from '../services/node-access.ts';
 import { equalBytes, fromHex, toHex } from '../util/bytes.ts';
 import { headerOf } from './blocks.ts';
+import { blocksFrom, findBlocks } from './history/branch.ts';
+import { blocksOfStep } from './history/step-blocks.ts';
 import { accountOf, asOf, confirmations, isFinal, type Queries } from './queries.ts';
-import { mainChainFrom } from './receipt-walk.ts';
-import { actionsOf } from './statement-policies.ts';
+import { requireWholeChain } from './retention.ts';
 import { findTrade } from './trades.ts';
 import { findIncluded } from './transactions.ts';
 
@@ -78,7 +80,7 @@ function headersAbove({ access }: Queries, node: HeaderNode, count: number): Hea
   const top = chain.mainChainAt(Math.min(node.height + count, chain.tip().height));
   // After a change of branch nothing stands above the block that was found before it.
   if (top === null || ancestorAt(top, node.height) !== node) return [];
-  return mainChainFrom(chain, node.height + 1).slice(0, top.height - node.height);
+  return [...blocksFrom(chain, node.height + 1, top)];
 }
 
 function authorsOf({ access }: Queries, nodes: readonly HeaderNode[]) {
@@ -111,6 +113,7 @@ async function ofTrade(queries: Queries, id: string): Promise<Proven> {
 async function ofTransaction(queries: Queries, id: string): Promise<Proven> {
   const found = await findIncluded(queries, id);
   if (found === null) {
+    requireWholeChain(queries.access.core.chain, `transaction ${id}`);
     throw notFound('TX', `transaction ${id} not found on the main chain`, 'check its status with tx_get');
   }
   const { node, index, transactions } = found;
@@ -127,7 +130,7 @@ async function ofSettlement(
   { step, member }: NonNullable<Asked['settlement']>,
 ): Promise<Proven> {
   const account = accountOf(queries.access, member);
-  const nodes = await queries.walk.blocksOfStep(step);
+  const nodes = await blocksOfStep(queries, step);
   // The last of a step's blocks is the one that settled it, if any did.
   const node = nodes.at(-1);
   const receipts = node === undefined ? null : (await queries.walk.receipts(node)).receipts;
@@ -158,10 +161,12 @@ async function ofAction(queries: Queries, given: NonNullable<Asked['action']>): 
     (id === null ||
       equalBytes(action.transaction, id) ||
       equalBytes(RegulatorAction.hashTreeRoot(action), id));
-  for (const node of mainChainFrom(access.core.chain, 1).reverse()) {
-    const index = (await actionsOf(queries, node)).findLastIndex(fits);
-    if (index < 0) continue;
+  for await (const node of findBlocks(access, id === null ? TERMS.actions : TERMS.id(id), {
+    order: 'desc',
+  })) {
     const { receipts } = await walk.receipts(node);
+    const index = receipts.actions.findLastIndex(fits);
+    if (index < 0) continue;
     return {
       subject: 'action',
       node,
@@ -169,6 +174,7 @@ async function ofAction(queries: Queries, given: NonNullable<Asked['action']>): 
       proof: proveReceipt(node.signed.header, receipts, { subject: 'action', index }),
     };
   }
+  requireWholeChain(access.core.chain, 'the action');
   throw notFound(
     'ACTION',
     'action not found on the main chain',

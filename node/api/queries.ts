@@ -10,19 +10,15 @@ import { createLru, type Lru } from '../util/lru.ts';
 import { createReceiptWalk, type ReceiptWalk } from './receipt-walk.ts';
 import type { StepOutcome } from './step-outcome.ts';
 
-/** Ids whose block is remembered. */
-const MAX_HINTS = 16_384;
-const MAX_SUMMARIES = 4096;
+const MAX_SUMMARIES = 1024;
 /** Cached outcomes of one member in one step. */
-const MAX_MEMBER_OUTCOMES = 500_000;
+const MAX_MEMBER_OUTCOMES = 20_000;
 
 export type BlockSummary = Result<'chain_getBlocks'>['items'][number];
 
 export interface Queries {
   readonly access: NodeAccess;
   readonly walk: ReceiptWalk;
-  /** Block hash by id of a trade or transaction, where it was seen last; only a hint. */
-  readonly hints: Lru<string, string>;
   readonly summaries: Lru<string, BlockSummary>;
   /** By settling block and step. */
   readonly outcomes: Lru<string, StepOutcome>;
@@ -37,7 +33,6 @@ export function queriesOf(access: NodeAccess): Queries {
     queries = {
       access,
       walk: createReceiptWalk(access.core.chain, access.store),
-      hints: createLru(MAX_HINTS),
       summaries: createLru(MAX_SUMMARIES),
       outcomes: createLru(Math.ceil(MAX_MEMBER_OUTCOMES / genesisOf(access).members.length)),
     };

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Receipts, SettlementLine, Trade } from '../protocol/receipts.ts';
-import { addTotals, closes, digestOf, residualWh, zeroTotals } from './digest.ts';
-import { clockOf, createReceiptWalk, firstHeightAt } from './receipt-walk.ts';
+import { addTotals, digestOf, residualWh, zeroTotals } from './digest.ts';
+import { clockOf, firstHeightAt } from './history/branch.ts';
+import { createReceiptWalk } from './receipt-walk.ts';
 import { createFixture } from './testing/access.ts';
 
 const LINE: SettlementLine = {
@@ -88,18 +89,6 @@ describe('digest', () => {
       feederChecks: [check],
     });
     expect([steps.get(3)!.feederCheck, steps.get(4)!.feederCheck]).toEqual([check, null]);
-  });
-
-  it('tells which steps a block closes', () => {
-    const digest = digestOf({ ...EMPTY, settlements: [LINE], emptyRanges: [{ first: 5, end: 8 }] });
-    expect([2, 3, 4, 5, 7, 8].map((step) => closes(digest, step))).toEqual([
-      false,
-      true,
-      false,
-      true,
-      true,
-      false,
-    ]);
   });
 });
 

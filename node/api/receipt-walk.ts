@@ -1,25 +1,24 @@
 /** Receipts of the chain, read from the store through bounded caches, so that pages and totals are cheap. */
-import { type HeaderNode, marketClockMs } from '../consensus/header-chain.ts';
+import type { HeaderNode } from '../consensus/header-chain.ts';
 import type { Chain } from '../core/chain.ts';
 import { emptyReceipts } from '../market/context.ts';
-import { deliveryStartMs } from '../market/windows.ts';
 import { Receipts, type Receipts as ReceiptsValue, Trade } from '../protocol/receipts.ts';
 import type { ChainStore } from '../services/chain/chain-store.ts';
 import { equalBytes, toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { createLru } from '../util/lru.ts';
-import { type BlockDigest, closes, digestOf } from './digest.ts';
+import { type BlockDigest, digestOf } from './digest.ts';
 import { requireKept } from './retention.ts';
 
 /** Blocks whose decoded receipts are kept. */
-const MAX_DECODED = 512;
+const MAX_DECODED = 128;
 /** Blocks whose totals are kept. */
-const MAX_DIGESTS = 65_536;
+const MAX_DIGESTS = 1024;
 
 export interface BlockReceipts {
   readonly receipts: ReceiptsValue;
-  /** Ids of the trades as hex, in their order. */
-  readonly tradeIds: readonly string[];
+  /** Id of a trade as hex, hashed on first use. */
+  tradeId(index: number): string;
 }
 
 export interface ReceiptWalk {
@@ -28,8 +27,6 @@ export interface ReceiptWalk {
   /** Throws HISTORY_NOT_KEPT or RECEIPTS_MISSING where `find` gives null. */
   receipts(node: HeaderNode): Promise<BlockReceipts>;
   digest(node: HeaderNode): Promise<BlockDigest>;
-  /** The blocks that may hold trades of a step, oldest first: from gate closure to settlement (or the tip). */
-  blocksOfStep(step: number): Promise<HeaderNode[]>;
 }
 
 export function createReceiptWalk(chain: Chain, store: ChainStore): ReceiptWalk {
@@ -41,8 +38,9 @@ export function createReceiptWalk(chain: Chain, store: ChainStore): ReceiptWalk 
     if (known !== undefined) return known;
     const receipts = await read(chain, store, node);
     if (receipts === null) return null;
-    const tradeIds = receipts.trades.map((trade) => toHex(Trade.hashTreeRoot(trade)));
-    const entry = { receipts, tradeIds };
+    const ids: string[] = [];
+    const tradeId = (index: number) => (ids[index] ??= toHex(Trade.hashTreeRoot(receipts.trades[index]!)));
+    const entry = { receipts, tradeId };
     decoded.set(node.idHex, entry);
     return entry;
   };
@@ -65,24 +63,11 @@ export function createReceiptWalk(chain: Chain, store: ChainStore): ReceiptWalk 
     return made;
   };
 
-  return {
-    find,
-    receipts,
-    digest,
-    async blocksOfStep(step) {
-      const first = firstHeightAt(chain, deliveryStartMs(chain.rules.genesis, step));
-      const nodes: HeaderNode[] = [];
-      for (const node of mainChainFrom(chain, first)) {
-        nodes.push(node);
-        if (closes(await digest(node), step)) break;
-      }
-      return nodes;
-    },
-  };
+  return { find, receipts, digest };
 }
 
 async function read(chain: Chain, store: ChainStore, node: HeaderNode): Promise<ReceiptsValue | null> {
-  if (node.parent === null) return emptyReceipts();
+  if (node.height === 0) return emptyReceipts();
   const stored = await store.receipts(node.id);
   if (stored !== null) return stored;
   // The block may be on its way to disk; what is not final yet can always be executed from memory.
@@ -90,29 +75,4 @@ async function read(chain: Chain, store: ChainStore, node: HeaderNode): Promise<
   const { receipts } = chain.execution(node);
   const { receiptsRoot } = node.signed.header.body;
   return equalBytes(Receipts.hashTreeRoot(receipts), receiptsRoot) ? receipts : null;
-}
-
-/** Market clock under which a block was executed. */
-export function clockOf(node: HeaderNode): number {
-  return node.parent === null ? node.timestampMs : marketClockMs(node.parent);
-}
-
-/** The main chain as it stands now, from a height to the tip. Awaiting in between does not mix two branches. */
-export function mainChainFrom(chain: Chain, fromHeight: number): HeaderNode[] {
-  const nodes: HeaderNode[] = [];
-  for (let height = fromHeight; height <= chain.tip().height; height++)
-    nodes.push(chain.mainChainAt(height)!);
-  return nodes;
-}
-
-/** Height of the first block executed at or after a market clock (it never runs back); above the tip: none yet. */
-export function firstHeightAt(chain: Chain, clockMs: number): number {
-  let low = 1;
-  let high = chain.tip().height + 1;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (clockOf(chain.mainChainAt(middle)!) >= clockMs) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }

@@ -7,21 +7,19 @@ import { bodyRoot, transactionIdHex } from '../protocol/codec.ts';
 import type { RegulatorAction } from '../protocol/receipts.ts';
 import type { StateStore } from '../protocol/state-store.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
+import { TERMS } from '../services/chain/index/terms.ts';
 import type { NodeAccess } from '../services/node-access.ts';
 import { tipState } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
-import { createLru } from '../util/lru.ts';
 import { postingFieldOf, readBlock } from './blocks.ts';
+import { findBlocks } from './history/branch.ts';
 import { accountOf, asOf, isFinal, type Queries } from './queries.ts';
-import { mainChainFrom } from './receipt-walk.ts';
 import { decodeCursor, encodeCursor } from './trades.ts';
 
 type Filter = Params<'regulator_listActions'>;
 type Page = Result<'regulator_listActions'>;
 type Row = Page['items'][number];
 
-/** Blocks of which is remembered whether they hold actions: few do. */
-const MAX_COUNTS = 65_536;
 /** Blocks that one call looks into at most. */
 const MAX_BLOCKS = 20_000;
 const PENDING_KINDS = ['expulsion', 'key', 'appealed-expulsion', 'departure', 'meter-key'] as const;
@@ -71,25 +69,14 @@ async function rowOf(access: NodeAccess, node: HeaderNode, action: RegulatorActi
   };
 }
 
-/** Gives the function that lists; it remembers which blocks hold no action. */
 export function createActionList(queries: Queries): (filter: Filter) => Promise<Page> {
   const { access, walk } = queries;
-  const counts = createLru<string, number>(MAX_COUNTS);
-  const actionsOf = async (node: HeaderNode): Promise<readonly RegulatorAction[]> => {
-    if (counts.get(node.idHex) === 0) return [];
-    const { actions } = (await walk.receipts(node)).receipts;
-    counts.set(node.idHex, actions.length);
-    return actions;
-  };
-
   return async (filter) => {
     const account = filter.member === undefined ? null : accountOf(access, filter.member);
     const isWanted = (action: RegulatorAction) =>
       (account === null || action.member === account) &&
       (filter.kind === undefined || ACTION_KINDS[action.kind] === filter.kind);
     const start = filter.cursor === undefined ? null : decodeCursor(queries, filter.cursor);
-    const nodes = mainChainFrom(access.core.chain, 1).reverse();
-    const from = start === null ? 0 : nodes.findIndex(({ height }) => height === start.height);
     const items: Row[] = [];
     const page = (nextCursor: string | null): Page => ({
       items,
@@ -97,18 +84,16 @@ export function createActionList(queries: Queries): (filter: Filter) => Promise<
       nextCursor,
       asOf: asOf(access),
     });
-    for (const [looked, node] of nodes.slice(from).entries()) {
+    let looked = 0;
+    for await (const node of findBlocks(access, TERMS.actions, { to: start?.height, order: 'desc' })) {
       const { height, idHex: hash } = node;
-      const actions = await actionsOf(node);
+      if (looked++ === MAX_BLOCKS) return page(encodeCursor({ height, hash, index: LAST_INDEX }));
+      const { actions } = (await walk.receipts(node)).receipts;
       const last = height === start?.height ? Math.min(start.index, actions.length - 1) : actions.length - 1;
       for (let index = last; index >= 0; index--) {
         if (!isWanted(actions[index]!)) continue;
         if (items.length === filter.limit) return page(encodeCursor({ height, hash, index }));
         items.push(await rowOf(access, node, actions[index]!));
-      }
-      const next = nodes[from + looked + 1];
-      if (looked + 1 === MAX_BLOCKS && next !== undefined) {
-        return page(encodeCursor({ height: next.height, hash: next.idHex, index: LAST_INDEX }));
       }
     }
     return page(null);

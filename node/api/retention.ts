@@ -2,10 +2,25 @@
 import type { Chain } from '../core/chain.ts';
 import { WattmeshError } from '../util/errors.ts';
 
+export const ARCHIVE_REMEDY =
+  'query an archive node: one with chain.start "genesis" and chain.keepBlocks null';
+
 /** Lowest height whose block this node has, 0 for one with every block. */
 export function firstKept(chain: Chain): number {
   const base = chain.baseHeight();
   return base === 0 ? 0 : base + 1;
+}
+
+/** Throws HISTORY_NOT_KEPT if something that no stored block has may be in an earlier one. */
+export function requireWholeChain(chain: Chain, subject: string): void {
+  const firstHeight = firstKept(chain);
+  if (firstHeight === 0) return;
+  throw new WattmeshError({
+    code: 'HISTORY_NOT_KEPT',
+    message: `${subject} is not in the stored blocks: this node stores blocks from height ${firstHeight}`,
+    remedy: ARCHIVE_REMEDY,
+    details: { height: firstHeight - 1, firstHeight },
+  });
 }
 
 /** Throws HISTORY_NOT_KEPT where the block of a height, and its receipts, are not kept here. */
@@ -15,7 +30,7 @@ export function requireKept(chain: Chain, height: number): void {
   throw new WattmeshError({
     code: 'HISTORY_NOT_KEPT',
     message: `block ${height} is unavailable: this node stores blocks from height ${first}`,
-    remedy: 'query an archive node: one with chain.start "genesis" and chain.keepBlocks null',
+    remedy: ARCHIVE_REMEDY,
     details: { height, firstHeight: first },
   });
 }

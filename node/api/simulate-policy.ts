@@ -16,9 +16,9 @@ import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf, tipState } from '../services/node-access.ts';
 import { equalBytes } from '../util/bytes.ts';
 import { readBlock } from './blocks.ts';
+import { blocksFrom, clockOf } from './history/branch.ts';
 import { changedPolicy, policyRow } from './policy-json.ts';
 import type { Queries } from './queries.ts';
-import { clockOf, mainChainFrom } from './receipt-walk.ts';
 
 type Asked = Params<'regulator_simulatePolicy'>;
 type Answer = Result<'regulator_simulatePolicy'>;
@@ -67,17 +67,17 @@ export async function simulatePolicy(
   // Of a node nothing but its chain and its store is read.
   const access = chainAndStore as NodeAccess;
   const both = replays(access, asked);
-  const nodes = mainChainFrom(access.core.chain, 1);
-  if (nodes.length > MAX_BLOCKS) {
+  const tip = access.core.chain.tip();
+  if (tip.height > MAX_BLOCKS) {
     throw limitExceeded(
       'POLICY_REPLAY_TOO_LARGE',
-      `the chain has ${nodes.length} blocks; the replay limit is ${MAX_BLOCKS}`,
+      `the chain has ${tip.height} blocks; the replay limit is ${MAX_BLOCKS}`,
       'simulate offline: wattmesh simulate compare has the same rules and policies',
     );
   }
   let last: HeaderNode = access.core.chain.genesis;
   let blocks = 0;
-  for (const node of nodes) {
+  for (const node of blocksFrom(access.core.chain, 1, tip)) {
     if (blocks % BLOCKS_PER_TURN === 0) await new Promise(setImmediate);
     const { transactions } = await readBlock(access, node);
     const block = {

@@ -47,7 +47,7 @@ function run(member: number): { lines: Line[]; market: TestMarket } {
   const block = (clockMs: number, bodies: readonly TransactionBody[]) => {
     const receipts = market.accept(clockMs, bodies, 0);
     const tradeIds = receipts.trades.map((trade) => toHex(Trade.hashTreeRoot(trade)));
-    lines.push(...tradeLines({ author: 0, receipts, tradeIds }, rules));
+    lines.push(...tradeLines({ author: 0, receipts, tradeId: (i) => tradeIds[i]! }, rules));
   };
   block(market.startMs(0) - 1, [
     contract({ step: 0, seller: 1, buyer: 0, energyWh: 1000, price: 100_000 }),
@@ -142,7 +142,7 @@ describe('the lines of a member', () => {
     const rules = { genesis, member: 0, policyAtClearing: () => TEST_POLICY, policies: [TEST_POLICY] };
     for (let step = 0; step < 3; step++) {
       const receipts = market.accept(market.startMs(step), step === 1 ? [reading(0, 0, 10)] : []);
-      lines.push(...tradeLines({ author: 1, receipts, tradeIds: receipts.trades.map(() => '') }, rules));
+      lines.push(...tradeLines({ author: 1, receipts, tradeId: () => '' }, rules));
     }
     expect(lines.map(({ kind, tariff }) => [kind, tariff])).toEqual([['aggregator-purchase', null]]);
   });

@@ -42,8 +42,7 @@ export interface Line {
 export interface StatementBlock {
   author: number;
   receipts: Receipts;
-  /** Ids of the trades, in their order. */
-  tradeIds: readonly string[];
+  tradeId(index: number): string;
 }
 
 export interface StatementRules {
@@ -71,12 +70,12 @@ function finished(genesis: Genesis, draft: Draft): Line {
 
 /** Lines of the trades of a block, in their order; deposits are not among them. */
 export function tradeLines(block: StatementBlock, rules: StatementRules): Line[] {
-  const { receipts, tradeIds } = block;
+  const { receipts, tradeId } = block;
   const lines: Line[] = [];
   for (const [index, trade] of receipts.trades.entries()) {
     if (rules.member !== trade.buyer && rules.member !== trade.seller && rules.member !== block.author)
       continue;
-    const id = tradeIds[index]!;
+    const id = tradeId(index);
     const drafts = [
       ...betweenMembers(trade, rules.member),
       ...withAggregator(block, index, rules),
@@ -272,8 +271,11 @@ export function depositLines(
   { genesis, member }: Pick<StatementRules, 'genesis' | 'member'>,
   step: number,
   transactions: Iterable<Transaction>,
+  /** Orders sealed in blocks that are not stored. Their lines are summed but never listed. */
+  earlier: readonly { account: number; sequence: number }[] = [],
 ): Line[] {
   const hidden = new Map<number, string>();
+  for (const { account, sequence } of earlier) if (account === member) hidden.set(sequence, '');
   for (const transaction of transactions) {
     const { body } = transaction;
     if (body.step !== step || body.account !== member) continue;

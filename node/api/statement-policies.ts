@@ -1,29 +1,13 @@
-/** Acts of the regulator and policies over the chain's past, out of the receipts of its blocks. */
+/** Policies over the chain's past, out of the receipts of its blocks. */
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { ACTION_KINDS } from '../market/actions.ts';
 import { bodyRoot, kindOf, payloadOf } from '../protocol/codec.ts';
-import type { RegulatorAction } from '../protocol/receipts.ts';
 import type { Policy } from '../protocol/types.ts';
 import { genesisOf } from '../services/node-access.ts';
 import { equalBytes } from '../util/bytes.ts';
-import { createLru, type Lru } from '../util/lru.ts';
 import { readBlock } from './blocks.ts';
+import type { Base } from './history/base.ts';
 import type { Queries } from './queries.ts';
-
-/** Blocks of which is remembered whether they hold actions: few do. */
-const MAX_COUNTS = 65_536;
-
-const counts = new WeakMap<Queries, Lru<string, number>>();
-
-/** What the regulator and its policy did in a block; blocks without are read once. */
-export async function actionsOf(queries: Queries, node: HeaderNode): Promise<readonly RegulatorAction[]> {
-  const known = counts.get(queries) ?? createLru<string, number>(MAX_COUNTS);
-  counts.set(queries, known);
-  if (known.get(node.idHex) === 0) return [];
-  const { actions } = (await queries.walk.receipts(node)).receipts;
-  known.set(node.idHex, actions.length);
-  return actions;
-}
 
 /** Follows the policies of a chain, block by block. */
 export interface PolicyHistory {
@@ -60,7 +44,7 @@ export function createPolicyHistory(queries: Queries, start = AT_GENESIS): Polic
 
   return {
     async follow(node) {
-      for (const action of await actionsOf(queries, node)) {
+      for (const action of (await queries.walk.receipts(node)).receipts.actions) {
         const kind = ACTION_KINDS[action.kind];
         if (kind === 'policy') {
           const { transactions } = await readBlock(queries.access, node);
@@ -87,26 +71,10 @@ export function createPolicyHistory(queries: Queries, start = AT_GENESIS): Polic
   };
 }
 
-/**
- * Remembers the history at each final block that changed it, so that the chain is searched for policies once per run.
- * The result gives the history up to a final block, or null after reading `maxBlocks` without reaching it.
- */
-export function finalPolicyHistory(queries: Queries, maxBlocks: number) {
-  const changes = [{ height: 0, history: createPolicyHistory(queries) }];
-  let searched = 0;
-  return async (height: number): Promise<PolicyHistory | null> => {
-    for (let read = 0; searched < height; read++) {
-      if (read === maxBlocks) return null;
-      const node = queries.access.core.chain.mainChainAt(searched + 1)!;
-      const history = changes.at(-1)!.history.copy();
-      const actions = await actionsOf(queries, node);
-      await history.follow(node);
-      // A concurrent call may have taken this block meanwhile.
-      if (searched >= node.height) continue;
-      searched = node.height;
-      if (actions.some(({ kind }) => ACTION_KINDS[kind]!.startsWith('policy')))
-        changes.push({ height: searched, history });
-    }
-    return changes.findLast((change) => change.height <= height)!.history.copy();
-  };
+/** The history before the first stored block. */
+export function policiesAtBase(queries: Queries, { node, state }: Base): PolicyHistory {
+  if (node.height === 0) return createPolicyHistory(queries);
+  if (state === null) return createPolicyHistory(queries, { ...AT_GENESIS, unknownFromStep: 0 });
+  const enacted = [{ fromStep: 0, policy: state.policy() }];
+  return createPolicyHistory(queries, { ...AT_GENESIS, enacted, waiting: [...state.pendingPolicies()] });
 }

@@ -26,8 +26,6 @@ function partsToJson(parts: TariffParts): NonNullable<Statement['totals']['tarif
 }
 
 export function rowOf(queries: Queries, { node, line }: Posted): Statement['lines'][number] {
-  // Whoever asks for the proof of a line next finds its block at once.
-  queries.hints.set(line.receiptId, node.idHex);
   return {
     ...line,
     counterparty: nameOf(line.counterparty),

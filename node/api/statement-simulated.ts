@@ -3,11 +3,10 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import * as z from 'zod';
 import { readJsonFile } from '../config/json-file.ts';
-import { readingWindow } from '../market/windows.ts';
 import { kindOf, payloadOf } from '../protocol/codec.ts';
 import type { Result } from '../rpc/schema/methods.ts';
+import { TERMS } from '../services/chain/index/terms.ts';
 import type { NodeAccess } from '../services/node-access.ts';
-import { genesisOf } from '../services/node-access.ts';
 import {
   isOpen,
   isSimulatedInNode,
@@ -15,7 +14,7 @@ import {
   readSimulatedPeriods,
 } from '../services/warnings/simulated-home.ts';
 import { readBlock } from './blocks.ts';
-import { blocksSince } from './statement-entries.ts';
+import { lookUp } from './history/branch.ts';
 
 type Statement = Result<'prosumer_getStatement'>;
 type Reading = Statement['readings'][number];
@@ -38,8 +37,8 @@ async function lacksTelemetry(
   member: number,
   { step, blockHeight }: Reading,
 ): Promise<boolean> {
-  const { fromMs } = readingWindow(genesisOf(access), step);
-  for (const node of blocksSince(access.core.chain, fromMs, blockHeight)) {
+  for (const node of (await lookUp(access, TERMS.transactionsOfStep(step))).reverse()) {
+    if (node.height > blockHeight) continue;
     for (const { body } of (await readBlock(access, node)).transactions) {
       if (kindOf(body) !== 'reading' || body.account !== member || body.step !== step) continue;
       const { attested, telemetryRoot } = payloadOf(body, 'reading');

@@ -7,11 +7,11 @@ import { ask, bid, sealed } from '../market/testing/helpers.ts';
 import { transactionIdHex } from '../protocol/codec.ts';
 import type { Transaction } from '../protocol/types.ts';
 import type { NodeAccess } from '../services/node-access.ts';
-import { toHex } from '../util/bytes.ts';
 import { createRng } from '../util/rng.ts';
 import { queriesOf } from './queries.ts';
 import { statementHandlers } from './statement.ts';
 import { createFixture, type Fixture } from './testing/access.ts';
+import { storeOf } from './testing/stored-blocks.ts';
 
 let fixture: Fixture;
 beforeAll(async () => {
@@ -154,10 +154,7 @@ describe('a statement in a community of sealed orders', () => {
       parent = mined.node;
       state = mined.execution.state;
     }
-    const store = {
-      receipts: async (id: Uint8Array) => blocks.get(toHex(id))?.execution.receipts ?? null,
-      block: async (_: number, id: Uint8Array) => blocks.get(toHex(id))?.block ?? null,
-    };
+    const store = storeOf(blocks.values());
     const config = { member: null, lab: null };
     const access = { core: { chain, clockMs: () => 0 }, store, config } as unknown as NodeAccess;
     return { access, hidden: commits.slice(2) };

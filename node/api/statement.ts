@@ -6,54 +6,50 @@ import { moneyToJson } from '../rpc/codec.ts';
 import { limitExceeded } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { declaredLocale } from '../services/chain/locale.ts';
+import { amountOf } from './history/sums.ts';
+import type { View } from './history/view.ts';
+import { storedRange, viewOf } from './history/view.ts';
 import { chainName } from './node.ts';
-import { ofMember, stepOutcomes, totalOutcome } from './outcomes.ts';
+import { ofMember, outcomesIn, totalOutcome } from './outcomes.ts';
 import type { Queries } from './queries.ts';
-import { mainChainFrom } from './receipt-walk.ts';
 import { memberOf, readEntries } from './statement-entries.ts';
-import type { Line } from './statement-lines.ts';
-import { createPolicyHistory } from './statement-policies.ts';
 import { type Posted, readingOf, rowOf, totalsOf } from './statement-rows.ts';
 import { labelSimulated } from './statement-simulated.ts';
+import type { StepOutcome } from './step-outcome.ts';
 
 type Statement = Result<'prosumer_getStatement'>;
 
 /** Lines of one answer at most: some 6 MB. */
 const MAX_LINES = 8000;
 
-interface Sums {
-  earlier: bigint;
-  later: bigint;
-  lines: Posted[];
-  readings: Statement['readings'];
-}
-
-/** Throws PROSUMER_NOT_FOUND, STATEMENT_TOO_LARGE. */
+/** Throws PROSUMER_NOT_FOUND, HISTORY_NOT_KEPT, STATEMENT_TOO_LARGE. */
 async function getStatement(
   queries: Queries,
-  { id, fromStep, toStep }: Params<'prosumer_getStatement'>,
+  asked: Params<'prosumer_getStatement'>,
   maxLines: number,
 ): Promise<Statement> {
   const { access } = queries;
-  const member = memberOf(access, id);
+  const member = memberOf(access, asked.id);
   const { chain } = access.core;
-  // The tip and its state are taken together: what is read afterwards is of that very branch.
-  const tip = chain.tip();
-  const { state } = chain.execution(tip);
-  const nodes = mainChainFrom(chain, 1);
-  const { creditNanoEur, debitNanoEur } = state.account(member);
-  const until = Math.max(fromStep, toStep ?? state.market().nextToClear - 1);
-  const { earlier, later, lines, readings } = await post(queries, nodes, {
+  const view = await viewOf(queries);
+  const { fromStep, toStep } = storedRange(view, asked);
+  const [start, end] = [await view.boundary(fromStep), await view.boundary(toStep + 1)];
+  const blocks = view.blocks('results', start.startHeight, end.endHeight);
+  const { lines, readings, settled } = await collect(queries, view, blocks, {
     member,
     fromStep,
-    until,
+    toStep,
     maxLines,
   });
+  const { creditNanoEur, debitNanoEur } = view.state.account(member);
   const balance = creditNanoEur - debitNanoEur;
+  const summed = amountOf((await view.totals()).sums, member);
+  // A light node that began at a checkpoint lacks the balance there, and derives it from the proven one.
+  const carried = access.store.isLight && view.base.node.height > 0 ? balance - summed : 0n;
+  const earlier = carried + amountOf(start.sums, member);
+  const later = summed - amountOf(end.sums, member);
   const amount = lines.reduce((sum, { line }) => sum + line.amountNanoEur, 0n);
   const closing = balance - later;
-  readings.sort((a, b) => a.step - b.step);
-  const settled = ofMember(await stepOutcomes(queries, nodes, { fromStep, toStep: until }), member);
   for (const [i, reading] of readings.entries()) reading.outcome = totalOutcome([settled[i]!]);
   lines.sort((a, b) => a.line.step - b.line.step || a.node.height - b.node.height);
   return {
@@ -62,7 +58,7 @@ async function getStatement(
     genesisHash: chain.genesis.idHex,
     ...declaredLocale(access),
     fromStep,
-    toStep: until,
+    toStep,
     outcome: totalOutcome(settled),
     openingNanoEur: moneyToJson(earlier),
     closingNanoEur: moneyToJson(closing),
@@ -72,46 +68,36 @@ async function getStatement(
     lines: lines.map((posted) => rowOf(queries, posted)),
     ...(await labelSimulated(access, member, readings)),
     totals: totalsOf(lines.map(({ line }) => line)),
-    asOf: { height: tip.height, hash: tip.idHex },
+    asOf: view.asOf,
   };
 }
 
-/** Walks the chain: every line of the member counts, those of the asked steps are kept. */
-async function post(
+async function collect(
   queries: Queries,
-  nodes: readonly HeaderNode[],
-  {
-    member,
-    fromStep,
-    until,
-    maxLines,
-  }: { member: number; fromStep: number; until: number; maxLines: number },
-): Promise<Sums> {
-  const history = createPolicyHistory(queries);
-  const sums: Sums = { earlier: 0n, later: 0n, lines: [], readings: [] };
-  const take = (node: HeaderNode, line: Line): void => {
-    if (line.step < fromStep) sums.earlier += line.amountNanoEur;
-    else if (line.step > until) sums.later += line.amountNanoEur;
-    else sums.lines.push({ node, line });
-    if (sums.lines.length > maxLines) {
+  view: View,
+  blocks: AsyncIterable<HeaderNode>,
+  { member, fromStep, toStep, maxLines }: Record<'member' | 'fromStep' | 'toStep' | 'maxLines', number>,
+) {
+  const lines: Posted[] = [];
+  const readings: Statement['readings'] = [];
+  const settled: StepOutcome[] = [];
+  const isAsked = ({ step }: { step: number }) => step >= fromStep && step <= toStep;
+  for await (const node of blocks) {
+    const { linesOf, receipts } = await readEntries(queries, node, await view.policies(node));
+    for (const line of linesOf(member).filter(isAsked)) lines.push({ node, line });
+    if (lines.length > maxLines) {
       throw limitExceeded(
         'STATEMENT_TOO_LARGE',
         `the statement has more than ${maxLines} lines`,
         'request fewer steps with fromStep and toStep, or run: wattmesh prosumer statement --month YYYY-MM',
       );
     }
-  };
-  for (const node of nodes) {
-    await history.follow(node);
-    const entries = await readEntries(queries, node, history);
-    if (entries === null) continue;
-    for (const line of entries.linesOf(member)) take(node, line);
-    for (const line of entries.receipts.settlements) {
-      if (line.member !== member) continue;
-      if (line.step >= fromStep && line.step <= until) sums.readings.push(readingOf(queries, node, line));
-    }
+    const own = receipts.settlements.filter((line) => line.member === member && isAsked(line));
+    if (own.length === 0) continue;
+    readings.push(...own.map((line) => readingOf(queries, node, line)));
+    settled.push(...ofMember((await outcomesIn(queries, node, view.policies)).filter(isAsked), member));
   }
-  return sums;
+  return { lines, readings, settled };
 }
 
 export function statementHandlers(

@@ -9,7 +9,9 @@ import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf, tipState } from '../services/node-access.ts';
 import { feederCheckOf } from './blocks.ts';
 import { addTotals, zeroTotals } from './digest.ts';
-import { stepOutcomes, totalOutcome } from './outcomes.ts';
+import { blocksOfStep } from './history/step-blocks.ts';
+import { viewOf } from './history/view.ts';
+import { outcomesIn, totalOutcome } from './outcomes.ts';
 import { queriesOf } from './queries.ts';
 
 export type StepState = TopicData<'newStep'>;
@@ -70,7 +72,8 @@ export async function stepStateOf(access: NodeAccess, step: number): Promise<Ste
 async function totalsOf(access: NodeAccess, step: number) {
   const queries = queriesOf(access);
   const { walk } = queries;
-  const nodes = await walk.blocksOfStep(step);
+  const view = await viewOf(queries);
+  const nodes = await blocksOfStep(queries, step, view.tip);
   const totals = zeroTotals();
   let clearing: ClearingReceipt | null = null;
   let feederCheck: FeederCheck | null = null;
@@ -81,6 +84,7 @@ async function totalsOf(access: NodeAccess, step: number) {
     clearing ??= part.clearing;
     feederCheck ??= part.feederCheck;
   }
-  const [settled] = await stepOutcomes(queries, nodes, { fromStep: step, toStep: step });
+  const outcomes = nodes.length === 0 ? [] : await outcomesIn(queries, nodes.at(-1)!, view.policies);
+  const settled = outcomes.find((outcome) => outcome.step === step);
   return { totals, clearing, feederCheck, settled };
 }

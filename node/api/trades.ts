@@ -3,10 +3,15 @@ import type { HeaderNode } from '../consensus/header-chain.ts';
 import { TRADE_KINDS, type Trade } from '../protocol/receipts.ts';
 import { invalidParams } from '../rpc/errors.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
+import { TERMS } from '../services/chain/index/terms.ts';
+import { fromHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { tradeOf } from './blocks.ts';
+import { findBlocks, lookUp } from './history/branch.ts';
+import { blocksOfStep } from './history/step-blocks.ts';
 import { accountOf, asOf, isFinal, type Queries } from './queries.ts';
-import { type BlockReceipts, mainChainFrom } from './receipt-walk.ts';
+import type { BlockReceipts } from './receipt-walk.ts';
+import { requireWholeChain } from './retention.ts';
 
 type Filter = Params<'market_listTrades'>;
 type Page = Result<'market_listTrades'>;
@@ -43,7 +48,7 @@ export async function listTrades(queries: Queries, filter: Filter): Promise<Page
   const isAscending = filter.order === 'asc';
   const items: Page['items'] = [];
   let nextCursor: string | null = null;
-  for (const node of await candidates(queries, filter, start)) {
+  for await (const node of candidates(queries, filter, start)) {
     if ((await walk.digest(node)).tradeCount === 0) continue;
     const entry = await walk.receipts(node);
     for (const index of indices(entry, node.height === start?.height ? start.index : null, isAscending)) {
@@ -59,19 +64,28 @@ export async function listTrades(queries: Queries, filter: Filter): Promise<Page
 }
 
 /** Blocks from the page's first on, in the page's order. */
-async function candidates(queries: Queries, filter: Filter, start: Position | null): Promise<HeaderNode[]> {
-  const { access, walk } = queries;
-  const nodes =
-    filter.step === undefined ? mainChainFrom(access.core.chain, 1) : await walk.blocksOfStep(filter.step);
-  const wanted = nodes.filter(({ height }) => {
-    if (start === null) return true;
-    return filter.order === 'asc' ? height >= start.height : height <= start.height;
-  });
-  return filter.order === 'asc' ? wanted : wanted.reverse();
+async function* candidates(
+  queries: Queries,
+  filter: Filter,
+  start: Position | null,
+): AsyncGenerator<HeaderNode> {
+  const { access } = queries;
+  const { step, order } = filter;
+  // Refuses a pruned step.
+  if (step !== undefined) await blocksOfStep(queries, step);
+  const bounds = order === 'asc' ? { from: start?.height } : { to: start?.height };
+  yield* findBlocks(access, narrowestTerm(queries, filter), { ...bounds, order });
+}
+
+function narrowestTerm({ access }: Queries, { step, member, kind }: Filter): Uint8Array {
+  if (step !== undefined) return TERMS.step(step);
+  const ofKind = kind === undefined ? null : TRADE_KINDS.indexOf(kind);
+  if (member !== undefined) return TERMS.account(accountOf(access, member));
+  return ofKind === null ? TERMS.results : TERMS.tradeKind(ofKind);
 }
 
 function indices(entry: BlockReceipts, start: number | null, isAscending: boolean): number[] {
-  const all = Array.from({ length: entry.tradeIds.length }, (_, index) => index);
+  const all = Array.from({ length: entry.receipts.trades.length }, (_, index) => index);
   if (isAscending) return all.filter((index) => start === null || index >= start);
   return all.filter((index) => start === null || index <= start).reverse();
 }
@@ -91,8 +105,7 @@ function rowOf(
   node: HeaderNode,
   { entry, index }: { entry: BlockReceipts; index: number },
 ): Page['items'][number] {
-  const id = entry.tradeIds[index]!;
-  queries.hints.set(id, node.idHex);
+  const id = entry.tradeId(index);
   return {
     ...tradeOf(entry.receipts.trades[index]!, id),
     blockHash: node.idHex,
@@ -101,23 +114,16 @@ function rowOf(
   };
 }
 
-/** Finds a trade of the main chain: where it was listed last, else newest block first. Null: there is none. */
+/** Finds a trade of the main chain. Null: there is none. */
 export async function findTrade(
   queries: Queries,
   id: string,
 ): Promise<{ node: HeaderNode; index: number; entry: BlockReceipts } | null> {
-  const { access, walk, hints } = queries;
-  const { chain } = access.core;
-  const hint = chain.node(hints.get(id) ?? '');
-  const isHintGood = hint !== undefined && chain.mainChainAt(hint.height) === hint;
-  const nodes = mainChainFrom(chain, 1).reverse();
-  for (const node of isHintGood ? [hint, ...nodes] : nodes) {
-    if ((await walk.digest(node)).tradeCount === 0) continue;
-    const entry = await walk.receipts(node);
-    const index = entry.tradeIds.indexOf(id);
-    if (index < 0) continue;
-    hints.set(id, node.idHex);
-    return { node, index, entry };
+  for (const node of await lookUp(queries.access, TERMS.id(fromHex(id)!))) {
+    const entry = await queries.walk.receipts(node);
+    const index = entry.receipts.trades.findIndex((_, i) => entry.tradeId(i) === id);
+    if (index >= 0) return { node, index, entry };
   }
+  requireWholeChain(queries.access.core.chain, `trade ${id}`);
   return null;
 }

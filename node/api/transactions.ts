@@ -10,10 +10,11 @@ import {
 } from '../protocol/types.ts';
 import { jsonOf } from '../rpc/codec.ts';
 import type { Result } from '../rpc/schema/methods.ts';
-import { toHex } from '../util/bytes.ts';
+import { TERMS } from '../services/chain/index/terms.ts';
+import { fromHex, toHex } from '../util/bytes.ts';
 import { readBlock } from './blocks.ts';
+import { lookUp } from './history/branch.ts';
 import { confirmations, isFinal, type Queries } from './queries.ts';
-import { mainChainFrom } from './receipt-walk.ts';
 
 type TransactionRow = Result<'tx_getPending'>['items'][number];
 type Status = Result<'tx_get'>['status'];
@@ -47,21 +48,19 @@ export interface Included {
   transactions: TransactionValue[];
 }
 
-/** Finds a transaction of the main chain: where it was last seen, else newest block first. Null: it is in none. */
+/** Finds a transaction of the main chain: where it was last seen, else by the index. Null: it is in none. */
 export async function findIncluded(queries: Queries, idHex: string): Promise<Included | null> {
-  const { access, hints } = queries;
+  const { access } = queries;
   const { chain } = access.core;
   const last = access.transactionStatus(idHex);
-  const hint = chain.node((last.status === 'included' ? last.blockHash : hints.get(idHex)) ?? '');
+  const hint = last.status === 'included' ? chain.node(last.blockHash) : undefined;
   if (hint !== undefined && chain.mainChainAt(hint.height) === hint) {
     const found = await findIn(queries, hint, idHex);
     if (found !== null) return found;
   }
-  for (const node of mainChainFrom(chain, 1).reverse()) {
+  for (const node of await lookUp(access, TERMS.id(fromHex(idHex)!))) {
     const found = await findIn(queries, node, idHex);
-    if (found === null) continue;
-    hints.set(idHex, node.idHex);
-    return found;
+    if (found !== null) return found;
   }
   return null;
 }

@@ -2,8 +2,8 @@
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
 import { toHex } from '../util/bytes.ts';
+import { blocksFrom } from './history/branch.ts';
 import { asOf, nameOf, type Queries } from './queries.ts';
-import { mainChainFrom } from './receipt-walk.ts';
 
 export function treeHandlers({ access }: Queries): Pick<RpcHandlers, 'chain_getTree'> {
   const { chain } = access.core;
@@ -19,7 +19,7 @@ export function treeHandlers({ access }: Queries): Pick<RpcHandlers, 'chain_getT
   return {
     chain_getTree({ depth }) {
       const from = Math.max(1, chain.tip().height - depth + 1);
-      const main = mainChainFrom(chain, from).map((node) => row(node, true));
+      const main = Array.from(blocksFrom(chain, from), (node) => row(node, true));
       const side = chain.sideBlocks().filter((node) => node.height >= from);
       const items = [...main, ...side.map((node) => row(node, false))];
       items.sort((a, b) => a.height - b.height || Number(b.mainChain) - Number(a.mainChain));

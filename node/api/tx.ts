@@ -7,6 +7,7 @@ import type { RpcHandlers } from '../rpc/schema/methods.ts';
 import { fromHex, toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { asOf, confirmations, type Queries } from './queries.ts';
+import { requireWholeChain } from './retention.ts';
 import { submitChecked } from './submit.ts';
 import { findIncluded, speakerOf, statusIn, transactionOf } from './transactions.ts';
 
@@ -46,6 +47,7 @@ async function get(queries: Queries, id: string): Promise<Row> {
   }
   const last = access.transactionStatus(id);
   if (last.status !== 'dropped') {
+    requireWholeChain(access.core.chain, `transaction ${id}`);
     throw notFound(
       'TX',
       `transaction ${id} not found in the mempool or the chain`,

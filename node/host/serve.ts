@@ -2,6 +2,7 @@
 
 import { rmSync } from 'node:fs';
 import { evccRates } from '../api/evcc.ts';
+import { createTotalsUpdater } from '../api/history/updater.ts';
 import { createHandlers } from '../api/index.ts';
 import { lightHandlers } from '../api/light.ts';
 import { meterEvent } from '../api/meters.ts';
@@ -62,15 +63,19 @@ export async function serveRpc(given: {
   const running = { url, p2p: network.addresses(), pid: process.pid, startedMs, peerId: network.peerId };
   writeFileAtomic(folder.running, `${JSON.stringify(running)}\n`);
   log.info({ url, p2p: running.p2p }, 'node is up');
+  const totals = createTotalsUpdater(access, log);
+  void totals.update();
   return {
     url,
     onTip(notice) {
       // A light node could not say what else is in a block.
       if (!isLight) events.onTip(notice);
+      void totals.update();
       showFigures(access);
     },
     async stop() {
       monitor.stop();
+      totals.stop();
       endReadings?.();
       rmSync(folder.running, { force: true });
       await server.stop();

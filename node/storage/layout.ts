@@ -3,11 +3,13 @@ import { assert } from '../util/errors.ts';
 
 const ID_BYTES = 32;
 const HEIGHT_BYTES = 4;
+/** Length of an index term. */
+export const TERM_BYTES = 6;
 const MAX_HEIGHT = 0xffff_ffff;
 const NAME = /^[a-z0-9-]{1,64}$/;
 
 /** What follows the prefix byte of a key. */
-type Shape = 'nothing' | 'name' | 'id' | 'height-id';
+type Shape = 'nothing' | 'name' | 'id' | 'height-id' | 'term-height';
 
 /**
  * The whole layout on disk: every key is one prefix byte of this table and what `shape` says; heights are u32
@@ -30,6 +32,10 @@ export const FAMILIES = {
   snapshot: { prefix: 0x13, shape: 'height-id' },
   /** `authored/<parent id>`: id and height of the one block that this node signed on that parent. */
   authored: { prefix: 0x14, shape: 'id' },
+  /** `index/<term><height>`, without a value: a block at this height has the term. */
+  index: { prefix: 0x20, shape: 'term-height' },
+  /** `totals/<height><block id>`: running totals of the receipts up to a block. */
+  totals: { prefix: 0x21, shape: 'height-id' },
 } as const satisfies Record<string, { prefix: number; shape: Shape }>;
 
 export type Family = keyof typeof FAMILIES;
@@ -43,6 +49,7 @@ type IdFamily = FamilyOf<'id'>;
 /** A key taken apart. */
 export type ParsedKey =
   | { family: HeightFamily; height: number; id: Uint8Array }
+  | { family: 'index'; term: Uint8Array; height: number }
   | { family: IdFamily; id: Uint8Array }
   | { family: FamilyOf<'name'>; name: string }
   | { family: FamilyOf<'nothing'> };
@@ -87,6 +94,17 @@ export function headerKey(height: number, id: Uint8Array): Uint8Array {
 /** Key of the state after a block; height a u32, id of 32 bytes. */
 export function snapshotKey(height: number, id: Uint8Array): Uint8Array {
   return heightKey('snapshot', height, id);
+}
+
+/** Key of the running totals up to a block. */
+export function totalsKey(height: number, id: Uint8Array): Uint8Array {
+  return heightKey('totals', height, id);
+}
+
+/** Key of an index entry; height a u32. */
+export function indexKey(term: Uint8Array, height: number): Uint8Array {
+  assert(term.length === TERM_BYTES, 'an index term has 6 bytes');
+  return Uint8Array.of(FAMILIES.index.prefix, ...term, height >>> 24, height >>> 16, height >>> 8, height);
 }
 
 /** Key of the receipts of a block; id of 32 bytes. */
@@ -140,6 +158,11 @@ export function parseKey(key: Uint8Array): ParsedKey | null {
     const name = String.fromCharCode(...key.slice(1, 66));
     return key.length <= 65 && NAME.test(name) ? ({ family, name } as ParsedKey) : null;
   }
+  if (family === 'index') {
+    if (key.length !== 1 + TERM_BYTES + HEIGHT_BYTES) return null;
+    const height = new DataView(key.buffer, key.byteOffset).getUint32(1 + TERM_BYTES);
+    return { family, term: Uint8Array.from(key.subarray(1, 1 + TERM_BYTES)), height };
+  }
   const idAt = shape === 'id' ? 1 : 1 + HEIGHT_BYTES;
   if (key.length !== idAt + ID_BYTES) return null;
   const id = Uint8Array.prototype.slice.call(key, idAt);
@@ -157,6 +180,7 @@ const FAMILY_BY_PREFIX: ReadonlyMap<number, Family> = new Map(
 export function describeKey(key: Uint8Array): string {
   const parsed = parseKey(key);
   if (parsed === null) return `key ${toHex(key)}`;
+  if ('term' in parsed) return `index ${toHex(parsed.term)} ${parsed.height}`;
   if ('height' in parsed) return `${parsed.family} ${parsed.height} ${toHex(parsed.id)}`;
   if ('id' in parsed) return `${parsed.family} ${toHex(parsed.id)}`;
   return 'name' in parsed ? `${parsed.family} ${parsed.name}` : parsed.family;

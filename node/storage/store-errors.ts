@@ -154,3 +154,19 @@ function fromKind(kind: Kind, dir: string, text: string, cause: unknown): Wattme
     cause,
   });
 }
+
+/** Whether a read failed because of what is stored. */
+export function isDamage(error: unknown): error is WattmeshError {
+  const codes = ['STORE_DAMAGED', 'STORE_RECORD_DAMAGED', 'BLOCK_RECORD_WRONG'];
+  return error instanceof WattmeshError && codes.includes(error.code);
+}
+
+/** For readers that treat a corrupt record like a missing one. */
+export async function nullIfDamaged<T>(read: Promise<T>): Promise<T | null> {
+  try {
+    return await read;
+  } catch (error) {
+    if (isDamage(error)) return null;
+    throw error;
+  }
+}

@@ -56,6 +56,7 @@ function adapters(): Pick<NodeAccess, 'network' | 'miner' | 'agent'> {
 /** The node after it took the whole trunk from a peer. */
 export async function createAccess(world: World): Promise<NodeAccess> {
   const store = createChainStore(createMemoryStore(), 0n);
+  store.index.enable();
   const history = createHistory();
   const core = createCore({
     rules: world.rules,

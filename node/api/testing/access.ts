@@ -82,6 +82,7 @@ export async function createFixture(seed: number, options?: FixtureOptions): Pro
   const community = options === undefined ? drawn : regulatedBy(drawn, options);
   const records = new Map<string, Uint8Array>();
   const store = createChainStore(createMemoryStore(records), 0n);
+  store.index.enable();
   const history = createHistory();
   const executed: Fixture['executed'] = new Map();
   const batches: PersistBatch[] = [];

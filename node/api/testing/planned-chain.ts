@@ -6,8 +6,8 @@ import { emptyReceipts } from '../../market/context.ts';
 import { flatTariff, type PlannedStep } from '../../market/sharing/testing/community.ts';
 import { reading, type TestCommunity } from '../../market/testing/helpers.ts';
 import type { NodeAccess } from '../../services/node-access.ts';
-import { toHex } from '../../util/bytes.ts';
 import { callersOf } from './access.ts';
+import { storeOf } from './stored-blocks.ts';
 
 /** Mines until all steps are settled. Each transaction enters the first block that accepts it. */
 export function plannedChain(steps: readonly PlannedStep[], given: TestCommunity = {}) {
@@ -48,10 +48,7 @@ export function plannedChain(steps: readonly PlannedStep[], given: TestCommunity
     on = { parent: mined.node, state: mined.execution.state };
   }
   if (pending.length > 0) throw new Error(`${pending.length} transactions were never included`);
-  const store = {
-    receipts: async (id: Uint8Array) => blocks.get(toHex(id))?.execution.receipts ?? null,
-    block: async (_: number, id: Uint8Array) => blocks.get(toHex(id))?.block ?? null,
-  };
+  const store = storeOf(blocks.values());
   const config = { member: null, lab: null, roles: [] };
   const access = { core: { chain, clockMs: () => 0 }, store, config } as unknown as NodeAccess;
   return { ...callersOf(access), access, state: on.state };

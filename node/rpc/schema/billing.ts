@@ -102,7 +102,7 @@ export const billingMethods = {
         }),
     result: () =>
       z.strictObject({
-        items: z.array(activity()).describe('empty while the node looks up earlier tariffs'),
+        items: z.array(activity()),
         nextCursor: text(80).nullable().describe('null: the pages have reached asOf'),
         asOf: asOf(),
       }),

@@ -9,8 +9,10 @@ import { encodeCommit } from '../../storage/commit.ts';
 import type { Store, StoreOp } from '../../storage/interface.ts';
 import { authoredKey, blockKey, headerKey, receiptsKey, snapshotKey, tipKey } from '../../storage/layout.ts';
 import type { Patience } from '../../storage/retrying-store.ts';
+import { nullIfDamaged } from '../../storage/store-errors.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
+import { type BlockIndex, createBlockIndex, indexEntries, totalsDeletions } from './index/block-index.ts';
 import { createPruning } from './pruning.ts';
 
 export interface ChainStore {
@@ -33,12 +35,16 @@ export interface ChainStore {
   onWaiting: Patience['onWaiting'];
   giveUp: Patience['giveUp'];
   readonly raw: Store;
+  readonly index: BlockIndex;
+  /** A light node's store has no states, and only its member's transactions. */
+  readonly isLight: boolean;
 }
 
 /** `sequence` goes on from the commit record that a restart found. */
 export function createChainStore(store: Store & Partial<Patience>, sequence: bigint): ChainStore {
   let next = sequence + 1n;
-  const prune = createPruning(store);
+  const index = createBlockIndex(store);
+  const prune = createPruning(store, index.isEnabled);
   /** The state that was asked for last: peers ask for it part by part. */
   let shared: { idHex: string; state: Uint8Array } | null = null;
   const underWay = new Map<string, Promise<void>>();
@@ -46,11 +52,13 @@ export function createChainStore(store: Store & Partial<Patience>, sequence: big
   const settled = async (id: Uint8Array): Promise<void> => underWay.get(toHex(id))?.catch(() => undefined);
   return {
     raw: store,
+    index,
+    isLight: false,
     waiting: store.waiting ?? (() => null),
     onWaiting: store.onWaiting ?? (() => {}),
     giveUp: store.giveUp ?? (() => {}),
     async persist(batch) {
-      const written = store.write(operationsOf(batch, next++), { sync: true });
+      const written = index.commit(batch, operationsOf(batch, next++));
       for (const { node } of batch.blocks) underWay.set(node.idHex, written);
       try {
         await written;
@@ -81,12 +89,7 @@ export function createChainStore(store: Store & Partial<Patience>, sequence: big
       };
       await store.write([{ type: 'del', key: key[what](height, id) }], { sync: true });
     },
-    async rewrite({ height, id, block, receipts }) {
-      const ops: StoreOp[] = [];
-      if (block !== undefined) ops.push(...blockOperations(height, id, block));
-      if (receipts !== undefined) ops.push(receiptsOperation(id, receipts));
-      await store.write(ops, { sync: true });
-    },
+    rewrite: (given) => rewrite(store, index, given),
     async block(height, id) {
       await settled(id);
       const bytes = await store.get(blockKey(height, id));
@@ -105,6 +108,23 @@ export function createChainStore(store: Store & Partial<Patience>, sequence: big
       return bytes === null ? null : decode(Receipts, bytes);
     },
   };
+}
+
+async function rewrite(
+  store: Store,
+  index: BlockIndex,
+  given: Parameters<ChainStore['rewrite']>[0],
+): Promise<void> {
+  const { height, id, block, receipts } = given;
+  let ops = index.isEnabled() ? indexEntries(height, given) : [];
+  if (block !== undefined) ops.push(...blockOperations(height, id, block));
+  if (receipts !== undefined) {
+    ops.push(receiptsOperation(id, receipts));
+    // Receipts that were readable but wrong may have been summed.
+    const isReplaced = (await nullIfDamaged(store.get(receiptsKey(id)))) !== null;
+    if (isReplaced) ops = ops.concat(await totalsDeletions(store, height, 2 ** 32));
+  }
+  await store.write(ops, { sync: true });
 }
 
 function put(key: Uint8Array, value: Uint8Array): StoreOp {

@@ -24,6 +24,7 @@ import { WattmeshError } from '../../util/errors.ts';
 import { createRng } from '../../util/rng.ts';
 import { type ChainStore, createChainStore } from './chain-store.ts';
 import { loadChain, mayHaveLost, needsResync } from './load-chain.ts';
+import { migrateIndex } from './index/migrate.ts';
 import { type Beginning, beginningOf, restoreChain } from './restore.ts';
 import type { Damage } from './stored-records.ts';
 
@@ -148,6 +149,7 @@ export async function openChain(given: OpenChainOptions): Promise<OpenChain> {
       fromSnapshot: config.chain.start === 'snapshot',
     });
     for (const damage of chain.damage) log.warn({ damage }, 'corrupt record');
+    await migrateIndex({ store: chain.store, chain: chain.core.chain, losses: raw.losses, log });
     return { document, ...chain };
   } catch (error) {
     await raw.close();

@@ -1,10 +1,13 @@
 /** Removes blocks and receipts that the commit record says are no longer kept. */
 import { decode, encode } from '../../protocol/codec.ts';
+import { Receipts } from '../../protocol/receipts.ts';
 import { Block, SignedHeader } from '../../protocol/types.ts';
 import type { Store, StoreOp } from '../../storage/interface.ts';
 import { headerKey, heightRange, parseKey, receiptsKey } from '../../storage/layout.ts';
+import { nullIfDamaged } from '../../storage/store-errors.ts';
 import { toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
+import { indexEntries, totalsDeletions } from './index/block-index.ts';
 
 /** Blocks removed at once. */
 const BATCH = 64;
@@ -14,13 +17,15 @@ const BATCH = 64;
  * on. It is told after the commit record that lets them go is on disk: a removal that a crash ends goes on with the
  * first block after the start. One that fails throws at the next call. Headers stay.
  */
-export function createPruning(store: Store): (baseHeight: number) => void {
+export function createPruning(store: Store, isIndexed = () => false): (baseHeight: number) => void {
   let done = 0;
   let isRunning = false;
   let failure: { cause: unknown } | null = null;
   const run = async (baseHeight: number): Promise<void> => {
     try {
-      for (let removed = BATCH; removed === BATCH; ) removed = await removeSome(store, baseHeight);
+      for (let removed = BATCH; removed === BATCH; )
+        removed = await removeSome(store, baseHeight, isIndexed());
+      if (isIndexed()) await store.write(await totalsDeletions(store, 0, baseHeight), { sync: true });
       done = baseHeight;
     } catch (cause) {
       failure = { cause };
@@ -42,7 +47,7 @@ interface Removed {
   bytes: Uint8Array | null;
 }
 
-async function removeSome(store: Store, baseHeight: number): Promise<number> {
+async function removeSome(store: Store, baseHeight: number, isIndexed: boolean): Promise<number> {
   const { from, to } = heightRange('block', 0, baseHeight + 1);
   const ops: StoreOp[] = [];
   const removed: Removed[] = [];
@@ -53,10 +58,22 @@ async function removeSome(store: Store, baseHeight: number): Promise<number> {
     ops.push({ type: 'del', key: receiptsKey(parsed.id) });
     removed.push({ ...parsed, bytes: 'damaged' in entry ? null : entry.value });
   }
+  for (const block of isIndexed ? removed : []) {
+    for (const { key } of await entriesOf(store, block)) ops.push({ type: 'del', key });
+  }
   // Synced before the blocks go: a crash may take a part of a batch.
   await store.write(await lostHeaders(store, removed), { sync: true });
   await store.write(ops, { sync: true });
   return removed.length;
+}
+
+/** The entries of a corrupt record stay behind, below every height that is searched. */
+async function entriesOf(store: Store, { height, id, bytes }: Removed): Promise<StoreOp[]> {
+  const receipts = await nullIfDamaged(store.get(receiptsKey(id)));
+  return indexEntries(height, {
+    block: bytes && decode(Block, bytes),
+    receipts: receipts && decode(Receipts, receipts),
+  });
 }
 
 /** Headers whose own record was lost in a crash, and that only their blocks still hold. */

@@ -4,6 +4,7 @@ import { createLightCore, type LightCore } from '../../core/light/node.ts';
 import { State } from '../../protocol/state.ts';
 import { openLevelStore } from '../../storage/level-store.ts';
 import { createRng } from '../../util/rng.ts';
+import { migrateIndex } from '../chain/index/migrate.ts';
 import type { OpenChainOptions } from '../chain/open-chain.ts';
 import { type OpenChain, readGenesis } from '../chain/open-chain.ts';
 import { beginningOf } from '../chain/restore.ts';
@@ -33,6 +34,7 @@ export async function openLightChain(given: OpenChainOptions): Promise<OpenLight
       rng: createRng(randomSeed),
     });
     const store = createLightStore(raw, { sequence: stored.sequence, recent: core.facts });
+    await migrateIndex({ store, chain: core.chain, losses: raw.losses, log });
     return { document, store, core, damage: [], unreadTo: 0 };
   } catch (error) {
     await raw.close();

@@ -13,6 +13,7 @@ import { headerKey, receiptsKey, tipKey } from '../../storage/layout.ts';
 import type { Patience } from '../../storage/retrying-store.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
 import type { ChainStore } from '../chain/chain-store.ts';
+import { createBlockIndex } from '../chain/index/block-index.ts';
 
 /** Facts of a block, on disk; null: absent or damaged, and a full node is asked again at the next start. */
 export async function readFacts(store: Store, id: Uint8Array): Promise<BlockFacts | null> {
@@ -27,13 +28,15 @@ export function createLightStore(
 ): ChainStore {
   let next = given.sequence + 1n;
   const factsOf = async (id: Uint8Array) => given.recent(toHex(id)) ?? (await readFacts(store, id));
+  const index = createBlockIndex(store);
   return {
     raw: store,
+    index,
+    isLight: true,
     waiting: store.waiting ?? (() => null),
     onWaiting: store.onWaiting ?? (() => {}),
     giveUp: store.giveUp ?? (() => {}),
-    persist: (batch) =>
-      store.write(operationsOf(batch, { sequence: next++, recent: given.recent }), { sync: true }),
+    persist: (batch) => index.commit(batch, operationsOf(batch, { sequence: next++, recent: given.recent })),
     // Nothing is repaired here: a start that finds a gap begins below it.
     rewrite: async () => {},
     discard: async () => {},

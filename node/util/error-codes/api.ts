@@ -9,6 +9,7 @@ export const API_ERRORS = {
   DEV_DISABLED: ['disabled', 'The method needs `"dev": true` in node.json.'],
   ETIMEDOUT: ['failure', 'The operating system reported a timeout; surfaces as `RPC_TIMEOUT`.'],
   HISTORY_NOT_KEPT: ['failure', 'The block was pruned or predates the snapshot; query an archive node.'],
+  INDEX_DAMAGED: ['failure', 'The block index is corrupt; restart the node to rebuild it.'],
   HOUSEHOLD_DISABLED: ['disabled', "This node runs no household; query the member's node."],
   LAB_DISABLED: ['disabled', 'This node is not part of a testnet that it can control.'],
   LIGHT_DISABLED: ['disabled', 'A light node does not store this data; query a full node.'],

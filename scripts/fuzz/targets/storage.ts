@@ -7,12 +7,14 @@ import {
   blockKey,
   describeKey,
   headerKey,
+  indexKey,
   metaKey,
   type ParsedKey,
   parseKey,
   receiptsKey,
   snapshotKey,
   tipKey,
+  totalsKey,
 } from '../../../node/storage/layout.ts';
 import { currentLogNumber } from '../../../node/storage/level-manifest.ts';
 import { decodeRecord, encodeRecord, RECORD_OVERHEAD_BYTES } from '../../../node/storage/record.ts';
@@ -110,6 +112,10 @@ function rebuilt(parsed: ParsedKey): Uint8Array {
       return tipKey();
     case 'addresses':
       return addressesKey();
+    case 'index':
+      return indexKey(parsed.term, parsed.height);
+    case 'totals':
+      return totalsKey(parsed.height, parsed.id);
     case 'meta':
       return metaKey(parsed.name);
   }
@@ -121,6 +127,7 @@ const KEYS = [
   snapshotKey(0, ID),
   receiptsKey(ID),
   authoredKey(ID),
+  indexKey(ID.subarray(0, 6), 7),
   tipKey(),
   addressesKey(),
   metaKey('layout-version'),

@@ -152,7 +152,7 @@ it('refuses a gap between months and an opening balance that differs from the la
 });
 
 it.each([1, 7])('gives the statement that is summed from block 1, in pages of %i blocks', async (blocks) => {
-  const handlers = billingHandlers(queriesOf(chain.access), { blocks, receipts: 5, tipBlocks: 2 });
+  const handlers = billingHandlers(queriesOf(chain.access), { blocks, readings: 5 });
   const paged = {
     call: (_: string, params: never) => handlers.billing_getActivity(params, { access: 'read' }),
   } as Caller;

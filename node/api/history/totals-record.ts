@@ -1,0 +1,44 @@
+/** Running totals on disk: deflated JSON, with bigints as strings. */
+import { deflateRawSync, inflateRawSync } from 'node:zlib';
+import type { HeaderNode } from '../../consensus/header-chain.ts';
+import type { Store } from '../../storage/interface.ts';
+import { totalsKey } from '../../storage/layout.ts';
+import { isLackOfSpace } from '../../storage/retrying-store.ts';
+import { nullIfDamaged } from '../../storage/store-errors.ts';
+import type { Sums } from './sums.ts';
+
+/** Increase it when a field or the way it is summed changes: older records are then recomputed. */
+const FORMAT = 1;
+
+/** Totals of a branch up to and including one block. */
+export interface RunningTotals {
+  /** The height at which summing began. Only totals of one origin can be subtracted. */
+  readonly origin: number;
+  /** Members' amounts start from their balances at the origin. */
+  readonly sums: Sums;
+  readonly nextToSettle: number;
+  readonly blocksByAuthor: Readonly<Record<number, number>>;
+  /** Blocks with these index terms, counted without the index. */
+  readonly indexed: { readonly results: number; readonly billing: number };
+  /** Blocks that scheduled or enacted a policy. */
+  readonly policyHeights: readonly number[];
+}
+
+/** Null: to be recomputed. */
+export async function readTotals(store: Store, { height, id }: HeaderNode): Promise<RunningTotals | null> {
+  const bytes = await nullIfDamaged(store.get(totalsKey(height, id)));
+  if (bytes === null || bytes[0] !== FORMAT) return null;
+  const text = inflateRawSync(bytes.subarray(1)).toString();
+  return JSON.parse(text, (_, value) => (typeof value === 'string' ? BigInt(value) : value));
+}
+
+export async function writeTotals(store: Store, { height, id }: HeaderNode, totals: RunningTotals) {
+  const text = JSON.stringify(totals, (_, value) => (typeof value === 'bigint' ? String(value) : value));
+  const value = Buffer.concat([Uint8Array.of(FORMAT), deflateRawSync(text)]);
+  try {
+    await store.write([{ type: 'put', key: totalsKey(height, id), value }], { sync: false });
+  } catch (error) {
+    // The store reports a full disk itself, and the query needs no stored copy.
+    if (!isLackOfSpace(error)) throw error;
+  }
+}

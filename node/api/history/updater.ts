@@ -1,0 +1,46 @@
+/** Keeps the running totals near the tip in the background, so that no query has a long way to sum. */
+import type { NodeAccess } from '../../services/node-access.ts';
+import type { StoreLog } from '../../storage/level-open.ts';
+import { queriesOf } from '../queries.ts';
+import { TOTALS_INTERVAL } from './running-totals.ts';
+import { viewOf } from './view.ts';
+
+const PROGRESS_BLOCKS = 128 * TOTALS_INTERVAL;
+
+/** Call `update` at the start and when the tip moves. It logs a failure and retries at the next record's height. */
+export function createTotalsUpdater(access: NodeAccess, log: StoreLog) {
+  const { chain } = access.core;
+  const dueHeight = () => chain.tip().height - (chain.tip().height % TOTALS_INTERVAL);
+  // Catching up with peers has priority.
+  const isSyncing = () => chain.bestHeader().height > chain.tip().height + TOTALS_INTERVAL;
+  let attempted = 0;
+  let isRunning = false;
+  let isStopped = false;
+
+  async function run(): Promise<void> {
+    const view = await viewOf(queriesOf(access));
+    const tipHeight = view.tip.height;
+    await view.totals(tipHeight, (height) => {
+      if (height % PROGRESS_BLOCKS === 0)
+        log.info({ height, tipHeight }, `summing receipts: ${height} of ${tipHeight} blocks`);
+    });
+  }
+
+  return {
+    async update(): Promise<void> {
+      if (isRunning) return;
+      isRunning = true;
+      while (!isStopped && !isSyncing() && dueHeight() > attempted) {
+        attempted = dueHeight();
+        await run().catch((error: unknown) => {
+          // The store closes under a node that stops.
+          if (!isStopped) log.warn({ err: error }, 'cannot update the running totals');
+        });
+      }
+      isRunning = false;
+    },
+    stop(): void {
+      isStopped = true;
+    },
+  };
+}

@@ -1,0 +1,26 @@
+import type { mineBlock } from '../../consensus/testing/helpers.ts';
+import { type ChainStore, createChainStore } from '../../services/chain/chain-store.ts';
+import { createMemoryStore } from '../../storage/memory-store.ts';
+
+/** An indexed store in memory that holds a mined chain. */
+export function storeOf(mined: Iterable<ReturnType<typeof mineBlock>>): ChainStore {
+  const store = createChainStore(createMemoryStore(), 0n);
+  store.index.enable();
+  const blocks = [...mined].map(({ node, block, execution }) => ({
+    node,
+    block,
+    receipts: execution.receipts,
+  }));
+  const { id, height } = blocks.at(-1)!.node;
+  // Reads wait for this write.
+  void store.persist({
+    batch: 0,
+    blocks,
+    snapshots: [],
+    dropSnapshots: [],
+    commit: { tipId: id, tipHeight: height, finalHeight: 0, snapshotHeight: 0 },
+    authored: null,
+    forgetAuthored: [],
+  });
+  return store;
+}

@@ -1,0 +1,102 @@
+/**
+ * An inverted index from terms to block heights. Entries of abandoned branches stay, so a height is only a candidate:
+ * the reader checks the block that its own branch has there.
+ */
+import { MAX_REORG_DEPTH } from '../../../core/block-tree.ts';
+import type { PersistBatch } from '../../../core/events.ts';
+import type { Receipts } from '../../../protocol/receipts.ts';
+import type { Block } from '../../../protocol/types.ts';
+import type { Store, StoreOp } from '../../../storage/interface.ts';
+import { heightRange, indexKey, metaKey, parseKey } from '../../../storage/layout.ts';
+import { isDamage } from '../../../storage/store-errors.ts';
+import { assert, WattmeshError } from '../../../util/errors.ts';
+import { termsOfBlock, termsOfReceipts } from './terms.ts';
+
+/** Holds the height, in decimal, up to which every stored block is indexed. */
+export const PROGRESS_KEY = metaKey('index');
+const EMPTY = new Uint8Array(0);
+
+interface Content {
+  block?: Block | null | undefined;
+  receipts?: Receipts | null | undefined;
+}
+
+export interface BlockIndex {
+  /** Starts indexing, on a store that is empty or migrated. Simulated nodes answer no queries and never do. */
+  enable(): void;
+  isEnabled(): boolean;
+  /** Writes the records of a batch and their index entries atomically, synced. */
+  commit(batch: PersistBatch, records: StoreOp[]): Promise<void>;
+  /** Candidate heights in [from, to], ascending, commits under way included. Throws INDEX_DAMAGED. */
+  heights(term: Uint8Array, from: number, to: number): Promise<number[]>;
+  /** Makes the next start rebuild the index, and throws INDEX_DAMAGED. */
+  reportDamage(reason: string): Promise<never>;
+}
+
+export function indexEntries(height: number, { block, receipts }: Content): StoreOp[] {
+  const terms = [...(block ? termsOfBlock(block) : []), ...(receipts ? termsOfReceipts(receipts) : [])];
+  return terms.map((term) => ({ type: 'put', key: indexKey(term, height), value: EMPTY }));
+}
+
+/** Progress never passes this height: a release without the index may still replace the blocks above it. */
+export function irreversibleHeight({ tipHeight, finalHeight }: { tipHeight: number; finalHeight: number }) {
+  return Math.max(finalHeight, tipHeight - MAX_REORG_DEPTH);
+}
+
+export function progressRecord(height: number): StoreOp {
+  return { type: 'put', key: PROGRESS_KEY, value: new TextEncoder().encode(String(height)) };
+}
+
+/** Deletions of the running totals at heights in [from, until). */
+export async function totalsDeletions(store: Store, from: number, until: number): Promise<StoreOp[]> {
+  const range = heightRange('totals', from, until);
+  const ops: StoreOp[] = [];
+  for await (const { key } of store.range(range.from, range.to)) ops.push({ type: 'del', key });
+  return ops;
+}
+
+export function createBlockIndex(store: Store): BlockIndex {
+  let isEnabled = false;
+  let isDamaged = false;
+  let lastCommit: Promise<void> | null = null;
+
+  async function reportDamage(reason: string): Promise<never> {
+    isDamaged = true;
+    await store.write([{ type: 'del', key: PROGRESS_KEY }], { sync: true });
+    throw new WattmeshError({
+      code: 'INDEX_DAMAGED',
+      message: `the block index is corrupt: ${reason}`,
+      remedy: 'restart the node to rebuild the index from its blocks',
+    });
+  }
+
+  return {
+    enable() {
+      isEnabled = true;
+    },
+    isEnabled: () => isEnabled,
+    reportDamage,
+    commit({ blocks, commit }, records) {
+      const entries = isEnabled ? blocks.flatMap((stored) => indexEntries(stored.node.height, stored)) : [];
+      if (isEnabled && !isDamaged) entries.push(progressRecord(irreversibleHeight(commit)));
+      lastCommit = store.write(entries.concat(records), { sync: true });
+      return lastCommit;
+    },
+    async heights(term, from, to) {
+      assert(isEnabled, 'the index is enabled before it is read');
+      await lastCommit;
+      const heights: number[] = [];
+      try {
+        for await (const entry of store.range(indexKey(term, from), indexKey(term, to + 1))) {
+          const parsed = 'damaged' in entry ? null : parseKey(entry.key);
+          if (parsed?.family !== 'index') return await reportDamage('checksum mismatch');
+          heights.push(parsed.height);
+        }
+      } catch (error) {
+        if (!isDamage(error)) throw error;
+        return reportDamage(error.message);
+      }
+      return heights;
+    },
+  };
+}
