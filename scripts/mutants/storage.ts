@@ -14,9 +14,9 @@ const WRITING: readonly Entry[] = [
   },
   {
     name: 'write-without-sync',
-    file: 'node/services/chain/chain-store.ts',
-    find: 'operationsOf(batch, next++), { sync: true }',
-    replace: 'operationsOf(batch, next++), { sync: false }',
+    file: 'node/services/chain/index/block-index.ts',
+    find: 'entries.concat(records), { sync: true }',
+    replace: 'entries.concat(records), { sync: false }',
     why: 'what was called durable is in the memory of the system only',
   },
   {

@@ -8,7 +8,7 @@ import type { NodeAccess } from '../../services/node-access.ts';
 /** Heights in the first index read of a search; each further read covers four times as many. */
 const FIRST_WINDOW = 4096;
 
-export interface Search {
+interface Search {
   /** Inclusive heights; default: all stored blocks. */
   from?: number | undefined;
   to?: number | undefined;

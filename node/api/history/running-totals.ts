@@ -5,6 +5,7 @@ import { ACTION_KINDS } from '../../market/actions.ts';
 import { emptyReceipts } from '../../market/context.ts';
 import { Receipts } from '../../protocol/receipts.ts';
 import { concernsBilling, hasResults } from '../../services/chain/index/terms.ts';
+import { readTotals, writeTotals } from '../../services/chain/index/totals-record.ts';
 import { equalBytes } from '../../util/bytes.ts';
 import { createLru, type Lru } from '../../util/lru.ts';
 import { getOrInsert } from '../../util/maps.ts';
@@ -16,11 +17,24 @@ import { type PolicyHistory, policiesAtBase } from '../statement-policies.ts';
 import type { Base } from './base.ts';
 import { blockAt, blocksFrom } from './branch.ts';
 import { addOutcome, combine, memberSums, type Sums, zeroSums } from './sums.ts';
-import { type RunningTotals, readTotals, writeTotals } from './totals-record.ts';
 
 /** Pruning stops at snapshots, so that the record at the base carries the totals on. */
 export const TOTALS_INTERVAL = SNAPSHOT_INTERVAL;
 const MAX_CACHED = 32;
+
+/** Totals of a branch up to and including one block. Stored: a change needs a new `FORMAT` in totals-record.ts. */
+export interface RunningTotals {
+  /** The height at which summing began. Only totals of one origin can be subtracted. */
+  readonly origin: number;
+  /** Members' amounts start from their balances at the origin. */
+  readonly sums: Sums;
+  readonly nextToSettle: number;
+  readonly blocksByAuthor: Readonly<Record<number, number>>;
+  /** Blocks with these index terms, counted without the index. */
+  readonly indexed: { readonly results: number; readonly billing: number };
+  /** Blocks that scheduled or enacted a policy. */
+  readonly policyHeights: readonly number[];
+}
 
 /** Valid for one base. Caches are by block id. */
 export interface Accumulator {
@@ -149,12 +163,13 @@ async function addBlock(
 async function nearestTotals(accumulator: Accumulator, top: HeaderNode) {
   const { queries, base } = accumulator;
   const { core, store } = queries.access;
-  accumulator.atBase ??= (await readTotals(store.raw, base.node)) ?? initialTotals(base);
+  accumulator.atBase ??= (await readTotals<RunningTotals>(store.raw, base.node)) ?? initialTotals(base);
   for (let height = top.height; height > base.node.height; ) {
     const node = blockAt(core.chain, top, height);
     const hasRecord = height % TOTALS_INTERVAL === 0;
     const totals =
-      accumulator.totals.get(node.idHex) ?? (hasRecord ? await readTotals(store.raw, node) : null);
+      accumulator.totals.get(node.idHex) ??
+      (hasRecord ? await readTotals<RunningTotals>(store.raw, node) : null);
     if (totals?.origin === accumulator.atBase.origin) return { height, totals };
     height -= hasRecord ? TOTALS_INTERVAL : 1;
   }

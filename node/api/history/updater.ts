@@ -1,14 +1,15 @@
 /** Keeps the running totals near the tip in the background, so that no query has a long way to sum. */
 import type { NodeAccess } from '../../services/node-access.ts';
-import type { StoreLog } from '../../storage/level-open.ts';
 import { queriesOf } from '../queries.ts';
 import { TOTALS_INTERVAL } from './running-totals.ts';
 import { viewOf } from './view.ts';
 
+type Log = Record<'info' | 'warn', (fields: object, message: string) => void>;
+
 const PROGRESS_BLOCKS = 128 * TOTALS_INTERVAL;
 
 /** Call `update` at the start and when the tip moves. It logs a failure and retries at the next record's height. */
-export function createTotalsUpdater(access: NodeAccess, log: StoreLog) {
+export function createTotalsUpdater(access: NodeAccess, log: Log) {
   const { chain } = access.core;
   const dueHeight = () => chain.tip().height - (chain.tip().height % TOTALS_INTERVAL);
   // Catching up with peers has priority.

@@ -11,12 +11,12 @@ import {
   type Accumulator,
   createAccumulator,
   policiesAt,
+  type RunningTotals,
   sumsIn,
   TOTALS_INTERVAL,
   totalsAt,
 } from './running-totals.ts';
 import { combine, type Sums } from './sums.ts';
-import type { RunningTotals } from './totals-record.ts';
 
 /** Where the steps before one step end and the others begin. The two overlap by some blocks. */
 interface Boundary {
