@@ -7,7 +7,8 @@ import { WattmeshError } from '../util/errors.ts';
 import { refusedAct } from './admin-transactions.ts';
 import { tipAuthorities } from './authorities.ts';
 import { waitingDecrees } from './decree-queue.ts';
-import { createReceiptWalk, mainChainFrom } from './receipt-walk.ts';
+import { blocksFrom } from './history/branch.ts';
+import { createReceiptWalk } from './receipt-walk.ts';
 import { ownKey } from './regulator-transactions.ts';
 
 /**
@@ -29,7 +30,7 @@ export function followChain(access: NodeAccess, regulator: Regulator): () => Pro
   return async () => {
     const [tip, finalHeight] = [chain.tip(), chain.final().height];
     const unconfirmed: RegulatorAction[] = [];
-    for (const node of mainChainFrom(chain, Math.max(observedHeight, chain.baseHeight()) + 1)) {
+    for (const node of blocksFrom(chain, Math.max(observedHeight, chain.baseHeight()) + 1)) {
       const { receipts } = await walk.receipts(node);
       if (node.height > finalHeight) unconfirmed.push(...receipts.actions);
       else {

@@ -23,8 +23,8 @@ import { folderDamagedError } from '../../storage/store-errors.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { createRng } from '../../util/rng.ts';
 import { type ChainStore, createChainStore } from './chain-store.ts';
-import { loadChain, mayHaveLost, needsResync } from './load-chain.ts';
 import { migrateIndex } from './index/migrate.ts';
+import { loadChain, mayHaveLost, needsResync } from './load-chain.ts';
 import { type Beginning, beginningOf, restoreChain } from './restore.ts';
 import type { Damage } from './stored-records.ts';
 
