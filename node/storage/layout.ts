@@ -107,6 +107,11 @@ export function indexKey(term: Uint8Array, height: number): Uint8Array {
   return Uint8Array.of(FAMILIES.index.prefix, ...term, height >>> 24, height >>> 16, height >>> 8, height);
 }
 
+/** The height in the key of an index entry. */
+export function indexedHeightOf(key: Uint8Array): number {
+  return new DataView(key.buffer, key.byteOffset).getUint32(1 + TERM_BYTES);
+}
+
 /** Key of the receipts of a block; id of 32 bytes. */
 export function receiptsKey(blockId: Uint8Array): Uint8Array {
   return idKey('receipts', blockId);
@@ -160,7 +165,7 @@ export function parseKey(key: Uint8Array): ParsedKey | null {
   }
   if (family === 'index') {
     if (key.length !== 1 + TERM_BYTES + HEIGHT_BYTES) return null;
-    const height = new DataView(key.buffer, key.byteOffset).getUint32(1 + TERM_BYTES);
+    const height = indexedHeightOf(key);
     return { family, term: Uint8Array.from(key.subarray(1, 1 + TERM_BYTES)), height };
   }
   const idAt = shape === 'id' ? 1 : 1 + HEIGHT_BYTES;

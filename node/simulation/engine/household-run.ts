@@ -71,6 +71,7 @@ export async function createHouseholdRun(options: HouseholdRunOptions): Promise<
     onGossip: members.onGossip,
     observer: { onNotice: members.onNotice },
   });
+  for (const { store } of simulation.machines) store!.index.enable();
   return {
     simulation,
     nodes: nodes.map((node, index) =>

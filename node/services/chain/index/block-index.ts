@@ -7,8 +7,9 @@ import type { PersistBatch } from '../../../core/events.ts';
 import type { Receipts } from '../../../protocol/receipts.ts';
 import type { Block } from '../../../protocol/types.ts';
 import type { Store, StoreOp } from '../../../storage/interface.ts';
-import { heightRange, indexKey, metaKey, parseKey } from '../../../storage/layout.ts';
+import { heightRange, indexedHeightOf, indexKey, metaKey } from '../../../storage/layout.ts';
 import { isDamage } from '../../../storage/store-errors.ts';
+import { compareBytes } from '../../../util/bytes.ts';
 import { assert, WattmeshError } from '../../../util/errors.ts';
 import { termsOfBlock, termsOfReceipts } from './terms.ts';
 
@@ -22,7 +23,7 @@ interface Content {
 }
 
 export interface BlockIndex {
-  /** Starts indexing, on a store that is empty or migrated. Simulated nodes answer no queries and never do. */
+  /** Starts indexing, on a store that is empty or migrated. A node that answers no queries need not. */
   enable(): void;
   isEnabled(): boolean;
   /** Writes the records of a batch and their index entries atomically, synced. */
@@ -36,6 +37,15 @@ export interface BlockIndex {
 export function indexEntries(height: number, { block, receipts }: Content): StoreOp[] {
   const terms = [...(block ? termsOfBlock(block) : []), ...(receipts ? termsOfReceipts(receipts) : [])];
   return terms.map((term) => ({ type: 'put', key: indexKey(term, height), value: EMPTY }));
+}
+
+/** By block: the nodes of a simulation index the same ones. */
+const known = new WeakMap<Block, StoreOp[]>();
+
+function entriesOf(stored: PersistBatch['blocks'][number]): StoreOp[] {
+  const entries = known.get(stored.block) ?? indexEntries(stored.node.height, stored);
+  known.set(stored.block, entries);
+  return entries;
 }
 
 /** Progress never passes this height: a release without the index may still replace the blocks above it. */
@@ -58,7 +68,8 @@ export async function totalsDeletions(store: Store, from: number, until: number)
 export function createBlockIndex(store: Store): BlockIndex {
   let isEnabled = false;
   let isDamaged = false;
-  let lastCommit: Promise<void> | null = null;
+  /** Entries of commits under way. A full disk can hold them up indefinitely, so readers do not wait. */
+  const unwritten = new Set<readonly StoreOp[]>();
 
   async function reportDamage(reason: string): Promise<never> {
     isDamaged = true;
@@ -77,26 +88,31 @@ export function createBlockIndex(store: Store): BlockIndex {
     isEnabled: () => isEnabled,
     reportDamage,
     commit({ blocks, commit }, records) {
-      const entries = isEnabled ? blocks.flatMap((stored) => indexEntries(stored.node.height, stored)) : [];
+      const entries = isEnabled ? blocks.flatMap(entriesOf) : [];
       if (isEnabled && !isDamaged) entries.push(progressRecord(irreversibleHeight(commit)));
-      lastCommit = store.write(entries.concat(records), { sync: true });
-      return lastCommit;
+      const written = store.write(entries.concat(records), { sync: true });
+      const forget = () => unwritten.delete(entries);
+      unwritten.add(entries);
+      written.then(forget, forget);
+      return written;
     },
     async heights(term, from, to) {
       assert(isEnabled, 'the index is enabled before it is read');
-      await lastCommit;
-      const heights: number[] = [];
+      const [low, high] = [indexKey(term, from), indexKey(term, to + 1)];
+      const keys = [...unwritten]
+        .flat()
+        .map(({ key }) => key)
+        .filter((key) => compareBytes(key, low) >= 0 && compareBytes(key, high) < 0);
       try {
-        for await (const entry of store.range(indexKey(term, from), indexKey(term, to + 1))) {
-          const parsed = 'damaged' in entry ? null : parseKey(entry.key);
-          if (parsed?.family !== 'index') return await reportDamage('checksum mismatch');
-          heights.push(parsed.height);
+        for await (const entry of store.range(low, high)) {
+          if ('damaged' in entry) return await reportDamage('checksum mismatch');
+          keys.push(entry.key);
         }
       } catch (error) {
         if (!isDamage(error)) throw error;
         return reportDamage(error.message);
       }
-      return heights;
+      return [...new Set(keys.map(indexedHeightOf))].sort((a, b) => a - b);
     },
   };
 }
