@@ -25,6 +25,9 @@ export interface Finality {
   finalHeight(tip: HeaderNode): number;
   /** The miners after `tip`. */
   minerSchedule(tip: HeaderNode): MinerSchedule;
+  standing(tip: HeaderNode): Standing;
+  /** Sets the stored standing of an archived header, so that its ancestors need not be evaluated. */
+  restore(node: HeaderNode, standing: Standing): void;
 }
 
 /** A function of the parent's standing and of at most `VOICE_REACH` headers with their parents' standings. */
@@ -122,6 +125,8 @@ function createFinality(given: { depth: number; miners: readonly Miner[] }): Fin
     justifiedHeight: (tip) => standingOf(tip).justified,
     finalHeight: (tip) => finalAt(tip, standingOf(tip).settled),
     minerSchedule: (tip) => standingOf(tip).schedule,
+    standing: standingOf,
+    restore: (node, standing) => void standings.set(node, standing),
   };
 }
 

@@ -9,8 +9,10 @@ export interface HeaderNode {
   readonly idHex: string;
   readonly signed: SignedHeader;
   readonly parent: HeaderNode | null;
-  /** An ancestor further down, so that a walk of n blocks takes about log n steps (Myers 1983); null: genesis. */
+  /** An ancestor further down, so that a walk of n blocks takes about log n steps (Myers 1983); null: genesis or archived. */
   readonly jump: HeaderNode | null;
+  /** Set once the header is archived: `parent` is then read from here, so the node retains no ancestors. */
+  readonly source: HeaderSource | null;
   readonly height: number;
   readonly timestampMs: number;
   readonly author: number;
@@ -19,13 +21,19 @@ export interface HeaderNode {
   readonly work: bigint;
 }
 
+/** Archived main-chain headers. */
+export interface HeaderSource {
+  /** The same object for as long as anyone holds it. Throws HISTORY_NOT_KEPT or a store error. */
+  at(height: number): HeaderNode;
+}
+
 /** By header, for the parent that it was linked to last: nodes of one process that share headers share their branches. */
 const linked = new WeakMap<SignedHeader, HeaderNode>();
 
 /** Links a header that passed the rules to its parent. */
 export function linkHeader(parent: HeaderNode | null, signed: SignedHeader, id?: Uint8Array): HeaderNode {
   const known = linked.get(signed);
-  if (known !== undefined && known.parent === parent) return known;
+  if (known?.source === null && known.parent === parent) return known;
   const node = newNode(parent, signed, id ?? blockId(signed.header));
   linked.set(signed, node);
   return node;
@@ -39,12 +47,28 @@ function newNode(parent: HeaderNode | null, signed: SignedHeader, id: Uint8Array
     signed,
     parent,
     jump: parent === null ? null : jumpOf(parent),
+    source: null,
     height,
     timestampMs,
     author,
     target,
     work: (parent?.work ?? 0n) + (parent === null ? 0n : workOf(target)),
   };
+}
+
+function archivedParent(this: HeaderNode): HeaderNode {
+  return this.source!.at(this.height - 1);
+}
+
+/** Replaces a node's links by lookups in `source`, in place, so that its ancestors can be collected. */
+export function markArchived(node: HeaderNode, source: HeaderSource): HeaderNode {
+  Object.assign(node, { jump: null, source });
+  return Object.defineProperty(node, 'parent', { get: archivedParent, enumerable: false });
+}
+
+/** The node of a header that was read from `source`. */
+export function archivedNode(source: HeaderSource, signed: SignedHeader, work: bigint): HeaderNode {
+  return markArchived({ ...newNode(null, signed, blockId(signed.header)), work }, source);
 }
 
 /** Where a child of this node jumps to: two jumps of one length become one of both and a step. */
@@ -58,7 +82,10 @@ function jumpOf(parent: HeaderNode): HeaderNode {
 export function ancestorAt(tip: HeaderNode, height: number): HeaderNode | null {
   if (height < 0 || height > tip.height) return null;
   let node = tip;
-  while (node.height > height) node = node.jump!.height >= height ? node.jump! : node.parent!;
+  while (node.height > height) {
+    if (node.source !== null) return node.source.at(height);
+    node = node.jump!.height >= height ? node.jump! : node.parent!;
+  }
   return node;
 }
 
@@ -68,8 +95,8 @@ export function commonAncestor(a: HeaderNode, b: HeaderNode): HeaderNode {
   let left = ancestorAt(a, height)!;
   let right = ancestorAt(b, height)!;
   while (left !== right) {
-    // Of one height, they jump as far as each other.
-    const isFar = left.jump !== right.jump;
+    // Jumps from one height are equally long, unless archiving cut one short.
+    const isFar = left.jump !== right.jump && left.jump?.height === right.jump?.height;
     left = isFar ? left.jump! : left.parent!;
     right = isFar ? right.jump! : right.parent!;
   }

@@ -1,4 +1,5 @@
 /** What a node holds of the block tree, and what it lets go of. */
+import type { HeaderArchive } from './header-archive.ts';
 import type { Execution } from '../consensus/apply-block.ts';
 import type { Finality } from '../consensus/finality.ts';
 import { ancestorAt, type HeaderNode, linkHeader } from '../consensus/header-chain.ts';
@@ -17,7 +18,9 @@ export const FORGOTTEN_AT_ONCE = 16;
 /** What a chain starts from: genesis, or what a restart loaded. */
 export interface ChainStart {
   genesis: Block;
-  /** Headers after genesis up to and including the snapshot's block. */
+  /** Absent: all headers stay in memory. */
+  archive?: HeaderArchive | undefined;
+  /** Headers after the archive's top, or the genesis, up to and including the snapshot's block. */
   headers: SignedHeader[];
   /** Executed state of the last of these headers (of genesis when there are none). */
   execution: Execution;
@@ -42,8 +45,11 @@ export interface BlockTree {
   /** No block above has a body here, nor is on the main chain: what saves a walk over headers that are far ahead. */
   highestBody: number;
   readonly executions: Map<string, Execution>;
-  /** Main chain by height. */
+  /** Main chain from the root (the highest archived header, or the genesis) to the tip. */
   readonly main: HeaderNode[];
+  readonly archive: HeaderArchive | undefined;
+  /** Pinned, so that fork choice does not read it from disk while finality is stalled. */
+  justified: HeaderNode | null;
   final: HeaderNode;
   /** Blocks of the main chain up to here have no body on this node. */
   baseHeight: number;
@@ -62,7 +68,7 @@ export function createTree(
   start: ChainStart,
   options: { finality: Finality; maxSideHeaders: number },
 ): BlockTree {
-  let node = linkHeader(null, start.genesis.signedHeader);
+  let node = start.archive?.top() ?? linkHeader(null, start.genesis.signedHeader);
   const main = [node];
   for (const signed of start.headers) {
     node = linkHeader(node, signed);
@@ -77,10 +83,12 @@ export function createTree(
     invalid: new Set(),
     withheld: new Set(),
     bodies: new Map(),
-    highestBody: main.length - 1,
+    highestBody: node.height,
     executions: new Map([[node.idHex, start.execution]]),
     main,
-    final: main[Math.min(start.finalHeight, main.length - 1)]!,
+    archive: start.archive,
+    justified: main[0]!.source && ancestorAt(node, options.finality.justifiedHeight(node)),
+    final: ancestorAt(node, Math.min(start.finalHeight, node.height))!,
     baseHeight: start.baseHeight ?? 0,
     safeMode: null,
     bodilessHeight: -1,
@@ -92,6 +100,17 @@ export function createTree(
 
 export function tipOf(tree: BlockTree): HeaderNode {
   return tree.main[tree.main.length - 1]!;
+}
+
+export const rootOf = (tree: BlockTree): HeaderNode => tree.main[0]!;
+
+export function mainAt(tree: BlockTree, height: number): HeaderNode | null {
+  const root = rootOf(tree);
+  return height < root.height ? ancestorAt(root, height) : (tree.main[height - root.height] ?? null);
+}
+
+export function isOnMain(tree: BlockTree, node: HeaderNode): boolean {
+  return node.source !== null || node.height === 0 || tree.main[node.height - rootOf(tree).height] === node;
 }
 
 /** A leaf without more work than the tip may still hold a higher justified block, which lies below it. */
@@ -112,7 +131,7 @@ function addLeaf(tree: BlockTree, leaf: HeaderNode): void {
 export function switchTo(tree: BlockTree, tip: HeaderNode, fork: HeaderNode): void {
   const { finality, leaves, rivals } = tree;
   const before = tipOf(tree);
-  tree.main.length = fork.height + 1;
+  tree.main.length = fork.height - rootOf(tree).height + 1;
   for (const node of branch(tip, fork).reverse()) tree.main.push(node);
   tree.highestBody = Math.max(tree.highestBody, tip.height);
   // Of a tip that has at least as much to offer, no other leaf becomes a rival.
@@ -159,7 +178,7 @@ function dropWeakest(tree: BlockTree): boolean {
   const byAuthor = new Map<number, HeaderNode[]>();
   let most: HeaderNode[] = [];
   for (const leaf of tree.leaves) {
-    if (ancestorAt(leaf, tree.main.length - 1) === tipOf(tree)) continue;
+    if (ancestorAt(leaf, tipOf(tree).height) === tipOf(tree)) continue;
     const own = getOrInsert(byAuthor, leaf.author, () => []);
     own.push(leaf);
     if (own.length > most.length) most = own;
@@ -187,7 +206,29 @@ function removeLeaf(tree: BlockTree, leaf: HeaderNode): void {
     return;
   }
   children.delete(parent);
-  addLeaf(tree, parent);
+  if (parent === tipOf(tree) || !isOnMain(tree, parent)) addLeaf(tree, parent);
+}
+
+/** Removes a side branch from its leaf down to its last fork. */
+function removeBranch(tree: BlockTree, leaf: HeaderNode): void {
+  for (let node = leaf; !isOnMain(tree, node) && !tree.children.has(node); node = node.parent!) {
+    removeLeaf(tree, node);
+  }
+}
+
+/** Makes an archived header the root: drops the main chain below it and the side branches that end there. */
+export function evictBelow(tree: BlockTree, root: HeaderNode): void {
+  const tip = tipOf(tree);
+  tree.justified = ancestorAt(tip, tree.finality.justifiedHeight(tip));
+  for (const leaf of tree.leaves) if (leaf.height <= root.height) removeBranch(tree, leaf);
+  for (const node of tree.main.splice(0, root.height - rootOf(tree).height)) {
+    tree.nodes.delete(node.idHex);
+    tree.bodies.delete(node.idHex);
+    tree.executions.delete(node.idHex);
+    const side = tree.children.get(node)!.filter((child) => !isOnMain(tree, child));
+    if (side.length === 0) tree.children.delete(node);
+    else tree.children.set(node, side);
+  }
 }
 
 /**
@@ -224,8 +265,8 @@ export function invalidate(tree: BlockTree, bad: HeaderNode): void {
 
 /** Lets go of what no allowed reorganisation needs: branches off below the final block, bodies and states far below the tip. */
 export function forget(tree: BlockTree): void {
-  const { main, final, bodies, executions, nodes, leaves } = tree;
-  const tipHeight = main.length - 1;
+  const { final, bodies, executions, nodes, leaves } = tree;
+  const tipHeight = tipOf(tree).height;
   const oldest = tipHeight - MAX_REORG_DEPTH - RECENT_STATES;
   const kept = lastKeptHeight(tree, Math.max(oldest, Math.min(final.height, tipHeight - RECENT_STATES)));
   // What lies above the lowest kept state may have to be executed again.
@@ -244,18 +285,14 @@ export function forget(tree: BlockTree): void {
   tree.trimmedTo = final;
   for (const leaf of leaves) {
     if (ancestorAt(leaf, final.height) === final) continue;
-    let node = leaf;
-    while (main[node.height] !== node && !tree.children.has(node)) {
-      removeLeaf(tree, node);
-      node = node.parent!;
-    }
+    removeBranch(tree, leaf);
   }
 }
 
 /** Height of the highest kept state on the main chain at or below the floor. */
 function lastKeptHeight(tree: BlockTree, floor: number): number {
-  for (let height = Math.max(0, floor); height > 0; height--) {
-    if (tree.executions.has(tree.main[height]!.idHex)) return height;
+  for (let height = floor; height > rootOf(tree).height; height--) {
+    if (tree.executions.has(mainAt(tree, height)!.idHex)) return height;
   }
   return 0;
 }

@@ -1,4 +1,5 @@
 /** The block tree: headers, bodies, executed states, the tip, finality. Synchronous and without I/O. */
+import { ifReadable } from './header-archive.ts';
 import {
   checkExecution,
   type Execution,
@@ -36,7 +37,7 @@ import {
   branch,
   type ChainStart,
   createTree,
-  forget,
+  forget, evictBelow, isOnMain, mainAt, rootOf,
   hasChildBy,
   invalidate,
   keepBody,
@@ -119,6 +120,11 @@ export interface Chain {
   forget(): void;
   /** Whether a block of this author on this parent is known. */
   hasChildBy(parent: HeaderNode, author: number): boolean;
+  /** Main-chain headers up to here are read from the archive; no reorganisation reaches them. */
+  archivedHeight(): number;
+  /** Frees the headers below one that has been archived. */
+  evictBelow(root: HeaderNode): void;
+  /** Null above the tip. For an archived height it may throw HISTORY_NOT_KEPT or a store error. */
   mainChainAt(height: number): HeaderNode | null;
   /** Known blocks beside the main chain, above the final block. */
   sideBlocks(): HeaderNode[];
@@ -149,7 +155,7 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
 
   return {
     rules,
-    genesis: tree.main[0]!,
+    genesis: mainAt(tree, 0)!,
     tip: () => tipOf(tree),
     final: () => tree.final,
     ...createDiskFinality(tree),
@@ -163,7 +169,7 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
       tree.baseHeight = Math.max(tree.baseHeight, height);
     },
     safeMode: () => tree.safeMode,
-    node: (idHex) => tree.nodes.get(idHex),
+    node: (idHex) => findNode(tree, idHex),
     isInvalid: (idHex) => tree.invalid.has(idHex),
     block: (idHex) => tree.bodies.get(idHex),
     execution: (node) => executionOf(data, node),
@@ -171,22 +177,13 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
     version: () => tree.version,
     setWithheld: (idHex, isWithheld) => setWithheld(tree, idHex, isWithheld),
     missingBodies: (limit) => missingBodies(tree, bestHeader(), limit),
-    mainChainAt: (height) => tree.main[height] ?? null,
-    sideBlocks: () => [...tree.nodes.values()].filter((node) => tree.main[node.height] !== node),
+    mainChainAt: (height) => mainAt(tree, height),
+    archivedHeight: () => rootOf(tree).height,
+    evictBelow: (root) => evictBelow(tree, root),
+    sideBlocks: () => [...tree.nodes.values()].filter((node) => !isOnMain(tree, node)),
     sizes: () => sizesOf(tree),
-    addHeader: (signed, nowMs) => addHeader(data, signed, nowMs),
-
-    addBody(node, block) {
-      if (!equalBytes(blockId(block.signedHeader.header), node.id)) {
-        return violation('BLOCK_BODY', 'the body belongs to a different header');
-      }
-      if (!equalBytes(transactionsRoot(block.transactions), node.signed.header.body.transactionsRoot)) {
-        return violation('BLOCK_BODY', 'the transactions do not match the header');
-      }
-      keepBody(tree, node, underChecked(node, block));
-      return null;
-    },
-
+    addHeader: (signed, nowMs) => ifReadable(() => addHeader(data, signed, nowMs)) ?? { outcome: 'stale' },
+    addBody: (node, block) => addBody(tree, node, block),
     addExecution(node, execution) {
       tree.executions.set(node.idHex, execution);
       // A light node is told what a block decided, and never has its body.
@@ -210,6 +207,21 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
   };
 }
 
+function findNode({ nodes, archive }: BlockTree, idHex: string): HeaderNode | undefined {
+  return nodes.get(idHex) ?? ifReadable(() => archive?.find(idHex));
+}
+
+function addBody(tree: BlockTree, node: HeaderNode, block: Block): Violation | null {
+  if (!equalBytes(blockId(block.signedHeader.header), node.id)) {
+    return violation('BLOCK_BODY', 'the body belongs to a different header');
+  }
+  if (!equalBytes(transactionsRoot(block.transactions), node.signed.header.body.transactionsRoot)) {
+    return violation('BLOCK_BODY', 'the transactions do not match the header');
+  }
+  keepBody(tree, node, underChecked(node, block));
+  return null;
+}
+
 function addHeader(
   { tree, rules, checkpoints }: ChainData,
   signed: SignedHeader,
@@ -218,9 +230,10 @@ function addHeader(
   const { params } = rules.genesis;
   const id = blockId(signed.header);
   const idHex = toHex(id);
-  const known = tree.nodes.get(idHex);
+  const { height, parent: parentId } = signed.header.body;
+  const known = tree.nodes.get(idHex) ?? archivedAt(tree, height, id);
   if (known !== undefined) return { outcome: 'known', node: known };
-  const parent = tree.nodes.get(toHex(signed.header.body.parent));
+  const parent = tree.nodes.get(toHex(parentId)) ?? archivedAt(tree, height - 1, parentId);
   if (parent === undefined) return { outcome: 'orphan' };
   if (ancestorAt(parent, tree.final.height) !== tree.final) return { outcome: 'stale' };
   if (tree.invalid.has(parent.idHex)) {
@@ -236,6 +249,11 @@ function addHeader(
   }
   const node = linkHeader(parent, signed, id);
   return addNode(tree, node) ? { outcome: 'added', node } : { outcome: 'stale' };
+}
+
+function archivedAt(tree: BlockTree, height: number, id: Uint8Array): HeaderNode | undefined {
+  const node = height < rootOf(tree).height ? mainAt(tree, height) : null;
+  return node !== null && equalBytes(node.id, id) ? node : undefined;
 }
 
 /** A header of the next version may be valid: its sender must stay a peer until this node has executed the schedule. */
@@ -286,7 +304,7 @@ function executionOf(data: ChainData, node: HeaderNode): Execution {
 /** The nearest block from a node down whose execution is kept; null: this node began at a state further up. */
 function lastExecuted(tree: BlockTree, node: HeaderNode): HeaderNode | null {
   let at: HeaderNode | null = node;
-  while (at !== null && !tree.executions.has(at.idHex)) at = at.parent;
+  while (at !== null && !tree.executions.has(at.idHex)) at = at.source === null ? at.parent : null;
   return at;
 }
 
@@ -353,5 +371,5 @@ function advance(data: ChainData, isKnown: KnownSignatures) {
 }
 
 function raiseFinal(tree: BlockTree, height: number): void {
-  if (height > tree.final.height) tree.final = tree.main[height]!;
+  if (height > tree.final.height) tree.final = mainAt(tree, height)!;
 }

@@ -1,6 +1,6 @@
 /** Which branch a node follows. */
 import { ancestorAt, commonAncestor, type HeaderNode } from '../consensus/header-chain.ts';
-import { type BlockTree, MAX_REORG_DEPTH, tipOf } from './block-tree.ts';
+import { type BlockTree, isOnMain, MAX_REORG_DEPTH, rootOf, tipOf } from './block-tree.ts';
 
 /**
  * The leaf with most work among those that hold the highest justified block of all; the present tip wins ties: first
@@ -62,12 +62,11 @@ function usableParts(
     let at = top;
     while (
       !known.has(at) &&
-      at.parent !== null &&
-      tree.main[at.height] !== at &&
+      !isOnMain(tree, at) &&
       !tree.executions.has(at.idHex)
     ) {
       path.push(at);
-      at = at.parent;
+      at = at.parent!;
     }
     let usable = known.get(at) ?? at;
     for (const node of path.reverse()) {
@@ -86,7 +85,7 @@ function justifiedOf(tree: BlockTree, node: HeaderNode): HeaderNode {
 function mayReorganise(tree: BlockTree, node: HeaderNode): boolean {
   const tip = tipOf(tree);
   const depth = tip.height - commonAncestor(node, tip).height;
-  if (depth > MAX_REORG_DEPTH) {
+  if (depth > MAX_REORG_DEPTH || depth > tip.height - rootOf(tree).height) {
     tree.safeMode = `a branch with more work forks ${depth} blocks below the tip`;
     return false;
   }
@@ -98,7 +97,7 @@ export function missingBodies(tree: BlockTree, best: HeaderNode, limit: number):
   const missing: HeaderNode[] = [];
   // Above the highest body all are missing.
   let node = ancestorAt(best, Math.min(best.height, tree.highestBody + limit));
-  while (node !== null && !tree.executions.has(node.idHex) && tree.main[node.height] !== node) {
+  while (node !== null && !tree.executions.has(node.idHex) && !isOnMain(tree, node)) {
     if (!tree.bodies.has(node.idHex)) missing.push(node);
     node = node.parent;
   }

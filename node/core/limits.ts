@@ -11,6 +11,8 @@ export interface CoreLimits {
   readonly incompleteBlocks: number;
   /** Headers beside the main chain; whoever ends most branches loses the weakest first. */
   readonly sideHeaders: number;
+  /** Headers fetched ahead of the tip while catching up. */
+  readonly headersAhead: number;
   /** The body of a template is made anew on the same tip at most this often. */
   readonly rebuildMs: number;
   /** A peer is asked for its status again after this long, or after the spacing of blocks if that is longer. */
@@ -26,6 +28,7 @@ export const DEFAULT_LIMITS: CoreLimits = {
   laterBlocks: 64,
   incompleteBlocks: 64,
   sideHeaders: 4096,
+  headersAhead: 4096,
   rebuildMs: 1000,
   statusMs: 3000,
   bodyRequests: 4,

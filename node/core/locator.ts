@@ -1,4 +1,5 @@
 /** Which headers a peer is asked for: those after the first of our ids that lies on its chain. */
+import { ifReadable } from './header-archive.ts';
 import { ancestorAt, type HeaderNode } from '../consensus/header-chain.ts';
 import { MAX_LOCATOR } from '../protocol/wire.ts';
 import type { Chain } from './chain.ts';
@@ -13,7 +14,7 @@ export function locatorOf(chain: Pick<Chain, 'genesis'>, tip: HeaderNode): Uint8
     if (ids.length >= 10) gap *= 2;
     const height: number = node.height - gap;
     if (height <= 0) break;
-    for (let i = 0; i < gap && node !== null; i++) node = node.parent;
+    node = ifReadable(() => ancestorAt(tip, height)) ?? null;
   }
   if (node === null || node.height > 0) ids.push(chain.genesis.id);
   return ids;

@@ -186,7 +186,7 @@ function persist(
         baseHeight,
       },
       authored,
-      forgetAuthored: machine.producer?.forget(chain.final().height) ?? [],
+      forgetAuthored: machine.producer?.forget(Math.max(chain.final().height, chain.archivedHeight())) ?? [],
     },
   });
   return batch;

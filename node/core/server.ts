@@ -1,4 +1,5 @@
 /** Answers to peers' requests. */
+import { ifReadable } from './header-archive.ts';
 import { decode, encodeShared } from '../protocol/codec.ts';
 import type { SignedHeader } from '../protocol/types.ts';
 import {
@@ -63,8 +64,8 @@ function headersAfter(chain: Chain, locator: readonly Uint8Array[], limit: numbe
   }
   const headers: SignedHeader[] = [];
   for (let height = from + 1; headers.length < Math.min(limit, MAX_HEADERS); height++) {
-    const node = chain.mainChainAt(height);
-    if (node === null) break;
+    const node = ifReadable(() => chain.mainChainAt(height));
+    if (!node) break;
     headers.push(node.signed);
   }
   return headers;

@@ -150,6 +150,10 @@ function nextStatusMs(sync: SyncState): number {
 /** Peers asked at once for the headers of a longer chain: most have the same ones to give. */
 const HEADER_REQUESTS = 3;
 
+function isFarAhead({ chain, limits }: SyncState): boolean {
+  return chain.bestHeader().height - chain.tip().height >= limits.headersAhead;
+}
+
 function headerRequests(sync: SyncState): readonly OutgoingRequest[] {
   const { chain } = sync;
   const version = chain.version();
@@ -345,7 +349,7 @@ export function createSync(chain: Chain, rng: Rng, limits: CoreLimits = DEFAULT_
       sync.refusals.review(monoMs, (node) => isBodyUnavailable(sync, node));
       const wanted = [
         statusRequests(sync, monoMs),
-        headerRequests(sync),
+        bodies && isFarAhead(sync) ? NONE : headerRequests(sync),
         bodies ? bodyRequests(sync, damaged) : NONE,
         snapshot === null ? NONE : snapshotRequests(sync, snapshot),
       ];

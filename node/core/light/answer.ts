@@ -1,4 +1,5 @@
 /** What a full node tells a light one, out of blocks that it has executed. */
+import { ifReadable } from '../header-archive.ts';
 import { Tree } from '@chainsafe/persistent-merkle-tree';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import {
@@ -65,8 +66,8 @@ export function blocksAfter(
   const from = known.find((node) => node !== undefined && chain.mainChainAt(node.height) === node);
   const nodes: HeaderNode[] = [];
   for (let height = (from?.height ?? 0) + 1; nodes.length < MAX_FOLLOWED; height++) {
-    const node = chain.mainChainAt(height);
-    if (node === null) break;
+    const node = ifReadable(() => chain.mainChainAt(height));
+    if (!node) break;
     nodes.push(node);
   }
   return nodes;

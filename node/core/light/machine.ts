@@ -72,6 +72,8 @@ export interface LightMachine {
   effects: Effect[];
   nextRequestId: number;
   nextBatch: number;
+  /** `nextBatch` when old blocks were last dropped. */
+  trimmedAtBatch: number;
 }
 
 export function emit(machine: LightMachine, effect: Effect): void {

@@ -2,6 +2,8 @@
  * The core of a light node: headers, work and finality as on a full one, the same fork choice, but what blocks decided is
  * told by full nodes and proven against the headers. It answers to the same events with the same effects.
  */
+import type { HeaderArchive } from '../header-archive.ts';
+import { MAX_REORG_DEPTH } from '../block-tree.ts';
 import type { ChainRules } from '../../consensus/header.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { emptyReceipts } from '../../market/context.ts';
@@ -29,7 +31,10 @@ export interface LightCoreOptions {
   genesisState: StateStore;
   /** The members of the genesis, with their root. */
   members: KnownMembers;
-  /** The main chain as stored, after genesis, oldest first. */
+  archive?: HeaderArchive;
+  /** Nothing is known of blocks up to here: the node started from a checkpoint. */
+  baseHeight?: number;
+  /** The main chain as stored, after the archive's top or the genesis, oldest first. */
   headers: SignedHeader[];
   finalHeight: number;
   /** Public key of the account; null: this node is nobody's. */
@@ -72,7 +77,9 @@ export function createLightCore(options: LightCoreOptions): LightCore {
     step(event, now) {
       machine.now = now;
       machine.effects = [];
+      forget(machine);
       handle(machine, event);
+      catchUp(machine);
       advance(machine);
       const full = [...peers.values()].sort((a, b) => (a.peer < b.peer ? -1 : 1));
       submitDue(machine, full);
@@ -90,7 +97,9 @@ function createMachine(options: LightCoreOptions): LightMachine {
   const state = headers.length === 0 ? genesisState : memberState(members, rules.genesisRoot);
   const roots = { transactionsRoot, receiptsRoot, stateRoot, minersRoot };
   const execution = { state, receipts: emptyReceipts(), ...roots };
-  const chain = createChain(rules, { genesis, headers, execution, finalHeight }, { execute: never });
+  const { archive, baseHeight = 0 } = options;
+  const start = { genesis, archive, headers, execution, finalHeight, baseHeight };
+  const chain = createChain(rules, start, { execute: never });
   const begin = chain.tip();
   const first = {
     node: begin,
@@ -117,6 +126,7 @@ function createMachine(options: LightCoreOptions): LightMachine {
     effects: [],
     nextRequestId: 1,
     nextBatch: 1,
+    trimmedAtBatch: 1,
   };
 }
 
@@ -162,6 +172,21 @@ function handle(machine: LightMachine, event: CoreEvent): void {
   }
 }
 
+/**
+ * Full nodes prove the state of their tip only. Far behind it, blocks are stored without a state, as after a restart,
+ * and without a notice, whose listeners need one.
+ */
+function catchUp(machine: LightMachine): void {
+  const { chain } = machine;
+  const best = chain.bestHeader();
+  if (best.height - chain.tip().height < DEFAULT_LIMITS.headersAhead || hasState(machine, best)) return;
+  const blocks = chain.advance(() => true).connected.map((node) => machine.blocks.get(node.idHex)!);
+  const { execution } = machine.blocks.get(chain.tip().idHex)!;
+  Object.assign(execution, { state: memberState(machine.members, chain.rules.genesisRoot) });
+  settle(machine, blocks, []);
+  persist(machine, blocks);
+}
+
 /** Moves to the best branch once the state after its last block is known, and tells what has changed. */
 function advance(machine: LightMachine): void {
   const { chain, stats } = machine;
@@ -179,8 +204,6 @@ function advance(machine: LightMachine): void {
     const blocks = connected.map((node) => machine.blocks.get(node.idHex)!);
     settle(machine, [...corrected, ...blocks], disconnected);
     tell(machine, [...corrected, ...blocks], disconnected);
-    chain.forget();
-    forget(machine);
   }
   expire(machine);
 }
@@ -212,7 +235,7 @@ function settle(
   for (const notice of left.notices()) emit(machine, { type: 'notify', notice });
 }
 
-function tell(machine: LightMachine, blocks: readonly LightBlock[], disconnected: HeaderNode[]): void {
+function persist(machine: LightMachine, blocks: readonly LightBlock[]): void {
   const { chain } = machine;
   const tip = chain.tip();
   const finalHeight = chain.final().height;
@@ -227,12 +250,23 @@ function tell(machine: LightMachine, blocks: readonly LightBlock[], disconnected
       ...{ snapshots: [], dropSnapshots: [], commit, authored: null, forgetAuthored: [] },
     },
   });
+}
+
+function tell(machine: LightMachine, blocks: readonly LightBlock[], disconnected: HeaderNode[]): void {
+  persist(machine, blocks);
+  const finalHeight = machine.chain.final().height;
   const connected = blocks.map(({ node, block, execution }) => ({ node, block, execution }));
   emit(machine, { type: 'notify', notice: { type: 'tip', connected, disconnected, finalHeight } });
 }
 
-function forget({ chain, blocks }: LightMachine): void {
-  const lowest = Math.min(chain.final().height, chain.tip().height - RECENT_BLOCKS);
+/** Runs at the event after a batch, because the store reads the batch's facts from `blocks`. */
+function forget(machine: LightMachine): void {
+  const { chain, blocks } = machine;
+  if (machine.trimmedAtBatch === machine.nextBatch) return;
+  machine.trimmedAtBatch = machine.nextBatch;
+  chain.forget();
+  const recent = chain.tip().height - RECENT_BLOCKS;
+  const lowest = Math.max(Math.min(chain.final().height, recent), recent - MAX_REORG_DEPTH);
   for (const [idHex, { node }] of blocks) if (node.height < lowest) blocks.delete(idHex);
 }
 
