@@ -1,4 +1,5 @@
 /** Handlers of `chain_*`. */
+
 import { quorumOf } from '../consensus/finality.ts';
 import { ancestorAt, type HeaderNode } from '../consensus/header-chain.ts';
 import { MAX_REORG_DEPTH } from '../core/block-tree.ts';
@@ -7,6 +8,7 @@ import { transactionId } from '../protocol/codec.ts';
 import { numberToHex, targetToHex } from '../rpc/codec.ts';
 import { invalidParams, limitExceeded, notFound } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import { checkpointOf } from '../services/chain/checkpoint/bundle.ts';
 import type { ReorgRecord } from '../services/chain/history.ts';
 import type { ChainVerification } from '../services/chain/verify-chain.ts';
 import type { NodeAccess } from '../services/node-access.ts';
@@ -28,6 +30,7 @@ type ChainHandlers = Pick<
   | 'chain_getBlocks'
   | 'chain_getHeaders'
   | 'chain_getReorgs'
+  | 'chain_getCheckpoint'
   | 'chain_verify'
   | 'chain_getProof'
 >;
@@ -237,6 +240,7 @@ export function chainHandlers(queries: Queries): ChainHandlers {
         .reorgs()
         .slice(0, limit)
         .map((record) => reorganisationOf(record)),
+    chain_getCheckpoint: ({ height }) => checkpointOf(access.core.chain, height),
     chain_verify: createVerify(access),
     chain_getProof: (params) => getProof(queries, params),
   };

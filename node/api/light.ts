@@ -15,6 +15,7 @@ const ANSWERED: ReadonlySet<string> = new Set<keyof RpcHandlers>([
   'chain_getInfo',
   'chain_getHeaders',
   'chain_getReorgs',
+  'chain_getCheckpoint',
   'chain_verify',
   'community_getOverview',
   'mining_getInfo',

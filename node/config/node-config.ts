@@ -163,9 +163,21 @@ export const NodeConfig = z.strictObject({
         description:
           'Initial sync mode: execute every block, or download a finalised state snapshot without older blocks.',
       }),
+      checkpoint: z
+        .string()
+        .trim()
+        .regex(
+          /^[1-9]\d{1,8}:[0-9a-fA-F]{64}$/,
+          'expected HEIGHT:HASH, as printed by "wattmesh chain checkpoint"',
+        )
+        .optional()
+        .meta({
+          description:
+            'HEIGHT:HASH from `wattmesh chain checkpoint` on a node that you trust. A node without blocks starts there, whatever `start` says; any other ignores it.',
+        }),
       keepBlocks: z.int().min(64).nullable().default(null).meta({
         description:
-          'Minimum number of recent blocks and receipts to keep; prunes older blocks at about twice this number. null: keep all.',
+          'Minimum number of recent blocks and receipts to keep; older ones are pruned in batches. null: keep all.',
       }),
     })
     .default({ start: 'genesis', keepBlocks: null })

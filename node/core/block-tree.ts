@@ -1,11 +1,12 @@
 /** What a node holds of the block tree, and what it lets go of. */
-import type { HeaderArchive } from './header-archive.ts';
+
 import type { Execution } from '../consensus/apply-block.ts';
 import type { Finality } from '../consensus/finality.ts';
 import { ancestorAt, type HeaderNode, linkHeader } from '../consensus/header-chain.ts';
 import type { Block, SignedHeader } from '../protocol/types.ts';
 import { equalBytes } from '../util/bytes.ts';
 import { getOrInsert } from '../util/maps.ts';
+import type { HeaderArchive } from './header-archive.ts';
 
 /** Deepest reorganisation that happens by itself; beyond it an operator decides. */
 export const MAX_REORG_DEPTH = 720;

@@ -1,4 +1,5 @@
 /** Blocks from peers: by gossip, by sync, and those that came before their time. */
+
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { violation } from '../market/violation.ts';
 import { announce, announcedBlock, BlockAnnouncement } from '../protocol/announcement.ts';
@@ -7,6 +8,7 @@ import type { Block, SignedHeader } from '../protocol/types.ts';
 import { equalBytes, toHex } from '../util/bytes.ts';
 import { underChecked } from './block-tree.ts';
 import type { HeaderResult } from './chain.ts';
+import { ifReadable } from './header-archive.ts';
 import { advance, emit, type Incomplete, type Machine, penalise, type Verdict } from './machine.ts';
 
 export function onBlockGossip(
@@ -118,8 +120,8 @@ export function onBlocksAnswer(
 /** A block that is still in memory is written anew; any other must come from a peer. */
 export function onDamaged(machine: Machine, height: number): void {
   const { chain, repairs } = machine;
-  const node = chain.mainChainAt(height);
-  if (node === null || height <= chain.baseHeight()) return;
+  const node = ifReadable(() => chain.mainChainAt(height));
+  if (!node || height <= chain.baseHeight()) return;
   const block = chain.block(node.idHex);
   if (block !== undefined) emit(machine, { type: 'repaired', node, block });
   else repairs.set(node.idHex, node);

@@ -1,5 +1,5 @@
 /** The block tree: headers, bodies, executed states, the tip, finality. Synchronous and without I/O. */
-import { ifReadable } from './header-archive.ts';
+
 import {
   checkExecution,
   type Execution,
@@ -37,16 +37,21 @@ import {
   branch,
   type ChainStart,
   createTree,
-  forget, evictBelow, isOnMain, mainAt, rootOf,
+  evictBelow,
+  forget,
   hasChildBy,
   invalidate,
+  isOnMain,
   keepBody,
+  mainAt,
+  rootOf,
   switchTo,
   tipOf,
   underChecked,
 } from './block-tree.ts';
 import { type Checkpoints, createCheckpoints } from './checkpoints.ts';
 import { bestBranch, createBestHeader, missingBodies } from './fork-choice.ts';
+import { ifReadable } from './header-archive.ts';
 import { type CoreLimits, DEFAULT_LIMITS } from './limits.ts';
 
 /** Executes a block on the state of its parent. */

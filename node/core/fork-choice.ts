@@ -60,11 +60,7 @@ function usableParts(
   return (top) => {
     const path: HeaderNode[] = [];
     let at = top;
-    while (
-      !known.has(at) &&
-      !isOnMain(tree, at) &&
-      !tree.executions.has(at.idHex)
-    ) {
+    while (!known.has(at) && !isOnMain(tree, at) && !tree.executions.has(at.idHex)) {
       path.push(at);
       at = at.parent!;
     }

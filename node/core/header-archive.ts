@@ -15,7 +15,8 @@ export function ifReadable<T>(read: () => T): T | undefined {
     return read();
   } catch (error) {
     const isUnreadable =
-      error instanceof WattmeshError && (error.code.startsWith('STORE_') || error.code === 'HISTORY_NOT_KEPT');
+      error instanceof WattmeshError &&
+      (error.code.startsWith('STORE_') || error.code === 'HISTORY_NOT_KEPT');
     if (isUnreadable) return undefined;
     throw error;
   }

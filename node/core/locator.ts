@@ -1,8 +1,9 @@
 /** Which headers a peer is asked for: those after the first of our ids that lies on its chain. */
-import { ifReadable } from './header-archive.ts';
+
 import { ancestorAt, type HeaderNode } from '../consensus/header-chain.ts';
 import { MAX_LOCATOR } from '../protocol/wire.ts';
 import type { Chain } from './chain.ts';
+import { ifReadable } from './header-archive.ts';
 
 /** Ids of a branch, newest first: ten in a row, then with doubling gaps, genesis last. */
 export function locatorOf(chain: Pick<Chain, 'genesis'>, tip: HeaderNode): Uint8Array[] {

@@ -1,5 +1,5 @@
 /** Answers to peers' requests. */
-import { ifReadable } from './header-archive.ts';
+
 import { decode, encodeShared } from '../protocol/codec.ts';
 import type { SignedHeader } from '../protocol/types.ts';
 import {
@@ -14,6 +14,7 @@ import {
 import { toHex } from '../util/bytes.ts';
 import type { Chain } from './chain.ts';
 import type { Effect } from './events.ts';
+import { ifReadable } from './header-archive.ts';
 import { ownStatus } from './sync-messages.ts';
 
 /** A malformed request is answered with null: the stream is reset. */

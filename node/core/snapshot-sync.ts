@@ -2,6 +2,7 @@
  * The state after a final block, taken from peers in parts: a new node goes on from there instead of executing all that
  * led to it. What makes the block final are signed headers; what makes the state right is the root in its header.
  */
+
 import { ancestorAt, type HeaderNode } from '../consensus/header-chain.ts';
 import { emptyReceipts } from '../market/context.ts';
 import { violation } from '../market/violation.ts';
@@ -10,12 +11,13 @@ import { deserializeState, type StateStore } from '../protocol/state-store.ts';
 import { SNAPSHOT_PART_BYTES, type SnapshotAnswer, SnapshotRequest } from '../protocol/wire.ts';
 import { concatBytes, equalBytes } from '../util/bytes.ts';
 import type { Chain } from './chain.ts';
+import type { PersistBatch } from './events.ts';
 import { advance, emit, type Machine, penalise } from './machine.ts';
 import type { SnapshotRequestPlan, Transfer } from './snapshot-transfer.ts';
 import { SNAPSHOT_INTERVAL } from './snapshots.ts';
 
 /** Largest state that is taken from a peer. */
-const MAX_STATE_BYTES = 256 * 1024 * 1024;
+export const MAX_STATE_BYTES = 256 * 1024 * 1024;
 /** A node that gets no state for so long executes the chain from its beginning. */
 const GIVE_UP_MS = 60_000;
 
@@ -112,27 +114,32 @@ function adopt(machine: Machine, node: HeaderNode, state: StateStore): void {
   chain.adopt(node, { state, receipts: emptyReceipts(), ...roots });
   machine.snapshots.adopt(node);
   machine.poolVersion++;
-  const { id, height } = node;
-  const headers = Array.from({ length: height }, (_, i) => chain.mainChainAt(i + 1)!);
+  const headers = Array.from({ length: node.height }, (_, i) => chain.mainChainAt(i + 1)!);
   const batch = machine.nextBatch++;
   chain.persisting(batch);
-  emit(machine, {
-    type: 'persist',
-    batch: {
-      ...{ batch, blocks: [], headers },
-      snapshots: [{ height, id, state: state.serialize() }],
-      dropSnapshots: [],
-      commit: {
-        tipId: id,
-        tipHeight: height,
-        finalHeight: height,
-        finalId: id,
-        snapshotHeight: height,
-        baseHeight: height,
-      },
-      ...{ authored: null, forgetAuthored: [] },
-    },
-  });
+  emit(machine, { type: 'persist', batch: adoptionBatch(batch, headers, state) });
   emit(machine, { type: 'notify', notice: { type: 'adopted', node } });
   advance(machine);
+}
+
+/** Stores headers without bodies, and makes the last one, whose state is given, the base and the tip. */
+export function adoptionBatch(batch: number, headers: HeaderNode[], state: StateStore): PersistBatch {
+  const { id, height } = headers.at(-1)!;
+  return {
+    batch,
+    blocks: [],
+    headers,
+    snapshots: [{ height, id, state: state.serialize() }],
+    dropSnapshots: [],
+    commit: {
+      tipId: id,
+      tipHeight: height,
+      finalHeight: height,
+      finalId: id,
+      snapshotHeight: height,
+      baseHeight: height,
+    },
+    authored: null,
+    forgetAuthored: [],
+  };
 }

@@ -6,6 +6,9 @@ import type { Chain } from './chain.ts';
 /** Heights between snapshots. */
 export const SNAPSHOT_INTERVAL = 64;
 
+/** Blocks by which the base advances: what a node holds beyond `keepBlocks`. */
+const pruningStep = (keepBlocks: number): number => Math.min(keepBlocks, Math.max(4096, keepBlocks / 16));
+
 export interface SnapshotPlan {
   write: HeaderNode[];
   drop: HeaderNode[];
@@ -23,12 +26,14 @@ export interface Snapshots {
 
 /**
  * Keeps account of the snapshots on disk, `initial` being those that a restart found. With `keepBlocks` at least so
- * many blocks are kept and at most about twice as many: one state in so many blocks stays until it is the base.
+ * many blocks are kept and one state per `pruningStep` stays until it is the base.
  */
 export function createSnapshots(initial: readonly HeaderNode[], keepBlocks: number | null): Snapshots {
   let written: HeaderNode[] = [...initial];
   const stride =
-    keepBlocks === null ? null : Math.max(1, Math.ceil(keepBlocks / SNAPSHOT_INTERVAL)) * SNAPSHOT_INTERVAL;
+    keepBlocks === null
+      ? null
+      : Math.max(1, Math.ceil(pruningStep(keepBlocks) / SNAPSHOT_INTERVAL)) * SNAPSHOT_INTERVAL;
   return {
     adopt: (node) => void written.push(node),
     plan(chain, connected) {

@@ -19,10 +19,12 @@ export function admissionOf({ p2p }: NodeConfig): Pick<NetworkOptions, 'admits' 
   };
 }
 
+type AdmittingNode = Pick<LiveNode, 'assembly' | 'chain' | 'runtime'>;
+
 /** A reachable member may be the only peer of every home behind a router. */
 const RELAY_MAX_CONNECTIONS = 512;
 
-function membershipOf(node: LiveNode, peerId: string, offer: Uint8Array | null): Membership {
+function membershipOf(node: AdmittingNode, peerId: string, offer: Uint8Array | null): Membership {
   const { core } = node.chain;
   const { genesis, genesisRoot, verifier } = core.chain.rules;
   const checks = { genesisRoot, verifier, statusOf: createRoster(core.chain) };
@@ -39,14 +41,14 @@ function membershipOf(node: LiveNode, peerId: string, offer: Uint8Array | null):
     genesisBytes: Genesis.serialize(genesis),
     signers: membershipSigners(node.assembly.keys),
     work: () => core.chain.tip().work,
-    downloadProtocols: [...PROTOCOLS, 'follow'],
+    downloadProtocols: [...PROTOCOLS, 'follow', 'checkpoint'],
     answerApplicant: (from, request) => answerApplicant(server, from, request),
   };
 }
 
 /** Who gets the chain and its encoded genesis (`offer`), and whether this node serves or uses relays. */
 export function accessOf(
-  node: LiveNode,
+  node: AdmittingNode,
   peerId: string,
   offer: Uint8Array | null,
 ): Pick<NetworkOptions, 'membership' | 'genesis' | 'servesRelay' | 'usesRelays' | 'maxConnections'> {

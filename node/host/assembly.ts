@@ -21,7 +21,7 @@ export interface StartOptions {
   strategyFile?: string | undefined;
   /** Of the command line, `NAME=VALUE` each: before environment and file. */
   settings?: readonly string[];
-  /** Progress of an applicant that cannot start before it is admitted. */
+  /** Progress of a node that waits for its admission or its checkpoint. */
   onWaiting?: (message: string) => void;
   /** An operator asked this node to end. */
   onShutdown: () => void;

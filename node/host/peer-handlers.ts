@@ -1,10 +1,12 @@
 /** What a node is to its peers: a full one and a light one hear, answer and ask different things. */
+
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Logger } from '../log/logger.ts';
 import type { Network, NetworkHandlers, NetworkOptions } from '../p2p/interface.ts';
 import { encode } from '../protocol/codec.ts';
 import { LIGHT_PROTOCOLS, type LightProtocol } from '../protocol/follow-wire.ts';
 import { MAX_ANSWER_BYTES, PROTOCOLS, type Protocol, TOPICS, TransactionBatch } from '../protocol/wire.ts';
+import { createCheckpointServer } from '../services/chain/checkpoint/bundle.ts';
 import type { OpenChain } from '../services/chain/open-chain.ts';
 import { createLightServer, type LightServer } from '../services/light/light-server.ts';
 import { MAX_RESPONSE_BYTES, type Runtime } from './runtime.ts';
@@ -23,6 +25,12 @@ export interface PeerSide {
   onTip(): void;
   stop(): void;
 }
+
+export const limitsOf = (name: string) => ({
+  name,
+  maxRequestBytes: MAX_REQUEST_BYTES,
+  maxResponseBytes: MAX_RESPONSE_BYTES,
+});
 
 const LIGHT_LIMITS = LIGHT_PROTOCOLS.map((name) => ({
   name,
@@ -56,11 +64,11 @@ function fullSide({ chain, log, runtime }: SideParts): PeerSide {
     log,
     submit: (transaction) => runtime().submit(transaction),
   });
-  const limits = { maxRequestBytes: MAX_REQUEST_BYTES, maxResponseBytes: MAX_RESPONSE_BYTES };
+  const answerCheckpoint = createCheckpointServer(core.chain);
   return {
     options: {
       topics: [...TOPICS],
-      protocols: [...PROTOCOLS.map((name) => ({ name, ...limits })), ...LIGHT_LIMITS],
+      protocols: [...PROTOCOLS.map(limitsOf), limitsOf('checkpoint'), ...LIGHT_LIMITS],
       askedProtocols: [],
       exploreMs: EXPLORE_MS,
     },
@@ -72,6 +80,7 @@ function fullSide({ chain, log, runtime }: SideParts): PeerSide {
         if (!protocols.includes('headers')) runtime().dispatch({ type: 'peerDown', peer });
       },
       async onRequest({ protocol, from, bytes }) {
+        if (protocol === 'checkpoint') return answerCheckpoint(bytes);
         if (isLight(protocol)) return server.answer({ protocol, from, bytes });
         return runtime().answer({ from, protocol: protocol as Protocol, bytes });
       },
@@ -100,7 +109,12 @@ function lightSide({ config, runtime, network, log, lookMs = LOOK_MS }: SidePart
   };
   const timer = setInterval(look, lookMs);
   return {
-    options: { topics: [], protocols: [], askedProtocols: LIGHT_LIMITS, exploreMs: 10 * EXPLORE_MS },
+    options: {
+      topics: [],
+      protocols: [],
+      askedProtocols: [...LIGHT_LIMITS, limitsOf('headers')],
+      exploreMs: 10 * EXPLORE_MS,
+    },
     handlers: {
       onPeerUp: () => {},
       onPeerDown(peer) {

@@ -13,6 +13,7 @@ import { onStandby } from '../miner/standby.ts';
 import { identityFromSeed } from '../p2p/identity.ts';
 import { kindOf, transactionIdHex } from '../protocol/codec.ts';
 import type { Signer, Verifier } from '../protocol/signing.ts';
+import { connectedPeers } from '../services/chain/ask-peers.ts';
 import { openDroppedFile } from '../services/chain/dropped-file.ts';
 import { createHistory } from '../services/chain/history.ts';
 import { type OpenChain, openChain } from '../services/chain/open-chain.ts';
@@ -31,6 +32,7 @@ import { openInstalledUpgrade } from '../services/upgrade/installed.ts';
 import { fromHex } from '../util/bytes.ts';
 import { createAccess, type Served } from './access.ts';
 import { type Assembly, isLight, type LiveNode, type StartOptions, VERSION, wallMs } from './assembly.ts';
+import { startFromCheckpoint } from './checkpoint-start.ts';
 import { createPeerNetwork } from './network.ts';
 import { createPeerSide } from './peer-handlers.ts';
 import { startPolicy } from './policy.ts';
@@ -88,7 +90,7 @@ async function openChainAndAccount(assembly: Assembly) {
   const { name: verifierName, verifier } = loadVerifier();
   const randomSeed = BigInt(`0x${randomBytes(8).toString('hex')}`);
   const open = isLight(config) ? openLightChain : openChain;
-  const chain = await open({
+  const given = {
     config,
     folder,
     account: signerFromHex(keys.account),
@@ -96,9 +98,16 @@ async function openChainAndAccount(assembly: Assembly) {
     verifier,
     randomSeed,
     log,
-  });
+  };
+  let chain = await open(given);
   stack.push({ name: 'store', stop: () => chain.store.raw.close() });
   loadAccepted(folder.checkpoints, chain.core.chain);
+  if (config.chain.checkpoint !== undefined && chain.core.chain.tip().height === 0) {
+    await startFromCheckpoint({ assembly, chain }, config.chain.checkpoint);
+    await chain.store.raw.close();
+    chain = await open(given);
+    loadAccepted(folder.checkpoints, chain.core.chain);
+  }
   const account = await takeAccount(assembly, chain.core);
   log.info({ hasher, verifier: verifierName, height: chain.core.chain.tip().height }, 'chain opened');
   return { chain, account, verifier };
@@ -139,6 +148,7 @@ async function assemble(assembly: Assembly): Promise<string> {
       store: chain.store,
       log,
       dispatch: (event) => runtime.dispatch(event),
+      peers: () => connectedPeers(network, log),
     }),
     runtime: () => runtime,
     side: createPeerSide({ config, chain, log, runtime: () => runtime, network: () => network }),

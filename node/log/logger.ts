@@ -1,5 +1,7 @@
 /** JSON lines per node, by pino. */
+
 import { type Logger, type LoggerOptions, pino } from 'pino';
+import { openRotatingFile } from './rotating-file.ts';
 import { mapStack } from './source-maps.ts';
 
 export type { Logger };
@@ -35,6 +37,6 @@ export function createLogger(options: { path: string; level: string; node: strin
       redact: { paths: SECRETS, censor: '[secret]' },
       hooks,
     },
-    pino.destination({ dest: options.path, sync: true, mkdir: true }),
+    openRotatingFile(options.path),
   );
 }

@@ -5,6 +5,7 @@ import { limitExceeded } from './errors.ts';
 const CALLS_PER_MINUTE: Readonly<Record<string, number>> = {
   billing_getActivity: 6000,
   chain_verify: 30,
+  chain_getCheckpoint: 60,
   market_compareRules: 120,
   prosumer_getStatement: 600,
   regulator_simulatePolicy: 30,

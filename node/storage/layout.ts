@@ -9,7 +9,7 @@ const MAX_HEIGHT = 0xffff_ffff;
 const NAME = /^[a-z0-9-]{1,64}$/;
 
 /** What follows the prefix byte of a key. */
-type Shape = 'nothing' | 'name' | 'id' | 'height-id' | 'term-height';
+type Shape = 'nothing' | 'name' | 'id' | 'height-id' | 'term-height' | 'opaque';
 
 /**
  * The whole layout on disk: every key is one prefix byte of this table and what `shape` says; heights are u32
@@ -32,6 +32,12 @@ export const FAMILIES = {
   snapshot: { prefix: 0x13, shape: 'height-id' },
   /** `authored/<parent id>`: id and height of the one block that this node signed on that parent. */
   authored: { prefix: 0x14, shape: 'id' },
+  /** `segment/<height>`: ids, work and finality of the 64 archived main-chain headers up to that height. */
+  segment: { prefix: 0x18, shape: 'opaque' },
+  /** `height/<last 8 bytes of a block id>`: the height of an archived header. */
+  height: { prefix: 0x19, shape: 'opaque' },
+  /** `archive`: which headers are archived; `meta/archive` is a copy. */
+  archive: { prefix: 0x1a, shape: 'nothing' },
   /** `index/<term><height>`, without a value: a block at this height has the term. */
   index: { prefix: 0x20, shape: 'term-height' },
   /** `totals/<height><block id>`: running totals of the receipts up to a block. */
@@ -52,7 +58,7 @@ export type ParsedKey =
   | { family: 'index'; term: Uint8Array; height: number }
   | { family: IdFamily; id: Uint8Array }
   | { family: FamilyOf<'name'>; name: string }
-  | { family: FamilyOf<'nothing'> };
+  | { family: FamilyOf<'nothing' | 'opaque'> };
 
 /** Bounds of a walk, `from` included, `to` not. */
 export type KeyRange = { from: Uint8Array; to: Uint8Array };
@@ -65,7 +71,7 @@ function heightKey(family: HeightFamily, height: number, id: Uint8Array): Uint8A
   return key;
 }
 
-function heightPrefix(family: HeightFamily, height: number): Uint8Array {
+function heightPrefix(family: HeightFamily | 'segment', height: number): Uint8Array {
   assert(Number.isInteger(height) && height >= 0 && height <= MAX_HEIGHT, 'a height is a u32');
   const key = new Uint8Array(1 + HEIGHT_BYTES);
   key[0] = FAMILIES[family].prefix;
@@ -122,6 +128,20 @@ export function authoredKey(parentId: Uint8Array): Uint8Array {
   return idKey('authored', parentId);
 }
 
+export function segmentKey(lastHeight: number): Uint8Array {
+  return heightPrefix('segment', lastHeight);
+}
+
+/** Uses the end of the id, because proof of work zeroes its start. */
+export function heightOfIdKey(blockId: Uint8Array): Uint8Array {
+  return Uint8Array.of(FAMILIES.height.prefix, ...blockId.subarray(-8));
+}
+
+/** Far apart, so that one corrupt table block cannot take both. */
+export function archiveKeys(): Uint8Array[] {
+  return [Uint8Array.of(FAMILIES.archive.prefix), metaKey('archive')];
+}
+
 /** Key of the commit record. */
 export function tipKey(): Uint8Array {
   return Uint8Array.of(FAMILIES.tip.prefix);
@@ -158,6 +178,7 @@ export function parseKey(key: Uint8Array): ParsedKey | null {
   const family = FAMILY_BY_PREFIX.get(key[0] ?? -1);
   if (family === undefined) return null;
   const { shape } = FAMILIES[family];
+  if (shape === 'opaque') return { family } as ParsedKey;
   if (shape === 'nothing') return key.length === 1 ? ({ family } as ParsedKey) : null;
   if (shape === 'name') {
     const name = String.fromCharCode(...key.slice(1, 66));

@@ -81,7 +81,7 @@ const READING: readonly Entry[] = [
   {
     name: 'replay-skips-first',
     file: 'node/services/chain/load-chain.ts',
-    find: 'const blocks = replayable(path.slice(start), records);',
+    find: 'const blocks = replayable(between(start), records);',
     replace: 'const blocks = replayable(path.slice(start + 1), records);',
     why: 'the first block after the snapshot is left out',
   },
@@ -94,7 +94,7 @@ const READING: readonly Entry[] = [
   },
   {
     name: 'restart-on-weakest',
-    file: 'node/services/chain/load-chain.ts',
+    file: 'node/services/chain/choose-tip.ts',
     find: 'return a.reached.work > b.reached.work;',
     replace: 'return a.reached.work < b.reached.work;',
     why: 'a restart stands on the branch with least work',

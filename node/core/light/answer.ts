@@ -1,5 +1,5 @@
 /** What a full node tells a light one, out of blocks that it has executed. */
-import { ifReadable } from '../header-archive.ts';
+
 import { Tree } from '@chainsafe/persistent-merkle-tree';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import {
@@ -12,6 +12,7 @@ import { Receipts, type Receipts as ReceiptsValue } from '../../protocol/receipt
 import { type Transaction, Transactions } from '../../protocol/types.ts';
 import { toHex } from '../../util/bytes.ts';
 import type { Chain } from '../chain.ts';
+import { ifReadable } from '../header-archive.ts';
 import { concerns, NO_ACCOUNT } from './scope.ts';
 
 /** A block with what is needed to prove its parts, made once for all who ask. */

@@ -2,8 +2,7 @@
  * The core of a light node: headers, work and finality as on a full one, the same fork choice, but what blocks decided is
  * told by full nodes and proven against the headers. It answers to the same events with the same effects.
  */
-import type { HeaderArchive } from '../header-archive.ts';
-import { MAX_REORG_DEPTH } from '../block-tree.ts';
+
 import type { ChainRules } from '../../consensus/header.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { emptyReceipts } from '../../market/context.ts';
@@ -13,8 +12,10 @@ import type { StateStore } from '../../protocol/state-store.ts';
 import type { Block, SignedHeader } from '../../protocol/types.ts';
 import { equalBytes } from '../../util/bytes.ts';
 import type { Rng } from '../../util/rng.ts';
+import { MAX_REORG_DEPTH } from '../block-tree.ts';
 import { type Chain, createChain } from '../chain.ts';
 import type { CoreEvent } from '../events.ts';
+import type { HeaderArchive } from '../header-archive.ts';
 import { createLeftChain } from '../left-chain.ts';
 import { DEFAULT_LIMITS } from '../limits.ts';
 import { noStats } from '../machine.ts';
@@ -23,6 +24,7 @@ import type { Core } from '../node.ts';
 import { followNext, hasState, onFollowAnswer } from './following.ts';
 import { clockMs, emit, type LightBlock, type LightMachine } from './machine.ts';
 import { memberState, notHeld } from './proven-state.ts';
+import { NO_ACCOUNT } from './scope.ts';
 import { expire, included, onSubmit, onSubmitAnswer, sendAgain, submitDue } from './submissions.ts';
 
 export interface LightCoreOptions {
@@ -45,6 +47,8 @@ export interface LightCoreOptions {
 export interface LightCore extends Core {
   /** What was proven of a block that was learnt lately. */
   facts(idHex: string): BlockFacts | undefined;
+  /** `NO_ACCOUNT` until the node's key is known to be a member's. */
+  account(): number;
 }
 
 /** Blocks below the tip of which everything is at hand; the store has the facts of the others. */
@@ -61,6 +65,7 @@ export function createLightCore(options: LightCoreOptions): LightCore {
     chain: lightChain(machine),
     mempool,
     facts: (idHex) => machine.blocks.get(idHex)?.facts ?? undefined,
+    account: () => machine.account ?? NO_ACCOUNT,
     sync: { peerCount: () => peers.size },
     clockMs: () => clockMs(machine),
     mining: () => false,
@@ -92,9 +97,9 @@ export function createLightCore(options: LightCoreOptions): LightCore {
 
 function createMachine(options: LightCoreOptions): LightMachine {
   const { rules, genesis, genesisState, headers, finalHeight, members, accountKey, rng } = options;
-  const { transactionsRoot, receiptsRoot, stateRoot, minersRoot } = (headers.at(-1) ?? genesis.signedHeader)
-    .header.body;
-  const state = headers.length === 0 ? genesisState : memberState(members, rules.genesisRoot);
+  const last = headers.at(-1) ?? options.archive?.top().signed ?? genesis.signedHeader;
+  const { height, transactionsRoot, receiptsRoot, stateRoot, minersRoot } = last.header.body;
+  const state = height === 0 ? genesisState : memberState(members, rules.genesisRoot);
   const roots = { transactionsRoot, receiptsRoot, stateRoot, minersRoot };
   const execution = { state, receipts: emptyReceipts(), ...roots };
   const { archive, baseHeight = 0 } = options;
@@ -115,7 +120,7 @@ function createMachine(options: LightCoreOptions): LightMachine {
     stats: noStats(),
     accountKey,
     peers: new Map(),
-    blocks: new Map([[begin.idHex, { ...first, hasState: headers.length === 0, reportedBy: null }]]),
+    blocks: new Map([[begin.idHex, { ...first, hasState: height === 0, reportedBy: null }]]),
     sending: new Map(),
     asked: new Map(),
     corrected: [],

@@ -228,6 +228,22 @@ export const chainMethods = {
     result: () => z.array(reorganisation()),
     example: () => ({ params: { limit: 10 }, result: [SAMPLE_REORGANISATION] }),
   }),
+  chain_getCheckpoint: method({
+    summary: 'Get the newest final sync checkpoint at or below a height, for the setting chain.checkpoint',
+    access: 'read',
+    params: () => z.strictObject({ height: uint32().optional() }),
+    result: () =>
+      z.object({ checkpoint: z.string(), height: uint32(), blockHash: hash(), timestampMs: ms() }),
+    example: () => ({
+      params: {},
+      result: {
+        checkpoint: `64:${SAMPLE_ID}`,
+        height: 64,
+        blockHash: SAMPLE_HASH,
+        timestampMs: SAMPLE_HEADER.timestampMs,
+      },
+    }),
+  }),
   chain_verify: method({
     summary: 'Verify stored blocks by re-executing them',
     access: 'read',

@@ -1,7 +1,9 @@
 /** Start-up: reads back what a node stands on, checks every record of it, and says what is damaged. */
+
 import type { Finality } from '../../consensus/finality.ts';
 import { ancestorAt, type HeaderNode, linkHeader } from '../../consensus/header-chain.ts';
 import { MAX_REORG_DEPTH } from '../../core/block-tree.ts';
+import { ifReadable } from '../../core/header-archive.ts';
 import type { OwnBlock } from '../../core/producer.ts';
 import { indexOfKey } from '../../protocol/authorities.ts';
 import { blockId, decode } from '../../protocol/codec.ts';
@@ -10,9 +12,12 @@ import { Block, type Genesis, type SignedHeader } from '../../protocol/types.ts'
 import { decodeAuthored } from '../../storage/authored.ts';
 import { type CommitRecord, decodeCommit } from '../../storage/commit.ts';
 import type { Store } from '../../storage/interface.ts';
-import { familyRange, parseKey, tipKey } from '../../storage/layout.ts';
+import { familyRange, parseKey, snapshotKey, tipKey } from '../../storage/layout.ts';
+import { recordDamagedError } from '../../storage/store-errors.ts';
 import { fromHex, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
+import { changesAt } from './archive/records.ts';
+import { chooseTip } from './choose-tip.ts';
 import type { StoredChain } from './restore.ts';
 import { type Damage, noteMissing, type Records, readBodies, readHeaders } from './stored-records.ts';
 
@@ -43,6 +48,17 @@ export interface LoadOptions {
   keys?: readonly Uint8Array[];
   /** The store lost records, or made itself anew, as it was opened. */
   hasLosses?: boolean;
+  /** Absent: no header is archived. */
+  archived?: Archived;
+}
+
+interface Archived {
+  /** Only what lies above it is read. */
+  top: HeaderNode;
+  /** Used if the commit record is lost. */
+  baseHeight: number;
+  /** Stores and returns the state after `top`, given the sound snapshots by height. */
+  rebuildState(snapshots: ReadonlyMap<number, Uint8Array>): Promise<Uint8Array>;
 }
 
 /** So old, a community of several miners has blocks. */
@@ -69,31 +85,31 @@ export function needsResync(
 }
 
 /**
- * Reads all headers and the blocks above the snapshot that the commit record names: what a start stands on. Older
+ * Reads unarchived headers and the blocks above the snapshot that the commit record names: what a start stands on. Older
  * blocks are left for later where nothing is missing so far: a batch brings a block together with its header, so what
- * a torn or damaged log lost shows there. Throws only what the store throws for a folder it cannot use.
+ * a torn or damaged log lost shows there. Throws what the archive throws, or the store for a folder it cannot use.
  */
 export async function loadChain(
   store: Store,
   genesis: SignedHeader,
-  { finality, member, keys = [], hasLosses = false }: LoadOptions,
+  { finality, member, keys = [], hasLosses = false, archived }: LoadOptions,
 ): Promise<LoadedChain> {
-  const records = await readHeaders(store);
+  const root = archived?.top ?? linkHeader(null, genesis);
+  const records = await readHeaders(store, root.height);
   const commit = await readCommit(store, records.damage);
-  const root = linkHeader(null, genesis);
   let nodes = linkAll(root, records.headers);
   const isSound = !hasLosses && records.damage.length === 0 && isLinked(commit, nodes);
-  const committedBase = commit?.baseHeight ?? 0;
-  let unreadTo = isSound ? commit.snapshotHeight : committedBase;
+  const committedBase = (commit ?? archived)?.baseHeight ?? 0;
+  let unreadTo = isSound ? commit.snapshotHeight : Math.max(committedBase, root.height);
   const { size } = records.headers;
   await readBodies(store, records, { above: unreadTo });
   // Blocks that are to go may still be here, and hold the only record of a header; nothing else in them matters.
   const forHeaders = { ...records, bodies: new Map(), damage: [] };
-  if (!isSound) await readBodies(store, forHeaders, { above: 0, upTo: committedBase });
+  if (!isSound) await readBodies(store, forHeaders, { above: root.height, upTo: committedBase });
   if (records.headers.size > size) nodes = linkAll(root, records.headers);
   const guards = await authored(store, commit?.tipHeight ?? 0);
-  const ownBlocks = withOwn(guards, records, { member, keys, commit });
-  const signedUpTo = commit?.finalHeight ?? highestFinal(ownBlocks);
+  const ownBlocks = withOwn(guards, records, { member, keys, commit, changes: changesAt(finality, root) });
+  const signedUpTo = Math.max(commit?.finalHeight ?? highestFinal(ownBlocks), root.height);
   const signed = { ownBlocks, signedUpTo };
   const { tip, finalHeight } = chooseTip(nodes, records, { commit, finality });
   if (commit !== null) noteGap(tip, records, commit);
@@ -103,36 +119,39 @@ export async function loadChain(
     noteLostTip(records, commit, tip);
     return { ...NOTHING, ...signed, damage, sequence };
   }
-  const path = pathTo(tip);
-  const snapshots = await readSnapshots(store, path);
-  const start = startHeight(snapshots, { path, commit, damage });
+  const path = pathTo(tip, root);
+  const between = (above: number, upTo = tip.height) =>
+    path.filter(({ height }) => height > above && height <= upTo);
+  const snapshots = await readSnapshots(store, tip);
+  let start = startHeight(snapshots, { tip, commit, damage });
+  if (start < root.height) start = await replaceSnapshot(snapshots, archived!, commit);
   // Without the state after the last block that went, nothing above it can be executed: all comes again from peers.
   if (start < committedBase) return { ...NOTHING, ...signed, damage, sequence };
   const baseHeight = committedBase === 0 || snapshots.has(committedBase) ? committedBase : start;
   if (start < unreadTo) {
-    await readBodies(store, records, { above: baseHeight, upTo: unreadTo });
-    unreadTo = baseHeight;
+    const above = Math.max(baseHeight, root.height);
+    await readBodies(store, records, { above, upTo: unreadTo });
+    unreadTo = above;
   }
   unreadTo = Math.max(unreadTo, baseHeight);
-  const blocks = replayable(path.slice(start), records);
-  const reached = path[start + blocks.length - 1] ?? root;
+  const blocks = replayable(between(start), records);
+  const reached = ancestorAt(tip, start + blocks.length)!;
   noteLostTip(records, commit, reached);
   noteMissing(damage, path, { header: records.headersAlone });
-  noteMissing(damage, path.slice(unreadTo), { block: records.bodies });
+  noteMissing(damage, between(unreadTo), { block: records.bodies });
   return {
     stored: {
-      headers: path.slice(0, start).map((node) => node.signed),
+      headers: between(0, start).map((node) => node.signed),
       blocks,
       // Nothing below a snapshot is undone; more is only sure of a branch that holds the committed final block.
-      finalHeight: finalHeight ?? Math.min(commit?.finalHeight ?? 0, start),
+      finalHeight: finalHeight ?? Math.min(commit?.finalHeight ?? finality.finalHeight(root), start),
       snapshot: snapshots.get(start) ?? null,
       baseHeight,
     },
     snapshotHeights: [...snapshots.keys()].filter((height) => height <= reached.height),
     ...signed,
     damage,
-    damagedHeights: path
-      .slice(unreadTo, start)
+    damagedHeights: between(unreadTo, start)
       .filter((node) => !records.bodies.has(node.idHex))
       .map((node) => node.height),
     unreadTo,
@@ -148,9 +167,9 @@ function highestFinal(ownBlocks: readonly OwnBlock[]): number {
   return Math.max(0, ...ownBlocks.map(({ height }) => height - MAX_REORG_DEPTH));
 }
 
-/** The headers that lead to genesis, by id, parents first. */
-function linkAll(genesis: HeaderNode, headers: Records['headers']): Map<string, HeaderNode> {
-  const nodes = new Map([[genesis.idHex, genesis]]);
+/** The headers that lead to `root`, by id, parents first. */
+function linkAll(root: HeaderNode, headers: Records['headers']): Map<string, HeaderNode> {
+  const nodes = new Map([[root.idHex, root]]);
   const byHeight = [...headers.values()].sort((a, b) => a.header.body.height - b.header.body.height);
   for (const signed of byHeight) {
     const parent = nodes.get(toHex(signed.header.body.parent));
@@ -210,11 +229,17 @@ function withOwn(
     member,
     keys,
     commit,
-  }: { member: number | null; keys: readonly Uint8Array[]; commit: CommitRecord | null },
+    changes,
+  }: {
+    changes: SignedHeader[];
+    member: number | null;
+    keys: readonly Uint8Array[];
+    commit: CommitRecord | null;
+  },
 ): OwnBlock[] {
   const guarded = new Set(guards.filter(({ id }) => id !== UNREADABLE).map(({ parent }) => toHex(parent)));
   const members = new Set([member]);
-  for (const { header } of records.headers.values()) {
+  for (const { header } of [...changes, ...records.headers.values()]) {
     const signal = signalOf(header.body);
     if (signal?.kind === 'change' && indexOfKey(keys, signal.newKey) >= 0) members.add(signal.member);
   }
@@ -227,91 +252,21 @@ function withOwn(
   return own;
 }
 
-/**
- * Where the next start stands: of all branches that hold the final block and the highest justified one, the one whose
- * bodies reach furthest in work, as a running node chooses: its miner has perhaps signed there. The committed one among
- * equals. A batch that a crash tore may have left headers, or the commit, without bodies. With it the height of the
- * final block; null: no branch that is known here holds it.
- */
-function chooseTip(
-  nodes: ReadonlyMap<string, HeaderNode>,
-  records: Records,
-  { commit, finality }: { commit: CommitRecord | null; finality: Finality },
-): { tip: HeaderNode; finalHeight: number | null } {
-  const nodeOf = (id: Uint8Array | undefined) => (id === undefined ? undefined : nodes.get(toHex(id)));
-  const committed = nodeOf(commit?.tipId);
-  // A record of before has no id: the committed tip says which block it is.
-  const final =
-    nodeOf(commit?.finalId) ?? (committed === undefined ? null : ancestorAt(committed, commit!.finalHeight));
-  const parents = new Set<HeaderNode | null>();
-  for (const { parent } of nodes.values()) parents.add(parent);
-  const leaves = [...nodes.values()].filter((node) => !parents.has(node) && node !== committed);
-  const reached = reachedWithBodies(nodes, records, commit?.snapshotHeight ?? 0);
-  // The committed one first: it wins ties.
-  const candidates = (committed === undefined ? leaves : [committed, ...leaves])
-    .filter((tip) => final === null || ancestorAt(tip, final.height) === final)
-    .map((tip) => ({ tip, reached: reached.get(tip) ?? tip }));
-  const anchor = highestJustified(candidates, finality);
-  let best: Candidate | null = null;
-  for (const candidate of candidates) {
-    if (ancestorAt(candidate.reached, anchor.height) !== anchor) continue;
-    if (best === null || isBetter(candidate, best, committed)) best = candidate;
-  }
-  return { tip: best!.tip, finalHeight: final?.height ?? null };
-}
-
-/**
- * How far the bodies reach on the way from the snapshot to each block above it; older ones may come again from peers.
- */
-function reachedWithBodies(
-  nodes: ReadonlyMap<string, HeaderNode>,
-  { bodies }: Records,
-  snapshotHeight: number,
-): Map<HeaderNode, HeaderNode> {
-  const reached = new Map<HeaderNode, HeaderNode>();
-  for (const node of nodes.values()) {
-    if (node.height <= snapshotHeight || node.parent === null) continue;
-    const before = reached.get(node.parent) ?? node.parent;
-    reached.set(node, before === node.parent && bodies.has(node.idHex) ? node : before);
-  }
-  return reached;
-}
-
-interface Candidate {
-  tip: HeaderNode;
-  /** The last block up to which every body that a start needs is here. */
-  reached: HeaderNode;
-}
-
-function isBetter(a: Candidate, b: Candidate, committed: HeaderNode | undefined): boolean {
-  if (a.reached.work !== b.reached.work) return a.reached.work > b.reached.work;
-  return b.tip !== committed && a.tip.work > b.tip.work;
-}
-
-/** The highest block that one of the branches justifies as far as its bodies reach; of a single one, its end. */
-function highestJustified(candidates: readonly Candidate[], finality: Finality): HeaderNode {
-  const [only] = candidates;
-  if (candidates.length === 1) return only!.reached;
-  const { justifiedHeight } = finality;
-  return candidates
-    .map(({ reached }) => ancestorAt(reached, justifiedHeight(reached))!)
-    .reduce((a, b) => (b.height > a.height ? b : a));
-}
-
-function pathTo(tip: HeaderNode): HeaderNode[] {
+function pathTo(tip: HeaderNode, root: HeaderNode): HeaderNode[] {
   const path: HeaderNode[] = [];
-  for (let node = tip; node.parent !== null; node = node.parent) path.push(node);
+  for (let node = tip; node !== root; node = node.parent!) path.push(node);
   return path.reverse();
 }
 
 /** The sound states of a branch, by height. */
-async function readSnapshots(store: Store, path: readonly HeaderNode[]): Promise<Map<number, Uint8Array>> {
+async function readSnapshots(store: Store, tip: HeaderNode): Promise<Map<number, Uint8Array>> {
   const { from, to } = familyRange('snapshot');
   const states = new Map<number, Uint8Array>();
   for await (const entry of store.range(from, to)) {
     const parsed = parseKey(entry.key);
     if (parsed?.family !== 'snapshot' || 'damaged' in entry) continue;
-    if (path[parsed.height - 1]?.idHex === toHex(parsed.id)) states.set(parsed.height, entry.value);
+    if (ifReadable(() => ancestorAt(tip, parsed.height))?.idHex === toHex(parsed.id))
+      states.set(parsed.height, entry.value);
   }
   return states;
 }
@@ -319,17 +274,32 @@ async function readSnapshots(store: Store, path: readonly HeaderNode[]): Promise
 /** Height of the state that a start begins from: the one that the commit record names, or that after the last block that went. */
 function startHeight(
   states: ReadonlyMap<number, Uint8Array>,
-  { path, commit, damage }: { path: readonly HeaderNode[]; commit: CommitRecord | null; damage: Damage[] },
+  { tip, commit, damage }: { tip: HeaderNode; commit: CommitRecord | null; damage: Damage[] },
 ): number {
   const wanted = [commit?.snapshotHeight ?? 0, commit?.baseHeight ?? 0].filter(
-    (height) => height > 0 && height <= path.length,
+    (height) => height > 0 && height <= tip.height,
   );
   for (const height of new Set(wanted)) {
     if (states.has(height)) continue;
-    const hash = path[height - 1]!.idHex;
+    const hash = ancestorAt(tip, height)!.idHex;
     damage.push({ what: 'snapshot', height, hash, reason: 'it is missing or corrupt' });
   }
   return wanted.find((height) => states.has(height)) ?? 0;
+}
+
+/** The height to start from when the commit record names no usable snapshot in the window. */
+async function replaceSnapshot(
+  snapshots: Map<number, Uint8Array>,
+  archived: Archived,
+  commit: CommitRecord | null,
+): Promise<number> {
+  const { top } = archived;
+  const { baseHeight = 0 } = commit ?? archived;
+  const oldest = [...snapshots.keys()].find((height) => height >= Math.max(top.height, baseHeight));
+  if (oldest !== undefined && oldest <= (commit?.snapshotHeight ?? oldest)) return oldest;
+  if (baseHeight > top.height) throw recordDamagedError(snapshotKey(top.height, top.id));
+  snapshots.set(top.height, await archived.rebuildState(snapshots));
+  return top.height;
 }
 
 /** Bodies from the start upwards until one is missing: what lies above comes again from peers. */

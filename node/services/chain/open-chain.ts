@@ -1,4 +1,5 @@
 /** From a data folder to a core that stands on its stored tip. */
+
 import type { DataFolder } from '../../config/data-folder.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import { finalityOf } from '../../consensus/finality.ts';
@@ -22,9 +23,14 @@ import {
 import { folderDamagedError } from '../../storage/store-errors.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { createRng } from '../../util/rng.ts';
+import type { Archive } from './archive/archive.ts';
+import { loadWithArchive } from './archive/open.ts';
+import type { ScrubParts } from './archive/scrub.ts';
+import { withWindow } from './archive/window.ts';
 import { type ChainStore, createChainStore } from './chain-store.ts';
 import { migrateIndex } from './index/migrate.ts';
 import { loadChain, mayHaveLost, needsResync } from './load-chain.ts';
+import { rebuildState } from './rebuild-state.ts';
 import { type Beginning, beginningOf, restoreChain } from './restore.ts';
 import type { Damage } from './stored-records.ts';
 
@@ -32,6 +38,8 @@ export interface OpenChain {
   document: GenesisDocument;
   store: ChainStore;
   core: Core;
+  archive: Archive;
+  refetchFacts?: ScrubParts['refetchFacts'];
   damage: Damage[];
   /** Blocks up to here, and all receipts, have yet to be read. */
   unreadTo: number;
@@ -68,13 +76,23 @@ export interface ReadOptions {
   nowMs?: number;
   keepBlocks?: number | null;
   fromSnapshot?: boolean;
+  log?: StoreLog;
 }
 
+type RawStore = Store & Partial<Patience & Pick<LevelStore, 'losses'>>;
+
 /** Reads what a node stands on and executes the blocks after the last snapshot again. */
-export async function readChain(
-  raw: Store & Partial<Patience & Pick<LevelStore, 'losses'>>,
-  options: ReadOptions,
-): Promise<Omit<OpenChain, 'document'>> {
+export async function readChain(raw: RawStore, options: ReadOptions): Promise<Omit<OpenChain, 'document'>> {
+  const { rules, beginning, keepBlocks, log } = options;
+  const kind = keepBlocks == null ? 'full' : 'pruning';
+  const origin = { genesis: rules.genesis, genesisHeader: beginning.block.signedHeader };
+  return loadWithArchive(raw, { ...origin, kind, log }, async (archive) => {
+    const { store, ...read } = await readWindow(raw, archive, options);
+    return { ...read, archive, store: withWindow(store, { archive, chain: read.core.chain, kind }) };
+  });
+}
+
+async function readWindow(raw: RawStore, archive: Archive, options: ReadOptions) {
   const { rules, beginning, miner } = options;
   const hasLosses = raw.losses !== undefined && raw.losses.length > 0;
   const loaded = await loadChain(raw, beginning.block.signedHeader, {
@@ -82,17 +100,30 @@ export async function readChain(
     member: miner?.member ?? null,
     keys: [miner?.signer, miner?.nextSigner].flatMap((signer) => (signer ? [signer.publicKey] : [])),
     hasLosses,
+    archived: {
+      top: archive.top(),
+      baseHeight: archive.extent.baseHeight,
+      rebuildState(snapshots) {
+        options.log?.warn(
+          { blocks: archive.extent.top },
+          'the restart snapshot is lost: executing the stored blocks',
+        );
+        return rebuildState(rules, archive, snapshots);
+      },
+    },
   });
+  // A miner that replaces its disk may have signed blocks above the state that it joined at.
+  const hasJustJoined = loaded.baseHeight > 0 && loaded.stored?.blocks.length === 0;
   const start = { genesis: rules.genesis, nowMs: options.nowMs ?? 0 };
   const core = createCore({
     rules,
-    ...restoreChain(beginning, loaded.stored),
+    ...restoreChain(beginning, loaded.stored, archive),
     snapshotHeights: loaded.snapshotHeights,
     damagedHeights: loaded.damagedHeights,
     miner: miner === null ? null : { ...miner, ownBlocks: loaded.ownBlocks, signedUpTo: loaded.signedUpTo },
     mining: options.mining,
-    isDamaged: hasLosses || mayHaveLost(loaded, start),
-    isResyncing: needsResync(loaded, start),
+    isDamaged: hasLosses || hasJustJoined || mayHaveLost(loaded, start),
+    isResyncing: hasJustJoined || needsResync(loaded, start),
     keepBlocks: options.keepBlocks ?? null,
     fromSnapshot: options.fromSnapshot ?? false,
     rng: createRng(options.randomSeed),
@@ -147,6 +178,7 @@ export async function openChain(given: OpenChainOptions): Promise<OpenChain> {
       nowMs: Date.now(),
       keepBlocks: config.chain.keepBlocks,
       fromSnapshot: config.chain.start === 'snapshot',
+      log,
     });
     for (const damage of chain.damage) log.warn({ damage }, 'corrupt record');
     await migrateIndex({ store: chain.store, chain: chain.core.chain, losses: raw.losses, log });

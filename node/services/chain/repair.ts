@@ -1,9 +1,11 @@
 /** What is damaged on disk, how it is mended while the node runs, and what verification has to say about it. */
 
 import type { CoreEvent } from '../../core/events.ts';
+import { ifReadable } from '../../core/header-archive.ts';
 import type { Core } from '../../core/node.ts';
 import type { Logger } from '../../log/logger.ts';
 import { fromHex } from '../../util/bytes.ts';
+import { createScrub, type ScrubParts } from './archive/scrub.ts';
 import type { ChainStore } from './chain-store.ts';
 import type { DamageRecord } from './stored-records.ts';
 import { checkRecords, type Damage, type Unread, unreadOf } from './stored-records.ts';
@@ -44,25 +46,37 @@ interface RepairState {
 }
 
 export function createRepair(
-  found: { damage: readonly Damage[]; unreadTo: number },
-  parts: Pick<RepairState, 'core' | 'store' | 'dispatch' | 'log'>,
+  found: { damage: readonly Damage[]; unreadTo: number } & Partial<
+    Pick<ScrubParts, 'archive' | 'refetchFacts'>
+  >,
+  parts: Pick<RepairState, 'core' | 'store' | 'dispatch' | 'log'> & Partial<Pick<ScrubParts, 'peers'>>,
 ): Repair {
+  const { chain } = parts.core;
+  const { archive, refetchFacts } = found;
+  // A chain that fits the window is checked in one go; a longer one is left to the scrub.
+  const isShort = chain.archivedHeight() === 0;
+  const stopping = new AbortController();
+  const onBodyDamage = (damage: Damage[]) => takeUp(repair, damage);
+  const scrub =
+    archive && createScrub({ peers: () => [], ...parts, archive, chain, refetchFacts, onBodyDamage });
   const repair: RepairState = {
     ...parts,
     records: found.damage.map((damage) => ({ ...damage, repaired: isReplaced(damage) })),
-    unread: unreadOf(parts.core.chain, found.unreadTo),
+    unread: isShort ? unreadOf(chain, found.unreadTo) : null,
     timer: null,
     isRepairing: false,
     isStopped: false,
   };
   return {
     start() {
-      readRest(repair).catch((error: unknown) => {
-        // The store closes under a node that ends; the next start reads them.
-        if (!repair.isStopped) repair.log.error({ err: error }, 'records cannot be read');
-      });
+      readRest(repair)
+        .then(() => scrub?.run(stopping.signal, { atOnce: !isShort }))
+        .catch((error: unknown) => {
+          // The store closes under a node that ends; the next start reads them.
+          if (!repair.isStopped) repair.log.error({ err: error }, 'records cannot be read');
+        });
     },
-    hasReadAll: () => repair.unread === null,
+    hasReadAll: () => (isShort ? repair.unread === null : scrub?.passes() !== 0),
     onRepaired(height) {
       for (const record of repair.records) {
         if (record.height === height && record.what === 'block') record.repaired = true;
@@ -78,13 +92,14 @@ export function createRepair(
       for (const record of repair.records) {
         // A block that was lost without a trace has its name again once it has come from peers.
         if (record.what === 'block' && record.height !== null) {
-          record.hash ??= repair.core.chain.mainChainAt(record.height)?.idHex ?? null;
+          record.hash ??= ifReadable(() => chain.mainChainAt(record.height!))?.idHex ?? null;
         }
       }
-      return repair.records;
+      return [...repair.records, ...(scrub?.damage() ?? [])];
     },
     stop() {
       repair.isStopped = true;
+      stopping.abort();
       if (repair.timer !== null) clearTimeout(repair.timer);
     },
   };
@@ -92,10 +107,15 @@ export function createRepair(
 
 /** What is found damaged now is as if start-up had found it. */
 async function readRest(repair: RepairState): Promise<void> {
-  const { store, log, dispatch } = repair;
-  const found = repair.unread === null ? [] : await checkRecords(store.raw, repair.unread);
+  takeUp(repair, repair.unread === null ? [] : await checkRecords(repair.store.raw, repair.unread));
+}
+
+function takeUp(repair: RepairState, found: readonly Damage[]): void {
+  const { log, dispatch } = repair;
   if (repair.isStopped) return;
-  const known = new Set(repair.records.map(({ what, hash }) => `${what} ${hash}`));
+  // The first check's findings may predate a repair; the scrub's are current.
+  const noted = repair.records.filter(({ repaired }) => repair.unread !== null || !repaired);
+  const known = new Set(noted.map(({ what, hash }) => `${what} ${hash}`));
   const baseHeight = repair.core.chain.baseHeight();
   for (const damage of found) {
     // A verification met it first, or it was let go of meanwhile.
@@ -152,6 +172,8 @@ async function mend(repair: RepairState): Promise<boolean> {
   const result = await verifyChain(core.chain, store, { to: core.chain.tip().height, mend: true });
   if (!result.ok) {
     if (note(repair, result)) return false;
+    // The scrub repairs the header, then schedules another run.
+    if (result.firstFailure?.rule === 'HEADER_RECORD') return true;
     log.error({ failure: result.firstFailure }, 'cannot repair records: the stored chain is invalid');
     return true;
   }
@@ -166,7 +188,10 @@ async function mend(repair: RepairState): Promise<boolean> {
 /** What verification does not read: headers beside their blocks, and what belongs to abandoned branches. */
 async function settle({ core, store }: RepairState, { what, height, hash }: DamageRecord): Promise<void> {
   if (hash === null || what === 'tip' || what === 'snapshot') return;
-  const node = core.chain.node(hash);
+  // By height first: the archive's id index may be corrupt too.
+  const main = height === null ? null : ifReadable(() => core.chain.mainChainAt(height));
+  if (main === undefined) return;
+  const node = main?.idHex === hash ? main : core.chain.node(hash);
   if (node === undefined || core.chain.mainChainAt(node.height) !== node) {
     if (node === undefined) await store.discard(what, { height: height ?? 0, id: fromHex(hash)! });
     return;

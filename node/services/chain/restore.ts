@@ -1,7 +1,9 @@
 /** What a core starts from, out of what a store holds. Shared by both hosts. */
+
 import type { Execution } from '../../consensus/apply-block.ts';
 import { createGenesisBlock, createGenesisState } from '../../consensus/genesis.ts';
 import type { ChainStart } from '../../core/block-tree.ts';
+import type { HeaderArchive } from '../../core/header-archive.ts';
 import { emptyReceipts } from '../../market/context.ts';
 import type { GenesisDocument } from '../../protocol/genesis-file.ts';
 import { deserializeState, type StateStore } from '../../protocol/state-store.ts';
@@ -10,7 +12,7 @@ import { equalBytes } from '../../util/bytes.ts';
 
 /** A main chain as read back from disk. */
 export interface StoredChain {
-  /** Headers from height 1 to the snapshot's block, oldest first; empty without a snapshot. */
+  /** Headers above the archive up to the snapshot's block, oldest first; empty without a snapshot. */
   headers: readonly SignedHeader[];
   /** Blocks after the snapshot (after genesis without one) up to the tip, oldest first. */
   blocks: readonly Block[];
@@ -39,12 +41,17 @@ export function beginningOf(document: GenesisDocument): Beginning {
 }
 
 /** Throws when the snapshot is not the state that its block committed to. */
-export function restoreChain(begin: Beginning, stored: StoredChain | null): Restored {
+export function restoreChain(
+  begin: Beginning,
+  stored: StoredChain | null,
+  archive?: HeaderArchive,
+): Restored {
   const { block: genesis, state: genesisState } = begin;
   if (stored === null || stored.snapshot === null) {
     return {
       start: {
         genesis,
+        archive,
         headers: [],
         execution: executionOf(genesis.signedHeader, genesisState),
         finalHeight: stored?.finalHeight ?? 0,
@@ -52,7 +59,7 @@ export function restoreChain(begin: Beginning, stored: StoredChain | null): Rest
       replay: stored?.blocks ?? [],
     };
   }
-  const at = stored.headers.at(-1)!;
+  const at = stored.headers.at(-1) ?? archive!.top().signed;
   const restored = deserializeState(stored.snapshot);
   if (restored === null || !equalBytes(restored.root(), at.header.body.stateRoot)) {
     throw new Error(`the snapshot at height ${at.header.body.height} does not match its block`);
@@ -60,6 +67,7 @@ export function restoreChain(begin: Beginning, stored: StoredChain | null): Rest
   return {
     start: {
       genesis,
+      archive,
       headers: [...stored.headers],
       execution: executionOf(at, restored),
       finalHeight: stored.finalHeight,

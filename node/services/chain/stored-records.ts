@@ -29,10 +29,11 @@ export interface Records {
 
 const MAX_HEIGHT = 2 ** 32;
 
-/** Every header. Throws only what the store throws for a folder it cannot use. */
-export async function readHeaders(store: Store): Promise<Records> {
+/** The headers above a height. Throws only what the store throws for a folder it cannot use. */
+export async function readHeaders(store: Store, above: number): Promise<Records> {
   const records: Records = { headers: new Map(), headersAlone: new Set(), bodies: new Map(), damage: [] };
-  await readAll(store, { what: 'header', range: familyRange('header') }, records.damage, (id, value) => {
+  const range = heightRange('header', above + 1, MAX_HEIGHT);
+  await readAll(store, { what: 'header', range }, records.damage, (id, value) => {
     const header = decodeStoredHeader(value, id);
     if (header === null) return 'decoding failed';
     const idHex = toHex(id);

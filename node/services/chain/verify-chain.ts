@@ -1,9 +1,11 @@
 /** Re-execution of the stored chain from genesis: every body, signature, phase and root. */
+
 import { checkExecution, executeBody, isViolation } from '../../consensus/apply-block.ts';
 import { createGenesisState } from '../../consensus/genesis.ts';
 import { checkHeader } from '../../consensus/header.ts';
-import { type HeaderNode, marketClockMs } from '../../consensus/header-chain.ts';
+import { ancestorAt, type HeaderNode, marketClockMs } from '../../consensus/header-chain.ts';
 import type { Chain } from '../../core/chain.ts';
+import { ifReadable } from '../../core/header-archive.ts';
 import { encode } from '../../protocol/codec.ts';
 import { Receipts } from '../../protocol/receipts.ts';
 import { deserializeState, type StateStore } from '../../protocol/state-store.ts';
@@ -32,7 +34,7 @@ interface Beginning {
 /** Genesis, or the state after the last block that this node did not keep. */
 async function beginningOf(chain: Chain, store: ChainStore): Promise<Beginning | string> {
   const node = chain.mainChainAt(chain.baseHeight())!;
-  if (node.parent === null) return { state: createGenesisState(chain.rules.genesis), node };
+  if (node.height === 0) return { state: createGenesisState(chain.rules.genesis), node };
   try {
     const bytes = await store.snapshot(node.height, node.id);
     const state = bytes === null ? null : deserializeState(bytes);
@@ -53,18 +55,12 @@ export async function verifyChain(
   store: ChainStore,
   options: { to: number; mend: boolean },
 ): Promise<ChainVerification> {
-  const path: HeaderNode[] = [];
   const beginning = await beginningOf(chain, store);
   if (typeof beginning === 'string') {
     const { height, idHex: hash, signed } = chain.mainChainAt(chain.baseHeight())!;
     const failure = { height, hash, rule: 'SNAPSHOT_RECORD', message: beginning };
     const stateRoot = toHex(signed.header.body.stateRoot);
     return { ok: false, checked: 0, hash, stateRoot, firstFailure: failure };
-  }
-  for (let height = beginning.node.height + 1; height <= options.to; height++) {
-    const node = chain.mainChainAt(height);
-    if (node === null) break;
-    path.push(node);
   }
   let { state, node: last } = beginning;
   const result = (failure: ChainVerification['firstFailure']): ChainVerification => ({
@@ -74,8 +70,11 @@ export async function verifyChain(
     stateRoot: toHex(state.root()),
     firstFailure: failure,
   });
-  for (const [i, node] of path.entries()) {
-    if (i % BLOCKS_PER_TURN === 0) await new Promise(setImmediate);
+  const tip = chain.tip();
+  for (let height = last.height + 1; height <= Math.min(options.to, tip.height); height++) {
+    if (height % BLOCKS_PER_TURN === 1) await new Promise(setImmediate);
+    const node = ifReadable(() => ancestorAt(tip, height));
+    if (!node) return result(unreadableHeader(height));
     const failed = (rule: string, message: string) =>
       result({ height: node.height, hash: node.idHex, rule, message });
     const read = await readBlock(store, node);
@@ -96,6 +95,16 @@ export async function verifyChain(
     last = node;
   }
   return result(null);
+}
+
+/** Its id is unknown too. */
+export function unreadableHeader(height: number): ChainVerification['firstFailure'] {
+  return {
+    height,
+    hash: '0'.repeat(64),
+    rule: 'HEADER_RECORD',
+    message: 'the archived header is unreadable',
+  };
 }
 
 async function readBlock(

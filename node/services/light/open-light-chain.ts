@@ -1,17 +1,61 @@
 /** From a data folder to the core of a light node that stands on its stored headers. */
+
 import { genesisRoot } from '../../consensus/genesis.ts';
 import { createLightCore, type LightCore } from '../../core/light/node.ts';
 import { State } from '../../protocol/state.ts';
+import type { Store } from '../../storage/interface.ts';
+import { tipKey } from '../../storage/layout.ts';
 import { openLevelStore } from '../../storage/level-store.ts';
+import { recordDamagedError } from '../../storage/store-errors.ts';
 import { createRng } from '../../util/rng.ts';
 import { migrateIndex } from '../chain/index/migrate.ts';
-import type { OpenChainOptions } from '../chain/open-chain.ts';
+import { loadWithArchive } from '../chain/archive/open.ts';
+import { withWindow } from '../chain/archive/window.ts';
+import type { OpenChainOptions, ReadOptions } from '../chain/open-chain.ts';
 import { type OpenChain, readGenesis } from '../chain/open-chain.ts';
 import { beginningOf } from '../chain/restore.ts';
+import { refetchFacts } from './refetch.ts';
 import { createLightStore, loadHeaders } from './store.ts';
 
 export interface OpenLightChain extends OpenChain {
   core: LightCore;
+}
+
+type LightOptions = Pick<ReadOptions, 'rules' | 'beginning' | 'randomSeed' | 'log'> & {
+  accountKey: Uint8Array | null;
+};
+
+export function readLightChain(raw: Store, options: LightOptions): Promise<Omit<OpenLightChain, 'document'>> {
+  const { rules, beginning, accountKey, log } = options;
+  const { genesis } = rules;
+  const origin = { genesis, genesisHeader: beginning.block.signedHeader };
+  return loadWithArchive(raw, { ...origin, kind: 'light', log }, async (archive) => {
+    const { top, baseHeight } = archive.extent;
+    const { headers, finalHeight, sequence } = await loadHeaders(raw, archive.extent);
+    // Below its checkpoint the node could follow a branch that does not hold it.
+    if (top + headers.length < baseHeight) throw recordDamagedError(tipKey());
+    const core = createLightCore({
+      rules,
+      genesis: beginning.block,
+      genesisState: beginning.state,
+      members: { members: genesis.members, root: State.fields.members.hashTreeRoot(genesis.members) },
+      archive,
+      baseHeight,
+      headers,
+      finalHeight: Math.max(finalHeight, baseHeight, archive.finality.finalHeight(archive.top())),
+      accountKey,
+      rng: createRng(options.randomSeed),
+    });
+    const store = createLightStore(raw, { sequence, recent: core.facts });
+    return {
+      core,
+      archive,
+      store: withWindow(store, { archive, chain: core.chain, kind: 'light' }),
+      refetchFacts: (block, ask) => refetchFacts({ core, store: raw }, block, ask),
+      damage: [],
+      unreadTo: 0,
+    };
+  });
 }
 
 /** Throws as `openChain`. */
@@ -21,21 +65,15 @@ export async function openLightChain(given: OpenChainOptions): Promise<OpenLight
   const { genesis } = document;
   const raw = await openLevelStore(folder.headers, { log });
   try {
-    const beginning = beginningOf(document);
-    const stored = await loadHeaders(raw);
-    const core = createLightCore({
+    const chain = await readLightChain(raw, {
       rules: { genesis, genesisRoot: genesisRoot(genesis), verifier },
-      genesis: beginning.block,
-      genesisState: beginning.state,
-      members: { members: genesis.members, root: State.fields.members.hashTreeRoot(genesis.members) },
-      headers: stored.headers,
-      finalHeight: stored.finalHeight,
+      beginning: beginningOf(document),
       accountKey: account?.publicKey ?? null,
-      rng: createRng(randomSeed),
+      randomSeed,
+      log,
     });
-    const store = createLightStore(raw, { sequence: stored.sequence, recent: core.facts });
-    await migrateIndex({ store, chain: core.chain, losses: raw.losses, log });
-    return { document, store, core, damage: [], unreadTo: 0 };
+    await migrateIndex({ store: chain.store, chain: chain.core.chain, losses: raw.losses, log });
+    return { document, ...chain };
   } catch (error) {
     await raw.close();
     throw error;

@@ -12,10 +12,11 @@ import type { Store, StoreOp } from '../../storage/interface.ts';
 import { headerKey, receiptsKey, tipKey } from '../../storage/layout.ts';
 import type { Patience } from '../../storage/retrying-store.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
+import { EMPTY_EXTENT } from '../chain/archive/records.ts';
 import type { ChainStore } from '../chain/chain-store.ts';
 import { createBlockIndex } from '../chain/index/block-index.ts';
 
-/** Facts of a block, on disk; null: absent or damaged, and a full node is asked again at the next start. */
+/** Facts of a block, on disk; null: absent or damaged, and a full node is asked again. */
 export async function readFacts(store: Store, id: Uint8Array): Promise<BlockFacts | null> {
   const bytes = await store.get(receiptsKey(id)).catch(() => null);
   return bytes === null ? null : decode(BlockFacts, bytes);
@@ -37,7 +38,7 @@ export function createLightStore(
     onWaiting: store.onWaiting ?? (() => {}),
     giveUp: store.giveUp ?? (() => {}),
     persist: (batch) => index.commit(batch, operationsOf(batch, { sequence: next++, recent: given.recent })),
-    // Nothing is repaired here: a start that finds a gap begins below it.
+    // A start begins below a gap in the window; older records are repaired by the scrub.
     rewrite: async () => {},
     discard: async () => {},
     // There are no states here to give to peers or to start from.
@@ -92,20 +93,20 @@ export interface StoredHeaders {
 }
 
 /**
- * The main chain as far as it is whole: from genesis up to the first header or fact that is missing or damaged. Full nodes
+ * The main chain as far as it is whole: from the archive up to the first header or fact that is missing or damaged. Full nodes
  * tell the rest again.
  */
-export async function loadHeaders(store: Store): Promise<StoredHeaders> {
+export async function loadHeaders(store: Store, { top, baseHeight } = EMPTY_EXTENT): Promise<StoredHeaders> {
   const bytes = await store.get(tipKey()).catch(() => null);
   const commit: CommitRecord | null = bytes === null ? null : decodeCommit(bytes);
   if (commit === null) return { headers: [], finalHeight: 0, sequence: 0n };
   const down: (SignedHeaderType | null)[] = [];
   let id = commit.tipId;
-  for (let height = commit.tipHeight; height > 0; height--) {
+  for (let height = commit.tipHeight; height > top; height--) {
     const header = await readHeader(store, { height, id });
     // Below a gap nothing says which branch it was.
     if (header === null) return { headers: [], finalHeight: 0, sequence: commit.sequence };
-    down.push((await readFacts(store, id)) === null ? null : header);
+    down.push(height > baseHeight && (await readFacts(store, id)) === null ? null : header);
     id = header.header.body.parent;
   }
   const all = down.reverse();

@@ -1,19 +1,21 @@
 /** A light node's own check of its chain: what it holds is read back and proven again; nothing is executed. */
+
 import { checkHeader } from '../../consensus/header.ts';
+import { ifReadable } from '../../core/header-archive.ts';
 import { checkFacts } from '../../core/light/check.ts';
 import { NO_ACCOUNT } from '../../core/light/scope.ts';
 import type { Core } from '../../core/node.ts';
 import { type Violation, violation } from '../../market/violation.ts';
 import { toHex } from '../../util/bytes.ts';
 import type { ChainStore } from '../chain/chain-store.ts';
-import type { ChainVerification } from '../chain/verify-chain.ts';
+import { type ChainVerification, unreadableHeader } from '../chain/verify-chain.ts';
 import { readFacts, readHeader } from './store.ts';
 
 /** Blocks checked before other work gets a turn. */
 const BLOCKS_PER_TURN = 16;
 
 /**
- * Every header from genesis up to a height: link, target, work, author, signature; the receipts and this member's
+ * Every header from the genesis or checkpoint up to a height: link, target, work, author, signature; the receipts and this member's
  * transactions against its roots; and that the headers make final what this node holds for final.
  */
 export async function verifyHeaders(
@@ -21,7 +23,7 @@ export async function verifyHeaders(
   { to, account }: { to: number; account: number | null },
 ): Promise<ChainVerification> {
   const { rules } = chain;
-  let last = chain.genesis;
+  let last = chain.mainChainAt(chain.baseHeight())!;
   const result = (refused: Violation | null, at = last): ChainVerification => ({
     ok: refused === null,
     checked: last.height,
@@ -32,8 +34,9 @@ export async function verifyHeaders(
         ? null
         : { height: at.height, hash: at.idHex, rule: refused.code, message: refused.message },
   });
-  for (let height = 1; height <= to; height++) {
-    const node = chain.mainChainAt(height);
+  for (let height = last.height + 1; height <= to; height++) {
+    const node = ifReadable(() => chain.mainChainAt(height));
+    if (node === undefined) return { ...result(null), ok: false, firstFailure: unreadableHeader(height) };
     if (node === null) break;
     const signed = await readHeader(store.raw, node);
     const facts = await readFacts(store.raw, node.id);

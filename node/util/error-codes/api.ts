@@ -8,6 +8,7 @@ export const API_ERRORS = {
   CURSOR_CONFLICT: ['conflict', 'A reorganisation invalidated the cursor; restart without it.'],
   DEV_DISABLED: ['disabled', 'The method needs `"dev": true` in node.json.'],
   ETIMEDOUT: ['failure', 'The operating system reported a timeout; surfaces as `RPC_TIMEOUT`.'],
+  CHECKPOINT_UNAVAILABLE: ['failure', 'No sync checkpoint is final at that height; ask again later.'],
   HISTORY_NOT_KEPT: ['failure', 'The block was pruned or predates the snapshot; query an archive node.'],
   INDEX_DAMAGED: ['failure', 'The block index is corrupt; restart the node to rebuild it.'],
   HOUSEHOLD_DISABLED: ['disabled', "This node runs no household; query the member's node."],

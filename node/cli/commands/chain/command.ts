@@ -1,4 +1,4 @@
-/** `wattmesh chain info|block|verify|proof`. */
+/** `wattmesh chain info|block|verify|proof|checkpoint`. */
 import type { Argv } from 'yargs';
 import { kwhText, priceText, timeText } from '../../../reports/format.ts';
 import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
@@ -167,9 +167,33 @@ function proofCommand(y: Argv): Argv {
   );
 }
 
+function checkpointCommand(y: Argv): Argv {
+  return y.command(
+    'checkpoint',
+    'Print a checkpoint from which a new node can start without the older chain',
+    (options) =>
+      withNodeOptions(options)
+        .option('height', { type: 'number', describe: 'Highest block to use (default: the final block)' })
+        .example('$0 chain checkpoint --height 6400', 'Cross-check a checkpoint from another node'),
+    async (args) => {
+      const { client } = await connectToNode(args);
+      const result = await client.call('chain_getCheckpoint', { height: args.height });
+      printResult(args.json, result, () =>
+        fieldLines([
+          ['checkpoint', result.checkpoint],
+          ['block', `${result.height} ${result.blockHash}`],
+          ['time', timeText(result.timestampMs)],
+          ['on the new node', `wattmesh start --set chain.checkpoint=${result.checkpoint}`],
+        ]),
+      );
+    },
+  );
+}
+
 export function chainCommand(y: Argv): Argv {
   return y.command('chain', 'Inspect and verify the chain', (group) => {
-    for (const register of [infoCommand, blockCommand, verifyCommand, proofCommand]) register(group);
-    return group.demandCommand(1, 'expected a subcommand: info, block, verify, proof');
+    for (const register of [infoCommand, blockCommand, verifyCommand, proofCommand, checkpointCommand])
+      register(group);
+    return group.demandCommand(1, 'expected a subcommand: info, block, verify, proof, checkpoint');
   });
 }

@@ -1,0 +1,70 @@
+/** Guards memory against the chain's age by counting the objects that survive a garbage collection. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { queryObjects } from 'node:v8';
+import { expect, it, onTestFinished } from 'vitest';
+import { SILENT } from '../../../host/testing/node.ts';
+import { openLevelStore } from '../../../storage/level-store.ts';
+import {
+  inTurn,
+  makeLongChain,
+  openFull,
+  openLight,
+  serving,
+  stalling,
+  syncTo,
+} from '../testing/long-chain.ts';
+
+const YOUNG = 2048;
+const OLD = 4864;
+
+async function newStore() {
+  const dir = mkdtempSync(join(tmpdir(), 'wattmesh-retention-'));
+  const store = await openLevelStore(dir, { log: SILENT });
+  onTestFinished(async () => {
+    await store.close();
+    rmSync(dir, { recursive: true });
+  });
+  return store;
+}
+
+/** Weak references are swept in batches, so they are counted apart. */
+async function countObjects() {
+  await nextTurn();
+  const weak = queryObjects(WeakRef, { format: 'count' });
+  return { weak, strong: queryObjects(Object, { format: 'count' }) - weak };
+}
+
+it.each([
+  ['advances', inTurn, false],
+  ['is stalled', stalling, true],
+])('a full and a light node retain nothing per block while finality %s', async (_, authorAt, isStalled) => {
+  const { nodes, peerAt } = makeLongChain(OLD, authorAt);
+  const full = await openFull(await newStore());
+  const light = await openLight(await newStore());
+  const countAt = async (height: number) => {
+    await syncTo(full, height, peerAt(height));
+    await syncTo(light, height, serving(full));
+    return countObjects();
+  };
+  const young = await countAt(YOUNG);
+  const old = await countAt(OLD);
+  // One retained header alone is over 20 objects.
+  expect((old.strong - young.strong) / (OLD - YOUNG)).toBeLessThan(0.25);
+
+  const late = await openLight(await newStore());
+  expect(await syncTo(late, OLD, serving(full))).toBeLessThanOrEqual(4096);
+  for (const { core } of [
+    full,
+    light,
+    late,
+    await openFull(full.store.raw),
+    await openLight(late.store.raw),
+  ]) {
+    expect(core.chain.tip().idHex).toBe(nodes[OLD]!.idHex);
+    expect(core.chain.final().height).toBe(core.chain.finalHeight(nodes[OLD]!));
+    expect(core.chain.final().height < 200).toBe(isStalled);
+  }
+});

@@ -1,0 +1,52 @@
+/** Moves the window of headers in memory forward as blocks are committed. */
+import type { Chain } from '../../../core/chain.ts';
+import type { CommitRecord } from '../../../storage/commit.ts';
+import type { ChainStore } from '../chain-store.ts';
+import type { Archive } from './archive.ts';
+import { roundDown, SEGMENT_LENGTH } from './records.ts';
+
+/** Covers the deepest reorganisation (720) and the reach of a vote below it (720). */
+export const HEADER_WINDOW = 1536;
+/** A pruning node keeps at least this many headers, so that it can serve snapshot sync on a young chain. */
+const MIN_KEPT_HEADERS = 65_536;
+/** Segments deleted per commit. */
+const PRUNED_AT_ONCE = 16;
+
+type Commit = Omit<CommitRecord, 'sequence'>;
+export type NodeKind = 'full' | 'pruning' | 'light';
+
+/** How far the archive may reach. A full node restarts from its snapshot, which must lie in the window. */
+export function archiveLimit({ tipHeight, snapshotHeight }: Commit, kind: NodeKind): number {
+  return roundDown(Math.min(tipHeight - HEADER_WINDOW, kind === 'light' ? tipHeight : snapshotHeight));
+}
+
+function pruneLimit({ tipHeight, finalHeight, baseHeight = 0 }: Commit): number {
+  return roundDown(Math.min(tipHeight - MIN_KEPT_HEADERS, Math.min(baseHeight, finalHeight) - HEADER_WINDOW));
+}
+
+/** The store, with a `persist` that also archives the headers that leave the window. */
+export function withWindow<S extends ChainStore>(
+  store: S,
+  { archive, chain, kind }: { archive: Archive; chain: Chain; kind: NodeKind },
+): S {
+  let moved = Promise.resolve();
+  async function move(commit: Commit): Promise<void> {
+    while (archive.extent.top < archiveLimit(commit, kind)) {
+      const first = archive.extent.top + 1;
+      const nodes = Array.from({ length: SEGMENT_LENGTH }, (_, i) => chain.mainChainAt(first + i)!);
+      await archive.append(nodes, chain.baseHeight());
+    }
+    if (archive.extent.top > chain.archivedHeight()) chain.evictBelow(archive.top());
+    if (kind !== 'pruning') return;
+    for (let i = 0; i < PRUNED_AT_ONCE && archive.extent.floor < pruneLimit(commit); i++)
+      await archive.prune();
+  }
+  return {
+    ...store,
+    async persist(batch) {
+      await store.persist(batch);
+      moved = moved.then(() => move(batch.commit));
+      await moved;
+    },
+  };
+}

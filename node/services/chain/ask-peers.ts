@@ -1,0 +1,23 @@
+/** Requests made outside the core's sync: for repair, and for a checkpoint start. */
+
+import type { Logger } from '../../log/logger.ts';
+import type { Network } from '../../p2p/interface.ts';
+import { MAX_ANSWER_BYTES } from '../../protocol/wire.ts';
+import { WattmeshError } from '../../util/errors.ts';
+
+/** One request to one peer. Null: no answer. */
+export type Ask = (protocol: string, bytes: Uint8Array) => Promise<Uint8Array | null>;
+
+const LIMITS = { timeoutMs: 15_000, maxResponseBytes: MAX_ANSWER_BYTES };
+
+export function connectedPeers(network: Pick<Network, 'peers' | 'request'>, log: Logger): Ask[] {
+  return network.peers().map(({ peerId }) => async (protocol, bytes) => {
+    try {
+      return await network.request(peerId, protocol, bytes, LIMITS);
+    } catch (error) {
+      if (!(error instanceof WattmeshError)) throw error;
+      log.debug({ peer: peerId, protocol, err: error }, 'peer request failed');
+      return null;
+    }
+  });
+}

@@ -1,0 +1,77 @@
+/** Fork choice among the stored branches at start-up. */
+import type { Finality } from '../../consensus/finality.ts';
+import { ancestorAt, type HeaderNode } from '../../consensus/header-chain.ts';
+import type { CommitRecord } from '../../storage/commit.ts';
+import { toHex } from '../../util/bytes.ts';
+import type { Records } from './stored-records.ts';
+
+/**
+ * Where the next start stands: of all branches that hold the final block and the highest justified one, the one whose
+ * bodies reach furthest in work, as a running node chooses: its miner has perhaps signed there. The committed one among
+ * equals. A batch that a crash tore may have left headers, or the commit, without bodies. With it the height of the
+ * final block; null: no branch that is known here holds it.
+ */
+export function chooseTip(
+  nodes: ReadonlyMap<string, HeaderNode>,
+  records: Records,
+  { commit, finality }: { commit: CommitRecord | null; finality: Finality },
+): { tip: HeaderNode; finalHeight: number | null } {
+  const nodeOf = (id: Uint8Array | undefined) => (id === undefined ? undefined : nodes.get(toHex(id)));
+  const committed = nodeOf(commit?.tipId);
+  // A record of before has no id: the committed tip says which block it is.
+  const final =
+    nodeOf(commit?.finalId) ?? (committed === undefined ? null : ancestorAt(committed, commit!.finalHeight));
+  const parents = new Set<HeaderNode | null>();
+  for (const { parent } of nodes.values()) parents.add(parent);
+  const leaves = [...nodes.values()].filter((node) => !parents.has(node) && node !== committed);
+  const reached = reachedWithBodies(nodes, records, commit?.snapshotHeight ?? 0);
+  // The committed one first: it wins ties.
+  const candidates = (committed === undefined ? leaves : [committed, ...leaves])
+    .filter((tip) => final === null || ancestorAt(tip, final.height) === final)
+    .map((tip) => ({ tip, reached: reached.get(tip) ?? tip }));
+  const anchor = highestJustified(candidates, finality);
+  let best: Candidate | null = null;
+  for (const candidate of candidates) {
+    if (ancestorAt(candidate.reached, anchor.height) !== anchor) continue;
+    if (best === null || isBetter(candidate, best, committed)) best = candidate;
+  }
+  return { tip: best!.tip, finalHeight: final?.height ?? null };
+}
+
+/**
+ * How far the bodies reach on the way from the snapshot to each block above it; older ones may come again from peers.
+ */
+function reachedWithBodies(
+  nodes: ReadonlyMap<string, HeaderNode>,
+  { bodies }: Records,
+  snapshotHeight: number,
+): Map<HeaderNode, HeaderNode> {
+  const reached = new Map<HeaderNode, HeaderNode>();
+  for (const node of nodes.values()) {
+    if (node.height <= snapshotHeight || node.source !== null || node.parent === null) continue;
+    const before = reached.get(node.parent) ?? node.parent;
+    reached.set(node, before === node.parent && bodies.has(node.idHex) ? node : before);
+  }
+  return reached;
+}
+
+interface Candidate {
+  tip: HeaderNode;
+  /** The last block up to which every body that a start needs is here. */
+  reached: HeaderNode;
+}
+
+function isBetter(a: Candidate, b: Candidate, committed: HeaderNode | undefined): boolean {
+  if (a.reached.work !== b.reached.work) return a.reached.work > b.reached.work;
+  return b.tip !== committed && a.tip.work > b.tip.work;
+}
+
+/** The highest block that one of the branches justifies as far as its bodies reach; of a single one, its end. */
+function highestJustified(candidates: readonly Candidate[], finality: Finality): HeaderNode {
+  const [only] = candidates;
+  if (candidates.length === 1) return only!.reached;
+  const { justifiedHeight } = finality;
+  return candidates
+    .map(({ reached }) => ancestorAt(reached, justifiedHeight(reached))!)
+    .reduce((a, b) => (b.height > a.height ? b : a));
+}
