@@ -240,7 +240,7 @@ export function chainHandlers(queries: Queries): ChainHandlers {
         .reorgs()
         .slice(0, limit)
         .map((record) => reorganisationOf(record)),
-    chain_getCheckpoint: ({ height }) => checkpointOf(access.core.chain, height),
+    chain_getCheckpoint: ({ height }) => ({ ...checkpointOf(access.core.chain, height), asOf: asOf(access) }),
     chain_verify: createVerify(access),
     chain_getProof: (params) => getProof(queries, params),
   };

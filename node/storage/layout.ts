@@ -58,7 +58,7 @@ export type ParsedKey =
   | { family: 'index'; term: Uint8Array; height: number }
   | { family: IdFamily; id: Uint8Array }
   | { family: FamilyOf<'name'>; name: string }
-  | { family: FamilyOf<'nothing' | 'opaque'> };
+  | { family: FamilyOf<'nothing'> };
 
 /** Bounds of a walk, `from` included, `to` not. */
 export type KeyRange = { from: Uint8Array; to: Uint8Array };
@@ -173,12 +173,12 @@ export function heightRange(family: HeightFamily, fromHeight: number, toHeight: 
   return { from: heightPrefix(family, fromHeight), to };
 }
 
-/** Takes a key apart (ids are copies); `null` for bytes that no builder of this file makes. */
+/** Takes a key apart (ids are copies); `null` for opaque keys and for bytes that no builder of this file makes. */
 export function parseKey(key: Uint8Array): ParsedKey | null {
   const family = FAMILY_BY_PREFIX.get(key[0] ?? -1);
   if (family === undefined) return null;
   const { shape } = FAMILIES[family];
-  if (shape === 'opaque') return { family } as ParsedKey;
+  if (shape === 'opaque') return null;
   if (shape === 'nothing') return key.length === 1 ? ({ family } as ParsedKey) : null;
   if (shape === 'name') {
     const name = String.fromCharCode(...key.slice(1, 66));

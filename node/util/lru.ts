@@ -8,9 +8,12 @@ export interface Lru<K, V> {
 /** `max` >= 1 entries. */
 export function createLru<K, V>(max: number): Lru<K, V> {
   const entries = new Map<K, V>();
-  // One iterator for good: a new one would pass every entry that has left since the map last grew.
-  const oldest = entries.keys();
+  // The iterator is reused, because a new one would pass every entry that has left since the map last grew. It is
+  // renewed now and then, because an idle one retains every table that the map has replaced since.
+  let oldest = entries.keys();
+  let puts = 0;
   const put = (key: K, value: V): void => {
+    if (++puts % max === 0) oldest = entries.keys();
     entries.delete(key);
     entries.set(key, value);
   };

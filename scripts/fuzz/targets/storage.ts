@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { decodeCommit, encodeCommit } from '../../../node/storage/commit.ts';
 import {
   addressesKey,
+  archiveKeys,
   authoredKey,
   blockKey,
   describeKey,
@@ -116,6 +117,8 @@ function rebuilt(parsed: ParsedKey): Uint8Array {
       return indexKey(parsed.term, parsed.height);
     case 'totals':
       return totalsKey(parsed.height, parsed.id);
+    case 'archive':
+      return archiveKeys()[0]!;
     case 'meta':
       return metaKey(parsed.name);
   }

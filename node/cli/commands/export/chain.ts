@@ -55,8 +55,10 @@ export async function exportChain(
     const file = resolve(options.out);
     const first = { ...CHAIN_FILE, ...(JSON.parse(genesisToJson(document)) as object) };
     const height = Math.min(options.to ?? Number.POSITIVE_INFINITY, chain.tip().height);
-    const nodes = Array.from({ length: height }, (_, i) => chain.mainChainAt(i + 1)!);
-    const withoutReceipts = await writeBlocks(file, first, { store, nodes });
+    function* nodes() {
+      for (let at = 1; at <= height; at++) yield chain.mainChainAt(at)!;
+    }
+    const withoutReceipts = await writeBlocks(file, first, { store, nodes: nodes() });
     return { file, height, hash: chain.mainChainAt(height)!.idHex, withoutReceipts };
   });
 }
@@ -64,7 +66,7 @@ export async function exportChain(
 async function writeBlocks(
   file: string,
   first: object,
-  { store, nodes }: { store: ChainStore; nodes: readonly { height: number; id: Uint8Array }[] },
+  { store, nodes }: { store: ChainStore; nodes: Iterable<{ height: number; id: Uint8Array }> },
 ): Promise<number> {
   const output = openAtomicFile(file);
   let withoutReceipts = 0;

@@ -1,3 +1,4 @@
+import type { HeaderNode } from '../../../consensus/header-chain.ts';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { finalityOf } from '../../../consensus/finality.ts';
 import { SILENT, startTestNode, until } from '../../../host/testing/node.ts';
@@ -14,7 +15,7 @@ import {
   tipKey,
 } from '../../../storage/layout.ts';
 import { createMemoryStore } from '../../../storage/memory-store.ts';
-import { fromHex, toHex } from '../../../util/bytes.ts';
+import { toHex } from '../../../util/bytes.ts';
 import { verifyHeaders } from '../../light/verify.ts';
 import type { Ask } from '../ask-peers.ts';
 import { proveAuthors } from '../author-proofs.ts';
@@ -62,12 +63,18 @@ function corrupt(original: Map<string, Uint8Array>, keys: Uint8Array[]) {
   return { store: createMemoryStore(records), differing };
 }
 
+function standingOf(node: HeaderNode): string {
+  const { justified, settled, schedule } = finality.standing(node);
+  const keys = [schedule.inForce, schedule.decreed].map(({ miners }) => miners.map(({ key }) => toHex(key)));
+  return JSON.stringify([justified, settled, schedule.sinceHeight, keys]);
+}
+
 function expectChain({ core: { chain } }: Opened, from = 0): void {
   expect(chain.tip().idHex).toBe(nodes[TIP]!.idHex);
   for (const expected of nodes.filter(({ height }) => height >= from && (height < 40 || height % 21 === 0))) {
     const node = chain.mainChainAt(expected.height)!;
     expect([node.idHex, node.work]).toEqual([expected.idHex, expected.work]);
-    expect(finality.standing(node)).toEqual(finality.standing(expected));
+    expect(standingOf(node)).toBe(standingOf(expected));
     expect(chain.node(expected.idHex) === node).toBe(true);
   }
 }
@@ -80,7 +87,7 @@ describe('a start', () => {
     const store = createMemoryStore(new Map(records));
     let lowest = TIP;
     const seen = (key: Uint8Array) => {
-      const parsed = parseKey(key)!;
+      const parsed = parseKey(key);
       if (parsed !== null && 'height' in parsed) lowest = Math.min(lowest, parsed.height);
       return key;
     };
@@ -98,11 +105,7 @@ describe('a start', () => {
   });
 
   it('archives a folder that has no archive, although interrupted after every write', async () => {
-    const records = new Map(
-      [...fullRecords].filter(
-        ([key]) => !['segment', 'height'].includes(parseKey(fromHex(key)!)?.family ?? ''),
-      ),
-    );
+    const records = new Map([...fullRecords].filter(([key]) => !/^1[89]/.test(key)));
     for (const key of archiveKeys()) records.delete(toHex(key));
     const store = createMemoryStore(records);
     const killed: Store = {

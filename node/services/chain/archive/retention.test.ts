@@ -30,11 +30,11 @@ async function newStore() {
   return store;
 }
 
-/** Weak references are swept in batches, so they are counted apart. */
+/** Weak references are swept in batches, so they are left out. */
 async function countObjects() {
   await nextTurn();
   const weak = queryObjects(WeakRef, { format: 'count' });
-  return { weak, strong: queryObjects(Object, { format: 'count' }) - weak };
+  return queryObjects(Object, { format: 'count' }) - weak;
 }
 
 it.each([
@@ -51,8 +51,8 @@ it.each([
   };
   const young = await countAt(YOUNG);
   const old = await countAt(OLD);
-  // One retained header alone is over 20 objects.
-  expect((old.strong - young.strong) / (OLD - YOUNG)).toBeLessThan(0.25);
+  // Any leak per block gives at least 1. Warm-up adds a few hundred objects in total.
+  expect((old - young) / (OLD - YOUNG)).toBeLessThan(0.5);
 
   const late = await openLight(await newStore());
   expect(await syncTo(late, OLD, serving(full))).toBeLessThanOrEqual(4096);

@@ -1,4 +1,5 @@
 /** Chains longer than the header window, and nodes that follow them. Work and signatures are not checked. */
+import { installHasher } from '../../../crypto/hasher.ts';
 import { buildBody } from '../../../consensus/apply-block.ts';
 import { NO_CONFLICTS } from '../../../consensus/conflicts.ts';
 import { type ChainRules, targetAfter } from '../../../consensus/header.ts';
@@ -8,9 +9,9 @@ import { createTestChain, signTransaction } from '../../../consensus/testing/hel
 import type { CoreEvent } from '../../../core/events.ts';
 import { answerRequest } from '../../../core/server.ts';
 import { createTestPeer, SILENT } from '../../../host/testing/node.ts';
-import { accountSigner } from '../../../market/testing/helpers.ts';
+import { accountSigner, decree } from '../../../market/testing/helpers.ts';
 import { NO_KEY } from '../../../protocol/authorities.ts';
-import { encode, makeBody } from '../../../protocol/codec.ts';
+import { encode } from '../../../protocol/codec.ts';
 import type { Block } from '../../../protocol/types.ts';
 import { BlocksAnswer, type Protocol } from '../../../protocol/wire.ts';
 import type { Store } from '../../../storage/interface.ts';
@@ -22,12 +23,8 @@ import { type OpenChain, readChain } from '../open-chain.ts';
 
 export type Opened = Omit<OpenChain, 'document'>;
 
-const made = createTestChain({
-  version: 6,
-  members: 11,
-  miners: 10,
-  params: { stepMs: 600_000, orderWindowMs: 1_200_000, readingWindowMs: 600_000, authorSpacing: 0 },
-});
+await installHasher();
+const made = createTestChain({ version: 6, members: 11, miners: 10, params: { stepMs: 600_000, orderWindowMs: 1_200_000, readingWindowMs: 600_000, authorSpacing: 0 } });
 export const rules: ChainRules = { ...made.rules, hasWork: () => true, verifier: { verify: () => true } };
 const beginning = {
   block: { signedHeader: made.genesisNode.signed, transactions: [] },
@@ -48,7 +45,7 @@ export const stalling = (height: number): number => (height < 200 ? inTurn(heigh
 /** `nodes`, by height, are plainly linked in memory: the reference for what an archive returns. */
 export function makeLongChain(length: number, authorAt: (height: number) => number) {
   const change = { role: 0, oldKey: NO_KEY, newKey: accountSigner(10).publicKey, member: 10, threshold: 0 };
-  const decree = signTransaction(rules, makeBody('authority', { step: 0, account: 0, sequence: 0 }, change));
+  const signed = signTransaction(rules, decree('authority', { step: 0, sequence: 0 }, change));
   const { spacingMs } = rules.genesis.params;
   const nodes: HeaderNode[] = [made.genesisNode];
   const blocks = new Map<string, Block>();
@@ -57,7 +54,7 @@ export function makeLongChain(length: number, authorAt: (height: number) => numb
     const parent = nodes.at(-1)!;
     const author = authorAt(height);
     const input = { parentState: state, clockMs: marketClockMs(parent), height, author };
-    const { transactions, execution } = buildBody(rules, input, height === 1 ? [decree] : []);
+    const { transactions, execution } = buildBody(rules, input, height === 1 ? [signed] : []);
     const { transactionsRoot, receiptsRoot, stateRoot, minersRoot } = execution;
     const body = {
       version: 6,
@@ -72,7 +69,7 @@ export function makeLongChain(length: number, authorAt: (height: number) => numb
       stateRoot,
       minersRoot,
     };
-    const signedHeader = { header: { body, nonce: new Uint8Array(32) }, signature: decree.signatures[0]! };
+    const signedHeader = { header: { body, nonce: new Uint8Array(32) }, signature: signed.signatures[0]! };
     nodes.push(linkHeader(parent, signedHeader));
     blocks.set(nodes[height]!.idHex, { signedHeader, transactions });
     state = execution.state;
