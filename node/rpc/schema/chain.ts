@@ -232,10 +232,23 @@ export const chainMethods = {
     summary: 'Get the newest final sync checkpoint at or below a height, for the setting chain.checkpoint',
     access: 'read',
     params: () => z.strictObject({ height: uint32().optional() }),
-    result: () => z.object({ checkpoint: z.string(), height: uint32(), blockHash: hash(), timestampMs: ms(), asOf: asOf() }),
+    result: () =>
+      z.object({
+        checkpoint: z.string(),
+        height: uint32(),
+        blockHash: hash(),
+        timestampMs: ms(),
+        asOf: asOf(),
+      }),
     example: () => ({
       params: {},
-      result: { checkpoint: `64:${SAMPLE_ID}`, height: 64, blockHash: SAMPLE_HASH, timestampMs: SAMPLE_HEADER.timestampMs, asOf: SAMPLE_AS_OF },
+      result: {
+        checkpoint: `64:${SAMPLE_ID}`,
+        height: 64,
+        blockHash: SAMPLE_HASH,
+        timestampMs: SAMPLE_HEADER.timestampMs,
+        asOf: SAMPLE_AS_OF,
+      },
     }),
   }),
   chain_verify: method({

@@ -1,8 +1,9 @@
 /** Creates and verifies recovery checkpoints against a node's chain. */
-import { ifReadable } from '../../core/header-archive.ts';
+
 import { ancestorAt } from '../../consensus/header-chain.ts';
 import { type ChangedSet, changesUpTo, heightOf, pendingSets } from '../../consensus/miner-set.ts';
 import type { Chain } from '../../core/chain.ts';
+import { ifReadable } from '../../core/header-archive.ts';
 import { isProven } from '../../core/light/proven-state.ts';
 import { authoritiesOf } from '../../protocol/authorities.ts';
 import { blockId } from '../../protocol/codec.ts';
@@ -51,7 +52,10 @@ export function reviewCheckpoint(chain: Chain, file: CheckpointFile): Checkpoint
   return {
     height,
     pending: pendingSets(schedule).filter((change) => height !== null && heightOf(change) <= height),
-    isSynced: height !== null && isProven(state) && ifReadable(() => ancestorAt(chain.tip(), height))?.idHex === file.blockHash,
+    isSynced:
+      height !== null &&
+      isProven(state) &&
+      ifReadable(() => ancestorAt(chain.tip(), height))?.idHex === file.blockHash,
     signedBy,
     missing: Math.max(0, regulatorThreshold - signedBy.length),
   };

@@ -183,7 +183,7 @@ function checkpointCommand(y: Argv): Argv {
           ['checkpoint', result.checkpoint],
           ['block', `${result.height} ${result.blockHash}`],
           ['time', timeText(result.timestampMs)],
-          ['on the new node', `wattmesh start --set chain.checkpoint=${result.checkpoint}`],
+          ['on the new node', `wattmesh start --from-checkpoint ${result.checkpoint}`],
         ]),
       );
     },

@@ -149,6 +149,10 @@ export function startCommand(y: Argv): Argv {
           type: 'number',
           describe: 'Prune older blocks, keeping at least this many below the tip (chain.keepBlocks)',
         })
+        .option('from-checkpoint', {
+          type: 'string',
+          describe: 'Bootstrap a new node from the HEIGHT:HASH of "chain checkpoint" (chain.checkpoint)',
+        })
         .option('from-snapshot', {
           type: 'boolean',
           default: false,
@@ -172,6 +176,7 @@ export function startCommand(y: Argv): Argv {
       if (args.strategy !== undefined) process.argv.push('--strategy', resolve(args.strategy));
       const settings = [...(args.set ?? [])];
       if (args.keepBlocks !== undefined) settings.push(`chain.keepBlocks=${args.keepBlocks}`);
+      if (args.fromCheckpoint !== undefined) settings.push(`chain.checkpoint=${args.fromCheckpoint}`);
       if (args.fromSnapshot) settings.push('chain.start=snapshot');
       // The name of the file, never what is in it: arguments are public.
       if (args.passwordFile !== undefined) settings.push(`keysPasswordFile=${resolve(args.passwordFile)}`);

@@ -1,6 +1,6 @@
-import type { HeaderNode } from '../../../consensus/header-chain.ts';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { finalityOf } from '../../../consensus/finality.ts';
+import type { HeaderNode } from '../../../consensus/header-chain.ts';
 import { SILENT, startTestNode, until } from '../../../host/testing/node.ts';
 import type { Store } from '../../../storage/interface.ts';
 import {

@@ -1,5 +1,5 @@
 /** Chains longer than the header window, and nodes that follow them. Work and signatures are not checked. */
-import { installHasher } from '../../../crypto/hasher.ts';
+
 import { buildBody } from '../../../consensus/apply-block.ts';
 import { NO_CONFLICTS } from '../../../consensus/conflicts.ts';
 import { type ChainRules, targetAfter } from '../../../consensus/header.ts';
@@ -8,6 +8,7 @@ import { changeSignal } from '../../../consensus/miner-set.ts';
 import { createTestChain, signTransaction } from '../../../consensus/testing/helpers.ts';
 import type { CoreEvent } from '../../../core/events.ts';
 import { answerRequest } from '../../../core/server.ts';
+import { installHasher } from '../../../crypto/hasher.ts';
 import { createTestPeer, SILENT } from '../../../host/testing/node.ts';
 import { accountSigner, decree } from '../../../market/testing/helpers.ts';
 import { NO_KEY } from '../../../protocol/authorities.ts';
@@ -24,7 +25,12 @@ import { type OpenChain, readChain } from '../open-chain.ts';
 export type Opened = Omit<OpenChain, 'document'>;
 
 await installHasher();
-const made = createTestChain({ version: 6, members: 11, miners: 10, params: { stepMs: 600_000, orderWindowMs: 1_200_000, readingWindowMs: 600_000, authorSpacing: 0 } });
+const made = createTestChain({
+  version: 6,
+  members: 11,
+  miners: 10,
+  params: { stepMs: 600_000, orderWindowMs: 1_200_000, readingWindowMs: 600_000, authorSpacing: 0 },
+});
 export const rules: ChainRules = { ...made.rules, hasWork: () => true, verifier: { verify: () => true } };
 const beginning = {
   block: { signedHeader: made.genesisNode.signed, transactions: [] },
