@@ -17,6 +17,7 @@ import { recordDamagedError } from '../../storage/store-errors.ts';
 import { fromHex, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { changesAt } from './archive/records.ts';
+import { HEADER_WINDOW } from './archive/window.ts';
 import { chooseTip } from './choose-tip.ts';
 import type { StoredChain } from './restore.ts';
 import { type Damage, noteMissing, type Records, readBodies, readHeaders } from './stored-records.ts';
@@ -109,7 +110,7 @@ export async function loadChain(
   if (records.headers.size > size) nodes = linkAll(root, records.headers);
   const guards = await authored(store, commit?.tipHeight ?? 0);
   const ownBlocks = withOwn(guards, records, { member, keys, commit, changes: changesAt(finality, root) });
-  const signedUpTo = Math.max(commit?.finalHeight ?? highestFinal(ownBlocks), root.height);
+  const signedUpTo = commit === null ? highestFinal(ownBlocks) : unguardedHeight(commit);
   const signed = { ownBlocks, signedUpTo };
   const { tip, finalHeight } = chooseTip(nodes, records, { commit, finality });
   if (commit !== null) noteGap(tip, records, commit);
@@ -161,6 +162,10 @@ export async function loadChain(
 }
 
 const NOTHING = { stored: null, snapshotHeights: [], damagedHeights: [], unreadTo: 0, baseHeight: 0 };
+
+/** Guards are deleted below the final block and, while finality is stalled, below the window. */
+const unguardedHeight = ({ finalHeight, tipHeight }: CommitRecord): number =>
+  Math.max(finalHeight, tipHeight - HEADER_WINDOW);
 
 /** Guards are let go of 720 blocks below the final one: without a commit record, what the newest says of that height. */
 function highestFinal(ownBlocks: readonly OwnBlock[]): number {
