@@ -42,6 +42,8 @@ interface RepairState {
   unread: Unread | null;
   timer: NodeJS.Timeout | null;
   isRepairing: boolean;
+  /** A repair was requested after the current run began. */
+  isRequested: boolean;
   isStopped: boolean;
 }
 
@@ -65,6 +67,7 @@ export function createRepair(
     unread: isShort ? unreadOf(chain, found.unreadTo) : null,
     timer: null,
     isRepairing: false,
+    isRequested: false,
     isStopped: false,
   };
   return {
@@ -148,13 +151,15 @@ function note(repair: RepairState, { firstFailure }: ChainVerification): boolean
 }
 
 function scheduleRepair(repair: RepairState, delayMs: number): void {
+  repair.isRequested = true;
   if (repair.isRepairing || repair.isStopped || repair.records.every((record) => record.repaired)) return;
   repair.isRepairing = true;
   const run = async (): Promise<void> => {
+    repair.isRequested = false;
     const isDone = await mend(repair).finally(() => {
       repair.isRepairing = false;
     });
-    if (!isDone) scheduleRepair(repair, RETRY_MS);
+    if (!isDone || repair.isRequested) scheduleRepair(repair, RETRY_MS);
   };
   repair.timer = setTimeout(() => {
     run().catch((error: unknown) => repair.log.error({ err: error }, 'cannot repair records'));

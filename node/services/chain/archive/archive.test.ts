@@ -193,7 +193,7 @@ describe('the scrub', () => {
       segmentKey(128),
       header(200),
       heightOfIdKey(nodes[300]!.id),
-      receipts(70),
+      receipts(10),
       receipts(1000),
     ];
     const { store, differing } = corrupt(fullRecords, keys);
