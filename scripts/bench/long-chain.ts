@@ -69,7 +69,7 @@ async function makeChain(folder: string, community: SimCommunity, blocks: number
 }
 
 /** Real work by the miner's own search. */
-async function fastWork(): Promise<WorkPort> {
+export async function fastWork(): Promise<WorkPort> {
   const { search } = createSearcher((await loadBatchHasher()).hashInto);
   return {
     find(body, rng) {

@@ -2,6 +2,7 @@
 
 import { cpus } from 'node:os';
 import { installHasher } from '../../node/crypto/hasher.ts';
+import { benchAgeing } from './ageing.ts';
 import { benchApplyBlock } from './apply-block.ts';
 import { benchCatchUp } from './catch-up.ts';
 import { benchClearing } from './clearing.ts';
@@ -36,7 +37,7 @@ export async function main(options: {
   node: string;
   gateway: string;
   dist: string;
-  /** Length of the chain that a node catches up with. */
+  /** Length of the chain that a node catches up with, or of the old chain of `ageing`. */
   blocks: number;
   /** Time that transactions are sent for. */
   minutes: number;
@@ -74,6 +75,7 @@ export async function main(options: {
   report(...(await benchCommunity(options.wattmesh, wanted)));
   if (wanted('transactions')) report(await benchThroughput(options.node, options.minutes));
   report(...benchSimulation(options.wattmesh, wanted));
+  if (options.only.startsWith('ageing')) report(...(await benchAgeing(options)));
   // The largest takes minutes.
   if (options.only.startsWith('full-nodes')) report(...(await benchFullNodes(wanted)));
   if (options.json) {

@@ -1,0 +1,90 @@
+/**
+ * Writes a valid chain straight to LevelDB in constant memory: real signatures, execution and work, but no network.
+ * Miners take turns at the exact spacing, which keeps the difficulty at its minimum.
+ */
+import { buildBody } from '../../node/consensus/apply-block.ts';
+import { NO_CONFLICTS } from '../../node/consensus/conflicts.ts';
+import { genesisRoot } from '../../node/consensus/genesis.ts';
+import { CLOCK_WINDOW, linkHeader } from '../../node/consensus/header-chain.ts';
+import type { PersistBatch } from '../../node/core/events.ts';
+import { SNAPSHOT_INTERVAL } from '../../node/core/snapshots.ts';
+import { loadVerifier } from '../../node/crypto/ed25519.ts';
+import { openSteps, stepAt } from '../../node/market/windows.ts';
+import type { GenesisDocument } from '../../node/protocol/genesis-file.ts';
+import { headerMessage } from '../../node/protocol/signing.ts';
+import type { Transaction } from '../../node/protocol/types.ts';
+import { createChainStore } from '../../node/services/chain/chain-store.ts';
+import { beginningOf } from '../../node/services/chain/restore.ts';
+import { openLevelStore } from '../../node/storage/level-store.ts';
+import { createRng } from '../../node/util/rng.ts';
+import { createTraffic, MINERS, signersOf } from './ageing-community.ts';
+import { fastWork } from './long-chain.ts';
+
+/** A block this deep is final when the miners take turns. */
+const FINAL_DEPTH = 32;
+const PROGRESS_BLOCKS = 50_000;
+
+async function* mine(document: GenesisDocument, length: number) {
+  const { genesis } = document;
+  const rules = { genesis, genesisRoot: genesisRoot(genesis), verifier: loadVerifier().verifier };
+  const traffic = createTraffic(rules.genesisRoot);
+  const [signers, work, rng] = [signersOf('account'), await fastWork(), createRng(1n)];
+  const timeOf = (height: number) => genesis.timeMs + height * genesis.params.spacingMs;
+  const beginning = beginningOf(document);
+  let { state } = beginning;
+  let node = linkHeader(null, beginning.block.signedHeader);
+  const next = { orders: 0, readings: 0 };
+  for (let height = 1; height <= length; height++) {
+    const clockMs = timeOf((Math.max(0, height - CLOCK_WINDOW) + height - 1) >>> 1);
+    const due: Transaction[] = [];
+    while (next.orders < openSteps(genesis, clockMs).end) due.push(...traffic.orders(next.orders++));
+    while (next.readings < stepAt(genesis, clockMs)) due.push(...traffic.readings(next.readings++));
+    const author = height % MINERS;
+    const { transactions, execution, refused } = buildBody(
+      rules,
+      { parentState: state, clockMs, height, author },
+      due,
+    );
+    if (transactions.length < due.length)
+      throw new Error(`block ${height}: ${refused[0]?.violation.message ?? 'full'}`);
+    const { state: after, receipts, ...roots } = execution;
+    const place = { height, author, parent: node.id, timestampMs: timeOf(height) };
+    const body = { ...node.signed.header.body, ...roots, ...place, conflicts: NO_CONFLICTS };
+    const header = { body, nonce: work.find(body, rng) };
+    const signedHeader = {
+      header,
+      signature: signers[author]!.sign(headerMessage(rules.genesisRoot, header)),
+    };
+    node = linkHeader(null, signedHeader);
+    state = after;
+    yield { node, block: { signedHeader, transactions }, receipts, state };
+  }
+}
+
+export async function writeChain(dir: string, document: GenesisDocument, length: number): Promise<void> {
+  const log = { info() {}, warn: (_: object, message: string) => process.stderr.write(`${message}\n`) };
+  const store = createChainStore(await openLevelStore(dir, { log }), 0n);
+  store.index.enable();
+  const blocks: PersistBatch['blocks'] = [];
+  let kept: PersistBatch['snapshots'] = [];
+  for await (const { state, ...stored } of mine(document, length)) {
+    const { height, id } = stored.node;
+    blocks.push(stored);
+    if (height % PROGRESS_BLOCKS === 0) process.stderr.write(`generated ${height} of ${length} blocks\n`);
+    if (height % SNAPSHOT_INTERVAL !== 0 && height < length) continue;
+    const snapshots = height % SNAPSHOT_INTERVAL === 0 ? [{ height, id, state: state.serialize() }] : [];
+    const finalHeight = Math.max(0, height - FINAL_DEPTH);
+    const snapshotHeight = finalHeight - (finalHeight % SNAPSHOT_INTERVAL);
+    await store.persist({
+      batch: height,
+      blocks: blocks.splice(0),
+      snapshots,
+      dropSnapshots: kept.filter((snapshot) => snapshot.height < snapshotHeight),
+      commit: { tipId: id, tipHeight: height, finalHeight, snapshotHeight },
+      authored: null,
+      forgetAuthored: [],
+    });
+    kept = [...kept.filter((snapshot) => snapshot.height >= snapshotHeight), ...snapshots];
+  }
+  await store.raw.close();
+}

@@ -1,0 +1,95 @@
+/** Thirty members at a founded community's defaults, and what they send in a step. */
+import { createHash } from 'node:crypto';
+import { CommunityFile } from '../../node/community/file/schema.ts';
+import { signerFromSeed } from '../../node/crypto/ed25519.ts';
+import { ask, bid, observation, reading } from '../../node/market/testing/helpers.ts';
+import { type Signer, transactionMessage } from '../../node/protocol/signing.ts';
+import type { Transaction, TransactionBody } from '../../node/protocol/types.ts';
+import { Terms } from '../../node/services/setup/founding/documents.ts';
+import { deriveFounding, type Founding } from '../../node/services/setup/founding/genesis.ts';
+import { founderHome } from '../../node/services/setup/founding/request.ts';
+import { signRequest } from '../../node/services/setup/founding/signatures.ts';
+import { fromHex } from '../../node/util/bytes.ts';
+import { createRng } from '../../node/util/rng.ts';
+import { HOUR_MS } from '../../node/util/time.ts';
+
+export const MINERS = 10;
+export const STEPS_PER_DAY = 96;
+const MEMBERS = Array.from({ length: 30 }, (_, member) => member);
+const ORACLES = [3, 4, 5];
+/** Early enough for five years of blocks to lie in the past. */
+const START_MS = Date.UTC(2020, 0, 1);
+
+export function seedsOf(member: number) {
+  const seed = (name: string) => createHash('sha256').update(`ageing/${member}/${name}`).digest('hex');
+  return {
+    peer: seed('peer'),
+    account: seed('account'),
+    meter: seed('meter'),
+    oracle: seed('oracle'),
+    regulator: seed('regulator'),
+  };
+}
+
+export const signersOf = (key: 'account' | 'meter' | 'oracle'): Signer[] =>
+  MEMBERS.map((member) => signerFromSeed(fromHex(seedsOf(member)[key])!));
+
+export function foundCommunity(): Founding {
+  const file = CommunityFile.parse({
+    name: 'ageing',
+    timeZone: 'Europe/Dublin',
+    location: { latitude: 53.35, longitude: -6.26 },
+    stepMinutes: 15,
+    tariff: { buyPerKwh: 0.3, feedInPerKwh: 0.1 },
+    members: MEMBERS.map((member) => ({ name: `Home ${member}` })),
+  });
+  const terms = Terms.parse(file);
+  const requests = file.members.map(({ name }, member) =>
+    signRequest(
+      { name, terms, home: founderHome(file, member), mines: member < MINERS, address: null },
+      seedsOf(member),
+    ),
+  );
+  return deriveFounding(requests, {
+    timeMs: START_MS - HOUR_MS,
+    calendarStartMs: START_MS,
+    rehearsal: null,
+    sealedOrders: false,
+    regulators: [0, 1, 2],
+    regulatorThreshold: 2,
+    oracles: ORACLES,
+  });
+}
+
+/** Everyone trades in every step. Buyers and sellers swap daily, so that nobody reaches the credit limit. */
+export function createTraffic(genesisRoot: Uint8Array) {
+  const [accounts, meters, oracles] = [signersOf('account'), signersOf('meter'), signersOf('oracle')];
+  const registers = MEMBERS.map(() => ({ importWh: 0, exportWh: 0 }));
+  const rng = createRng(1n);
+  const buys = (step: number, member: number) => (member + Math.floor(step / STEPS_PER_DAY)) % 2 === 0;
+  const plannedWh = (step: number, member: number) => 60 + ((7 * step + 13 * member) % 41);
+  const signed = (body: TransactionBody, signer: Signer): Transaction => ({
+    body,
+    signatures: [signer.sign(transactionMessage(genesisRoot, body))],
+  });
+  return {
+    orders: (step: number): Transaction[] => [
+      ...ORACLES.map((member, oracle) => signed(observation(step, oracle, 100_000), oracles[member]!)),
+      ...MEMBERS.map((account) => {
+        const order = { step, account, energyWh: plannedWh(step, account) };
+        const margin = rng.below(40_000);
+        const body = buys(step, account)
+          ? bid({ ...order, limit: 280_000 - margin })
+          : ask({ ...order, limit: 110_000 + margin });
+        return signed(body, accounts[account]!);
+      }),
+    ],
+    /** Once per step, in order. */
+    readings: (step: number): Transaction[] =>
+      registers.map((register, member) => {
+        register[buys(step, member) ? 'importWh' : 'exportWh'] +=
+          plannedWh(step, member) + rng.below(21) - 10;
+        return signed(reading(step, member, register.importWh, register.exportWh), meters[member]!);
+      }),
+  };
+}

@@ -1,0 +1,95 @@
+/** Node processes of the ageing benchmark. They belong to members, but neither trade nor mine. */
+import { spawn } from 'node:child_process';
+import { setTimeout as delay } from 'node:timers/promises';
+import { NodeConfig } from '../../node/config/node-config.ts';
+import { readRunningFile } from '../../node/config/running-file.ts';
+import { clientOf } from '../../node/rpc/client-pool.ts';
+import { writeNodeFolder } from '../../node/services/setup/node-folder.ts';
+import { WattmeshError } from '../../node/util/errors.ts';
+import { seedsOf } from './ageing-community.ts';
+
+/** A first start sums the whole chain. */
+const LIMIT_MS = 2 * 3_600_000;
+
+export interface Target {
+  /** The daemon's script. */
+  node: string;
+  root: string;
+  height: number;
+}
+
+export interface Running {
+  pid: number;
+  addresses: readonly string[];
+  client: ReturnType<typeof clientOf>;
+  /** From the start of the process until it answered at the height. */
+  readyMs: number;
+}
+
+export interface Settings {
+  member: number;
+  seeds?: readonly string[];
+  roles?: NodeConfig['roles'];
+  chain?: object;
+}
+
+export function createFolder(root: string, genesis: string, { seeds = [], ...settings }: Settings): void {
+  const config = NodeConfig.parse({
+    name: `home-${settings.member}`,
+    roles: [],
+    p2p: { port: 0, seeds },
+    rpc: { port: 0 },
+    mining: { enabled: false },
+    feeds: {},
+    log: {},
+    ...settings,
+  });
+  const keys = { ...seedsOf(settings.member), meter: null, oracle: null, regulator: null };
+  writeNodeFolder(root, { genesis, config, keys });
+}
+
+async function hasReached(client: Running['client'], height: number): Promise<boolean> {
+  try {
+    return (await client.call('chain_getInfo')).height >= height;
+  } catch (error) {
+    // A light node answers once a peer has proved the state.
+    if (error instanceof WattmeshError && error.code === 'LIGHT_DISABLED') return false;
+    throw error;
+  }
+}
+
+/** Starts a node, calls `use` once it has reached the height, and stops it. */
+export async function withNode<T>(
+  { node, root, height }: Target,
+  use: (running: Running) => T | Promise<T>,
+): Promise<T> {
+  const startedMs = performance.now();
+  const elapsedMs = () => performance.now() - startedMs;
+  const child = spawn(process.execPath, [node, 'start', '--data-dir', root], {
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.on('data', (chunk) => {
+      output = `${output}${chunk}`.slice(-2000);
+    });
+  }
+  const ended = new Promise((resolve) => child.once('exit', resolve));
+  try {
+    while (child.exitCode === null && child.signalCode === null && elapsedMs() < LIMIT_MS) {
+      const running = readRunningFile(root);
+      if (running !== null && running.pid === child.pid) {
+        const client = clientOf({ url: running.url, timeoutMs: LIMIT_MS });
+        if (await hasReached(client, height)) {
+          return await use({ pid: running.pid, addresses: running.p2p, client, readyMs: elapsedMs() });
+        }
+      }
+      // A resolution of 2 %.
+      await delay(Math.min(1000, 5 + elapsedMs() / 50));
+    }
+    throw new Error(`the node in ${root} did not reach block ${height}\n${output}`);
+  } finally {
+    child.kill('SIGTERM');
+    await ended;
+  }
+}
