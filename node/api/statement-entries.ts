@@ -11,6 +11,7 @@ import { readBlock } from './blocks.ts';
 import { baseOf } from './history/base.ts';
 import { blocksFrom, firstHeightAt } from './history/branch.ts';
 import { accountOf, type Queries } from './queries.ts';
+import { requireKept } from './retention.ts';
 import { depositLines, type Line, postingLines, sharingLines, tradeLines } from './statement-lines.ts';
 import type { PolicyHistory } from './statement-policies.ts';
 
@@ -45,7 +46,9 @@ export async function readEntries(queries: Queries, node: HeaderNode, history: P
   const sealed: { step: number; transactions: Transaction[]; earlier: SealedEntry[] }[] = [];
   for (const { step, unrevealed } of receipts.clearings) {
     if (unrevealed === 0 || genesis.params.depositNanoEur === 0n) continue;
-    const { state } = await baseOf(access);
+    const { state, node: base } = await baseOf(access);
+    // If pruning has passed the block or moved the base meanwhile, sealed orders would be missed.
+    requireKept(access.core.chain, Math.min(node.height, base.height + 1));
     const earlier = state === null ? [] : hiddenOrders({ state }, step);
     sealed.push({ step, earlier, transactions: await transactionsBefore(access, step, node) });
   }

@@ -4,18 +4,26 @@ import { createTestChain, mineBlock, signTransaction } from '../../consensus/tes
 import { createChain } from '../../core/chain.ts';
 import { emptyReceipts } from '../../market/context.ts';
 import { flatTariff } from '../../market/sharing/testing/community.ts';
-import { bid, reading, sealed } from '../../market/testing/helpers.ts';
+import { bid, createTestMember, decree, reading, register, sealed } from '../../market/testing/helpers.ts';
 import { stepAt } from '../../market/windows.ts';
-import { transactionIdHex } from '../../protocol/codec.ts';
+import { bodyRoot, transactionIdHex } from '../../protocol/codec.ts';
 import { createChainStore } from '../../services/chain/chain-store.ts';
 import { migrateIndex } from '../../services/chain/index/migrate.ts';
 import { TERMS } from '../../services/chain/index/terms.ts';
 import type { NodeAccess } from '../../services/node-access.ts';
 import type { Store } from '../../storage/interface.ts';
-import { familyRange, indexKey, type KeyRange, parseKey, receiptsKey } from '../../storage/layout.ts';
+import {
+  familyRange,
+  indexKey,
+  type KeyRange,
+  parseKey,
+  receiptsKey,
+  snapshotKey,
+} from '../../storage/layout.ts';
 import { createMemoryStore } from '../../storage/memory-store.ts';
 import { fromHex, toHex } from '../../util/bytes.ts';
 import { callersOf } from '../testing/access.ts';
+import { plannedChain } from '../testing/planned-chain.ts';
 
 type Mined = ReturnType<typeof mineBlock>;
 type Disk = Map<string, Uint8Array>;
@@ -211,6 +219,32 @@ it.each([
   ]) {
     expect(refused.data.reason).toBe('HISTORY_NOT_KEPT');
   }
+});
+
+it('stores no wrong total when pruning overtakes the summing', async () => {
+  const { call, fail, store, chain } = await archive();
+  const { node, execution } = MAIN[127]!;
+  const value = execution.state.serialize();
+  await store.raw.write([{ type: 'put', key: snapshotKey(128, node.id), value }], { sync: true });
+  const { receipts } = store;
+  store.receipts = (id) => {
+    chain.raiseBase(128);
+    return receipts(id);
+  };
+  expect((await fail('prosumer_getStatement', { id: '1' })).data.reason).toBe('HISTORY_NOT_KEPT');
+  expect((await call('prosumer_getStatement', { id: '1' })).residualNanoEur).toBe('0');
+});
+
+it('reports an admission that follows the billed period', async () => {
+  const application = register(20, createTestMember(2));
+  const admission = { registration: bodyRoot(application), miner: false };
+  const bodies = [application, decree('admit', { step: 21, sequence: 0 }, admission)];
+  const { call, access } = plannedChain(
+    Array.from({ length: 22 }, (_, step) => ({ flowsWh: [100, 100], bodies: step === 0 ? bodies : [] })),
+  );
+  access.core.chain.persisted(0);
+  const { items } = await call('billing_getActivity', { fromStep: 0, untilStep: 1 });
+  expect(items[2]!.joinedStep).toBeGreaterThan(1);
 });
 
 describe('the index', () => {

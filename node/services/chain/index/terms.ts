@@ -35,7 +35,7 @@ export function hasResults(receipts: Receipts): boolean {
 
 export function concernsBilling({ kind, posting }: RegulatorAction): boolean {
   const name = ACTION_KINDS[kind];
-  if (posting === undefined) return name === 'left' || name === 'expelled';
+  if (posting === undefined) return name === 'admit' || name === 'left' || name === 'expelled';
   return name !== 'reward' && name !== 'penalty';
 }
 
