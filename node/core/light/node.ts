@@ -251,7 +251,12 @@ function persist(machine: LightMachine, blocks: readonly LightBlock[]): void {
     type: 'persist',
     batch: {
       batch,
-      blocks: blocks.map(({ node, block, execution }) => ({ node, block, receipts: execution.receipts })),
+      // A copy: index entries are cached by block, and a second peer may add transactions to it.
+      blocks: blocks.map(({ node, block, execution }) => ({
+        node,
+        block: { ...block },
+        receipts: execution.receipts,
+      })),
       ...{ snapshots: [], dropSnapshots: [], commit, authored: null, forgetAuthored: [] },
     },
   });

@@ -1,7 +1,7 @@
 /** Replaces a light node's corrupt record of an old block. */
 
 import { ifReadable } from '../../core/header-archive.ts';
-import { checkFacts } from '../../core/light/check.ts';
+import { checkFacts, executionOf } from '../../core/light/check.ts';
 import type { LightCore } from '../../core/light/node.ts';
 import { isProven } from '../../core/light/proven-state.ts';
 import { decode, encode } from '../../protocol/codec.ts';
@@ -10,6 +10,7 @@ import type { Store } from '../../storage/interface.ts';
 import { receiptsKey } from '../../storage/layout.ts';
 import { type BlockRef, putHeader } from '../chain/archive/records.ts';
 import type { Ask } from '../chain/ask-peers.ts';
+import { indexEntries } from '../chain/index/block-index.ts';
 
 /** False unless the peer's answer is proven by the stored header. */
 export async function refetchFacts(
@@ -19,15 +20,21 @@ export async function refetchFacts(
 ): Promise<boolean> {
   const { chain } = core;
   const node = ifReadable(() => chain.mainChainAt(height));
+  const { state } = chain.execution(chain.tip());
   // Without a state, a member admitted after the genesis does not know its account yet.
-  if (!node || !isProven(chain.execution(chain.tip()).state)) return false;
+  if (!node || !isProven(state)) return false;
   const account = core.account();
   const request = { ...FollowRequest.defaultValue(), account, locator: [node.signed.header.body.parent] };
   const bytes = await ask('follow', encode(FollowRequest, request));
   const facts = bytes && decode(FollowAnswer, bytes)?.facts[0];
   if (!facts || checkFacts(node.signed, facts, account) !== null) return false;
   const value = encode(BlockFacts, facts);
-  await store.write([putHeader(node.signed), { type: 'put', key: receiptsKey(node.id), value }], {
+  // A migration skips corrupt records.
+  const entries = indexEntries(height, {
+    block: { signedHeader: node.signed, transactions: facts.own.map(({ transaction }) => transaction) },
+    receipts: executionOf(node.signed, facts, state).receipts,
+  });
+  await store.write([...entries, putHeader(node.signed), { type: 'put', key: receiptsKey(node.id), value }], {
     sync: true,
   });
   return true;

@@ -15,12 +15,15 @@ import {
   tipKey,
 } from '../../../storage/layout.ts';
 import { createMemoryStore } from '../../../storage/memory-store.ts';
+import { createRetryingStore } from '../../../storage/retrying-store.ts';
 import { toHex } from '../../../util/bytes.ts';
+import { WattmeshError } from '../../../util/errors.ts';
 import { verifyHeaders } from '../../light/verify.ts';
 import type { Ask } from '../ask-peers.ts';
 import { proveAuthors } from '../author-proofs.ts';
 import { checkpointOf } from '../checkpoint/bundle.ts';
 import { joinFromCheckpoint } from '../checkpoint/join.ts';
+import { TERMS } from '../index/terms.ts';
 import type { Damage } from '../stored-records.ts';
 import {
   inTurn,
@@ -151,6 +154,32 @@ it('serves a peer from block 0, which prunes and restarts', async () => {
   expect([header(64), heightOfIdKey(nodes[64]!.id)].map(node.store.raw.getSync)).toEqual([null, null]);
 });
 
+it('waits out a disk that fills up while a segment is archived', async () => {
+  const disk = createMemoryStore();
+  const failures = [new WattmeshError({ code: 'STORE_NO_SPACE', message: 'full', remedy: 'free space' })];
+  const store: Store = {
+    ...disk,
+    close: async () => {},
+    async write(ops, options) {
+      if (failures.length > 0 && toHex(ops[0]!.key) === toHex(segmentKey(64))) throw failures.pop();
+      await disk.write(ops, options);
+    },
+  };
+  const parts = { reopen: async () => store, hasSpace: async () => true, retryMs: 1 };
+  const node = await openFull(createRetryingStore(store, parts));
+  await syncTo(node, TIP, peerAt(TIP));
+  expect(failures).toEqual([]);
+  expect(node.core.chain.archivedHeight()).toBe(TOP);
+});
+
+it('gives a restarted light node its state although no block follows', async () => {
+  const node = await openLight(createMemoryStore(new Map(lightRecords)));
+  const answers = [serving(peer)];
+  await syncTo(node, TIP + 1, async (...request) => answers.pop()?.(...request) ?? null);
+  const marketOf = ({ core: { chain } }: Opened) => chain.execution(chain.tip()).state.market();
+  expect(marketOf(node)).toEqual(marketOf(peer));
+});
+
 it('proves the key of an added miner for an archived block', () => {
   const proof = proveAuthors(rules.genesis, [peer.core.chain.mainChainAt(120)!]);
   expect(proof.minerChanges).toHaveLength(1);
@@ -213,6 +242,14 @@ describe('the scrub', () => {
     const found = await scrub(node, [async () => Uint8Array.of(1), serving(peer)]);
     expect(found).toMatchObject({ repaired: [true], bodies: [{ what: 'block', height: 100 }] });
     expect(differing()).toEqual([toHex(block(100))]);
+  });
+
+  it('indexes the receipts that a light node fetches again', async () => {
+    const node = await openLight(corrupt(lightRecords, [receipts(1), receipts(TIP)]).store);
+    node.store.index.enable();
+    await syncTo(node, TIP, serving(peer));
+    await scrub(node, [serving(peer)]);
+    expect(await node.store.index.heights(TERMS.actions, 1, 1)).toEqual([1]);
   });
 
   it("fetches a light node's headers and receipts", async () => {

@@ -114,7 +114,8 @@ export class Archive implements HeaderArchive {
         ops.push({ type: 'del', key }, { type: 'del', key: heightOfIdKey(parsed.id) });
     }
     this.#extent = { ...this.#extent, floor };
-    await this.store.write([...putExtent(this.#extent), ...ops], { sync: false });
+    // Synced, so that a full disk delays the deletion instead of dropping it.
+    await this.store.write([...putExtent(this.#extent), ...ops], { sync: true });
   }
 
   #load(height: number): HeaderNode {

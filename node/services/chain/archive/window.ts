@@ -1,6 +1,7 @@
 /** Moves the window of headers in memory forward as blocks are committed. */
 import type { Chain } from '../../../core/chain.ts';
 import type { CommitRecord } from '../../../storage/commit.ts';
+import { isLackOfSpace } from '../../../storage/retrying-store.ts';
 import type { ChainStore } from '../chain-store.ts';
 import type { Archive } from './archive.ts';
 import { roundDown, SEGMENT_LENGTH } from './records.ts';
@@ -45,7 +46,12 @@ export function withWindow<S extends ChainStore>(
     ...store,
     async persist(batch) {
       await store.persist(batch);
-      moved = moved.then(() => move(batch.commit));
+      moved = moved
+        .then(() => move(batch.commit))
+        .catch((error: unknown) => {
+          // The store reports a full disk itself, and the next commit moves the window.
+          if (!isLackOfSpace(error)) throw error;
+        });
       await moved;
     },
   };
