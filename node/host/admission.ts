@@ -4,7 +4,7 @@ import type { Membership, NetworkOptions } from '../p2p/interface.ts';
 import { Genesis } from '../protocol/types.ts';
 import { PROTOCOLS } from '../protocol/wire.ts';
 import { type ApplicantServer, answerApplicant } from '../services/admission/applicant-server.ts';
-import { createRoster } from '../services/admission/roster.ts';
+import { claimedWork, createRoster } from '../services/admission/roster.ts';
 import { membershipSigners } from '../services/admission/signers.ts';
 import { MINUTE_MS } from '../util/time.ts';
 import { isLight, type LiveNode } from './assembly.ts';
@@ -40,7 +40,7 @@ function membershipOf(node: AdmittingNode, peerId: string, offer: Uint8Array | n
     ...checks,
     genesisBytes: Genesis.serialize(genesis),
     signers: membershipSigners(node.assembly.keys),
-    work: () => core.chain.tip().work,
+    work: () => claimedWork(core.chain),
     downloadProtocols: [...PROTOCOLS, 'follow', 'checkpoint'],
     answerApplicant: (from, request) => answerApplicant(server, from, request),
   };

@@ -77,7 +77,7 @@ async function withFollower(subject: Subject, settings: Settings, use: (target: 
   }
 }
 
-/** Without a restart, after which a light node does not answer on a chain that gains no blocks. */
+/** Measured after the initial sync, without a restart. */
 function lightRss(target: Target): Promise<number> {
   return withNode(target, async (synced) => {
     await timeStatement(synced);

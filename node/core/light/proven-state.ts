@@ -44,7 +44,7 @@ export function memberState({ members }: KnownMembers, genesisRoot: Uint8Array):
   );
 }
 
-/** Whether a full node has told the state: after a start from stored headers that takes until the next block. */
+/** Whether a full node has provided the state, which a start from stored headers lacks. */
 export const isProven = (state: StateStore): boolean => 'market' in state;
 
 export function provenState(

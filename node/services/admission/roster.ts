@@ -29,6 +29,12 @@ function serviceKeys(chain: RosterChain, state: StateStore): Uint8Array[] {
   return [...mining, ...decreed, genesis.feederKey].filter(isKey);
 }
 
+/** A restarted light node knows no members, so it must accept a peer at its own tip as a source of the state. */
+export function claimedWork(chain: RosterChain): bigint {
+  const tip = chain.tip();
+  return isProven(chain.execution(tip).state) ? tip.work : tip.work - 1n;
+}
+
 /** Returns the best status among a peer's keys at the tip. */
 export function createRoster(chain: RosterChain): (keys: readonly Uint8Array[]) => KeyStatus {
   /** By member: the last height at which it was billed, and the last height at which it may connect. */

@@ -18,6 +18,7 @@ import { createMemoryStore } from '../../../storage/memory-store.ts';
 import { createRetryingStore } from '../../../storage/retrying-store.ts';
 import { toHex } from '../../../util/bytes.ts';
 import { WattmeshError } from '../../../util/errors.ts';
+import { claimedWork } from '../../admission/roster.ts';
 import { verifyHeaders } from '../../light/verify.ts';
 import type { Ask } from '../ask-peers.ts';
 import { proveAuthors } from '../author-proofs.ts';
@@ -174,10 +175,12 @@ it('waits out a disk that fills up while a segment is archived', async () => {
 
 it('gives a restarted light node its state although no block follows', async () => {
   const node = await openLight(createMemoryStore(new Map(lightRecords)));
+  expect(claimedWork(node.core.chain)).toBeLessThan(claimedWork(peer.core.chain));
   const answers = [serving(peer)];
   await syncTo(node, TIP + 1, async (...request) => answers.pop()?.(...request) ?? null);
   const marketOf = ({ core: { chain } }: Opened) => chain.execution(chain.tip()).state.market();
   expect(marketOf(node)).toEqual(marketOf(peer));
+  expect(claimedWork(node.core.chain)).toBe(nodes[TIP]!.work);
 });
 
 it('proves the key of an added miner for an archived block', () => {
