@@ -1,7 +1,9 @@
 /** Which headers a peer is asked for: those after the first of our ids that lies on its chain. */
+
 import { ancestorAt, type HeaderNode } from '../consensus/header-chain.ts';
 import { MAX_LOCATOR } from '../protocol/wire.ts';
 import type { Chain } from './chain.ts';
+import { ifReadable } from './header-archive.ts';
 
 /** Ids of a branch, newest first: ten in a row, then with doubling gaps, genesis last. */
 export function locatorOf(chain: Pick<Chain, 'genesis'>, tip: HeaderNode): Uint8Array[] {
@@ -13,7 +15,7 @@ export function locatorOf(chain: Pick<Chain, 'genesis'>, tip: HeaderNode): Uint8
     if (ids.length >= 10) gap *= 2;
     const height: number = node.height - gap;
     if (height <= 0) break;
-    for (let i = 0; i < gap && node !== null; i++) node = node.parent;
+    node = ifReadable(() => ancestorAt(tip, height)) ?? null;
   }
   if (node === null || node.height > 0) ids.push(chain.genesis.id);
   return ids;

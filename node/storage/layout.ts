@@ -3,11 +3,13 @@ import { assert } from '../util/errors.ts';
 
 const ID_BYTES = 32;
 const HEIGHT_BYTES = 4;
+/** Length of an index term. */
+export const TERM_BYTES = 6;
 const MAX_HEIGHT = 0xffff_ffff;
 const NAME = /^[a-z0-9-]{1,64}$/;
 
 /** What follows the prefix byte of a key. */
-type Shape = 'nothing' | 'name' | 'id' | 'height-id';
+type Shape = 'nothing' | 'name' | 'id' | 'height-id' | 'term-height' | 'opaque';
 
 /**
  * The whole layout on disk: every key is one prefix byte of this table and what `shape` says; heights are u32
@@ -30,6 +32,16 @@ export const FAMILIES = {
   snapshot: { prefix: 0x13, shape: 'height-id' },
   /** `authored/<parent id>`: id and height of the one block that this node signed on that parent. */
   authored: { prefix: 0x14, shape: 'id' },
+  /** `segment/<height>`: ids, work and finality of the 64 archived main-chain headers up to that height. */
+  segment: { prefix: 0x18, shape: 'opaque' },
+  /** `height/<last 8 bytes of a block id>`: the height of an archived header. */
+  height: { prefix: 0x19, shape: 'opaque' },
+  /** `archive`: which headers are archived; `meta/archive` is a copy. */
+  archive: { prefix: 0x1a, shape: 'nothing' },
+  /** `index/<term><height>`, without a value: a block at this height has the term. */
+  index: { prefix: 0x20, shape: 'term-height' },
+  /** `totals/<height><block id>`: running totals of the receipts up to a block. */
+  totals: { prefix: 0x21, shape: 'height-id' },
 } as const satisfies Record<string, { prefix: number; shape: Shape }>;
 
 export type Family = keyof typeof FAMILIES;
@@ -43,6 +55,7 @@ type IdFamily = FamilyOf<'id'>;
 /** A key taken apart. */
 export type ParsedKey =
   | { family: HeightFamily; height: number; id: Uint8Array }
+  | { family: 'index'; term: Uint8Array; height: number }
   | { family: IdFamily; id: Uint8Array }
   | { family: FamilyOf<'name'>; name: string }
   | { family: FamilyOf<'nothing'> };
@@ -58,7 +71,7 @@ function heightKey(family: HeightFamily, height: number, id: Uint8Array): Uint8A
   return key;
 }
 
-function heightPrefix(family: HeightFamily, height: number): Uint8Array {
+function heightPrefix(family: HeightFamily | 'segment', height: number): Uint8Array {
   assert(Number.isInteger(height) && height >= 0 && height <= MAX_HEIGHT, 'a height is a u32');
   const key = new Uint8Array(1 + HEIGHT_BYTES);
   key[0] = FAMILIES[family].prefix;
@@ -89,6 +102,22 @@ export function snapshotKey(height: number, id: Uint8Array): Uint8Array {
   return heightKey('snapshot', height, id);
 }
 
+/** Key of the running totals up to a block. */
+export function totalsKey(height: number, id: Uint8Array): Uint8Array {
+  return heightKey('totals', height, id);
+}
+
+/** Key of an index entry; height a u32. */
+export function indexKey(term: Uint8Array, height: number): Uint8Array {
+  assert(term.length === TERM_BYTES, 'an index term has 6 bytes');
+  return Uint8Array.of(FAMILIES.index.prefix, ...term, height >>> 24, height >>> 16, height >>> 8, height);
+}
+
+/** The height in the key of an index entry. */
+export function indexedHeightOf(key: Uint8Array): number {
+  return new DataView(key.buffer, key.byteOffset).getUint32(1 + TERM_BYTES);
+}
+
 /** Key of the receipts of a block; id of 32 bytes. */
 export function receiptsKey(blockId: Uint8Array): Uint8Array {
   return idKey('receipts', blockId);
@@ -97,6 +126,20 @@ export function receiptsKey(blockId: Uint8Array): Uint8Array {
 /** Key of the guard against signing two blocks on one parent; id of 32 bytes. */
 export function authoredKey(parentId: Uint8Array): Uint8Array {
   return idKey('authored', parentId);
+}
+
+export function segmentKey(lastHeight: number): Uint8Array {
+  return heightPrefix('segment', lastHeight);
+}
+
+/** Uses the end of the id, because proof of work zeroes its start. */
+export function heightOfIdKey(blockId: Uint8Array): Uint8Array {
+  return Uint8Array.of(FAMILIES.height.prefix, ...blockId.subarray(-8));
+}
+
+/** Far apart, so that one corrupt table block cannot take both. */
+export function archiveKeys(): Uint8Array[] {
+  return [Uint8Array.of(FAMILIES.archive.prefix), metaKey('archive')];
 }
 
 /** Key of the commit record. */
@@ -130,15 +173,21 @@ export function heightRange(family: HeightFamily, fromHeight: number, toHeight: 
   return { from: heightPrefix(family, fromHeight), to };
 }
 
-/** Takes a key apart (ids are copies); `null` for bytes that no builder of this file makes. */
+/** Takes a key apart (ids are copies); `null` for opaque keys and for bytes that no builder of this file makes. */
 export function parseKey(key: Uint8Array): ParsedKey | null {
   const family = FAMILY_BY_PREFIX.get(key[0] ?? -1);
   if (family === undefined) return null;
   const { shape } = FAMILIES[family];
+  if (shape === 'opaque') return null;
   if (shape === 'nothing') return key.length === 1 ? ({ family } as ParsedKey) : null;
   if (shape === 'name') {
     const name = String.fromCharCode(...key.slice(1, 66));
     return key.length <= 65 && NAME.test(name) ? ({ family, name } as ParsedKey) : null;
+  }
+  if (family === 'index') {
+    if (key.length !== 1 + TERM_BYTES + HEIGHT_BYTES) return null;
+    const height = indexedHeightOf(key);
+    return { family, term: Uint8Array.from(key.subarray(1, 1 + TERM_BYTES)), height };
   }
   const idAt = shape === 'id' ? 1 : 1 + HEIGHT_BYTES;
   if (key.length !== idAt + ID_BYTES) return null;
@@ -157,6 +206,7 @@ const FAMILY_BY_PREFIX: ReadonlyMap<number, Family> = new Map(
 export function describeKey(key: Uint8Array): string {
   const parsed = parseKey(key);
   if (parsed === null) return `key ${toHex(key)}`;
+  if ('term' in parsed) return `index ${toHex(parsed.term)} ${parsed.height}`;
   if ('height' in parsed) return `${parsed.family} ${parsed.height} ${toHex(parsed.id)}`;
   if ('id' in parsed) return `${parsed.family} ${toHex(parsed.id)}`;
   return 'name' in parsed ? `${parsed.family} ${parsed.name}` : parsed.family;

@@ -1,4 +1,5 @@
 /** What a full node tells a light one, out of blocks that it has executed. */
+
 import { Tree } from '@chainsafe/persistent-merkle-tree';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import {
@@ -11,6 +12,7 @@ import { Receipts, type Receipts as ReceiptsValue } from '../../protocol/receipt
 import { type Transaction, Transactions } from '../../protocol/types.ts';
 import { toHex } from '../../util/bytes.ts';
 import type { Chain } from '../chain.ts';
+import { ifReadable } from '../header-archive.ts';
 import { concerns, NO_ACCOUNT } from './scope.ts';
 
 /** A block with what is needed to prove its parts, made once for all who ask. */
@@ -65,8 +67,8 @@ export function blocksAfter(
   const from = known.find((node) => node !== undefined && chain.mainChainAt(node.height) === node);
   const nodes: HeaderNode[] = [];
   for (let height = (from?.height ?? 0) + 1; nodes.length < MAX_FOLLOWED; height++) {
-    const node = chain.mainChainAt(height);
-    if (node === null) break;
+    const node = ifReadable(() => chain.mainChainAt(height));
+    if (!node) break;
     nodes.push(node);
   }
   return nodes;

@@ -2,6 +2,7 @@
  * The core of a light node: headers, work and finality as on a full one, the same fork choice, but what blocks decided is
  * told by full nodes and proven against the headers. It answers to the same events with the same effects.
  */
+
 import type { ChainRules } from '../../consensus/header.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { emptyReceipts } from '../../market/context.ts';
@@ -11,8 +12,10 @@ import type { StateStore } from '../../protocol/state-store.ts';
 import type { Block, SignedHeader } from '../../protocol/types.ts';
 import { equalBytes } from '../../util/bytes.ts';
 import type { Rng } from '../../util/rng.ts';
+import { MAX_REORG_DEPTH } from '../block-tree.ts';
 import { type Chain, createChain } from '../chain.ts';
 import type { CoreEvent } from '../events.ts';
+import type { HeaderArchive } from '../header-archive.ts';
 import { createLeftChain } from '../left-chain.ts';
 import { DEFAULT_LIMITS } from '../limits.ts';
 import { noStats } from '../machine.ts';
@@ -21,6 +24,7 @@ import type { Core } from '../node.ts';
 import { followNext, hasState, onFollowAnswer } from './following.ts';
 import { clockMs, emit, type LightBlock, type LightMachine } from './machine.ts';
 import { memberState, notHeld } from './proven-state.ts';
+import { NO_ACCOUNT } from './scope.ts';
 import { expire, included, onSubmit, onSubmitAnswer, sendAgain, submitDue } from './submissions.ts';
 
 export interface LightCoreOptions {
@@ -29,7 +33,10 @@ export interface LightCoreOptions {
   genesisState: StateStore;
   /** The members of the genesis, with their root. */
   members: KnownMembers;
-  /** The main chain as stored, after genesis, oldest first. */
+  archive?: HeaderArchive;
+  /** Nothing is known of blocks up to here: the node started from a checkpoint. */
+  baseHeight?: number;
+  /** The main chain as stored, after the archive's top or the genesis, oldest first. */
   headers: SignedHeader[];
   finalHeight: number;
   /** Public key of the account; null: this node is nobody's. */
@@ -40,6 +47,8 @@ export interface LightCoreOptions {
 export interface LightCore extends Core {
   /** What was proven of a block that was learnt lately. */
   facts(idHex: string): BlockFacts | undefined;
+  /** `NO_ACCOUNT` until the node's key is known to be a member's. */
+  account(): number;
 }
 
 /** Blocks below the tip of which everything is at hand; the store has the facts of the others. */
@@ -56,6 +65,7 @@ export function createLightCore(options: LightCoreOptions): LightCore {
     chain: lightChain(machine),
     mempool,
     facts: (idHex) => machine.blocks.get(idHex)?.facts ?? undefined,
+    account: () => machine.account ?? NO_ACCOUNT,
     sync: { peerCount: () => peers.size },
     clockMs: () => clockMs(machine),
     mining: () => false,
@@ -72,7 +82,9 @@ export function createLightCore(options: LightCoreOptions): LightCore {
     step(event, now) {
       machine.now = now;
       machine.effects = [];
+      forget(machine);
       handle(machine, event);
+      catchUp(machine);
       advance(machine);
       const full = [...peers.values()].sort((a, b) => (a.peer < b.peer ? -1 : 1));
       submitDue(machine, full);
@@ -85,12 +97,14 @@ export function createLightCore(options: LightCoreOptions): LightCore {
 
 function createMachine(options: LightCoreOptions): LightMachine {
   const { rules, genesis, genesisState, headers, finalHeight, members, accountKey, rng } = options;
-  const { transactionsRoot, receiptsRoot, stateRoot, minersRoot } = (headers.at(-1) ?? genesis.signedHeader)
-    .header.body;
-  const state = headers.length === 0 ? genesisState : memberState(members, rules.genesisRoot);
+  const last = headers.at(-1) ?? options.archive?.top().signed ?? genesis.signedHeader;
+  const { height, transactionsRoot, receiptsRoot, stateRoot, minersRoot } = last.header.body;
+  const state = height === 0 ? genesisState : memberState(members, rules.genesisRoot);
   const roots = { transactionsRoot, receiptsRoot, stateRoot, minersRoot };
   const execution = { state, receipts: emptyReceipts(), ...roots };
-  const chain = createChain(rules, { genesis, headers, execution, finalHeight }, { execute: never });
+  const { archive, baseHeight = 0 } = options;
+  const start = { genesis, archive, headers, execution, finalHeight, baseHeight };
+  const chain = createChain(rules, start, { execute: never });
   const begin = chain.tip();
   const first = {
     node: begin,
@@ -106,7 +120,7 @@ function createMachine(options: LightCoreOptions): LightMachine {
     stats: noStats(),
     accountKey,
     peers: new Map(),
-    blocks: new Map([[begin.idHex, { ...first, hasState: headers.length === 0, reportedBy: null }]]),
+    blocks: new Map([[begin.idHex, { ...first, hasState: height === 0, reportedBy: null }]]),
     sending: new Map(),
     asked: new Map(),
     corrected: [],
@@ -117,6 +131,7 @@ function createMachine(options: LightCoreOptions): LightMachine {
     effects: [],
     nextRequestId: 1,
     nextBatch: 1,
+    trimmedAtBatch: 1,
   };
 }
 
@@ -162,6 +177,21 @@ function handle(machine: LightMachine, event: CoreEvent): void {
   }
 }
 
+/**
+ * Full nodes prove the state of their tip only. Far behind it, blocks are stored without a state, as after a restart,
+ * and without a notice, whose listeners need one.
+ */
+function catchUp(machine: LightMachine): void {
+  const { chain } = machine;
+  const best = chain.bestHeader();
+  if (best.height - chain.tip().height < DEFAULT_LIMITS.headersAhead || hasState(machine, best)) return;
+  const blocks = chain.advance(() => true).connected.map((node) => machine.blocks.get(node.idHex)!);
+  const { execution } = machine.blocks.get(chain.tip().idHex)!;
+  Object.assign(execution, { state: memberState(machine.members, chain.rules.genesisRoot) });
+  settle(machine, blocks, []);
+  persist(machine, blocks);
+}
+
 /** Moves to the best branch once the state after its last block is known, and tells what has changed. */
 function advance(machine: LightMachine): void {
   const { chain, stats } = machine;
@@ -179,8 +209,6 @@ function advance(machine: LightMachine): void {
     const blocks = connected.map((node) => machine.blocks.get(node.idHex)!);
     settle(machine, [...corrected, ...blocks], disconnected);
     tell(machine, [...corrected, ...blocks], disconnected);
-    chain.forget();
-    forget(machine);
   }
   expire(machine);
 }
@@ -212,7 +240,7 @@ function settle(
   for (const notice of left.notices()) emit(machine, { type: 'notify', notice });
 }
 
-function tell(machine: LightMachine, blocks: readonly LightBlock[], disconnected: HeaderNode[]): void {
+function persist(machine: LightMachine, blocks: readonly LightBlock[]): void {
   const { chain } = machine;
   const tip = chain.tip();
   const finalHeight = chain.final().height;
@@ -223,16 +251,32 @@ function tell(machine: LightMachine, blocks: readonly LightBlock[], disconnected
     type: 'persist',
     batch: {
       batch,
-      blocks: blocks.map(({ node, block, execution }) => ({ node, block, receipts: execution.receipts })),
+      // A copy: index entries are cached by block, and a second peer may add transactions to it.
+      blocks: blocks.map(({ node, block, execution }) => ({
+        node,
+        block: { ...block },
+        receipts: execution.receipts,
+      })),
       ...{ snapshots: [], dropSnapshots: [], commit, authored: null, forgetAuthored: [] },
     },
   });
+}
+
+function tell(machine: LightMachine, blocks: readonly LightBlock[], disconnected: HeaderNode[]): void {
+  persist(machine, blocks);
+  const finalHeight = machine.chain.final().height;
   const connected = blocks.map(({ node, block, execution }) => ({ node, block, execution }));
   emit(machine, { type: 'notify', notice: { type: 'tip', connected, disconnected, finalHeight } });
 }
 
-function forget({ chain, blocks }: LightMachine): void {
-  const lowest = Math.min(chain.final().height, chain.tip().height - RECENT_BLOCKS);
+/** Runs at the event after a batch, because the store reads the batch's facts from `blocks`. */
+function forget(machine: LightMachine): void {
+  const { chain, blocks } = machine;
+  if (machine.trimmedAtBatch === machine.nextBatch) return;
+  machine.trimmedAtBatch = machine.nextBatch;
+  chain.forget();
+  const recent = chain.tip().height - RECENT_BLOCKS;
+  const lowest = Math.max(Math.min(chain.final().height, recent), recent - MAX_REORG_DEPTH);
   for (const [idHex, { node }] of blocks) if (node.height < lowest) blocks.delete(idHex);
 }
 

@@ -3,16 +3,19 @@ import fc from 'fast-check';
 import { decodeCommit, encodeCommit } from '../../../node/storage/commit.ts';
 import {
   addressesKey,
+  archiveKeys,
   authoredKey,
   blockKey,
   describeKey,
   headerKey,
+  indexKey,
   metaKey,
   type ParsedKey,
   parseKey,
   receiptsKey,
   snapshotKey,
   tipKey,
+  totalsKey,
 } from '../../../node/storage/layout.ts';
 import { currentLogNumber } from '../../../node/storage/level-manifest.ts';
 import { decodeRecord, encodeRecord, RECORD_OVERHEAD_BYTES } from '../../../node/storage/record.ts';
@@ -110,6 +113,12 @@ function rebuilt(parsed: ParsedKey): Uint8Array {
       return tipKey();
     case 'addresses':
       return addressesKey();
+    case 'index':
+      return indexKey(parsed.term, parsed.height);
+    case 'totals':
+      return totalsKey(parsed.height, parsed.id);
+    case 'archive':
+      return archiveKeys()[0]!;
     case 'meta':
       return metaKey(parsed.name);
   }
@@ -121,6 +130,7 @@ const KEYS = [
   snapshotKey(0, ID),
   receiptsKey(ID),
   authoredKey(ID),
+  indexKey(ID.subarray(0, 6), 7),
   tipKey(),
   addressesKey(),
   metaKey('layout-version'),
