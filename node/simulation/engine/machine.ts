@@ -1,21 +1,18 @@
 /** One simulated computer: drives a core as the daemon's runtime does, with the daemon's own reading and writing of the chain. */
 
-import { finalityOf } from '../../consensus/finality.ts';
 import type { CoreEvent, Effect, Notice } from '../../core/events.ts';
-import { createCore } from '../../core/node.ts';
+import { ifReadable } from '../../core/header-archive.ts';
 import { isMoreToWrite } from '../../host/runtime.ts';
 import { encodeOnce, encodeShared, shareDecoded } from '../../protocol/codec.ts';
 import { Block, type Block as BlockValue } from '../../protocol/types.ts';
 import { BlocksAnswer, MAX_ANSWER_BYTES } from '../../protocol/wire.ts';
-import { createChainStore } from '../../services/chain/chain-store.ts';
-import { loadChain, mayHaveLost } from '../../services/chain/load-chain.ts';
-import { restoreChain } from '../../services/chain/restore.ts';
 import { checkRecords, unreadOf } from '../../services/chain/stored-records.ts';
 import { createRetryingStore, isLackOfSpace, type RetryingStore } from '../../storage/retrying-store.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
 import { createSimClock } from './clock.ts';
 import { createSimDisk } from './disk.ts';
 import { mine, scheduleMining } from './miner.ts';
+import { restoreMachine } from './restore.ts';
 import {
   isUnasked,
   isWaiting,
@@ -69,37 +66,23 @@ export function createMachine(world: World, index: number, seed: bigint, options
 
 /** Starts the node from what its disk holds. */
 export async function boot(machine: Machine): Promise<void> {
-  const { world, options } = machine;
+  const { world } = machine;
   const raw = openRetryingStore(machine);
-  const loaded = await loadChain(raw, world.beginning.block.signedHeader, {
-    finality: finalityOf(world.rules.genesis),
-    member: options.miner?.member ?? null,
-  });
-  machine.store = createChainStore(raw, loaded.sequence);
+  const { loaded, store, core } = await restoreMachine(machine, raw);
+  machine.store = store;
+  machine.core = core;
   machine.unasked = [];
   raw.onWaiting((cause) => {
     if (world.eager) mine(machine);
     else scheduleMining(machine);
     if (cause === null) for (const effect of machine.unasked.splice(0)) request(machine, effect);
   });
-  machine.core = createCore({
-    rules: world.rules,
-    ...restoreChain(world.beginning, loaded.stored),
-    snapshotHeights: loaded.snapshotHeights,
-    damagedHeights: loaded.damagedHeights,
-    miner: options.miner && { ...options.miner, ownBlocks: loaded.ownBlocks, signedUpTo: loaded.signedUpTo },
-    mining: world.eager,
-    isDamaged: mayHaveLost(loaded, { genesis: world.rules.genesis, nowMs: wallMs(machine) }),
-    rng: machine.rng,
-    limits: world.limits,
-    keepBlocks: options.keepBlocks ?? null,
-    fromSnapshot: options.fromSnapshot ?? false,
-    execute: world.executions.of(machine.index),
-  });
   machine.boots++;
   world.trace.add(`boot ${machine.index} ${machine.core.chain.tip().idHex};`);
   world.observer.onBoot?.(machine, loaded);
-  const late = await checkRecords(raw, unreadOf(machine.core.chain, loaded.unreadTo));
+  // The daemon's scrub, which repairs archived headers, is not simulated.
+  const unread = ifReadable(() => unreadOf(core.chain, loaded.unreadTo));
+  const late = unread ? await checkRecords(raw, unread) : [];
   deliver(machine, { type: 'wake' });
   for (const { what, height } of late) {
     if (what === 'block' && height !== null) deliver(machine, { type: 'damaged', height });

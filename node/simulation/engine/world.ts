@@ -27,6 +27,8 @@ export interface SimNodeOptions {
   /** As the settings of the daemon. */
   keepBlocks?: number | null;
   fromSnapshot?: boolean;
+  /** Archives old headers, as the daemon does. Slower: such nodes cannot share header objects. */
+  archives?: boolean;
   /** What this node does instead of what an honest one does. */
   adversary?: Adversary | undefined;
 }

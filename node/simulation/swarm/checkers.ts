@@ -108,6 +108,7 @@ export function createCheckers(
       },
       onBoot(machine, loaded) {
         watch.sequences.set(machine.index, loaded.sequence);
+        if (machine.core!.chain.archivedHeight() > 0) ledger.coverage['restarts-from-archive']++;
         checkDurable(watch, machine, loaded);
         checkPromises(watch, machine, ledger);
         if (!honest(machine)) return;

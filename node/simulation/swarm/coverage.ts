@@ -16,6 +16,9 @@ export const SITUATIONS = [
   'crashes-before-activation-final',
   'restarts-behind-activation',
   'pruned-restarts-after-activation',
+  'admissions',
+  'departures',
+  'restarts-from-archive',
   ...MINER_SITUATIONS,
 ] as const;
 export type Coverage = Record<(typeof SITUATIONS)[number], number>;

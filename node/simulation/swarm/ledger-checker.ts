@@ -2,6 +2,7 @@
 import type { Execution } from '../../consensus/apply-block.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { isMinerChange } from '../../market/rules/authorities.ts';
+import { STATUS } from '../../protocol/membership.ts';
 import type { Block } from '../../protocol/types.ts';
 import { equalBytes } from '../../util/bytes.ts';
 import type { Machine, World } from '../engine/world.ts';
@@ -177,6 +178,9 @@ function linkOf(
   return { ...own, standing, parent: before.link };
 }
 
+const departed = ({ members }: ReferenceState): number =>
+  members.filter(({ status }) => status === STATUS.left).length;
+
 function judge(machine: Machine, given: Judging, report: Checkers['report']): Judged {
   const { before, node, block } = given;
   const { genesis } = machine.world.document;
@@ -209,6 +213,8 @@ function judge(machine: Machine, given: Judging, report: Checkers['report']): Ju
     const version = result.state.extension === null ? 5 : 6;
     if (body.version !== version) report('header', machine, `block ${height}: its version is not ${version}`);
     if (version === 6) given.coverage['version-6-blocks']++;
+    given.coverage.admissions += result.state.members.length - before.state.members.length;
+    given.coverage.departures += departed(result.state) - departed(before.state);
     next.state = result.state;
   } catch (error) {
     report('validity', machine, `block ${node.height}: ${(error as Error).message}`);

@@ -1,6 +1,7 @@
 /** A run of the simulation as data: everything that a seed decides in advance, so that a failure can be made smaller. */
 import * as z from 'zod';
 import { quorumOf } from '../../consensus/finality.ts';
+import { HEADER_WINDOW } from '../../services/chain/archive/window.ts';
 
 const node = z.int().min(0).max(255);
 const ms = z.number().min(0);
@@ -125,6 +126,14 @@ export const Plan = z.strictObject({
   faults: z.array(Fault),
 });
 export type Plan = z.infer<typeof Plan>;
+
+const MAX_ARCHIVING_NODES = 16;
+
+/** Only where the chain outgrows the header window. Version 5 plans keep their released traces. */
+export function archivesHeaders({ protocol, upgrade, nodes, safetyMs, spacingMs }: Plan): boolean {
+  const isLong = safetyMs / spacingMs > HEADER_WINDOW;
+  return isLong && nodes <= MAX_ARCHIVING_NODES && (protocol === 6 || upgrade !== null);
+}
 
 /** Miners that may break every rule without two conflicting blocks becoming final: quorums share more than these. */
 export function toleratedMiners(miners: number): number {

@@ -17,7 +17,7 @@ import { type Coverage, countActivations } from './coverage.ts';
 import { type FaultCounts, type FaultPlayer, hashRate, noFaults, playFaults } from './faults.ts';
 import { checkLiveness } from './liveness.ts';
 import { checkHandover, minerDecrees, withRecovery } from './miner-changes.ts';
-import { type Plan, PRUNING_NODE } from './plan.ts';
+import { archivesHeaders, type Plan, PRUNING_NODE } from './plan.ts';
 
 export interface RunResult {
   seed: string;
@@ -183,6 +183,7 @@ function nodesOf(plan: Plan, community: SimCommunity, twins: readonly number[]):
       hashesPerSecond: hashRate(plan, member),
       clock: plan.clocks[clock] ?? { offsetMs: 0, driftPpm: 0 },
       adversary: kind === undefined ? undefined : createAdversary(kind),
+      archives: archivesHeaders(plan),
       keepBlocks: member === PRUNING_NODE && BigInt(plan.seed) % 2n === 1n ? KEPT_BLOCKS : null,
     };
   };

@@ -87,7 +87,18 @@ describe('the swarm', () => {
     expect(report.blocks).toBeGreaterThan(500);
     expect(report.nodeHours).toBeGreaterThan(10);
     expect(FAULT_CLASSES.filter((name) => report.faults[name] > 0).length).toBeGreaterThan(18);
-    expect(SITUATIONS.filter((name) => report.coverage[name] === 0)).toEqual(MINER_SITUATIONS);
+    expect(SITUATIONS.filter((name) => report.coverage[name] === 0)).toEqual([
+      'restarts-from-archive',
+      ...MINER_SITUATIONS,
+    ]);
+  });
+
+  it('breaks no invariant while nodes archive headers', async () => {
+    const { violations, coverage } = await runPlan(
+      drawPlan(1n, { nodes: 4, pace: 'pilot', everything: true }),
+    );
+    expect(violations).toEqual([]);
+    expect(coverage['restarts-from-archive']).toBeGreaterThan(0);
   });
 
   it('breaks no invariant while miners change or recover', async () => {
