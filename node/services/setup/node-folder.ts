@@ -1,6 +1,6 @@
 /** Creates a node's data folder: genesis, configuration and keys. */
 import { mkdirSync } from 'node:fs';
-import { setHasher } from '@chainsafe/persistent-merkle-tree';
+import { hasher as installed, setHasher } from '@chainsafe/persistent-merkle-tree';
 import { hasher } from '@chainsafe/persistent-merkle-tree/hasher/as-sha256';
 import { dataFolder } from '../../config/data-folder.ts';
 import type { NodeConfig, NodeKeys } from '../../config/node-config.ts';
@@ -13,7 +13,8 @@ import { WattmeshError } from '../../util/errors.ts';
 /** The text of `genesis.json`: the genesis with the nonce of its block. Throws the genesis rule that is broken. */
 export function genesisFileText(genesis: Genesis, options: { development: boolean }): string {
   requireGenesis(genesis, options);
-  setHasher(hasher);
+  // The library's default is too slow for the nonce search; a faster hasher stays.
+  if (installed.name === 'noble') setHasher(hasher);
   const block = createGenesisBlock(genesis, createGenesisState(genesis));
   return genesisToJson({ genesis, nonce: block.signedHeader.header.nonce });
 }
