@@ -167,6 +167,12 @@ function scheduleRepair(repair: RepairState, delayMs: number): void {
   repair.timer.unref();
 }
 
+/** A chain that fits the window is verified whole. A longer one is scrubbed, so only lost receipts need execution. */
+function executeUpTo(chain: Core['chain'], open: readonly DamageRecord[]): number {
+  if (chain.archivedHeight() === 0) return chain.tip().height;
+  return open.reduce((to, { what, height }) => (what === 'receipts' ? Math.max(to, height ?? 0) : to), 0);
+}
+
 /** Writes anew what executing the chain again gives; true when there is nothing more that can be done. */
 async function mend(repair: RepairState): Promise<boolean> {
   const { core, store, log, records } = repair;
@@ -174,7 +180,7 @@ async function mend(repair: RepairState): Promise<boolean> {
   const highest = Math.max(0, ...open.map((record) => record.height ?? 0));
   // Bodies are still on their way from peers.
   if (core.repairsLeft() > 0 || core.chain.tip().height < highest) return false;
-  const result = await verifyChain(core.chain, store, { to: core.chain.tip().height, mend: true });
+  const result = await verifyChain(core.chain, store, { to: executeUpTo(core.chain, open), mend: true });
   if (!result.ok) {
     if (note(repair, result)) return false;
     // The scrub repairs the header, then schedules another run.

@@ -1,7 +1,7 @@
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { finalityOf } from '../../../consensus/finality.ts';
 import type { HeaderNode } from '../../../consensus/header-chain.ts';
-import { SILENT, startTestNode, until } from '../../../host/testing/node.ts';
+import { createTestPeer, SILENT, startTestNode, until } from '../../../host/testing/node.ts';
 import type { Store } from '../../../storage/interface.ts';
 import {
   archiveKeys,
@@ -43,7 +43,7 @@ import { createScrub } from './scrub.ts';
 const TIP = 2100;
 /** (2100 - 1536) rounded down to a multiple of 64. */
 const TOP = 512;
-const { nodes, peerAt } = makeLongChain(TIP, inTurn);
+const { nodes, blocks, peerAt } = makeLongChain(TIP, inTurn);
 const finality = finalityOf(rules.genesis);
 const fullRecords = new Map<string, Uint8Array>();
 const lightRecords = new Map<string, Uint8Array>();
@@ -234,6 +234,23 @@ describe('the scrub', () => {
     await stop();
     expect(repair.damage()).toHaveLength(keys.length);
     expect(differing()).toEqual([]);
+  });
+
+  it.each([
+    ['a block without executing any', [block(300)], 0],
+    ['receipts by executing no later block', [block(5), receipts(10)], 10],
+  ])('repairs %s', async (_, keys, executed) => {
+    const { store, differing } = corrupt(fullRecords, keys);
+    const node = await openFull(store);
+    const info = vi.spyOn(SILENT, 'info');
+    onTestFinished(() => info.mockRestore());
+    const answer = createTestPeer({ tip: () => nodes[TIP]!, block: (idHex) => blocks.get(idHex) });
+    const { repair, stop } = startTestNode(node, { peer: answer });
+    await until('the repair', () => repair.hasReadAll() && repair.damage().every(({ repaired }) => repaired));
+    await stop();
+    expect(differing()).toEqual([]);
+    const runs = info.mock.calls.filter(([, message]) => message === 'all records repaired');
+    expect(Math.max(0, ...runs.map(([{ checked }]) => checked))).toBe(executed);
   });
 
   it('fetches a header that is lost with its block and segment', async () => {

@@ -84,7 +84,7 @@ export function makeLongChain(length: number, authorAt: (height: number) => numb
     const answer = createTestPeer({ tip: () => nodes[height]!, block: (idHex) => blocks.get(idHex) });
     return async (protocol, bytes) => answer(protocol, bytes);
   };
-  return { nodes, peerAt };
+  return { nodes, blocks, peerAt };
 }
 
 /** A full node as a peer. */
