@@ -45,6 +45,12 @@ describe.each(releasedVersions())('the files of release %s', (version) => {
     expect(await differences('readings', stoppedMs + DOWNTIME_MS)).toEqual([]);
   });
 
+  if ('joined' in answers) {
+    it('starts a node that joined from a checkpoint', async () => {
+      expect(await differences('joined')).toEqual([]);
+    });
+  }
+
   it.each<[string, ProbeName]>([
     ['exports the readings before any start', 'readings'],
     ['decrypts the keys', 'keys'],

@@ -9,6 +9,8 @@ export const FIXTURES = fileURLToPath(new URL('./fixtures', import.meta.url));
 /** Data folders, relative to an unpacked fixture. */
 export const MINER = { dir: 'net/nodes/n01', member: 'p-0000' };
 export const LIGHT = { dir: 'net/nodes/n11', member: 'p-0010' };
+/** Started from a checkpoint, so it cannot derive its archive again. Not in release 0.1.0. */
+export const JOINED = { dir: 'joined', member: 'p-0002' };
 /** The node in `backup.json`; its keys are encrypted. */
 export const BACKED_UP = { dir: 'encrypted', member: 'p-0001' };
 export const GENESIS = `${MINER.dir}/genesis.json`;

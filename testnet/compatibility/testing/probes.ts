@@ -1,6 +1,6 @@
 /** Uses a fixture as its owner would. The recorder runs these probes with the release, the test with the current build. */
 import { randomBytes } from 'node:crypto';
-import { cpSync, readdirSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { connectAsync } from 'mqtt';
@@ -8,7 +8,7 @@ import { identityFromSeed } from '../../../node/p2p/identity.ts';
 import { WattmeshError } from '../../../node/util/errors.ts';
 import { type Daemon, until } from '../../testing/daemon.ts';
 import { fieldPaths, type Names } from './compare.ts';
-import { BACKED_UP, GENESIS, LIGHT, MINER, PASSWORD_FILE } from './fixture.ts';
+import { BACKED_UP, GENESIS, JOINED, LIGHT, MINER, PASSWORD_FILE } from './fixture.ts';
 import type { Program } from './program.ts';
 
 export interface Answers {
@@ -56,7 +56,7 @@ function miner(program: Program): Promise<Answers> {
 }
 
 /** Copies a data folder under a peer id that is in no address book, so that no node dials a recorded port for it. */
-function copyAsNewPeer(program: Program, dataDir: string): { dir: string; peerId: string } {
+export function copyAsNewPeer(program: Program, dataDir: string): { dir: string; peerId: string } {
   const seed = randomBytes(32);
   const { peerId } = identityFromSeed(seed);
   const dir = `${dataDir}-${peerId}`;
@@ -77,7 +77,7 @@ async function hasTip(node: Daemon, hash: string): Promise<boolean> {
 }
 
 /** Runs `use` once the node has the tip of the miner in `minerDir`, its only peer. */
-function withFollower<T>(
+export function withFollower<T>(
   program: Program,
   minerDir: string,
   follower: { dir: string; peerId: string; settings?: string[] },
@@ -105,6 +105,22 @@ async function light(program: Program): Promise<Answers> {
     memberValues(node, LIGHT.member),
   );
   return { values: { alone, connected } };
+}
+
+/** Without peers, so that nothing can be downloaded again. */
+async function joined(program: Program): Promise<Answers> {
+  if (!existsSync(join(program.folder, JOINED.dir))) return {};
+  return program.withNode(JOINED.dir, [], async (node) => {
+    const { durationMs, ...verified } = await node.call('chain_verify');
+    return {
+      values: {
+        tip: await tipOf(node),
+        verified,
+        checkpoint: await node.call('chain_getCheckpoint', {}),
+        balance: (await node.call('prosumer_get', { id: JOINED.member })).balanceNanoEur,
+      },
+    };
+  });
 }
 
 /** Every stored reading, as `data export` gives it. */
@@ -230,5 +246,5 @@ async function studyOutputs(program: Program): Promise<Answers> {
   return { names };
 }
 
-export const PROBES = { miner, light, readings, keys, proofs, backup, nodeOutputs, studyOutputs };
+export const PROBES = { miner, light, joined, readings, keys, proofs, backup, nodeOutputs, studyOutputs };
 export type ProbeName = keyof typeof PROBES;

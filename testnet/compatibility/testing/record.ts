@@ -1,7 +1,7 @@
 /**
  * Records the fixture of a release.
  *
- * Usage: npx tsx testnet/compatibility/testing/record.ts BUILT_CHECKOUT [--testnet FINISHED_RUN]
+ * Usage: npx tsx testnet/compatibility/testing/record.ts BUILT_CHECKOUT [--name FOLDER] [--testnet FINISHED_RUN]
  *
  * An existing files.zip is kept; only the release's answers and names are recorded again.
  */
@@ -15,6 +15,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -27,6 +28,7 @@ import { withoutProse } from './compare.ts';
 import {
   BACKED_UP,
   FIXTURES,
+  JOINED,
   LIGHT,
   MINER,
   PASSWORD_FILE,
@@ -34,11 +36,12 @@ import {
   readRecorded,
   unpackFixture,
 } from './fixture.ts';
-import { type Answers, PROBES } from './probes.ts';
+import { type Answers, copyAsNewPeer, PROBES, withFollower } from './probes.ts';
 import { createProgram, type Program } from './program.ts';
 import { readSurface } from './surface.ts';
 
-const TESTNET_COMMAND = 'testnet run --preset demo --seed 42 --prosumers 2 --steps 6';
+/** Long enough to finalise block 128, the first checkpoint that contains an archive segment. */
+const TESTNET_COMMAND = 'testnet run --preset demo --seed 42 --prosumers 2 --steps 12';
 /** Logs and process state. LevelDB's numbered `.log` files are data. */
 const TRANSIENT = /(^|\/)([a-z]+\.log|LOG(\.old)?|LOCK|token|(running|process)\.json)$|^(state|data)\//;
 const DATABASE = /^(net\/nodes\/[^/]+)\/(chain|headers|readings)\//;
@@ -60,6 +63,25 @@ async function writeProofs(program: Program): Promise<void> {
     await program.run(`proof clearing ${target} --out proof-clearing.json`);
     await program.run(`audit export --member ${MINER.member} ${target} --out audit.json`);
   });
+}
+
+async function writeJoined(program: Program): Promise<void> {
+  const source = copyAsNewPeer(program, MINER.dir);
+  const { checkpoint, height } = await program.withNode(source.dir, [], ({ call }) =>
+    call('chain_getCheckpoint', {}),
+  );
+  ok(height >= 128, 'the testnet must finalise block 128: record again');
+  const joiner = copyAsNewPeer(program, 'net/nodes/n03');
+  const path = (dir: string) => join(program.folder, dir);
+  for (const store of ['chain', 'readings']) rmSync(path(`${joiner.dir}/${store}`), { recursive: true });
+  await withFollower(
+    program,
+    source.dir,
+    { ...joiner, settings: [`chain.checkpoint=${checkpoint}`] },
+    async () => {},
+  );
+  renameSync(path(joiner.dir), path(JOINED.dir));
+  rmSync(path(source.dir), { recursive: true });
 }
 
 /** Covers both key derivation functions. */
@@ -95,12 +117,13 @@ function archive(folder: string, testnetDir: string, checkout: string): Uint8Arr
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { testnet: { type: 'string' } },
+  options: { name: { type: 'string' }, testnet: { type: 'string' } },
 });
-ok(positionals.length === 1, 'usage: record.ts BUILT_CHECKOUT [--testnet FINISHED_RUN]');
+ok(positionals.length === 1, 'usage: record.ts BUILT_CHECKOUT [--name FOLDER] [--testnet FINISHED_RUN]');
 const checkout = resolve(positionals[0]!);
 const { version } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')) as { version: string };
-const out = join(FIXTURES, version);
+const fixture = values.name ?? version;
+const out = join(FIXTURES, fixture);
 const save = (name: string, value: unknown) =>
   writeFileSync(join(out, `${name}.json`), JSON.stringify(value));
 
@@ -114,6 +137,7 @@ async function recordFiles(folder: string): Promise<void> {
   writeFileSync(join(folder, 'net/testnet.json'), JSON.stringify(state));
   const stoppedMs = Math.ceil(statSync(join(testnetDir, 'summary.json')).mtimeMs);
   await writeProofs(createProgram(checkout, folder, stoppedMs));
+  await writeJoined(createProgram(checkout, folder, stoppedMs));
   await writeKeys(program);
   for (const name of ['rule-pay-as-bid.mjs', 'strategy-patient.mjs']) {
     cpSync(join(checkout, 'docs/examples', name), join(folder, name));
@@ -127,12 +151,12 @@ async function recordFiles(folder: string): Promise<void> {
 const scratch = mkdtempSync(join(tmpdir(), 'wattmesh-record-'));
 try {
   if (!existsSync(join(out, 'files.zip'))) await recordFiles(mkdtempSync(join(scratch, 'files-')));
-  const { stoppedMs } = readRecorded<Release>(version, 'release');
+  const { stoppedMs } = readRecorded<Release>(fixture, 'release');
   const answers: Record<string, Answers> = {};
   for (const [name, probe] of Object.entries(PROBES)) {
     process.stderr.write(`recording ${name}\n`);
     const folder = join(scratch, name);
-    unpackFixture(version, folder);
+    unpackFixture(fixture, folder);
     const found = await probe(createProgram(checkout, folder, stoppedMs));
     answers[name] = { ...found, values: withoutProse(found.values ?? {}) };
   }
