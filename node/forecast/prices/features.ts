@@ -17,7 +17,7 @@ export const FIRST_ROW = SPREAD_DAYS;
 const SPREAD_FLOOR_SHARE = 0.02;
 const SPREAD_FLOOR = 0.5;
 /** Days that the scale of exogenous forecasts is read from. */
-const SCALE_DAYS = 1456;
+export const SCALE_DAYS = 1456;
 const YEAR_DAYS = 365.25;
 
 /** Where a day's prices lie: asinh((price - level) / spread) is what models see and forecast. */

@@ -6,11 +6,13 @@ import { type HolidayCalendar, holidaysOf } from './holidays.ts';
 import { createIntervals } from './intervals.ts';
 import { createLiveTable } from './live-table.ts';
 import { centralEuropeanClock, HOURS, type LocalPeriod, type PriceTable, slotMeans } from './market-days.ts';
-import { createPriceModel, LIVE_OPTIONS } from './model.ts';
+import { createPriceModel, historyDays, LIVE_OPTIONS } from './model.ts';
 import { shippedForecast } from './shipped.ts';
 
 /** What is left of the error of the last known hour, hour by hour, in the rest of its day. */
 const ERROR_DECAY = 0.85;
+/** Days that no forecast reads go in batches, because a model is calibrated again afterwards. */
+const FORGOTTEN_AT_ONCE = 91;
 /** Days over which a typical course is moved to the level of what was observed. */
 const LEVEL_DAYS = 7;
 
@@ -103,6 +105,15 @@ function simpleHours(
   return hours.map((hour) => typical(row, hour) + difference / count);
 }
 
+function typicalByRow(table: PriceTable, typicalAt: PriceForecasterOptions['typicalEurPerMwh']) {
+  if (typicalAt === undefined) return null;
+  return (row: number, hour: number): number => {
+    const localMs = (table.firstDay + row) * 24 * HOUR_MS + hour * HOUR_MS;
+    // The offset an hour before: which of two it is matters in two nights of the year.
+    return typicalAt(localMs - centralEuropeanTime(localMs - HOUR_MS).offsetMs);
+  };
+}
+
 /**
  * An online forecaster of hourly prices by local day (Central European time). It begins with shipped weights after a week,
  * learns once a day from finished days when there are 63 of them, goes
@@ -114,21 +125,15 @@ export function createPriceForecaster(options: PriceForecasterOptions = {}): Pri
   const live = createLiveTable(centralEuropeanClock);
   const holidays = holidaysOf(options.holidays ?? 'italy');
   const models = options.models ?? LIVE_OPTIONS;
-  const model = models.length === 0 ? null : createPriceModel(live.table, holidays, models);
+  const newModel = () => (models.length === 0 ? null : createPriceModel(live.table, holidays, models));
+  let model = newModel();
   const intervals = createIntervals();
   let endMs: number | null = null;
   let today: { readonly row: number; readonly hours: readonly number[] } | null = null;
   /** Null: to be made when it is asked for. */
   let coming: readonly PriceForecast[] | null = null;
 
-  const typical =
-    options.typicalEurPerMwh === undefined
-      ? null
-      : (row: number, hour: number): number => {
-          const localMs = (live.table.firstDay + row) * 24 * HOUR_MS + hour * HOUR_MS;
-          // The offset an hour before: which of two it is matters in two nights of the year.
-          return options.typicalEurPerMwh!(localMs - centralEuropeanTime(localMs - HOUR_MS).offsetMs);
-        };
+  const typical = typicalByRow(live.table, options.typicalEurPerMwh);
 
   /** Closes days before `row` and learns from the error of the one that was forecast. */
   const finishDays = (row: number): void => {
@@ -138,6 +143,14 @@ export function createPriceForecaster(options: PriceForecasterOptions = {}): Pri
     const { hours } = today;
     intervals.observe(known.map((price, hour) => (price === null ? Number.NaN : price - hours[hour]!)));
     today = null;
+  };
+
+  const forgetOldDays = (): void => {
+    const days = live.finished - historyDays(models);
+    if (days < FORGOTTEN_AT_ONCE) return;
+    live.forget(days);
+    today &&= { ...today, row: today.row - days };
+    model = newModel();
   };
 
   const forecast = (): PriceForecast[] => {
@@ -182,6 +195,7 @@ export function createPriceForecaster(options: PriceForecasterOptions = {}): Pri
       endMs = Math.max(endMs ?? startUtcMs, startUtcMs + lengthMs);
       const row = centralEuropeanClock(startUtcMs).day - live.table.firstDay;
       finishDays(row);
+      forgetOldDays();
       coming = null;
       return true;
     },

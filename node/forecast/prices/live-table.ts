@@ -17,6 +17,8 @@ export interface LiveTable {
   put(period: PricePeriod): boolean;
   /** Closes all days before `row`: what is missing is filled and no longer changes. */
   finish(row: number): void;
+  /** Removes the first `days` rows, which must be closed; the others are numbered anew. */
+  forget(days: number): void;
   /** Rows that are closed. */
   readonly finished: number;
   /** Replaces an unfinished day's hours; what is traded stays as it is. */
@@ -92,6 +94,16 @@ export function createLiveTable(clock: LocalClock): LiveTable {
         table.isFilled[finished] = fillRow(table.slots, finished).longest > 4 ? 1 : 0;
         setHours(finished);
       }
+    },
+    forget(days) {
+      table.hourly = table.hourly.slice(days * HOURS);
+      table.slots = table.slots.slice(days * SLOTS);
+      table.isFine = table.isFine.slice(days);
+      table.isFilled = table.isFilled.slice(days);
+      table.periods.splice(0, days);
+      table.firstDay += days;
+      table.days -= days;
+      finished -= days;
     },
     supposeHours(row, hours) {
       growTo(row + 2);

@@ -12,7 +12,7 @@ import {
   writeRow,
 } from './calibration.ts';
 import { createExpert } from './expert.ts';
-import { FIRST_ROW, fromModel } from './features.ts';
+import { FIRST_ROW, fromModel, SCALE_DAYS } from './features.ts';
 import type { Holidays } from './holidays.ts';
 import { HOURS, type PriceTable } from './market-days.ts';
 import {
@@ -84,6 +84,18 @@ export const LIVE_OPTIONS: readonly ModelOptions[] = [
 const MIN_TRAINING_DAYS = 35;
 /** The first row that can be forecast. */
 export const FIRST_FORECAST_ROW = FIRST_ROW + MIN_TRAINING_DAYS;
+
+/** Days before a row on which its forecast can depend, under these models or the shipped weights. */
+export function historyDays(options: readonly ModelOptions[]): number {
+  const windows = options.flatMap((one) => [
+    ...one.ridgeWindows,
+    ...one.lassoWindows,
+    ...one.kernelWindows,
+    ...one.expertWindows,
+    one.frame === 'steady' ? SCALE_DAYS : 0,
+  ]);
+  return FIRST_FORECAST_ROW + EPOCH_DAYS + Math.max(0, ...windows);
+}
 
 const ALL_HOURS = Array.from({ length: HOURS }, (_, hour) => hour);
 
