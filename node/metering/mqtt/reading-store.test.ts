@@ -352,6 +352,24 @@ describe('a step', () => {
       expect(await again.closeStep('m1', STEP)).toEqual(close);
       await again.close();
     }));
+
+  it('is deleted with its telemetry, once the chain has settled a later one', () =>
+    withFolder(async (dir) => {
+      const store = await openStore(dir);
+      const steps = [1, 2, 3, 4, 5, 6];
+      for (const n of steps) await store.add(readingOf(n), ARRIVAL);
+      const closeAndList = async (step: number, keepFromStep: number) => {
+        await store.closeStep('m1', { step, fromMs: T0, untilMs: T0 + 2000 * step, keepFromStep });
+        const closes = await Promise.all(steps.map((each) => store.closeOf('m1', each)));
+        return closes.flatMap((close) => close?.step ?? []);
+      };
+      for (const step of [1, 2, 3]) await closeAndList(step, step - 1);
+      expect(await closeAndList(4, 3)).toEqual([1, 2, 3, 4]);
+      await store.prune('m1', T0 + 2000 * 4);
+      expect(await closeAndList(5, 2)).toEqual([2, 3, 4, 5]);
+      expect(await closeAndList(6, 5)).toEqual([4, 5, 6]);
+      await store.close();
+    }));
 });
 
 describe('the telemetry root', () => {

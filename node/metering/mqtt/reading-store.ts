@@ -56,8 +56,11 @@ export interface ReadingStore {
   lastClose(meterId: string): StepClose | null;
   /** The readings that a close stands on: exactly those under its root. */
   telemetryOf(close: StepClose): Promise<StoredReading[]>;
-  /** Forgets readings measured before an instant, except the newest and those of steps not closed yet; how many. */
-  prune(meterId: string, beforeMs: number): Promise<number>;
+  /**
+   * Forgets readings measured before an instant, except the newest and those of steps not closed yet; how many.
+   * `isReported: false` is for a meter whose steps nobody closes.
+   */
+  prune(meterId: string, beforeMs: number, options?: { isReported: boolean }): Promise<number>;
   /** Messages put aside, oldest first. */
   refused(): Promise<Refused[]>;
   counters(): Counters;
@@ -144,23 +147,33 @@ export async function openReadingStore(options: ReadingStoreOptions): Promise<Re
   return createReadingStore(holder, listeners);
 }
 
-async function prune(parts: StoreParts, meterId: string, beforeMs: number): Promise<number> {
+/** Deletions per write, so that a backlog of years needs no more memory than that of minutes. */
+const PRUNED_AT_ONCE = 4096;
+
+async function prune(
+  parts: StoreParts,
+  meterId: string,
+  beforeMs: number,
+  isReported: boolean,
+): Promise<number> {
   const state = parts.stateOf(meterId);
-  const { latest, lastClose, prunedThrough } = state;
-  if (latest === null || lastClose === null) return 0;
-  const ops: Op[] = [];
-  let through = prunedThrough;
-  const range = { after: through, through: Math.min(latest.sequence, lastClose.sequence) - 1 };
-  for await (const reading of readingsBetween(parts, meterId, range)) {
-    if (reading.atMs >= beforeMs) break;
-    ops.push({ type: 'del', key: readingKey(meterId, reading.sequence) });
-    through = reading.sequence;
-  }
-  if (ops.length === 0) return 0;
+  const needed = isReported ? state.lastClose : state.latest;
+  if (state.latest === null || needed === null) return 0;
+  const last = Math.min(state.latest.sequence, needed.sequence) - 1;
   const key = pruneKey(meterId);
-  state.prunedThrough = through;
-  await parts.group.commit([...ops, { type: 'put', key, value: encodeJson(key, through) }]);
-  return ops.length;
+  for (let count = 0; ; ) {
+    const ops: Op[] = [];
+    let through = state.prunedThrough;
+    for await (const reading of readingsBetween(parts, meterId, { after: through, through: last })) {
+      if (reading.atMs >= beforeMs || ops.length === PRUNED_AT_ONCE) break;
+      ops.push({ type: 'del', key: readingKey(meterId, reading.sequence) });
+      through = reading.sequence;
+    }
+    if (ops.length === 0) return count;
+    state.prunedThrough = Math.max(state.prunedThrough, through);
+    await parts.group.commit([...ops, { type: 'put', key, value: encodeJson(key, state.prunedThrough) }]);
+    count += ops.length;
+  }
 }
 
 async function listRefused({ db, tally }: StoreParts): Promise<Refused[]> {
@@ -206,7 +219,8 @@ function createReadingStore(holder: Holder, listeners: Listeners): ReadingStore 
     closeOf: (meterId, step) => closeOf(holder.parts, meterId, step),
     lastClose: (meterId) => stateOf(meterId).lastClose,
     telemetryOf: (close) => telemetryOf(holder.parts, close),
-    prune: (meterId, beforeMs) => prune(holder.parts, meterId, beforeMs),
+    prune: (meterId, beforeMs, options) =>
+      prune(holder.parts, meterId, beforeMs, options?.isReported ?? true),
     refused: () => listRefused(holder.parts),
     counters: () => ({ ...holder.parts.tally.counts }),
     onStored(listener) {

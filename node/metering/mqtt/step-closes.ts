@@ -1,4 +1,5 @@
 /** What a step's reading reports, and the raw telemetry that it commits to. */
+import type { Op } from './group-commit.ts';
 import type { StoredReading } from './reading.ts';
 import {
   decodeReading,
@@ -17,6 +18,8 @@ export interface StepInterval {
   readonly step: number;
   readonly fromMs: number;
   readonly untilMs: number;
+  /** Closes of earlier steps are deleted once their readings are; default: none is. */
+  readonly keepFromStep?: number;
   /** What goes to the chain; default: the last reading's own registers. */
   readonly report?: Pick<StepClose, 'importWh' | 'exportWh' | 'attested' | 'anchor'>;
 }
@@ -63,11 +66,25 @@ export async function closeOf(parts: StoreParts, meterId: string, step: number):
   return decodeStep(key, await parts.db.get(key));
 }
 
+/** Closes deleted with each new one: a year's backlog goes within two days. */
+const EXPIRED_AT_ONCE = 256;
+
+async function expiredCloses(parts: StoreParts, meterId: string, keepFromStep: number): Promise<Op[]> {
+  const { prunedThrough } = parts.stateOf(meterId);
+  const range = { gte: stepKey(meterId, 0), lt: stepKey(meterId, keepFromStep), limit: EXPIRED_AT_ONCE };
+  const ops: Op[] = [];
+  for await (const [key, bytes] of parts.db.iterator(range)) {
+    if ((decodeStep(key, bytes)?.sequence ?? -1) > prunedThrough) break;
+    ops.push({ type: 'del', key });
+  }
+  return ops;
+}
+
 /** A step closed a second time, after a crash for example, is reported as the first time. */
 export async function closeStep(
   parts: StoreParts,
   meterId: string,
-  { step, fromMs, untilMs, report }: StepInterval,
+  { step, fromMs, untilMs, report, keepFromStep = 0 }: StepInterval,
 ): Promise<StepClose | null> {
   const state: MeterState = parts.stateOf(meterId);
   const key = stepKey(meterId, step);
@@ -95,7 +112,8 @@ export async function closeStep(
   };
   const telemetry = await telemetryOf(parts, close);
   const whole = { ...close, readings: telemetry.length, telemetryRoot: telemetryRoot(telemetry) };
-  await parts.group.commit([{ type: 'put', key, value: encodeStep(key, whole) }]);
+  const expired = await expiredCloses(parts, meterId, keepFromStep);
+  await parts.group.commit([...expired, { type: 'put', key, value: encodeStep(key, whole) }]);
   state.lastClose = whole;
   return whole;
 }

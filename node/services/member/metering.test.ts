@@ -2,13 +2,14 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import mqtt from 'mqtt';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { meterEvent, meterHandlers, percentile99 } from '../../api/meters.ts';
 import type { Queries } from '../../api/queries.ts';
 import { MeterConfig } from '../../config/metering-config.ts';
 import { type NodeConfig, NodeConfig as NodeConfigSchema } from '../../config/node-config.ts';
 import { loadVerifier, signerFromSeed } from '../../crypto/ed25519.ts';
 import { createMeterPublisher } from '../../metering/mqtt/publisher.ts';
+import { ARRIVAL, readingOf } from '../../metering/mqtt/testing/helpers.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { toHex } from '../../util/bytes.ts';
 import { calendarNow, type Metering, type MeteringOptions, meterSources, startMetering } from './metering.ts';
@@ -63,6 +64,26 @@ describe('metering of a node', () => {
   it('is off unless the configuration says so', async () => {
     const options = { config: configOf(null) } as MeteringOptions;
     expect(await startMetering(options)).toBeNull();
+  });
+
+  it('deletes old readings of a meter that is not billed, in bounded writes', () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    return withMetering(
+      { meters: [{ id: 'main' }, { id: 'roof' }] },
+      async ({ store }) => {
+        for (const [meterId, length] of Object.entries({ main: 3, roof: 4200 })) {
+          await Promise.all(Array.from({ length }, (_, n) => store.add(readingOf(n, { meterId }), ARRIVAL)));
+        }
+        const syncs = store.syncMs().length;
+        const prune = vi.spyOn(store, 'prune');
+        vi.advanceTimersByTime(600_000);
+        await prune.mock.results[0]!.value;
+        expect(await Promise.all(prune.mock.results.map(({ value }) => value))).toEqual([0, 4199]);
+        expect(store.syncMs()).toHaveLength(syncs + 2);
+      },
+      { nowMs: () => T0 + 40 * 86_400_000 },
+    );
   });
 
   it('takes the readings of its own meter, signed by its key', () =>

@@ -259,7 +259,11 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
     throw error;
   }
   const prune = async (): Promise<void> => {
-    for (const id of ids) await store.prune(id, nowMs() - metering.keepDays * DAY_MS);
+    for (const { meterId, isFeeder = false } of meters) {
+      await store.prune(meterId, nowMs() - metering.keepDays * DAY_MS, {
+        isReported: isFeeder || meterId === ids[0],
+      });
+    }
   };
   const timer = setInterval(() => {
     prune().catch((error: unknown) => log.warn({ err: error }, 'cannot prune old readings'));

@@ -150,7 +150,8 @@ async function tryClose(
   const report = reportOf(context, end, anchor, current !== null);
   if (report instanceof WattmeshError) return report;
   const interval = { step, fromMs: calendarMs(genesis, step), untilMs: calendarMs(genesis, step + 1) };
-  return store.closeStep(meterId, { ...interval, report });
+  // The anchor is checked against the close that the chain settled last.
+  return store.closeStep(meterId, { ...interval, report, keepFromStep: Math.max(0, settled.nextStep - 1) });
 }
 
 /** The READING transaction of a closed step; `attested`: the meter itself signed the registers. */
