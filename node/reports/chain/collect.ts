@@ -111,40 +111,86 @@ export async function collectChain(
   return collectFrom({ url, call: callOf({ url, timeoutMs: 60_000 }) }, range);
 }
 
-/** As `collectChain`, of a node that is asked by other means than HTTP. */
-export async function collectFrom(
-  { url, call }: ChainSource,
-  range: { height: number; steps: number },
-): Promise<ChainData> {
-  const heights = Array.from({ length: range.height }, (_, i) => i + 1);
-  const blocks = await mapPool(heights, PARALLEL_CALLS, (height) =>
+/** The blocks between two heights, inclusive. */
+export function readBlocks(call: RpcCall, from: number, to: number): Promise<Block[]> {
+  const heights = Array.from({ length: to - from + 1 }, (_, i) => from + i);
+  return mapPool(heights, PARALLEL_CALLS, (height) =>
     call('chain_getBlock', { height, transactions: 'full' }),
   );
-  const settlements = blocks.flatMap((block) =>
-    (block.receipts?.settlements ?? []).map((line) => ({ ...line, height: block.height })),
+}
+
+/** The members, and no block yet. */
+export async function startData({ url, call }: ChainSource): Promise<ChainData> {
+  const lists = { blocks: [], orders: [], trades: [], clearings: [], settlements: [], feederChecks: [] };
+  const prosumers = (await listProsumers(call)).filter(hasHousehold);
+  return { url, ...lists, emptyRanges: [], postings: [], prosumers, complete: true };
+}
+
+/** Appends the next blocks, without what belongs to steps below `fromStep`. Rewards may change rows of `data`. */
+export function withBlocks(data: ChainData, blocks: readonly Block[], fromStep = 0): ChainData {
+  const receipts = blocks.flatMap((block) => block.receipts ?? []);
+  const append = <T extends { step: number }>(old: T[], more: T[]) =>
+    old.concat(more.filter(({ step }) => step >= fromStep));
+  const settlements = append(
+    data.settlements,
+    blocks.flatMap((block) =>
+      (block.receipts?.settlements ?? []).map((line) => ({ ...line, height: block.height })),
+    ),
   );
-  const inRange = (entry: { step: number }) => entry.step < range.steps;
+  const postings = assignPostings(blocks, settlements).filter(({ bookedStep }) => bookedStep >= fromStep);
   return {
-    url,
-    blocks: blocks.map((block) => ({
-      height: block.height,
-      hash: block.hash,
-      author: block.author,
-      timestampMs: block.timestampMs,
-      marketClockMs: block.marketClockMs,
-      transactions: block.transactions.length,
-      leadingZeros: block.leadingZeros,
-    })),
-    orders: blocks.flatMap(ordersOf).filter(inRange),
-    trades: blocks.flatMap((block) => block.receipts?.trades ?? []).filter(inRange),
-    clearings: blocks.flatMap((block) => block.receipts?.clearings ?? []).filter(inRange),
-    settlements: settlements.filter(inRange),
-    feederChecks: blocks.flatMap((block) => block.receipts?.feederChecks ?? []).filter(inRange),
-    emptyRanges: blocks.flatMap((block) => block.receipts?.emptyRanges ?? []),
-    postings: assignPostings(blocks, settlements),
-    prosumers: (await listProsumers(call)).filter(hasHousehold),
-    complete: blocks.every((block) => block.receipts !== null),
+    ...data,
+    blocks: data.blocks.concat(
+      blocks.map((block) => ({
+        height: block.height,
+        hash: block.hash,
+        author: block.author,
+        timestampMs: block.timestampMs,
+        marketClockMs: block.marketClockMs,
+        transactions: block.transactions.length,
+        leadingZeros: block.leadingZeros,
+      })),
+    ),
+    orders: append(data.orders, blocks.flatMap(ordersOf)),
+    trades: append(
+      data.trades,
+      receipts.flatMap(({ trades }) => trades),
+    ),
+    clearings: append(
+      data.clearings,
+      receipts.flatMap(({ clearings }) => clearings),
+    ),
+    settlements,
+    feederChecks: append(
+      data.feederChecks,
+      receipts.flatMap(({ feederChecks }) => feederChecks),
+    ),
+    emptyRanges: data.emptyRanges.concat(receipts.flatMap(({ emptyRanges }) => emptyRanges)),
+    postings: (data.postings ?? []).concat(postings),
+    complete: data.complete && receipts.length === blocks.length,
   };
+}
+
+/** Keeps the orders and receipts of the steps that pass. */
+export function filterSteps(data: ChainData, isKept: (step: number) => boolean): ChainData {
+  const kept = <T extends { step: number }>(entries: T[]) => entries.filter(({ step }) => isKept(step));
+  return {
+    ...data,
+    orders: kept(data.orders),
+    trades: kept(data.trades),
+    clearings: kept(data.clearings),
+    settlements: kept(data.settlements),
+    feederChecks: kept(data.feederChecks),
+  };
+}
+
+/** As `collectChain`, of a node that is asked by other means than HTTP. */
+export async function collectFrom(
+  source: ChainSource,
+  range: { height: number; steps: number },
+): Promise<ChainData> {
+  const blocks = await readBlocks(source.call, 1, range.height);
+  return filterSteps(withBlocks(await startData(source), blocks), (step) => step < range.steps);
 }
 
 export interface NodeAddress {

@@ -220,6 +220,7 @@ function savingCells(
 }
 
 export const PROSUMER_HEADER = table(PROSUMER_COLUMNS, []);
+export const BLOCKCHAIN_HEADER = table(BLOCKCHAIN_COLUMNS, []);
 
 /** Returns a function that takes the settled steps in order and formats the rows of each, without the header. */
 export function createProsumerRows(
@@ -275,25 +276,40 @@ export function createProsumerRows(
   };
 }
 
+interface ProsumerCsvOptions {
+  flowsOf?: FlowsOf;
+  names?: readonly string[];
+  genesis?: Genesis;
+}
+
 /** One row per settled step and member, in the order of steps, then members; neighbourhoods are named by the pool. */
 export function prosumerCsv(
   data: ChainData,
   calendar: StepCalendar,
   pool: readonly Neighbourhood[] = NEIGHBOURHOODS,
-  {
-    flowsOf = () => null,
-    genesis,
-    names,
-  }: { flowsOf?: FlowsOf; names?: readonly string[]; genesis?: Genesis } = {},
+  options: ProsumerCsvOptions = {},
 ): string {
-  const members = new Map(data.prosumers.map((prosumer) => [accountFromName(prosumer.id), prosumer]));
+  return PROSUMER_HEADER + prosumerParts(data.prosumers, calendar, pool, options)(data);
+}
+
+/** Returns a function that formats consecutive ranges of steps, each with the postings that no earlier one booked. */
+export function prosumerParts(
+  prosumers: ChainData['prosumers'],
+  calendar: StepCalendar,
+  pool: readonly Neighbourhood[],
+  { flowsOf = () => null, genesis, names }: ProsumerCsvOptions,
+): (data: ChainData) => string {
+  const members = new Map(prosumers.map((prosumer) => [accountFromName(prosumer.id), prosumer]));
   const rowsOf = createProsumerRows((member) => members.get(member), calendar, pool, names);
-  const { postings = [] } = data;
-  const bookedBy = (step = -1) => partitionPoint(0, postings.length, (i) => postings[i]!.bookedStep <= step);
-  const rows = chainSteps(data, flowsOf, genesis).map((step, i, steps) =>
-    rowsOf({ ...step, booked: postings.slice(bookedBy(steps[i - 1]?.step), bookedBy(step.step)) }),
-  );
-  return PROSUMER_HEADER + rows.join('');
+  return (data) => {
+    const { postings = [] } = data;
+    const bookedBy = (step = -1) =>
+      partitionPoint(0, postings.length, (i) => postings[i]!.bookedStep <= step);
+    const rows = chainSteps(data, flowsOf, genesis).map((step, i, steps) =>
+      rowsOf({ ...step, booked: postings.slice(bookedBy(steps[i - 1]?.step), bookedBy(step.step)) }),
+    );
+    return rows.join('');
+  };
 }
 
 /** One row per settled step: the block that settled it, and who competed for it. */
@@ -302,36 +318,46 @@ export function blockchainCsv(
   calendar: StepCalendar,
   miners: readonly MinerPower[],
 ): string {
-  const blocks = new Map(data.blocks.map((block) => [block.height, block]));
-  const clearings = new Map(data.clearings.map((clearing) => [clearing.step, clearing]));
-  const settledAt = new Map(data.settlements.map((line) => [line.step, line.height]));
+  return BLOCKCHAIN_HEADER + blockchainParts(calendar, miners)(data);
+}
+
+/** Returns a function that formats consecutive ranges of steps, without the header. */
+export function blockchainParts(
+  calendar: StepCalendar,
+  miners: readonly MinerPower[],
+): (data: ChainData) => string {
   let previous = 0;
-  const rows = [...settledAt]
-    .sort(([a], [b]) => a - b)
-    .map(([step, height]) => {
-      const block = blocks.get(height)!;
-      const startMs = calendar.startMs + step * calendar.stepMs;
-      const between = data.blocks.filter((entry) => entry.height > previous && entry.height <= height);
-      previous = height;
-      return {
-        hour: hourOf(startMs, calendar),
-        all_competitors: JSON.stringify(miners.map((miner) => miner.member)),
-        all_powers: JSON.stringify(miners.map((miner) => miner.hashPower)),
-        winner_miner: block.author,
-        winner_power: miners.find((miner) => miner.member === block.author)?.hashPower ?? null,
-        num_pending_transactions: between.reduce((sum, entry) => sum + entry.transactions, 0),
-        step,
-        step_start_utc: new Date(startMs).toISOString(),
-        settled_at_height: height,
-        block_hash: block.hash,
-        block_time_utc: new Date(block.timestampMs).toISOString(),
-        leading_zeros_hex: block.leadingZeros,
-        blocks_since_previous_step: between.length,
-        market_price_micro_eur_per_kwh: clearings.get(step)?.wholesaleMicroEurPerKwh ?? null,
-        traded_between_members_wh: data.trades
-          .filter((trade) => trade.step === step && BETWEEN_MEMBERS.includes(trade.kind))
-          .reduce((sum, trade) => sum + trade.energyWh, 0),
-      };
-    });
-  return table(BLOCKCHAIN_COLUMNS, rows);
+  return (data) => {
+    const blocks = new Map(data.blocks.map((block) => [block.height, block]));
+    const clearings = new Map(data.clearings.map((clearing) => [clearing.step, clearing]));
+    const settledAt = new Map(data.settlements.map((line) => [line.step, line.height]));
+    const rows = [...settledAt]
+      .sort(([a], [b]) => a - b)
+      .map(([step, height]) => {
+        const block = blocks.get(height)!;
+        const startMs = calendar.startMs + step * calendar.stepMs;
+        const between = data.blocks.filter((entry) => entry.height > previous && entry.height <= height);
+        previous = height;
+        return {
+          hour: hourOf(startMs, calendar),
+          all_competitors: JSON.stringify(miners.map((miner) => miner.member)),
+          all_powers: JSON.stringify(miners.map((miner) => miner.hashPower)),
+          winner_miner: block.author,
+          winner_power: miners.find((miner) => miner.member === block.author)?.hashPower ?? null,
+          num_pending_transactions: between.reduce((sum, entry) => sum + entry.transactions, 0),
+          step,
+          step_start_utc: new Date(startMs).toISOString(),
+          settled_at_height: height,
+          block_hash: block.hash,
+          block_time_utc: new Date(block.timestampMs).toISOString(),
+          leading_zeros_hex: block.leadingZeros,
+          blocks_since_previous_step: between.length,
+          market_price_micro_eur_per_kwh: clearings.get(step)?.wholesaleMicroEurPerKwh ?? null,
+          traded_between_members_wh: data.trades
+            .filter((trade) => trade.step === step && BETWEEN_MEMBERS.includes(trade.kind))
+            .reduce((sum, trade) => sum + trade.energyWh, 0),
+        };
+      });
+    return table(BLOCKCHAIN_COLUMNS, rows, false);
+  };
 }

@@ -6,23 +6,34 @@ import { presetOf } from '../../community/configured.ts';
 import { memberNames } from '../../community/file/plan.ts';
 import { readManifest } from '../../community/folder.ts';
 import { CONFIGURED_MARK, chainNameOf } from '../../community/genesis.ts';
-import { writeFileAtomic } from '../../files/atomic-write.ts';
+import { type AtomicFile, openAtomicFile } from '../../files/atomic-write.ts';
+import { hasHousehold } from '../../protocol/households.ts';
 import { NEIGHBOURHOODS, type Neighbourhood } from '../../protocol/presets/neighbourhoods.ts';
 import { PRESETS } from '../../protocol/presets/presets.ts';
 import { callOf, type RpcCall } from '../../rpc/client-pool.ts';
-import { collectChain } from './collect.ts';
-import { blockchainCsv, prosumerCsv, type StepCalendar } from './csv.ts';
+import { listProsumers } from './collect.ts';
+import {
+  BLOCKCHAIN_HEADER,
+  blockchainParts,
+  type MinerPower,
+  PROSUMER_HEADER,
+  prosumerParts,
+  type StepCalendar,
+} from './csv.ts';
+import { firstWholeStep, streamChain } from './stream.ts';
 
 /** When the steps happen, as a node states it. */
 export async function askCalendar(call: RpcCall): Promise<StepCalendar> {
-  const [first, second, { tariff }] = await Promise.all([
-    call('market_getStep', { step: 0 }),
-    call('market_getStep', { step: 1 }),
-    call('regulator_getPolicy'),
+  const { tariff, nextStep } = await call('regulator_getPolicy');
+  // A pruned node refuses the first steps.
+  const [first, second] = await Promise.all([
+    call('market_getStep', { step: nextStep }),
+    call('market_getStep', { step: nextStep + 1 }),
   ]);
+  const stepMs = second.calendarMs - first.calendarMs;
   return {
-    startMs: first.calendarMs,
-    stepMs: second.calendarMs - first.calendarMs,
+    startMs: first.calendarMs - nextStep * stepMs,
+    stepMs,
     ...(tariff.local && { timeZone: tariff.local.timeZone }),
   };
 }
@@ -42,33 +53,59 @@ async function askNames(call: RpcCall): Promise<{ pool: readonly Neighbourhood[]
 export interface ExportResult {
   files: string[];
   height: number;
+  /** Above 0 where the node does not store the older blocks. */
+  fromStep: number;
   /** False: the node lacks the receipts of some blocks. */
   complete: boolean;
 }
 
-/** Writes both files; hash powers are unknown here and left out. Reads up to the node's final block. */
+const HEADERS_PER_PAGE = 500;
+
+/** The authors of the blocks between two heights, inclusive. */
+async function askMiners(call: RpcCall, first: number, last: number): Promise<MinerPower[]> {
+  const authors = new Set<string>();
+  for (let from = first; from <= last; from += HEADERS_PER_PAGE) {
+    const limit = Math.min(HEADERS_PER_PAGE, last - from + 1);
+    for (const { author } of (await call('chain_getHeaders', { from, limit, order: 'asc' })).items)
+      authors.add(author);
+  }
+  return [...authors].sort().map((member) => ({ member, hashPower: null }));
+}
+
+/** Writes both files from the stored blocks up to the final one; hash powers are unknown here and left out. */
 export async function exportCsv(
   url: string,
   options: { folder: string; steps: number | null },
 ): Promise<ExportResult> {
-  const call = callOf({ url });
-  const { finalHeight: height } = await call('chain_getInfo');
+  const call = callOf({ url, timeoutMs: 60_000 });
+  const { finalHeight: height, firstHeight } = await call('chain_getInfo');
+  const from = Math.max(1, firstHeight);
+  const fromStep = from === 1 ? 0 : await firstWholeStep(call, from);
   const calendar = await askCalendar(call);
-  const steps = options.steps ?? Number.POSITIVE_INFINITY;
-  const data = await collectChain({ name: url, url }, { height, steps });
-  const authors = [...new Set(data.blocks.map((block) => block.author))].sort();
-  const miners = authors.map((member) => ({ member, hashPower: null }));
   const { pool, names } = await askNames(call);
+  const prosumerRows = prosumerParts((await listProsumers(call)).filter(hasHousehold), calendar, pool, {
+    names,
+  });
+  const blockchainRows = blockchainParts(calendar, await askMiners(call, from, height));
   const folder = resolve(options.folder);
   mkdirSync(folder, { recursive: true });
-  const contents = {
-    'prosumer_stats.csv': prosumerCsv(data, calendar, pool, { names }),
-    'blockchain_stats.csv': blockchainCsv(data, calendar, miners),
-  };
-  const files = Object.entries(contents).map(([name, content]) => {
-    const path = join(folder, name);
-    writeFileAtomic(path, content);
-    return path;
-  });
-  return { files, height, complete: data.complete };
+  const files = ['prosumer_stats.csv', 'blockchain_stats.csv'].map((name) => join(folder, name));
+  const range = { from, to: height, fromStep, untilStep: options.steps ?? Number.POSITIVE_INFINITY };
+  const outputs: AtomicFile[] = [];
+  let complete = true;
+  try {
+    for (const path of files) outputs.push(openAtomicFile(path));
+    const [prosumers, blockchain] = outputs as [AtomicFile, AtomicFile];
+    prosumers.write(PROSUMER_HEADER);
+    blockchain.write(BLOCKCHAIN_HEADER);
+    for await (const part of streamChain({ url, call }, range)) {
+      prosumers.write(prosumerRows(part));
+      blockchain.write(blockchainRows(part));
+      complete = part.complete;
+    }
+    for (const output of outputs) output.commit();
+  } finally {
+    for (const output of outputs) output.close();
+  }
+  return { files, height, fromStep, complete };
 }

@@ -17,6 +17,8 @@ function csvCommand(y: Argv): Argv {
       const { exportCsv } = await import('../../../reports/chain/export.ts');
       const { url } = await connectToNode(args);
       const result = await exportCsv(url, { folder: args.out, steps: args.steps ?? null });
+      if (result.fromStep > 0)
+        printNote(`note: this node does not store older blocks; the files begin at step ${result.fromStep}`);
       if (!result.complete)
         printNote('warning: this node lacks the receipts of some blocks; rows are missing');
       printResult(args.json, result, () => result.files);
