@@ -6,6 +6,7 @@ import type { MemberTally, PolicySuspension } from '../analytics/counterfactual/
 import { createGenesisState } from '../consensus/genesis.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { checkPolicy } from '../market/regulator.ts';
+import { readingWindow } from '../market/windows.ts';
 import { accountName } from '../protocol/accounts.ts';
 import type { Policy } from '../protocol/types.ts';
 import { rulesOfState } from '../protocol/versions.ts';
@@ -16,7 +17,8 @@ import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf, tipState } from '../services/node-access.ts';
 import { equalBytes } from '../util/bytes.ts';
 import { readBlock } from './blocks.ts';
-import { blocksFrom, clockOf } from './history/branch.ts';
+import { type Base, baseOf, requireStep } from './history/base.ts';
+import { blocksFrom, clockOf, firstHeightAt } from './history/branch.ts';
 import { changedPolicy, policyRow } from './policy-json.ts';
 import type { Queries } from './queries.ts';
 
@@ -41,14 +43,18 @@ function askedPolicy(access: NodeAccess, { change }: Asked): Policy {
   return policy;
 }
 
-function replays(access: NodeAccess, asked: Asked): { actual: ChainReplay; simulated: ChainReplay } {
+function replays(
+  access: NodeAccess,
+  base: Base,
+  asked: Asked,
+): { actual: ChainReplay; simulated: ChainReplay } {
   const genesis = genesisOf(access);
   const { fromStep, toStep = Number.POSITIVE_INFINITY } = asked;
   const replayUnder = (policy: Policy | null) =>
     createChainReplay({
       genesis,
       genesisRoot: access.core.chain.rules.genesisRoot,
-      state: createGenesisState(genesis),
+      state: base.state?.fork() ?? createGenesisState(genesis),
       policy,
       fromStep,
       toStep,
@@ -56,28 +62,38 @@ function replays(access: NodeAccess, asked: Asked): { actual: ChainReplay; simul
   return { actual: replayUnder(null), simulated: replayUnder(askedPolicy(access, asked)) };
 }
 
+/** Throws POLICY_REPLAY_TOO_LARGE. A replay needs a state, and the only old one is that of the base. */
+function checkLength(access: NodeAccess, base: Base, { toStep }: Asked, maxBlocks: number): void {
+  const { chain } = access.core;
+  const settledMs = toStep === undefined ? Infinity : readingWindow(genesisOf(access), toStep).untilMs;
+  const length = Math.min(chain.tip().height, firstHeightAt(chain, settledMs)) - base.node.height;
+  if (length <= maxBlocks) return;
+  throw limitExceeded(
+    'POLICY_REPLAY_TOO_LARGE',
+    `the replay needs ${length} blocks; the limit is ${maxBlocks}`,
+    'end it earlier (--to), ask a node with a small chain.keepBlocks, or simulate offline: wattmesh simulate compare',
+  );
+}
+
 /**
- * Replays the main chain of a node, or of a folder whose node is down. Throws RPC_INVALID_PARAMS,
- * POLICY_REPLAY_TOO_LARGE, BLOCK_NOT_FOUND.
+ * Replays the stored main chain of a node, or of a folder whose node is down. Throws RPC_INVALID_PARAMS,
+ * POLICY_REPLAY_TOO_LARGE, BLOCK_NOT_FOUND, HISTORY_NOT_KEPT.
  */
 export async function simulatePolicy(
   chainAndStore: Pick<NodeAccess, 'core' | 'store'>,
-  asked: Asked,
+  given: Asked,
+  maxBlocks = MAX_BLOCKS,
 ): Promise<Answer> {
   // Of a node nothing but its chain and its store is read.
   const access = chainAndStore as NodeAccess;
-  const both = replays(access, asked);
-  const tip = access.core.chain.tip();
-  if (tip.height > MAX_BLOCKS) {
-    throw limitExceeded(
-      'POLICY_REPLAY_TOO_LARGE',
-      `the chain has ${tip.height} blocks; the replay limit is ${MAX_BLOCKS}`,
-      'simulate offline: wattmesh simulate compare has the same rules and policies',
-    );
-  }
-  let last: HeaderNode = access.core.chain.genesis;
+  const base = await baseOf(access);
+  if (given.toStep !== undefined) requireStep(base, given.toStep);
+  const asked = { ...given, fromStep: Math.max(given.fromStep, base.firstStep) };
+  const both = replays(access, base, asked);
+  checkLength(access, base, asked, maxBlocks);
+  let last: HeaderNode = base.node;
   let blocks = 0;
-  for (const node of blocksFrom(access.core.chain, 1, tip)) {
+  for (const node of blocksFrom(access.core.chain, base.node.height + 1)) {
     if (blocks % BLOCKS_PER_TURN === 0) await new Promise(setImmediate);
     const { transactions } = await readBlock(access, node);
     const block = {

@@ -38,7 +38,7 @@ export interface ChainReplay {
 export interface ReplayOptions {
   readonly genesis: Genesis;
   readonly genesisRoot: Uint8Array;
-  /** After the genesis block; the replay takes it over and changes it. */
+  /** After the genesis or the block before the first one taken; the replay takes it over and changes it. */
   readonly state: StateStore;
   /** In force from `fromStep` on, whatever the chain's regulators ordered; null: as the chain had it. */
   readonly policy: Policy | null;
@@ -48,7 +48,7 @@ export interface ReplayOptions {
 }
 
 /**
- * A replay of a chain from its genesis. With the chain's own policy it gives the chain's own state roots. From
+ * A replay of a chain from a state. With the chain's own policy it gives the chain's own state roots. From
  * `fromStep` on, changes of policy that the chain's regulators ordered are replaced; all their other acts stand. As with
  * any change of policy, a version 5 step that cleared before `fromStep` and settles after it is billed under the new policy.
  */
@@ -86,7 +86,13 @@ export function createChainReplay(options: ReplayOptions): ChainReplay {
 /** From step 0 on it is the policy that the chain begins with: fees of contracts for step 0 are fixed before it clears. */
 function enforce(state: StateStore, policy: Policy, fromStep: number): void {
   if (fromStep === 0) state.setPolicy(policy);
-  else state.setPendingPolicies([{ fromStep, policy }]);
+  else schedule(state, policy, fromStep);
+}
+
+/** Replaces the policies that are pending from a step on. */
+function schedule(state: StateStore, policy: Policy, fromStep: number): void {
+  const earlier = state.pendingPolicies().filter((pending) => pending.fromStep < fromStep);
+  state.setPendingPolicies([...earlier, { fromStep, policy }]);
 }
 
 /** Pending policies count in the order of the list: the one that was entered first must not be undone by an earlier step's. */
@@ -124,6 +130,5 @@ function applicable(state: StateStore, policy: Policy, step: number): Policy {
 /** Schedules the whole policy for the first upgraded step within the replay's range. */
 function enforceAfterUpgrade({ state, fromStep }: ReplayOptions, policy: Policy): void {
   const first = Math.max(fromStep, state.schedule()!.activated.at(-1)!.fromStep);
-  const earlier = state.pendingPolicies().filter((pending) => pending.fromStep < first);
-  state.setPendingPolicies([...earlier, { fromStep: first, policy }]);
+  schedule(state, policy, first);
 }

@@ -20,7 +20,7 @@ export const API_ERRORS = {
   METER_NOT_FOUND: ['notFound', 'This node has no such meter; see `wattmesh meters list`.'],
   MINING_DISABLED: ['disabled', 'This node does not have the miner role.'],
   POLICY_REPLAY_BUSY: ['adminLimit', 'Another policy replay is running; retry later.'],
-  POLICY_REPLAY_TOO_LARGE: ['adminLimit', 'The chain is too long to replay on a running node.'],
+  POLICY_REPLAY_TOO_LARGE: ['adminLimit', 'The replay would need too many blocks.'],
   PREDICTION_NOT_FOUND: ['notFound', 'No prediction exists for this step; see `audit_list`.'],
   PROSUMER_NOT_FOUND: ['notFound', 'No such member exists at this height.'],
   REGULATOR_KEY_MISSING: ['refused', 'This node has no regulator key.'],
