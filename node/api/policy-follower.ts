@@ -1,4 +1,7 @@
 /** Connects a policy to the regulator's node, real or simulated. */
+import type { HeaderNode } from '../consensus/header-chain.ts';
+import { MAX_REORG_DEPTH } from '../core/block-tree.ts';
+import type { Chain } from '../core/chain.ts';
 import type { RegulatorAction } from '../protocol/receipts.ts';
 import { transactionMessage } from '../protocol/signing.ts';
 import { type NodeAccess, tipState } from '../services/node-access.ts';
@@ -7,9 +10,31 @@ import { WattmeshError } from '../util/errors.ts';
 import { refusedAct } from './admin-transactions.ts';
 import { tipAuthorities } from './authorities.ts';
 import { waitingDecrees } from './decree-queue.ts';
-import { blocksFrom } from './history/branch.ts';
-import { createReceiptWalk } from './receipt-walk.ts';
+import { blockAt, blocksFrom } from './history/branch.ts';
+import { createReceiptWalk, type ReceiptWalk } from './receipt-walk.ts';
 import { ownKey } from './regulator-transactions.ts';
+
+/** Gives the actions of the blocks above a height. It reads each block once, however long finality is stalled. */
+function trackActions(chain: Chain, walk: ReceiptWalk) {
+  /** Ascending: the blocks with actions, and those that a reorganisation can still replace. */
+  let read: { node: HeaderNode; actions: readonly RegulatorAction[] }[] = [];
+  // Only actions that this process ordered matter, and no deeper block can come to hold one.
+  const startHeight = chain.tip().height - MAX_REORG_DEPTH;
+  return async (aboveHeight: number, tip: HeaderNode): Promise<RegulatorAction[]> => {
+    const isOnBranch = ({ height, idHex }: HeaderNode) =>
+      height <= tip.height && blockAt(chain, tip, height).idHex === idHex;
+    read = read.filter(({ node }) => node.height > aboveHeight);
+    while (read.length > 0 && !isOnBranch(read.at(-1)!.node)) read.pop();
+    const readHeight = read.at(-1)?.node.height ?? Math.max(aboveHeight, startHeight);
+    for (const node of blocksFrom(chain, readHeight + 1, tip)) {
+      read.push({ node, actions: (await walk.receipts(node)).receipts.actions });
+    }
+    read = read.filter(
+      ({ node, actions }) => actions.length > 0 || node.height >= tip.height - MAX_REORG_DEPTH,
+    );
+    return read.flatMap(({ actions }) => actions);
+  };
+}
 
 /**
  * Returns a function to call after new blocks, one call at a time. It shows final blocks to the policy, then signs and
@@ -27,17 +52,14 @@ export function followChain(access: NodeAccess, regulator: Regulator): () => Pro
   }
   const walk = createReceiptWalk(chain, access.store);
   let observedHeight = chain.final().height;
+  const actionsAbove = trackActions(chain, walk);
   return async () => {
-    const [tip, finalHeight] = [chain.tip(), chain.final().height];
-    const unconfirmed: RegulatorAction[] = [];
-    for (const node of blocksFrom(chain, Math.max(observedHeight, chain.baseHeight()) + 1)) {
-      const { receipts } = await walk.receipts(node);
-      if (node.height > finalHeight) unconfirmed.push(...receipts.actions);
-      else {
-        regulator.observe(receipts, tipState(access), node.id);
-        observedHeight = node.height;
-      }
+    const [tip, final] = [chain.tip(), chain.final()];
+    for (const node of blocksFrom(chain, Math.max(observedHeight, chain.baseHeight()) + 1, final)) {
+      regulator.observe((await walk.receipts(node)).receipts, tipState(access), node.id);
+      observedHeight = node.height;
     }
+    const unconfirmed = await actionsAbove(Math.max(final.height, chain.baseHeight()), tip);
     // One batch at a time keeps the sequence numbers free of gaps.
     if (chain.tip() !== tip || waitingDecrees(access).length > 0) return;
     for (const body of regulator.decrees(tipState(access), access.core.clockMs(), unconfirmed)) {
