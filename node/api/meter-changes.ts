@@ -12,6 +12,7 @@ import { WattmeshError } from '../util/errors.ts';
 import { refusedAct } from './admin-transactions.ts';
 import { accountOf, asOf, type Queries } from './queries.ts';
 import { createActionList } from './regulator-actions.ts';
+import { requireWholeChain } from './retention.ts';
 
 const invalid = (message: string, remedy: string) =>
   new WattmeshError({ code: 'METER_RECORD', message, remedy });
@@ -80,7 +81,7 @@ export function meterStatus(access: NodeAccess, account: number): Result<'member
   };
 }
 
-/** The member's first unbilled step; null while it is a member. */
+/** The member's first unbilled step; null while it is a member. Throws HISTORY_NOT_KEPT. */
 async function departedAt(queries: Queries, account: number): Promise<number | null> {
   const { status } = tipState(queries.access).member(account);
   if (status === STATUS.active) return null;
@@ -93,6 +94,8 @@ async function departedAt(queries: Queries, account: number): Promise<number | n
   let page = await list(filter);
   while (page.items.length === 0 && page.nextCursor !== null)
     page = await list({ ...filter, cursor: page.nextCursor });
+  if (page.items.length === 0)
+    requireWholeChain(queries.access.core.chain, `the departure of ${filter.member}`);
   return page.items[0]?.fromStep ?? null;
 }
 

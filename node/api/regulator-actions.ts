@@ -69,6 +69,23 @@ async function rowOf(access: NodeAccess, node: HeaderNode, action: RegulatorActi
   };
 }
 
+/** Kinds for which `concernsBilling` always holds. */
+const BILLING_KINDS: readonly Filter['kind'][] = [
+  'admit',
+  'left',
+  'expelled',
+  'payment',
+  'payout',
+  'deposit',
+  'correction-credit',
+  'correction-debit',
+];
+
+/** The narrowest index term for a kind of action: under a policy file, nearly every step has some action. */
+export function actionTerm(kind: Filter['kind']): Uint8Array {
+  return BILLING_KINDS.includes(kind) ? TERMS.billing : TERMS.actions;
+}
+
 export function createActionList(queries: Queries): (filter: Filter) => Promise<Page> {
   const { access, walk } = queries;
   return async (filter) => {
@@ -85,7 +102,10 @@ export function createActionList(queries: Queries): (filter: Filter) => Promise<
       asOf: asOf(access),
     });
     let looked = 0;
-    for await (const node of findBlocks(access, TERMS.actions, { to: start?.height, order: 'desc' })) {
+    for await (const node of findBlocks(access, actionTerm(filter.kind), {
+      to: start?.height,
+      order: 'desc',
+    })) {
       const { height, idHex: hash } = node;
       if (looked++ === MAX_BLOCKS) return page(encodeCursor({ height, hash, index: LAST_INDEX }));
       const { actions } = (await walk.receipts(node)).receipts;

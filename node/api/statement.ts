@@ -6,6 +6,7 @@ import { moneyToJson } from '../rpc/codec.ts';
 import { limitExceeded } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { declaredLocale } from '../services/chain/locale.ts';
+import { memberBlocks } from './history/member-blocks.ts';
 import { amountOf } from './history/sums.ts';
 import type { View } from './history/view.ts';
 import { storedRange, viewOf } from './history/view.ts';
@@ -19,7 +20,7 @@ import type { StepOutcome } from './step-outcome.ts';
 
 type Statement = Result<'prosumer_getStatement'>;
 
-/** Lines of one answer at most: some 6 MB. */
+/** Lines, and readings, of one answer at most: some 6 MB each. */
 const MAX_LINES = 8000;
 
 /** Throws PROSUMER_NOT_FOUND, HISTORY_NOT_KEPT, STATEMENT_TOO_LARGE. */
@@ -34,7 +35,10 @@ async function getStatement(
   const view = await viewOf(queries);
   const { fromStep, toStep } = storedRange(view, asked);
   const [start, end] = [await view.boundary(fromStep), await view.boundary(toStep + 1)];
-  const blocks = view.blocks('results', start.startHeight, end.endHeight);
+  const blocks = memberBlocks(chain.rules.genesis, view, member, {
+    from: start.startHeight,
+    to: end.endHeight,
+  });
   const { lines, readings, settled } = await collect(queries, view, blocks, {
     member,
     fromStep,
@@ -85,10 +89,10 @@ async function collect(
   for await (const node of blocks) {
     const { linesOf, receipts } = await readEntries(queries, node, await view.policies(node));
     for (const line of linesOf(member).filter(isAsked)) lines.push({ node, line });
-    if (lines.length > maxLines) {
+    if (Math.max(lines.length, readings.length) > maxLines) {
       throw limitExceeded(
         'STATEMENT_TOO_LARGE',
-        `the statement has more than ${maxLines} lines`,
+        `the statement has more than ${maxLines} ${lines.length > maxLines ? 'lines' : 'readings'}`,
         'request fewer steps with fromStep and toStep, or run: wattmesh prosumer statement --month YYYY-MM',
       );
     }

@@ -14,7 +14,7 @@ const DELIVERY_BLOCKS = 2;
 export type RosterChain = Pick<Chain, 'rules' | 'tip' | 'final' | 'execution' | 'miners'>;
 
 /** A member's status changes before its last step is metered. A light node's state lacks the cleared steps. */
-function isStillBilled(state: StateStore, member: number): boolean {
+export function isStillBilled(state: StateStore, member: number): boolean {
   if (state.member(member).status === 0) return true;
   const unsettled = 'clearedStep' in state ? state.clearedStep(state.market().nextToSettle) : null;
   return unsettled !== null && !unsettled.departed.includes(member);
