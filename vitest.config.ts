@@ -3,6 +3,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** Run in isolation: they replace modules or globals, or inspect ports that another test might take. */
 const APART = [
+  'node/forecast/prices/retention.test.ts',
   'node/simulation/engine/foresight.test.ts',
   'node/protocol/hashers.test.ts',
   'node/rpc/specification.test.ts',
@@ -14,6 +15,7 @@ const APART = [
 const SLOW = [
   'node/agent/dispatch.prop.test.ts',
   'node/agent/negotiation/welfare.test.ts',
+  'node/api/history/ageing.test.ts',
   'node/cli/commands/key/keys.test.ts',
   'node/cli/commands/simulate/*.test.ts',
   'node/forecast/prices/{forecaster,model}.test.ts',

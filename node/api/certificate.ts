@@ -15,6 +15,7 @@ import { tipState } from '../services/node-access.ts';
 import { blocksOfStep } from './history/step-blocks.ts';
 import { type Proven, proofRow } from './proofs.ts';
 import { asOf, type Queries } from './queries.ts';
+import { firstState } from './retention.ts';
 
 /** Throws CERTIFICATE_NOT_FOUND, and RPC_INVALID_PARAMS for a step that another rule than `kda` cleared. */
 export async function getCertificate(
@@ -66,7 +67,7 @@ async function findClearing(queries: Queries, step: number): Promise<Cleared | n
 /** The state after the clearing or after a later block, as long as nothing else was cleared: terms change only then. */
 function stateBeforeNext({ access }: Queries, cleared: HeaderNode, step: number) {
   const { chain } = access.core;
-  const node = chain.mainChainAt(Math.max(cleared.height, chain.finalOnDisk().height));
+  const node = chain.mainChainAt(Math.max(cleared.height, firstState(chain, chain.finalOnDisk())));
   if (node === null) return null;
   const { state } = chain.execution(node);
   return state.market().nextToClear === step + 1 ? { node, state } : null;

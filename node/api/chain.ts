@@ -143,7 +143,7 @@ async function getBlock(
 function pageOf(
   access: NodeAccess,
   { from, limit, order }: Params<'chain_getBlocks'>,
-  lowest = 0,
+  lowest: number,
 ): { nodes: HeaderNode[]; nextFrom: number | null } {
   const { chain } = access.core;
   const tipHeight = chain.tip().height;
@@ -232,7 +232,12 @@ export function chainHandlers(queries: Queries): ChainHandlers {
       return { items, nextFrom, asOf: at };
     },
     chain_getHeaders(params) {
-      const { nodes, nextFrom } = pageOf(access, params);
+      const { chain } = access.core;
+      const { from, order, limit } = params;
+      const isGenesisOnly = from === 0 && (order === 'desc' || limit === 1);
+      const first = isGenesisOnly ? 0 : chain.firstHeader();
+      if (from !== undefined && from < first) requireKept(chain, Math.max(1, from));
+      const { nodes, nextFrom } = pageOf(access, params, first);
       return { items: nodes.map(headerOf), nextFrom, asOf: asOf(access) };
     },
     chain_getReorgs: ({ limit }) =>

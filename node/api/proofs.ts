@@ -23,7 +23,8 @@ import { headerOf } from './blocks.ts';
 import { blocksFrom, findBlocks } from './history/branch.ts';
 import { blocksOfStep } from './history/step-blocks.ts';
 import { accountOf, asOf, confirmations, isFinal, type Queries } from './queries.ts';
-import { requireWholeChain } from './retention.ts';
+import { actionTerm } from './regulator-actions.ts';
+import { firstState, requireWholeChain } from './retention.ts';
 import { findTrade } from './trades.ts';
 import { findIncluded } from './transactions.ts';
 
@@ -161,9 +162,8 @@ async function ofAction(queries: Queries, given: NonNullable<Asked['action']>): 
     (id === null ||
       equalBytes(action.transaction, id) ||
       equalBytes(RegulatorAction.hashTreeRoot(action), id));
-  for await (const node of findBlocks(access, id === null ? TERMS.actions : TERMS.id(id), {
-    order: 'desc',
-  })) {
+  const term = id === null ? actionTerm(given.kind) : TERMS.id(id);
+  for await (const node of findBlocks(access, term, { order: 'desc' })) {
     const { receipts } = await walk.receipts(node);
     const index = receipts.actions.findLastIndex(fits);
     if (index < 0) continue;
@@ -188,12 +188,13 @@ function stateNode({ access }: Queries, height: number | undefined): HeaderNode 
   const final = chain.final().height;
   const tip = chain.tip().height;
   // Nobody signs block 0, so nothing is proven by it.
-  const wanted = height ?? (final > 0 ? final : tip);
-  if (wanted >= Math.max(1, final) && wanted <= tip) return chain.mainChainAt(wanted)!;
+  const first = Math.max(1, firstState(chain));
+  const wanted = height ?? (final === first ? final : tip);
+  if (wanted >= first && wanted <= tip) return chain.mainChainAt(wanted)!;
   throw invalidParams(
     tip === 0
       ? 'height: only block 0 exists, and it is unsigned'
-      : `height: state is available for blocks ${Math.max(1, final)} to ${tip}`,
+      : `height: state is available for blocks ${first} to ${tip}`,
   );
 }
 

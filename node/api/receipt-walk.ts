@@ -8,7 +8,7 @@ import { equalBytes, toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { createLru } from '../util/lru.ts';
 import { type BlockDigest, digestOf } from './digest.ts';
-import { requireKept } from './retention.ts';
+import { firstState, requireKept } from './retention.ts';
 
 /** Blocks whose decoded receipts are kept. */
 const MAX_DECODED = 128;
@@ -70,8 +70,8 @@ async function read(chain: Chain, store: ChainStore, node: HeaderNode): Promise<
   if (node.height === 0) return emptyReceipts();
   const stored = await store.receipts(node.id);
   if (stored !== null) return stored;
-  // The block may be on its way to disk; what is not final yet can always be executed from memory.
-  if (node.height <= chain.final().height || chain.mainChainAt(node.height) !== node) return null;
+  // The block may be on its way to disk; a recent one can be executed from memory.
+  if (node.height <= firstState(chain) || chain.mainChainAt(node.height) !== node) return null;
   const { receipts } = chain.execution(node);
   const { receiptsRoot } = node.signed.header.body;
   return equalBytes(Receipts.hashTreeRoot(receipts), receiptsRoot) ? receipts : null;

@@ -1,4 +1,5 @@
 /** What a node has of the chain's past, and what it says of the rest. */
+import { MAX_REORG_DEPTH } from '../core/block-tree.ts';
 import type { Chain } from '../core/chain.ts';
 import { WattmeshError } from '../util/errors.ts';
 
@@ -9,6 +10,11 @@ export const ARCHIVE_REMEDY =
 export function firstKept(chain: Chain): number {
   const base = chain.baseHeight();
   return base === 0 ? 0 : base + 1;
+}
+
+/** Lowest height whose state a full node can execute again. While finality is stalled, it is above the final block. */
+export function firstState(chain: Chain, final = chain.final()): number {
+  return Math.max(final.height, chain.tip().height - MAX_REORG_DEPTH);
 }
 
 /** Throws HISTORY_NOT_KEPT if something that no stored block has may be in an earlier one. */

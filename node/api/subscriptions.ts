@@ -7,6 +7,7 @@ import type { NodeAccess } from '../services/node-access.ts';
 import { tipState } from '../services/node-access.ts';
 import { readSummary } from './blocks.ts';
 import { reorganisationOf } from './chain.ts';
+import { firstListedStep } from './history/step-blocks.ts';
 import { queriesOf } from './queries.ts';
 import { phaseOf, stepStateOf } from './steps.ts';
 
@@ -35,7 +36,8 @@ export function createEvents(
       server.emit('newBlock', await readSummary(queriesOf(access), node));
     }
     for (const step of changedSteps(access, phases)) {
-      if (isHeard()) server.emit('newStep', await stepStateOf(access, step));
+      if (isHeard() && step >= (await firstListedStep(access)))
+        server.emit('newStep', await stepStateOf(access, step));
     }
   };
 

@@ -127,6 +127,8 @@ export interface Chain {
   hasChildBy(parent: HeaderNode, author: number): boolean;
   /** Main-chain headers up to here are read from the archive; no reorganisation reaches them. */
   archivedHeight(): number;
+  /** Lowest height from which every header is stored. */
+  firstHeader(): number;
   /** Frees the headers below one that has been archived. */
   evictBelow(root: HeaderNode): void;
   /** Null above the tip. For an archived height it may throw HISTORY_NOT_KEPT or a store error. */
@@ -184,6 +186,7 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
     missingBodies: (limit) => missingBodies(tree, bestHeader(), limit),
     mainChainAt: (height) => mainAt(tree, height),
     archivedHeight: () => rootOf(tree).height,
+    firstHeader: () => firstHeader(tree),
     evictBelow: (root) => evictBelow(tree, root),
     sideBlocks: () => [...tree.nodes.values()].filter((node) => !isOnMain(tree, node)),
     sizes: () => sizesOf(tree),
@@ -210,6 +213,11 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
     forget: () => forget(tree),
     hasChildBy: (parent, author) => hasChildBy(tree, parent, author),
   };
+}
+
+function firstHeader({ archive }: BlockTree): number {
+  const floor = archive?.extent.floor ?? 0;
+  return floor === 0 ? 0 : floor + 1;
 }
 
 function findNode({ nodes, archive }: BlockTree, idHex: string): HeaderNode | undefined {

@@ -3,6 +3,8 @@ import type { HeaderNode, HeaderSource } from '../consensus/header-chain.ts';
 import { WattmeshError } from '../util/errors.ts';
 
 export interface HeaderArchive extends HeaderSource {
+  /** Headers from 1 up to `floor` are not stored. */
+  readonly extent: { readonly floor: number };
   /** The highest archived header; the genesis while there is none. */
   top(): HeaderNode;
   /** Throws like `at`. */

@@ -1,10 +1,17 @@
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { stepAt } from '../../market/windows.ts';
 import { TERMS } from '../../services/chain/index/terms.ts';
-import { genesisOf } from '../../services/node-access.ts';
+import { genesisOf, type NodeAccess } from '../../services/node-access.ts';
 import type { Queries } from '../queries.ts';
 import { baseOf, requireStep } from './base.ts';
 import { clockOf, lookUp } from './branch.ts';
+
+/** The first step that `blocksOfStep` answers for. Sealed orders can put the base's first step after it. */
+export async function firstListedStep(access: NodeAccess): Promise<number> {
+  const { state, node, firstStep } = await baseOf(access);
+  const uncleared = state?.market().nextToClear ?? stepAt(genesisOf(access), clockOf(node)) + 1;
+  return Math.min(firstStep, uncleared);
+}
 
 /** The blocks that cleared and settled a step, oldest first. Throws HISTORY_NOT_KEPT. */
 export async function blocksOfStep(
@@ -12,11 +19,7 @@ export async function blocksOfStep(
   step: number,
   tip?: HeaderNode,
 ): Promise<HeaderNode[]> {
-  const base = await baseOf(access);
-  const isClearedAtBase = base.state
-    ? step < base.state.market().nextToClear
-    : step <= stepAt(genesisOf(access), clockOf(base.node));
-  if (isClearedAtBase) requireStep(base, step);
+  if (step < (await firstListedStep(access))) requireStep(await baseOf(access), step);
   const nodes: HeaderNode[] = [];
   for (const node of await lookUp(access, TERMS.step(step), tip)) {
     if ((await walk.digest(node)).steps.has(step)) nodes.push(node);

@@ -31,7 +31,9 @@ export function proofParams() {
   const height = () =>
     uint32()
       .optional()
-      .describe('state height, between the final block and the tip; default: the final block');
+      .describe(
+        'state height, from the final block and at most 720 below the tip; default: the final block if in range, else the tip',
+      );
   return z
     .strictObject({
       tradeId: hashParam().optional(),

@@ -89,6 +89,9 @@ function blockCommand(y: Argv): Argv {
   );
 }
 
+/** Time allowed for a verification, generous enough for a small computer. */
+const VERIFY_S = { least: 300, perBlock: 0.05 };
+
 function verifyCommand(y: Argv): Argv {
   return y.command(
     'verify',
@@ -99,7 +102,9 @@ function verifyCommand(y: Argv): Argv {
         .option('to', { type: 'number', describe: 'Last height (default: the tip)' })
         .example('$0 chain verify --node n03', 'Exit code 7 if a block is corrupt'),
     async (args) => {
-      const { client } = await connectToNode({ ...args, timeout: Math.max(args.timeout, 300) });
+      const { height, firstHeight } = await (await connectToNode(args)).client.call('chain_getInfo');
+      const timeout = VERIFY_S.least + Math.ceil((height - firstHeight) * VERIFY_S.perBlock);
+      const { client } = await connectToNode({ ...args, timeout: Math.max(args.timeout, timeout) });
       const range = {
         ...(args.from === undefined ? {} : { from: args.from }),
         ...(args.to === undefined ? {} : { to: args.to }),

@@ -81,7 +81,8 @@ function settlementCommand(y: Argv): Argv {
 
 const heightOption = {
   type: 'number',
-  describe: 'Block height, between the final block and the tip (default: final block)',
+  describe:
+    'Block height, from the final block and at most 720 below the tip (default: final block if in range, else tip)',
 } as const;
 
 function balanceCommand(y: Argv): Argv {

@@ -24,11 +24,11 @@ async function readForecast(client: RpcClient): Promise<TopData['forecast']> {
 }
 
 export async function readTop(client: RpcClient): Promise<TopData> {
-  const chain = await client.call('chain_getInfo');
-  const first = Math.max(0, chain.step - BEFORE);
-  const wanted = Array.from({ length: Math.max(0, chain.step) + AFTER - first + 1 }, (_, i) => first + i);
-  const [kpis, { items: trades }, { items: blocks }, peers, forecast, ...steps] = await Promise.all([
-    client.call('community_getKpis'),
+  const [chain, kpis] = await Promise.all([client.call('chain_getInfo'), client.call('community_getKpis')]);
+  // A node that has just joined at a checkpoint lacks the steps before it.
+  const first = Math.max(kpis.fromStep, chain.step - BEFORE);
+  const wanted = Array.from({ length: Math.max(first, chain.step) + AFTER - first + 1 }, (_, i) => first + i);
+  const [{ items: trades }, { items: blocks }, peers, forecast, ...steps] = await Promise.all([
     client.call('market_listTrades', { limit: TRADES }),
     client.call('chain_getBlocks', { limit: BLOCKS }),
     client.call('net_peers'),
