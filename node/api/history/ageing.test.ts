@@ -305,7 +305,7 @@ describe('an old chain without finality', () => {
   });
 
   it('lists the headers that are left after pruning', async () => {
-    const { call, fail, opened } = await stalled(900);
+    const { call, fail, opened } = await stalled(128);
     await opened.archive.prune();
     const heights = async (params: { from?: number; order: 'asc' | 'desc' }) => {
       const { items, nextFrom } = await call('chain_getHeaders', { ...params, limit: 3 });
