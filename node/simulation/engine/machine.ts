@@ -37,11 +37,14 @@ export function createMachine(world: World, index: number, seed: bigint, options
     rng: createRng(deriveSeed(seed, `node ${index}`)),
     disk: createSimDisk({
       sharesBytes: true,
-      sync: (done) =>
-        void world.scheduler.after(machine.diskMs, () => {
+      sync(done) {
+        // Virtual time stands still during a start, which may write while it repairs the archive.
+        if (machine.core === null) return done();
+        world.scheduler.after(machine.diskMs, () => {
           world.busy = true;
           done();
-        }),
+        });
+      },
     }),
     clock: createSimClock(world.startMs, options.clock ?? { offsetMs: 0, driftPpm: 0 }),
     core: null,
