@@ -6,13 +6,14 @@ import type { MemberTally, PolicySuspension } from '../analytics/counterfactual/
 import { createGenesisState } from '../consensus/genesis.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { checkPolicy } from '../market/regulator.ts';
-import { readingWindow } from '../market/windows.ts';
+import { orderWindow, readingWindow } from '../market/windows.ts';
 import { accountName } from '../protocol/accounts.ts';
 import type { Policy } from '../protocol/types.ts';
 import { rulesOfState } from '../protocol/versions.ts';
 import { jsonOf, moneyToJson } from '../rpc/codec.ts';
 import { invalidParams, limitExceeded } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import { findMilestone } from '../services/chain/milestones.ts';
 import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf, tipState } from '../services/node-access.ts';
 import { equalBytes } from '../util/bytes.ts';
@@ -24,6 +25,7 @@ import type { Queries } from './queries.ts';
 
 type Asked = Params<'regulator_simulatePolicy'>;
 type Answer = Result<'regulator_simulatePolicy'>;
+type Start = Pick<Base, 'node' | 'state'>;
 
 /** Blocks of one replay at most: some minutes of execution. */
 const MAX_BLOCKS = 50_000;
@@ -43,9 +45,16 @@ function askedPolicy(access: NodeAccess, { change }: Asked): Policy {
   return policy;
 }
 
+/** The newest stored state from before the first compared step opened for orders. */
+async function startOf({ core: { chain }, store }: NodeAccess, base: Base, fromStep: number): Promise<Start> {
+  const upTo = firstHeightAt(chain, orderWindow(chain.rules.genesis, fromStep).fromMs) - 1;
+  const nodeAt = (height: number): HeaderNode => chain.mainChainAt(height)!;
+  return (await findMilestone(store.raw, nodeAt, { above: base.node.height, upTo })) ?? base;
+}
+
 function replays(
   access: NodeAccess,
-  base: Base,
+  start: Start,
   asked: Asked,
 ): { actual: ChainReplay; simulated: ChainReplay } {
   const genesis = genesisOf(access);
@@ -54,7 +63,7 @@ function replays(
     createChainReplay({
       genesis,
       genesisRoot: access.core.chain.rules.genesisRoot,
-      state: base.state?.fork() ?? createGenesisState(genesis),
+      state: start.state?.fork() ?? createGenesisState(genesis),
       policy,
       fromStep,
       toStep,
@@ -62,16 +71,16 @@ function replays(
   return { actual: replayUnder(null), simulated: replayUnder(askedPolicy(access, asked)) };
 }
 
-/** Throws POLICY_REPLAY_TOO_LARGE. A replay needs a state, and the only old one is that of the base. */
-function checkLength(access: NodeAccess, base: Base, { toStep }: Asked, maxBlocks: number): void {
+/** Throws POLICY_REPLAY_TOO_LARGE. */
+function checkLength(access: NodeAccess, start: Start, { toStep }: Asked, maxBlocks: number): void {
   const { chain } = access.core;
   const settledMs = toStep === undefined ? Infinity : readingWindow(genesisOf(access), toStep).untilMs;
-  const length = Math.min(chain.tip().height, firstHeightAt(chain, settledMs)) - base.node.height;
+  const length = Math.min(chain.tip().height, firstHeightAt(chain, settledMs)) - start.node.height;
   if (length <= maxBlocks) return;
   throw limitExceeded(
     'POLICY_REPLAY_TOO_LARGE',
     `the replay needs ${length} blocks; the limit is ${maxBlocks}`,
-    'end it earlier (--to), ask a node with a small chain.keepBlocks, or simulate offline: wattmesh simulate compare',
+    'choose fewer steps (--from, --to), or simulate offline: wattmesh simulate compare',
   );
 }
 
@@ -89,11 +98,12 @@ export async function simulatePolicy(
   const base = await baseOf(access);
   if (given.toStep !== undefined) requireStep(base, given.toStep);
   const asked = { ...given, fromStep: Math.max(given.fromStep, base.firstStep) };
-  const both = replays(access, base, asked);
-  checkLength(access, base, asked, maxBlocks);
-  let last: HeaderNode = base.node;
+  const start = await startOf(access, base, asked.fromStep);
+  const both = replays(access, start, asked);
+  checkLength(access, start, asked, maxBlocks);
+  let last: HeaderNode = start.node;
   let blocks = 0;
-  for (const node of blocksFrom(access.core.chain, base.node.height + 1)) {
+  for (const node of blocksFrom(access.core.chain, start.node.height + 1)) {
     if (blocks % BLOCKS_PER_TURN === 0) await new Promise(setImmediate);
     const { transactions } = await readBlock(access, node);
     const block = {

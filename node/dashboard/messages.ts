@@ -523,7 +523,7 @@ export const messages = {
     pending: (step: string, objective: string) => `From step ${step}: ${objective}`,
     simulate: 'Policy simulation',
     simulateHint:
-      'Replays the recorded orders, contracts, readings and observations under a different objective. Orders stay fixed: member reactions are not modelled.',
+      'Replays the orders, contracts, readings and observations of the last 96 steps under a different objective. Orders stay fixed: member reactions are not modelled.',
     simulateNow: 'Replay',
     replaying: 'Replaying …',
     propose: 'Sign and propose',

@@ -32,6 +32,8 @@ export const FAMILIES = {
   snapshot: { prefix: 0x13, shape: 'height-id' },
   /** `authored/<parent id>`: id and height of the one block that this node signed on that parent. */
   authored: { prefix: 0x14, shape: 'id' },
+  /** `milestone/<height><block id>`: an old state, kept until its block is pruned. */
+  milestone: { prefix: 0x15, shape: 'height-id' },
   /** `segment/<height>`: ids, work and finality of the 64 archived main-chain headers up to that height. */
   segment: { prefix: 0x18, shape: 'opaque' },
   /** `height/<last 8 bytes of a block id>`: the height of an archived header. */
@@ -100,6 +102,10 @@ export function headerKey(height: number, id: Uint8Array): Uint8Array {
 /** Key of the state after a block; height a u32, id of 32 bytes. */
 export function snapshotKey(height: number, id: Uint8Array): Uint8Array {
   return heightKey('snapshot', height, id);
+}
+
+export function milestoneKey(height: number, id: Uint8Array): Uint8Array {
+  return heightKey('milestone', height, id);
 }
 
 /** Key of the running totals up to a block. */

@@ -25,7 +25,7 @@ import type { RpcCall } from '../../rpc/client-pool.ts';
 import { makeLongChain, openFull, stalling, syncTo } from '../../services/chain/testing/long-chain.ts';
 import type { NodeAccess } from '../../services/node-access.ts';
 import type { Regulator } from '../../services/policy/regulator.ts';
-import { receiptsKey, snapshotKey } from '../../storage/layout.ts';
+import { milestoneKey, receiptsKey, snapshotKey } from '../../storage/layout.ts';
 import { createMemoryStore } from '../../storage/memory-store.ts';
 import { followChain } from '../policy-follower.ts';
 import { queriesOf } from '../queries.ts';
@@ -202,6 +202,22 @@ describe('a policy replay', () => {
     await expect(simulatePolicy(access, asked, 60)).rejects.toMatchObject({
       code: 'POLICY_REPLAY_TOO_LARGE',
     });
+  });
+
+  it('begins at a milestone, with the result of a replay from the genesis', async () => {
+    const late = { ...asked, fromStep: STEPS - 8 };
+    const whole = await simulatePolicy(archive().access, late);
+    const heights = Array.from({ length: Math.floor(chain.tip().height / 64) }, (_, i) => 64 * (i + 1));
+    const raw = createMemoryStore();
+    for (const node of heights.map((height) => chain.mainChainAt(height)!)) {
+      const value = chain.execution(node).state.serialize();
+      await raw.write([{ type: 'put', key: milestoneKey(node.height, node.id), value }], { sync: true });
+    }
+    const { access } = nodeOf({ core: { chain, clockMs }, store: { ...planned.store, raw } });
+    const part = await simulatePolicy(access, late);
+    expect(part).toEqual({ ...whole, exact: true, blocks: part.blocks });
+    expect(heights).toContain(whole.blocks - part.blocks);
+    expect(part.settledSteps).toBeGreaterThan(2);
   });
 
   it('begins at the base of a node without the oldest blocks', async () => {

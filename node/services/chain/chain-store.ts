@@ -7,13 +7,23 @@ import { SNAPSHOT_PART_BYTES, SnapshotAnswer } from '../../protocol/wire.ts';
 import { encodeAuthored } from '../../storage/authored.ts';
 import { encodeCommit } from '../../storage/commit.ts';
 import type { Store, StoreOp } from '../../storage/interface.ts';
-import { authoredKey, blockKey, headerKey, receiptsKey, snapshotKey, tipKey } from '../../storage/layout.ts';
+import {
+  authoredKey,
+  blockKey,
+  headerKey,
+  heightRange,
+  milestoneKey,
+  receiptsKey,
+  snapshotKey,
+  tipKey,
+} from '../../storage/layout.ts';
 import type { Patience } from '../../storage/retrying-store.ts';
 import { nullIfDamaged } from '../../storage/store-errors.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
-import { type BlockIndex, createBlockIndex, indexEntries, totalsDeletions } from './index/block-index.ts';
-import { createPruning } from './pruning.ts';
+import { type BlockIndex, createBlockIndex, indexEntries } from './index/block-index.ts';
+import { MILESTONE_INTERVAL } from './milestones.ts';
+import { createPruning, deletionsOf } from './pruning.ts';
 
 export interface ChainStore {
   /** Writes one batch, atomically and synced. */
@@ -122,7 +132,7 @@ async function rewrite(
     ops.push(receiptsOperation(id, receipts));
     // Receipts that were readable but wrong may have been summed.
     const isReplaced = (await nullIfDamaged(store.get(receiptsKey(id)))) !== null;
-    if (isReplaced) ops = ops.concat(await totalsDeletions(store, height, 2 ** 32));
+    if (isReplaced) ops = ops.concat(await deletionsOf(store, heightRange('totals', height, 2 ** 32)));
   }
   await store.write(ops, { sync: true });
 }
@@ -166,7 +176,10 @@ function operationsOf(batch: PersistBatch, sequence: bigint): StoreOp[] {
   for (const { height, id, signed } of batch.headers ?? []) {
     ops.push(put(headerKey(height, id), encodeOnce(SignedHeader, signed)));
   }
-  for (const { height, id, state } of batch.snapshots) ops.push(put(snapshotKey(height, id), state));
+  for (const { height, id, state } of batch.snapshots) {
+    ops.push(put(snapshotKey(height, id), state));
+    if (height % MILESTONE_INTERVAL === 0) ops.push(put(milestoneKey(height, id), state));
+  }
   for (const { height, id } of batch.dropSnapshots) ops.push({ type: 'del', key: snapshotKey(height, id) });
   if (batch.authored !== null) {
     ops.push(put(authoredKey(batch.authored.parent), encodeAuthored(batch.authored)));

@@ -3,11 +3,11 @@ import { decode, encode } from '../../protocol/codec.ts';
 import { Receipts } from '../../protocol/receipts.ts';
 import { Block, SignedHeader } from '../../protocol/types.ts';
 import type { Store, StoreOp } from '../../storage/interface.ts';
-import { headerKey, heightRange, parseKey, receiptsKey } from '../../storage/layout.ts';
+import { headerKey, heightRange, type KeyRange, parseKey, receiptsKey } from '../../storage/layout.ts';
 import { nullIfDamaged } from '../../storage/store-errors.ts';
 import { toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
-import { indexEntries, totalsDeletions } from './index/block-index.ts';
+import { indexEntries } from './index/block-index.ts';
 
 /** Blocks removed at once. */
 const BATCH = 64;
@@ -25,7 +25,10 @@ export function createPruning(store: Store, isIndexed = () => false): (baseHeigh
     try {
       for (let removed = BATCH; removed === BATCH; )
         removed = await removeSome(store, baseHeight, isIndexed());
-      if (isIndexed()) await store.write(await totalsDeletions(store, 0, baseHeight), { sync: true });
+      for (const family of ['totals', 'milestone'] as const) {
+        const ops = await deletionsOf(store, heightRange(family, 0, baseHeight));
+        if (ops.length > 0) await store.write(ops, { sync: true });
+      }
       done = baseHeight;
     } catch (cause) {
       failure = { cause };
@@ -38,6 +41,12 @@ export function createPruning(store: Store, isIndexed = () => false): (baseHeigh
     isRunning = true;
     void run(baseHeight);
   };
+}
+
+export async function deletionsOf(store: Store, { from, to }: KeyRange): Promise<StoreOp[]> {
+  const ops: StoreOp[] = [];
+  for await (const { key } of store.range(from, to)) ops.push({ type: 'del', key });
+  return ops;
 }
 
 interface Removed {

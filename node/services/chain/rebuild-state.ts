@@ -9,10 +9,11 @@ import { Block } from '../../protocol/types.ts';
 import { blockKey, snapshotKey } from '../../storage/layout.ts';
 import { recordDamagedError } from '../../storage/store-errors.ts';
 import type { Archive } from './archive/archive.ts';
+import { findMilestone } from './milestones.ts';
 
 /**
- * Stores and returns the state after the archive's top, starting from the highest of `snapshots` (by height) below it.
- * Throws STORE_RECORD_DAMAGED if a block on the way is unusable.
+ * Stores and returns the state after the archive's top, starting from the highest milestone or of `snapshots` (by
+ * height) below it. Throws STORE_RECORD_DAMAGED if a block on the way is unusable.
  */
 export async function rebuildState(
   rules: ChainRules,
@@ -20,8 +21,12 @@ export async function rebuildState(
   snapshots: ReadonlyMap<number, Uint8Array>,
 ): Promise<Uint8Array> {
   const top = archive.top();
-  const from = Math.max(0, ...[...snapshots.keys()].filter((height) => height <= top.height));
-  let state = from === 0 ? createGenesisState(rules.genesis) : deserializeState(snapshots.get(from)!);
+  const above = Math.max(0, ...[...snapshots.keys()].filter((height) => height <= top.height));
+  const milestone = await findMilestone(archive.store, (at) => archive.at(at), { above, upTo: top.height });
+  const from = milestone?.node.height ?? above;
+  let state =
+    milestone?.state ??
+    (from === 0 ? createGenesisState(rules.genesis) : deserializeState(snapshots.get(from)!));
   if (state === null) throw recordDamagedError(snapshotKey(from, archive.at(from).id));
   for (let height = from + 1; height <= top.height; height++) {
     const { id, author, parent } = archive.at(height);

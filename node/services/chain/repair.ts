@@ -9,7 +9,7 @@ import { createScrub, type ScrubParts } from './archive/scrub.ts';
 import type { ChainStore } from './chain-store.ts';
 import type { DamageRecord } from './stored-records.ts';
 import { checkRecords, type Damage, type Unread, unreadOf } from './stored-records.ts';
-import { type ChainVerification, verifyChain } from './verify-chain.ts';
+import { type ChainVerification, regenerateReceipts, verifyChain } from './verify-chain.ts';
 
 export interface Repair {
   /** Reads the records that start-up left unread, and mends what is damaged; returns at once. */
@@ -168,20 +168,26 @@ function scheduleRepair(repair: RepairState, delayMs: number): void {
 }
 
 /** A chain that fits the window is verified whole. A longer one is scrubbed, so only lost receipts need execution. */
-function executeUpTo(chain: Core['chain'], open: readonly DamageRecord[]): number {
-  if (chain.archivedHeight() === 0) return chain.tip().height;
-  return open.reduce((to, { what, height }) => (what === 'receipts' ? Math.max(to, height ?? 0) : to), 0);
+function execute(
+  { core: { chain }, store }: RepairState,
+  open: readonly DamageRecord[],
+): Promise<ChainVerification | null> {
+  if (chain.archivedHeight() === 0) return verifyChain(chain, store, { to: chain.tip().height, mend: true });
+  const heights = open.flatMap(({ what, height }) =>
+    what === 'receipts' && height !== null ? [height] : [],
+  );
+  return regenerateReceipts(chain, store, heights);
 }
 
 /** Writes anew what executing the chain again gives; true when there is nothing more that can be done. */
 async function mend(repair: RepairState): Promise<boolean> {
-  const { core, store, log, records } = repair;
+  const { core, log, records } = repair;
   const open = records.filter((record) => !record.repaired);
   const highest = Math.max(0, ...open.map((record) => record.height ?? 0));
   // Bodies are still on their way from peers.
   if (core.repairsLeft() > 0 || core.chain.tip().height < highest) return false;
-  const result = await verifyChain(core.chain, store, { to: executeUpTo(core.chain, open), mend: true });
-  if (!result.ok) {
+  const result = await execute(repair, open);
+  if (result?.ok === false) {
     if (note(repair, result)) return false;
     // The scrub repairs the header, then schedules another run.
     if (result.firstFailure?.rule === 'HEADER_RECORD') return true;
@@ -192,7 +198,7 @@ async function mend(repair: RepairState): Promise<boolean> {
     await settle(repair, record);
     record.repaired = true;
   }
-  log.info({ checked: result.checked }, 'all records repaired');
+  log.info({ records: open.length }, 'all records repaired');
   return true;
 }
 

@@ -8,11 +8,12 @@ import type { Chain } from '../../core/chain.ts';
 import { ifReadable } from '../../core/header-archive.ts';
 import { encode } from '../../protocol/codec.ts';
 import { Receipts } from '../../protocol/receipts.ts';
-import { deserializeState, type StateStore } from '../../protocol/state-store.ts';
+import { deserializeState } from '../../protocol/state-store.ts';
 import type { Block } from '../../protocol/types.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import type { ChainStore } from './chain-store.ts';
+import { findMilestone, type Milestone } from './milestones.ts';
 
 export interface ChainVerification {
   ok: boolean;
@@ -26,13 +27,8 @@ export interface ChainVerification {
 /** Blocks executed before other work gets a turn. */
 const BLOCKS_PER_TURN = 8;
 
-interface Beginning {
-  state: StateStore;
-  node: HeaderNode;
-}
-
 /** Genesis, or the state after the last block that this node did not keep. */
-async function beginningOf(chain: Chain, store: ChainStore): Promise<Beginning | string> {
+async function beginningOf(chain: Chain, store: ChainStore): Promise<Milestone | string> {
   const node = chain.mainChainAt(chain.baseHeight())!;
   if (node.height === 0) return { state: createGenesisState(chain.rules.genesis), node };
   try {
@@ -53,9 +49,9 @@ async function beginningOf(chain: Chain, store: ChainStore): Promise<Beginning |
 export async function verifyChain(
   chain: Chain,
   store: ChainStore,
-  options: { to: number; mend: boolean },
+  options: { from?: Milestone | null; to: number; mend: boolean },
 ): Promise<ChainVerification> {
-  const beginning = await beginningOf(chain, store);
+  const beginning = options.from ?? (await beginningOf(chain, store));
   if (typeof beginning === 'string') {
     const { height, idHex: hash, signed } = chain.mainChainAt(chain.baseHeight())!;
     const failure = { height, hash, rule: 'SNAPSHOT_RECORD', message: beginning };
@@ -95,6 +91,28 @@ export async function verifyChain(
     last = node;
   }
   return result(null);
+}
+
+/**
+ * Regenerates the receipts at these heights, each from the nearest milestone below it, and skips the blocks between.
+ * Returns the first failure, or null.
+ */
+export async function regenerateReceipts(
+  chain: Chain,
+  store: ChainStore,
+  heights: readonly number[],
+): Promise<ChainVerification | null> {
+  const nodeAt = (height: number): HeaderNode => chain.mainChainAt(height)!;
+  let doneAbove = chain.tip().height;
+  for (const to of heights.toSorted((a, b) => b - a)) {
+    const above = chain.baseHeight();
+    if (to > doneAbove || to <= above) continue;
+    const from = await findMilestone(store.raw, nodeAt, { above, upTo: to - 1 });
+    const result = await verifyChain(chain, store, { from, to, mend: true });
+    if (!result.ok) return result;
+    doneAbove = from?.node.height ?? above;
+  }
+  return null;
 }
 
 /** Its id is unknown too. */

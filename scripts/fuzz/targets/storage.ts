@@ -10,6 +10,7 @@ import {
   headerKey,
   indexKey,
   metaKey,
+  milestoneKey,
   type ParsedKey,
   parseKey,
   receiptsKey,
@@ -117,6 +118,8 @@ function rebuilt(parsed: ParsedKey): Uint8Array {
       return indexKey(parsed.term, parsed.height);
     case 'totals':
       return totalsKey(parsed.height, parsed.id);
+    case 'milestone':
+      return milestoneKey(parsed.height, parsed.id);
     case 'archive':
       return archiveKeys()[0]!;
     case 'meta':

@@ -18,6 +18,9 @@ const OBJECTIVES = [
   'maximum-chaos',
 ] as const;
 
+/** A day of quarter-hours. A node refuses to replay the whole of an old chain. */
+const REPLAYED_STEPS = 96;
+
 type Objective = (typeof OBJECTIVES)[number];
 type Simulated = Result<'regulator_simulatePolicy'>;
 
@@ -33,7 +36,8 @@ export function PolicyLab() {
     setState({ busy: true, found: null, failure: null });
     setProposed(null);
     try {
-      const found = await call('regulator_simulatePolicy', { change: { objective } });
+      const fromStep = Math.max(0, (await call('chain_getInfo', {})).step - REPLAYED_STEPS);
+      const found = await call('regulator_simulatePolicy', { change: { objective }, fromStep });
       setState({ busy: false, found, failure: null });
     } catch (error) {
       setState({ busy: false, found: null, failure: error as RpcFailure });

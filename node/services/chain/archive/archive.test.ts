@@ -2,12 +2,14 @@ import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { finalityOf } from '../../../consensus/finality.ts';
 import type { HeaderNode } from '../../../consensus/header-chain.ts';
 import { createTestPeer, SILENT, startTestNode, until } from '../../../host/testing/node.ts';
+import { headerMessage } from '../../../protocol/signing.ts';
 import type { Store } from '../../../storage/interface.ts';
 import {
   archiveKeys,
   blockKey,
   headerKey,
   heightOfIdKey,
+  milestoneKey,
   parseKey,
   receiptsKey,
   segmentKey,
@@ -16,7 +18,7 @@ import {
 } from '../../../storage/layout.ts';
 import { createMemoryStore } from '../../../storage/memory-store.ts';
 import { createRetryingStore } from '../../../storage/retrying-store.ts';
-import { toHex } from '../../../util/bytes.ts';
+import { fromHex, toHex } from '../../../util/bytes.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { claimedWork } from '../../admission/roster.ts';
 import { verifyHeaders } from '../../light/verify.ts';
@@ -43,7 +45,7 @@ import { createScrub } from './scrub.ts';
 const TIP = 2100;
 /** (2100 - 1536) rounded down to a multiple of 64. */
 const TOP = 512;
-const { nodes, blocks, peerAt } = makeLongChain(TIP, inTurn);
+const { nodes, blocks, states, peerAt } = makeLongChain(TIP, inTurn);
 const finality = finalityOf(rules.genesis);
 const fullRecords = new Map<string, Uint8Array>();
 const lightRecords = new Map<string, Uint8Array>();
@@ -58,6 +60,13 @@ beforeAll(async () => {
 const header = (height: number) => headerKey(height, nodes[height]!.id);
 const block = (height: number) => blockKey(height, nodes[height]!.id);
 const receipts = (height: number) => receiptsKey(nodes[height]!.id);
+
+const milestone = (height: number, stateOf = height) =>
+  ({ type: 'put', key: milestoneKey(height, nodes[height]!.id), value: states.get(stateOf)! }) as const;
+/** Executing a stored block again checks the signature of its header. */
+const heightsByMessage = new Map(
+  nodes.map(({ signed, height }) => [toHex(headerMessage(rules.genesisRoot, signed.header)), height]),
+);
 
 function corrupt(original: Map<string, Uint8Array>, keys: Uint8Array[]) {
   const records = new Map(original);
@@ -131,6 +140,15 @@ describe('a start', () => {
     const node = await openFull(corrupt(fullRecords, keys).store);
     expect(node.core.chain.archivedHeight()).toBe(TOP);
     expectChain(node);
+  });
+
+  it('replaces a lost snapshot from the highest sound milestone, without the blocks below it', async () => {
+    const snapshots = [...fullRecords.keys()]
+      .map((key) => fromHex(key)!)
+      .filter((key) => parseKey(key)?.family === 'snapshot');
+    const { store } = corrupt(fullRecords, [...snapshots, block(100)]);
+    await store.write([milestone(384), milestone(448, 64)], { sync: true });
+    expectChain(await openFull(store));
   });
 
   it.each([TOP, TOP + 1, 1900])('syncs again from a gap at block %i', async (height) => {
@@ -237,20 +255,27 @@ describe('the scrub', () => {
   });
 
   it.each([
-    ['a block without executing any', [block(300)], 0],
-    ['receipts by executing no later block', [block(5), receipts(10)], 10],
-  ])('repairs %s', async (_, keys, executed) => {
+    ['a block without executing any', [block(300)], []],
+    ['receipts by executing no later block', [block(2), receipts(3), receipts(4)], [1, 2, 3, 4]],
+    ['receipts from the nearest milestones', [receipts(2), receipts(450)], [1, 2, 449, 450]],
+  ])('repairs %s', async (_, keys, expected) => {
     const { store, differing } = corrupt(fullRecords, keys);
+    await store.write([milestone(448)], { sync: true });
     const node = await openFull(store);
-    const info = vi.spyOn(SILENT, 'info');
-    onTestFinished(() => info.mockRestore());
+    const executed = new Set<number>();
+    const checkSignature = vi.spyOn(rules.verifier, 'verify');
+    onTestFinished(() => checkSignature.mockRestore());
+    checkSignature.mockImplementation((_key, message) => {
+      const height = heightsByMessage.get(toHex(message));
+      if (height !== undefined) executed.add(height);
+      return true;
+    });
     const answer = createTestPeer({ tip: () => nodes[TIP]!, block: (idHex) => blocks.get(idHex) });
     const { repair, stop } = startTestNode(node, { peer: answer });
     await until('the repair', () => repair.hasReadAll() && repair.damage().every(({ repaired }) => repaired));
     await stop();
     expect(differing()).toEqual([]);
-    const runs = info.mock.calls.filter(([, message]) => message === 'all records repaired');
-    expect(Math.max(0, ...runs.map(([{ checked }]) => checked))).toBe(executed);
+    expect([...executed].sort((a, b) => a - b)).toEqual(expected);
   });
 
   it('fetches a header that is lost with its block and segment', async () => {

@@ -7,7 +7,7 @@ import type { PersistBatch } from '../../../core/events.ts';
 import type { Receipts } from '../../../protocol/receipts.ts';
 import type { Block } from '../../../protocol/types.ts';
 import type { Store, StoreOp } from '../../../storage/interface.ts';
-import { heightRange, indexedHeightOf, indexKey, metaKey } from '../../../storage/layout.ts';
+import { indexedHeightOf, indexKey, metaKey } from '../../../storage/layout.ts';
 import { isDamage } from '../../../storage/store-errors.ts';
 import { compareBytes } from '../../../util/bytes.ts';
 import { assert, WattmeshError } from '../../../util/errors.ts';
@@ -55,14 +55,6 @@ export function irreversibleHeight({ tipHeight, finalHeight }: { tipHeight: numb
 
 export function progressRecord(height: number): StoreOp {
   return { type: 'put', key: PROGRESS_KEY, value: new TextEncoder().encode(String(height)) };
-}
-
-/** Deletions of the running totals at heights in [from, until). */
-export async function totalsDeletions(store: Store, from: number, until: number): Promise<StoreOp[]> {
-  const range = heightRange('totals', from, until);
-  const ops: StoreOp[] = [];
-  for await (const { key } of store.range(range.from, range.to)) ops.push({ type: 'del', key });
-  return ops;
 }
 
 export function createBlockIndex(store: Store): BlockIndex {

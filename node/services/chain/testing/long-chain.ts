@@ -55,6 +55,8 @@ export function makeLongChain(length: number, authorAt: (height: number) => numb
   const { spacingMs } = rules.genesis.params;
   const nodes: HeaderNode[] = [made.genesisNode];
   const blocks = new Map<string, Block>();
+  /** Encoded, after every 64th block. */
+  const states = new Map<number, Uint8Array>();
   let state = made.genesisState;
   for (let height = 1; height <= length; height++) {
     const parent = nodes.at(-1)!;
@@ -79,12 +81,13 @@ export function makeLongChain(length: number, authorAt: (height: number) => numb
     nodes.push(linkHeader(parent, signedHeader));
     blocks.set(nodes[height]!.idHex, { signedHeader, transactions });
     state = execution.state;
+    if (height % 64 === 0) states.set(height, state.serialize());
   }
   const peerAt = (height: number): Ask => {
     const answer = createTestPeer({ tip: () => nodes[height]!, block: (idHex) => blocks.get(idHex) });
     return async (protocol, bytes) => answer(protocol, bytes);
   };
-  return { nodes, blocks, peerAt };
+  return { nodes, blocks, states, peerAt };
 }
 
 /** A full node as a peer. */
