@@ -20,7 +20,7 @@ import type { StepOutcome } from './step-outcome.ts';
 
 type Statement = Result<'prosumer_getStatement'>;
 
-/** Lines, and readings, of one answer at most: some 6 MB each. */
+/** Lines of one answer at most: some 6 MB. */
 const MAX_LINES = 8000;
 
 /** Throws PROSUMER_NOT_FOUND, HISTORY_NOT_KEPT, STATEMENT_TOO_LARGE. */
@@ -89,10 +89,10 @@ async function collect(
   for await (const node of blocks) {
     const { linesOf, receipts } = await readEntries(queries, node, await view.policies(node));
     for (const line of linesOf(member).filter(isAsked)) lines.push({ node, line });
-    if (Math.max(lines.length, readings.length) > maxLines) {
+    if (lines.length > maxLines) {
       throw limitExceeded(
         'STATEMENT_TOO_LARGE',
-        `the statement has more than ${maxLines} ${lines.length > maxLines ? 'lines' : 'readings'}`,
+        `the statement has more than ${maxLines} lines`,
         'request fewer steps with fromStep and toStep, or run: wattmesh prosumer statement --month YYYY-MM',
       );
     }

@@ -140,12 +140,11 @@ describe('a statement', () => {
     expect(node.receipts.mock.calls.length).toBeLessThan(share * founder.receipts.mock.calls.length);
   });
 
-  it('limits its readings like its lines', async () => {
+  it('is limited by its lines, not by its readings', async () => {
     const { prosumer_getStatement } = statementHandlers(queriesOf(archive().access), 20);
     const asked = (toStep: number) =>
       prosumer_getStatement({ id: IDLE, fromStep: 0, toStep }, undefined as never);
-    expect((await asked(19)).readings).toHaveLength(20);
-    await expect(asked(20)).rejects.toThrow('more than 20 readings');
+    expect((await asked(29)).readings).toHaveLength(30);
   });
 });
 
