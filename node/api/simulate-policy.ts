@@ -6,7 +6,7 @@ import type { MemberTally, PolicySuspension } from '../analytics/counterfactual/
 import { createGenesisState } from '../consensus/genesis.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { checkPolicy } from '../market/regulator.ts';
-import { orderWindow, readingWindow } from '../market/windows.ts';
+import { deliveryStartMs, orderWindow, readingWindow } from '../market/windows.ts';
 import { accountName } from '../protocol/accounts.ts';
 import type { Policy } from '../protocol/types.ts';
 import { rulesOfState } from '../protocol/versions.ts';
@@ -45,9 +45,12 @@ function askedPolicy(access: NodeAccess, { change }: Asked): Policy {
   return policy;
 }
 
-/** The newest stored state from before the first compared step opened for orders. */
+/** The newest stored state from before the first compared step opened for orders and the one before it cleared. */
 async function startOf({ core: { chain }, store }: NodeAccess, base: Base, fromStep: number): Promise<Start> {
-  const upTo = firstHeightAt(chain, orderWindow(chain.rules.genesis, fromStep).fromMs) - 1;
+  if (fromStep <= base.firstStep) return base;
+  const { genesis } = chain.rules;
+  const beforeMs = Math.min(orderWindow(genesis, fromStep).fromMs, deliveryStartMs(genesis, fromStep - 1));
+  const upTo = firstHeightAt(chain, beforeMs) - 1;
   const nodeAt = (height: number): HeaderNode => chain.mainChainAt(height)!;
   return (await findMilestone(store.raw, nodeAt, { above: base.node.height, upTo })) ?? base;
 }

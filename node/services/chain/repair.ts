@@ -4,6 +4,7 @@ import type { CoreEvent } from '../../core/events.ts';
 import { ifReadable } from '../../core/header-archive.ts';
 import type { Core } from '../../core/node.ts';
 import type { Logger } from '../../log/logger.ts';
+import { nullIfDamaged } from '../../storage/store-errors.ts';
 import { fromHex } from '../../util/bytes.ts';
 import { createScrub, type ScrubParts } from './archive/scrub.ts';
 import type { ChainStore } from './chain-store.ts';
@@ -195,11 +196,23 @@ async function mend(repair: RepairState): Promise<boolean> {
     return true;
   }
   for (const record of open) {
+    if (!(await isBlockStored(repair, record))) continue;
     await settle(repair, record);
     record.repaired = true;
   }
+  if (open.some((record) => !record.repaired)) return false;
   log.info({ records: open.length }, 'all records repaired');
   return true;
+}
+
+/** False while the main chain's header or block at a record's height is unreadable; requests such a block. */
+async function isBlockStored({ core, store, dispatch }: RepairState, { height }: DamageRecord): Promise<boolean> {
+  if (height === null || height <= core.chain.baseHeight()) return true;
+  const node = ifReadable(() => core.chain.mainChainAt(height));
+  if (!node) return false;
+  if ((await nullIfDamaged(store.block(height, node.id))) !== null) return true;
+  dispatch({ type: 'damaged', height });
+  return false;
 }
 
 /** What verification does not read: headers beside their blocks, and what belongs to abandoned branches. */

@@ -278,6 +278,15 @@ describe('the scrub', () => {
     expect([...executed].sort((a, b) => a - b)).toEqual(expected);
   });
 
+  it('keeps a corrupt block open while no peer has supplied it', async () => {
+    const { core, store } = await openFull(corrupt(fullRecords, [block(300)]).store);
+    const damage = [{ what: 'block', height: 300, hash: nodes[300]!.idHex, reason: 'corrupt' }] as const;
+    const { repair, stop } = startTestNode({ core, store, damage, unreadTo: 0 });
+    await until('a request or a verdict', () => core.repairsLeft() > 0 || repair.damage()[0]!.repaired);
+    await stop();
+    expect(repair.damage()).toMatchObject([{ height: 300, repaired: false }]);
+  });
+
   it('fetches a header that is lost with its block and segment', async () => {
     const { store, differing } = corrupt(fullRecords, [segmentKey(128), header(100), block(100)]);
     const node = await openFull(store);
