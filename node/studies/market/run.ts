@@ -20,6 +20,7 @@ import {
 import { executeBody, isViolation } from '../../consensus/apply-block.ts';
 import { createGenesisState } from '../../consensus/genesis.ts';
 import { type HomeModel, isMeasured } from '../../household/model.ts';
+import { ACTION_KINDS } from '../../market/actions.ts';
 import { forecastReference } from '../../market/observations.ts';
 import { postedNanoEur } from '../../market/postings.ts';
 import { stepPrices } from '../../market/tariff.ts';
@@ -27,7 +28,7 @@ import { openSteps, stepsPerDay } from '../../market/windows.ts';
 import type { ClearingReceipt, Receipts, SettlementLine, Trade } from '../../protocol/receipts.ts';
 import type { OrderEntry } from '../../protocol/state.ts';
 import type { StateStore } from '../../protocol/state-interface.ts';
-import type { Genesis } from '../../protocol/types.ts';
+import type { Genesis, Member } from '../../protocol/types.ts';
 import { rulesOfStep } from '../../protocol/versions.ts';
 import { clearedNews, homesOf } from '../../services/member/market-events.ts';
 import { PRIORS } from '../../services/member/priors.ts';
@@ -38,9 +39,11 @@ import { createRng } from '../../util/rng.ts';
 import { type ExogenousSeries, energyAt } from './exogenous-series.ts';
 import { createOwnForecast, createPerfectForecast } from './forecast.ts';
 import { createStudyMember, NODE_BATTERY, type StudyBattery, type StudyMember } from './planner.ts';
+import { createRoster, type Roster } from './roster.ts';
 import {
   BLOCKS_AFTER,
   BLOCKS_BEFORE,
+  flowOf,
   type HouseFlow,
   type Participants,
   runBlocks,
@@ -66,6 +69,7 @@ export interface StudyOptions {
   readonly replay: boolean;
   /** Told of every settled step, in order. */
   readonly onStep: (step: SettledStep) => void;
+  /** Its transactions may also book payments, end memberships and admit members to vacant homes. */
   readonly regulator?: Participants['regulator'];
   /** Told of the receipts of every block. */
   readonly onReceipts?: (receipts: Receipts) => void;
@@ -101,12 +105,17 @@ interface OpenStep {
 interface Study {
   readonly options: StudyOptions;
   readonly state: StateStore;
-  readonly members: readonly StudyMember[];
+  readonly members: StudyMember[];
+  readonly roster: Roster;
+  readonly createMember: (member: Member, account: number) => StudyMember;
   /** One for all, for all see the same chain. */
   readonly outlook: Outlook;
   readonly community: CommunityForecast;
   readonly open: Map<number, OpenStep>;
 }
+
+const NO_FLOW = flowOf({ loadWh: 0, pvWh: 0 }, 0, 0);
+const FORMER_MEMBER: StudyMember = { order: () => null, deliver: () => NO_FLOW, news: () => {} };
 
 function createStudy(options: StudyOptions): Study {
   const { genesis, exogenous, agentSeeds, pricing, forecast } = options;
@@ -123,10 +132,13 @@ function createStudy(options: StudyOptions): Study {
     outlook: forecast === 'perfect' ? { ...outlook, wholesaleMicroEurPerKwh: realPrice } : outlook,
     homes: () => homesOf(state),
   });
-  const members = genesis.members.map((member, account) => {
+  const roster = createRoster(genesis.members.length);
+  const createMember = (member: Member, account: number) => {
+    const home = roster.homeOf(account);
+    const knowsPast = home === account && forecast !== 'perfect' && !isMeasured(models[home]);
     const own =
       forecast === 'perfect'
-        ? createPerfectForecast(exogenous, account)
+        ? createPerfectForecast(exogenous, home)
         : createOwnForecast({ genesis, member, outlook });
     return createStudyMember({
       genesis,
@@ -134,17 +146,18 @@ function createStudy(options: StudyOptions): Study {
       neighbourhood: member.neighbourhood,
       connectionW: member.connectionW,
       forecast: own,
-      past: forecast === 'perfect' || isMeasured(models[account]) ? [] : pastOf(exogenous, account),
+      past: knowsPast ? pastOf(exogenous, home) : [],
       pricing,
       sizing: options.sizing,
-      battery: batteries[account]!,
+      battery: batteries[home]!,
       dispatcher: battery.dispatcher,
       trading: { reserveWh: 0 },
       community,
-      rng: createRng(agentSeeds[account]!),
+      rng: createRng(agentSeeds[home]!),
     });
-  });
-  return { options, state, members, outlook, community, open: new Map() };
+  };
+  const members = genesis.members.map(createMember);
+  return { options, state, members, roster, createMember, outlook, community, open: new Map() };
 }
 
 /** What a member knows of its home from before the study. */
@@ -187,7 +200,7 @@ function memberView({ state }: Study, view: MarketView, account: number): Market
 }
 
 function participantsOf(study: Study): Participants {
-  const { members, outlook } = study;
+  const { members, outlook, roster } = study;
   const { exogenous } = study.options;
   let view: MarketView;
   return {
@@ -200,9 +213,17 @@ function participantsOf(study: Study): Participants {
       temperatureCentiC: exogenous.temperatureCentiC[step]!,
       wholesaleMicroEurPerKwh: exogenous.wholesaleMicroEurPerKwh[step]!,
     }),
-    orders: (step) => members.map((member, account) => member.order(step, memberView(study, view, account))),
+    orders: (step) =>
+      members.map((member, account) =>
+        roster.isMember(account, step) ? member.order(step, memberView(study, view, account)) : null,
+      ),
     deliver: (step) =>
-      members.map((member, account) => member.deliver(step, energyAt(exogenous, account, step))),
+      members.map((member, account) =>
+        roster.isMember(account, step)
+          ? member.deliver(step, energyAt(exogenous, roster.homeOf(account), step))
+          : NO_FLOW,
+      ),
+    isMember: roster.isMember,
     regulator: study.options.regulator,
   };
 }
@@ -218,6 +239,15 @@ function inform({ members, community }: Study, receipts: Receipts): void {
   }
 }
 
+/** Starts the agents of members that a block admitted, and releases those of members that left. */
+function followMembership({ state, members, roster, createMember }: Study, { actions }: Receipts): void {
+  roster.observe(actions);
+  for (const { kind, member } of actions) {
+    if (ACTION_KINDS[kind] === 'admit') members[member] = createMember(state.member(member), member);
+    if (ACTION_KINDS[kind] === 'left') members[member] = FORMER_MEMBER;
+  }
+}
+
 /** Sorts what a block decided into the steps that are still open; hands over those that it settled. */
 function* record(study: Study, block: StudyBlock, standAlone: StandAloneHomes): Generator<SettledStep> {
   const { options, open, state } = study;
@@ -225,7 +255,7 @@ function* record(study: Study, block: StudyBlock, standAlone: StandAloneHomes): 
   if (flows.length > 0)
     open.get(block.step - 1)!.flows = flows.map((flow, member) => ({
       ...flow,
-      standAlone: standAlone(member, flow),
+      standAlone: standAlone(study.roster.homeOf(member), flow),
     }));
   const next = block.step + 1;
   if (next >= 0 && next < options.exogenous.steps) {
@@ -246,7 +276,8 @@ function* record(study: Study, block: StudyBlock, standAlone: StandAloneHomes): 
   const settled = new Map<number, RegulatedLine[]>();
   for (const line of receipts.settlements) getOrInsert(settled, line.step, () => []).push(line);
   for (const action of block.decrees?.receipts.actions ?? []) {
-    if (action.posting === undefined) continue;
+    // Only rewards and penalties have no reference.
+    if (action.posting?.reference !== 0n) continue;
     const line = settled.get(action.fromStep)!.find(({ member }) => member === action.member)!;
     addPolicyAmount(line, postedNanoEur(action));
   }
@@ -298,6 +329,7 @@ export async function runStudy(options: StudyOptions, signal?: AbortSignal): Pro
     inform(study, block.receipts);
     for (const settled of record(study, block, standAlone)) options.onStep(settled);
     for (const executed of block.decrees ? [block, block.decrees] : [block]) {
+      followMembership(study, executed.receipts);
       options.onReceipts?.(executed.receipts);
       for (const { code } of executed.refusals) refused[code] = (refused[code] ?? 0) + 1;
       transactions += executed.bodies.length;

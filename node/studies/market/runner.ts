@@ -52,6 +52,8 @@ export interface Participants {
   /** Null: no order. The runner caps each order at the member's connection limit. */
   orders(step: number): (Payloads['order'] | null)[];
   deliver(step: number): HouseFlow[];
+  /** Others send no reading for the step. Default: all accounts are members. */
+  isMember?(account: number, step: number): boolean;
   readonly regulator?: Regulator | undefined;
 }
 
@@ -97,7 +99,7 @@ export function* runBlocks(
   state: StateStore,
   participants: Participants,
 ): Generator<StudyBlock> {
-  const { steps, regulator } = participants;
+  const { steps, regulator, isMember = () => true } = participants;
   const during = <T>(step: number, of: (step: number) => T[]) => (step >= 0 && step < steps ? of(step) : []);
   const registers = genesis.members.map(() => ({ importWh: 0, exportWh: 0 }));
   const observations = (step: number) =>
@@ -113,12 +115,13 @@ export function* runBlocks(
   const orders = (step: number) =>
     participants.orders(step).flatMap((order, account) => {
       if (order === null) return [];
-      const limitWh = connectionLimitWh(genesis, genesis.members[account]!.connectionW);
+      const limitWh = connectionLimitWh(genesis, state.member(account).connectionW);
       const payload = { ...order, energyWh: Math.min(order.energyWh, limitWh) };
       if (payload.energyWh < MIN_ORDER_WH) return [];
       return createBody({ kind: 'order', step, account, sequence: 0, payload });
     });
   const reading = (step: number, account: number, flow: HouseFlow) => {
+    registers[account] ??= { importWh: 0, exportWh: 0 };
     const importRegisterWh = registers[account]!.importWh + flow.importWh;
     const exportRegisterWh = registers[account]!.exportWh + flow.exportWh;
     registers[account] = { importWh: importRegisterWh, exportWh: exportRegisterWh };
@@ -131,7 +134,9 @@ export function* runBlocks(
     participants.beforeBlock?.(clockMs, height - 1);
     // A member reads its own meter before it orders, although readings come last in the block.
     const flows = during(step - 1, participants.deliver);
-    const readings = flows.map((flow, account) => reading(step - 1, account, flow));
+    const readings = flows
+      .map((flow, account) => reading(step - 1, account, flow))
+      .filter(({ account }) => isMember(account, step - 1));
     const candidates = [...during(step + 2, observations), ...during(step + 1, orders), ...readings];
     const block = execute(genesis, state, { step, height, clockMs, flows }, candidates);
     regulator?.observe(block.receipts, state, EVIDENCE);
