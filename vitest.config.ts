@@ -30,6 +30,7 @@ const SLOW = [
   'node/studies/forecast/{prices,pv}.test.ts',
   'node/studies/mining/cells.test.ts',
   'node/studies/objectives/response.test.ts',
+  'scripts/bench/five-years.test.ts',
   'scripts/fuzz/{fuzz,runner}.test.ts',
   'scripts/mutants/mutants.test.ts',
 ];

@@ -8,6 +8,9 @@ const { values } = readArguments(import.meta.url, {
     json: { type: 'boolean', default: false },
     only: { type: 'string', default: '' },
     blocks: { type: 'string', default: '10000' },
+    months: { type: 'string', default: '60' },
+    'step-minutes': { type: 'string', default: '15' },
+    unpaid: { type: 'boolean', default: false },
     presets: { type: 'string', default: 'demo' },
     seeds: { type: 'string', default: '42' },
     minutes: { type: 'string', default: '1' },
@@ -26,6 +29,11 @@ await main({
   gateway,
   dist: DIST,
   blocks: Number(values.blocks),
+  years: {
+    months: Number(values.months),
+    stepMinutes: Number(values['step-minutes']),
+    isPaying: !values.unpaid,
+  },
   communities: { presets: values.presets.split(','), seeds: values.seeds.split(',') },
   minutes: Number(values.minutes),
 });

@@ -10,6 +10,7 @@ import { benchCommunity } from './community.ts';
 import { benchDashboard } from './dashboard.ts';
 import { benchDashboardTestnet } from './dashboard-testnet.ts';
 import { benchDifficulty } from './difficulty.ts';
+import { benchFiveYears } from './five-years.ts';
 import { benchFullNodes } from './full-nodes.ts';
 import { benchHashRate } from './hashing.ts';
 import { type Benchmark, cpuTimeMs, round } from './interface.ts';
@@ -41,6 +42,8 @@ export async function main(options: {
   blocks: number;
   /** Time that transactions are sent for. */
   minutes: number;
+  /** Length and steps of `five-years`, and whether anybody pays in it. */
+  years: { months: number; stepMinutes: number; isPaying: boolean };
   /** Communities of the savings benchmark. */
   communities: { presets: string[]; seeds: string[] };
 }): Promise<void> {
@@ -55,6 +58,7 @@ export async function main(options: {
     if (!options.json && measured.length > 0) process.stdout.write(table(measured));
   };
   const hasher = await installHasher();
+  if (options.only === 'five-years') return benchFiveYears({ ...options, ...options.years });
   if (wanted('miner-hash-rate')) {
     const { name, value, unit, yardstick, ratio } = await benchHashRate();
     report({ name, value: round(value), unit, yardstick, ratio: round(ratio) });
