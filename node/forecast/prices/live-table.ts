@@ -15,10 +15,7 @@ export interface LiveTable {
   readonly table: PriceTable;
   /** Takes a period; false where its day is finished or lies before the first one. The later of two prices counts. */
   put(period: PricePeriod): boolean;
-  /**
-   * Closes all days before `row`: what is missing is filled and no longer changes. Their `periods` stay readable until the
-   * next call.
-   */
+  /** Closes all days before `row`: what is missing is filled and no longer changes. */
   finish(row: number): void;
   /** Removes the first `days` rows, which must be closed; the others are numbered anew. */
   forget(days: number): void;
@@ -45,7 +42,6 @@ function meanHour(slots: Float64Array, row: number, hour: number): number {
 
 export function createLiveTable(clock: LocalClock): LiveTable {
   let finished = 0;
-  let released = 0;
   const table: Grown = {
     firstDay: 0,
     days: 0,
@@ -91,7 +87,6 @@ export function createLiveTable(clock: LocalClock): LiveTable {
     },
     finish(row) {
       growTo(row + 2);
-      for (; released < finished; released++) table.periods[released] = [];
       for (; finished < row; finished++) {
         const periods = table.periods[finished]!;
         table.slots.set(slotMeans(periods), finished * SLOTS);
