@@ -3,7 +3,7 @@ import { type Battery, type BatteryBounds, powerLimitWh } from '../household/bat
 import { BPS_ONE } from '../protocol/units.ts';
 import type { HomeEnergy } from './home-forecast.ts';
 import type { PriceBand } from './pricing.ts';
-import { levelWh, type Opportunities, storageValue, type Tranche, type ValueCurve } from './storage-value.ts';
+import { ValueCurve } from './storage-value.ts';
 
 export const DISPATCHERS = ['look-ahead', 'greedy'] as const;
 export type Dispatcher = (typeof DISPATCHERS)[number];
@@ -68,7 +68,7 @@ export interface PlanOptions {
   readonly chargesFromGrid?: boolean;
 }
 
-interface Planning extends PlanOptions {
+interface Planning extends Pick<PlanOptions, 'battery' | 'durationMs' | 'isTrading'> {
   /** Cost per kWh of discharging what was bought at the day's lowest price; null: it pays in no step. */
   readonly refillPrice: number | null;
 }
@@ -114,22 +114,14 @@ function askPremium(refillPrice: number | null, prices: PriceBand): number {
   return Math.max(0, Math.ceil(refillPrice) + 1 - priceAt(prices, ASK_POSITION - LATER_POSITION));
 }
 
-const NONE: readonly Tranche[] = [];
-
 const within = (wh: number, limitWh: number) => Math.max(0, Math.min(limitWh, wh));
 
-/** Appends a tranche of whole Wh unless it is empty, as most are. */
-function extend(tranches: readonly Tranche[], wh: number, price: number): readonly Tranche[] {
-  if (wh < 1) return tranches;
-  const tranche = { wh: Math.floor(wh), price };
-  return tranches === NONE ? [tranche] : [...tranches, tranche];
-}
-
-function opportunitiesOf(
+function offerOpportunities(
+  curve: ValueCurve,
   { battery, durationMs, refillPrice }: Planning,
   step: StepForecast,
   scenario: Scenario,
-): Opportunities {
+): void {
   const { loadWh, pvWh, prices } = step;
   const netWh = Math.round(scenario.load * loadWh - scenario.pv * pvWh);
   const demandWh = Math.round(step.demandWh * (step.demandWh > 0 ? scenario.demand : scenario.surplus));
@@ -146,36 +138,39 @@ function opportunitiesOf(
   const ownSurplusWh = within(-highWh, limitWh);
   const surplusWh = within(-lowWh, limitWh);
   const ownDeficitWh = within(lowWh, limitWh);
-  let charges = extend(NONE, ownSurplusWh * efficiency, prices.sellMicroEurPerKwh / efficiency);
-  charges = extend(charges, (surplusWh - ownSurplusWh) * efficiency, local / efficiency);
-  if (refillPrice !== null) {
-    charges = extend(charges, (limitWh - surplusWh) * efficiency, gridChargePrice(battery, prices));
-  }
-  const ownUse = extend(NONE, ownDeficitWh, prices.buyMicroEurPerKwh - wear);
-  return { charges, discharges: extend(ownUse, within(highWh, limitWh) - ownDeficitWh, local - wear) };
+  curve.offerCharge(ownSurplusWh * efficiency, prices.sellMicroEurPerKwh / efficiency);
+  curve.offerCharge((surplusWh - ownSurplusWh) * efficiency, local / efficiency);
+  if (refillPrice !== null)
+    curve.offerCharge((limitWh - surplusWh) * efficiency, gridChargePrice(battery, prices));
+  curve.offerDischarge(ownDeficitWh, prices.buyMicroEurPerKwh - wear);
+  curve.offerDischarge(within(highWh, limitWh) - ownDeficitWh, local - wear);
 }
 
 /** The value of the charge after the first step of `day`. */
 function curveOf(options: Planning, day: readonly StepForecast[], scenario: Scenario): ValueCurve {
   const { battery, isTrading } = options;
-  const steps = day.map((step) => opportunitiesOf(options, step, scenario));
   // Below every price at which the battery would buy, so that it never hoards.
-  const lowest = Math.min(
-    ...day.map(({ prices }) => (isTrading ? priceAt(prices, BID_POSITION) : prices.buyMicroEurPerKwh)),
-  );
-  const horizon = steps.concat(steps).slice(1, Math.round(scenario.days * steps.length));
-  return storageValue(battery.capacityWh, horizon, Math.max(0, lowest - battery.wearMicroEurPerKwh - 1));
+  let lowest = Number.POSITIVE_INFINITY;
+  for (const { prices } of day) {
+    lowest = Math.min(lowest, isTrading ? priceAt(prices, BID_POSITION) : prices.buyMicroEurPerKwh);
+  }
+  const curve = new ValueCurve(battery.capacityWh, Math.max(0, lowest - battery.wearMicroEurPerKwh - 1));
+  for (let t = Math.round(scenario.days * day.length) - 1; t >= 1; t--) {
+    offerOpportunities(curve, options, day[t % day.length]!, scenario);
+    curve.stepBack();
+  }
+  return curve;
 }
 
 /** Plans the first step of `day`. The battery never sells to the aggregator. */
 export function planBattery(given: PlanOptions, day: readonly StepForecast[]): BatteryPlan {
-  const options = { refillPrice: refillPriceOf(given, day), ...given };
-  const { battery, durationMs, reserveWh } = options;
+  const { battery, durationMs, isTrading, confidence, reserveWh } = given;
+  const options = { battery, durationMs, isTrading, refillPrice: refillPriceOf(given, day) };
   const { loadWh, pvWh, prices } = day[0]!;
   const curve = curveOf(options, day, options.isTrading ? SELLING : OWN_HOME);
   let cachedBuyingCurve: ValueCurve | undefined;
   const buyingCurve = () => {
-    cachedBuyingCurve ??= curveOf(options, day, buying(options.confidence));
+    cachedBuyingCurve ??= curveOf(options, day, buying(confidence));
     return cachedBuyingCurve;
   };
   const efficiency = battery.efficiencyBps / BPS_ONE;
@@ -183,9 +178,9 @@ export function planBattery(given: PlanOptions, day: readonly StepForecast[]): B
   const limitWh = powerLimitWh(battery.powerW, durationMs);
   /** The best import less export if energy at the meter has this price. */
   const meterWh = (values: ValueCurve, storedWh: number, price: number, keptWh: number): number => {
-    const spareWh = storedWh - Math.max(keptWh, levelWh(values, price - wear));
+    const spareWh = storedWh - Math.max(keptWh, values.levelWh(price - wear));
     const wantedWh = Math.floor(
-      (Math.max(keptWh, levelWh(values, price / efficiency)) - storedWh) / efficiency,
+      (Math.max(keptWh, values.levelWh(price / efficiency)) - storedWh) / efficiency,
     );
     return (
       loadWh - pvWh + (spareWh > 0 ? -Math.min(limitWh, spareWh) : Math.min(limitWh, Math.max(0, wantedWh)))
@@ -196,22 +191,22 @@ export function planBattery(given: PlanOptions, day: readonly StepForecast[]): B
     priceAt(prices, BID_POSITION),
   ];
   const keptAbove = prices.buyMicroEurPerKwh - wear + CAUTION_MICRO_EUR_PER_KWH;
-  let floorWh = levelWh(curve, keptAbove);
+  let floorWh = curve.levelWh(keptAbove);
   // Importing in order to keep the charge is a purchase, and is judged like one.
   if (floorWh > 0 && options.isTrading) {
-    floorWh = Math.min(floorWh, levelWh(buyingCurve(), keptAbove));
+    floorWh = Math.min(floorWh, buyingCurve().levelWh(keptAbove));
   }
   return {
     bounds: {
       floorWh,
       capWh: Math.max(
         reserveWh,
-        levelWh(curve, prices.sellMicroEurPerKwh / efficiency - CAUTION_MICRO_EUR_PER_KWH),
+        curve.levelWh(prices.sellMicroEurPerKwh / efficiency - CAUTION_MICRO_EUR_PER_KWH),
       ),
     },
     gridWh(storedWh) {
       if (options.refillPrice === null) return 0;
-      const targetWh = levelWh(buyingCurve(), gridChargePrice(battery, prices));
+      const targetWh = buyingCurve().levelWh(gridChargePrice(battery, prices));
       const chargeWh = Math.min(limitWh, Math.floor((targetWh - storedWh) / efficiency));
       return chargeWh > 0 ? Math.max(0, loadWh - pvWh + chargeWh) : 0;
     },

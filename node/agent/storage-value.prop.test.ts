@@ -1,6 +1,16 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { type Opportunities, storageValue, type Tranche } from './storage-value.ts';
+import { ValueCurve } from './storage-value.ts';
+
+interface Tranche {
+  readonly wh: number;
+  readonly price: number;
+}
+
+interface Opportunities {
+  readonly charges: readonly Tranche[];
+  readonly discharges: readonly Tranche[];
+}
 
 const units = (tranches: readonly Tranche[]) =>
   tranches.flatMap(({ wh, price }) => new Array<number>(wh).fill(price));
@@ -34,8 +44,16 @@ it('gives the marginal values of an exhaustive search', () => {
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 12 }), fc.array(step), price, (capacityWh, steps, finalPrice) => {
       const values = exhaustive(capacityWh, steps, finalPrice);
-      expect(units(storageValue(capacityWh, steps, finalPrice))).toEqual(
-        values.slice(1).map((value, wh) => value - values[wh]!),
+      const marginal = values.slice(1).map((value, wh) => value - values[wh]!);
+      const curve = new ValueCurve(capacityWh, finalPrice);
+      for (const { charges, discharges } of steps.toReversed()) {
+        for (const { wh, price } of charges) curve.offerCharge(wh, price);
+        for (const { wh, price } of discharges) curve.offerDischarge(wh, price);
+        curve.stepBack();
+      }
+      const limits = Array.from({ length: 42 }, (_, i) => i - 11);
+      expect(limits.map((limit) => curve.levelWh(limit))).toEqual(
+        limits.map((limit) => marginal.filter((value) => value > limit).length),
       );
     }),
     { seed: 23, numRuns: 500 },

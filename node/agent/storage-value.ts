@@ -3,60 +3,73 @@
  * charge is concave, so one step back merges that step's opportunities into a sorted list; no grid of levels is needed.
  */
 
-/** Energy inside the battery, Wh, and its value or cost, microEUR/kWh. */
-export interface Tranche {
-  wh: number;
-  readonly price: number;
-}
+/**
+ * Tranches of energy inside the battery, Wh, from its bottom to its top by falling value, microEUR/kWh. A plan offers
+ * the opportunities of its last step, steps back, and so on to its first. Every member does so in every step, so the
+ * tranches are kept as plain numbers.
+ */
+export class ValueCurve {
+  private readonly wh: number[];
+  private readonly prices: number[];
+  /** Index of the bottom tranche; those below are used up. */
+  private bottom = 0;
+  private chargedWh = 0;
+  private dischargedWh = 0;
 
-/** What one step offers, within the power limit. No charge may be cheaper than a discharge of the same step pays. */
-export interface Opportunities {
-  readonly charges: readonly Tranche[];
-  readonly discharges: readonly Tranche[];
-}
+  /** For a capacity above 0; energy left after the last step is worth `finalPrice`. */
+  constructor(capacityWh: number, finalPrice: number) {
+    this.wh = [capacityWh];
+    this.prices = [finalPrice];
+  }
 
-/** Tranches from the bottom of the battery to its top, by falling value. */
-export type ValueCurve = readonly Readonly<Tranche>[];
+  /** Within the step's power limit. No charge may be cheaper than a discharge of the same step pays. */
+  offerCharge(wh: number, price: number): void {
+    if (wh >= 1) this.chargedWh += this.merge(Math.floor(wh), price);
+  }
 
-/** Returns the energy added. */
-function merge(curve: Tranche[], tranches: readonly Tranche[]): number {
-  let addedWh = 0;
-  for (const { wh, price } of tranches) {
-    if (wh <= 0) continue;
-    addedWh += wh;
-    let at = 0;
-    while (at < curve.length && curve[at]!.price > price) at++;
-    if (at < curve.length && curve[at]!.price === price) curve[at]!.wh += wh;
-    else {
-      for (let i = curve.length; i > at; i--) curve[i] = curve[i - 1]!;
-      curve[at] = { wh, price };
+  offerDischarge(wh: number, price: number): void {
+    if (wh >= 1) this.dischargedWh += this.merge(Math.floor(wh), price);
+  }
+
+  /** Moves to the start of the step: its charging can serve the best uses, and its discharging displaces the worst. */
+  stepBack(): void {
+    const { wh, prices } = this;
+    while (wh[this.bottom]! <= this.chargedWh) this.chargedWh -= wh[this.bottom++]!;
+    wh[this.bottom]! -= this.chargedWh;
+    while (wh[wh.length - 1]! <= this.dischargedWh) {
+      this.dischargedWh -= wh.pop()!;
+      prices.pop();
     }
+    wh[wh.length - 1]! -= this.dischargedWh;
+    this.chargedWh = 0;
+    this.dischargedWh = 0;
   }
-  return addedWh;
-}
 
-/** The curve before the first of `steps`, for a capacity above 0; energy left after the last is worth `finalPrice`. */
-export function storageValue(
-  capacityWh: number,
-  steps: readonly Opportunities[],
-  finalPrice: number,
-): ValueCurve {
-  const curve: Tranche[] = [{ wh: capacityWh, price: finalPrice }];
-  for (let t = steps.length - 1; t >= 0; t--) {
-    // Charging in this step can serve the best uses, and discharging displaces the worst.
-    let bottomWh = merge(curve, steps[t]!.charges);
-    let topWh = merge(curve, steps[t]!.discharges);
-    while (curve[0]!.wh <= bottomWh) bottomWh -= curve.shift()!.wh;
-    curve[0]!.wh -= bottomWh;
-    while (curve[curve.length - 1]!.wh <= topWh) topWh -= curve.pop()!.wh;
-    curve[curve.length - 1]!.wh -= topWh;
+  /** The charge up to which stored energy is worth more than `price`. */
+  levelWh(price: number): number {
+    const { wh, prices } = this;
+    let levelWh = 0;
+    for (let i = this.bottom; i < wh.length && prices[i]! > price; i++) levelWh += wh[i]!;
+    return levelWh;
   }
-  return curve;
-}
 
-/** The charge up to which stored energy is worth more than `price`. */
-export function levelWh(curve: ValueCurve, price: number): number {
-  let wh = 0;
-  for (const tranche of curve) if (tranche.price > price) wh += tranche.wh;
-  return wh;
+  /** Returns the energy added. */
+  private merge(addedWh: number, price: number): number {
+    const { wh, prices } = this;
+    let at = this.bottom;
+    while (at < wh.length && prices[at]! > price) at++;
+    if (at < wh.length && prices[at] === price) {
+      wh[at]! += addedWh;
+      return addedWh;
+    }
+    wh.push(addedWh);
+    prices.push(price);
+    for (let i = wh.length - 1; i > at; i--) {
+      wh[i] = wh[i - 1]!;
+      prices[i] = prices[i - 1]!;
+    }
+    wh[at] = addedWh;
+    prices[at] = price;
+    return addedWh;
+  }
 }
