@@ -13,10 +13,12 @@ function textField(text: string, isQuoted: boolean): string {
 }
 
 /** Inspects text cells only. csv-stringify scans every number too, and a study writes tens of millions. */
-function csvLine(cells: readonly CsvCell[], quotedIndex: number): string {
-  const fields = cells.map((cell, i) =>
-    typeof cell === 'string' ? textField(cell, i === quotedIndex) : cell,
-  );
+function csvLine(cells: readonly CsvCell[], length: number, quotedIndex: number): string {
+  const fields = cells.slice(0, length);
+  for (let i = 0; i < fields.length; i++) {
+    const cell = fields[i];
+    if (typeof cell === 'string') fields[i] = textField(cell, i === quotedIndex);
+  }
   return `${fields.join(',')}\n`;
 }
 
@@ -27,8 +29,8 @@ export function csvText(
   options: { alwaysQuote?: string; header?: boolean } = {},
 ): string {
   const quotedIndex = options.alwaysQuote === undefined ? -1 : columns.indexOf(options.alwaysQuote);
-  const header = options.header === false ? '' : csvLine(columns, -1);
-  return header + rows.map((row) => csvLine(row.slice(0, columns.length), quotedIndex)).join('');
+  const header = options.header === false ? '' : csvLine(columns, columns.length, -1);
+  return header + rows.map((row) => csvLine(row, columns.length, quotedIndex)).join('');
 }
 
 /** The original text of a parsed cell that `csvText` wrote. */

@@ -13,7 +13,6 @@ import {
   netCostNanoEur,
   paymentsOf,
 } from '../../analytics/kpi/member-step.ts';
-import type { HomeStep } from '../../analytics/kpi/settled-step.ts';
 import { type CsvCell, csvText } from '../../files/csv-output.ts';
 import { accountFromName, accountName } from '../../protocol/accounts.ts';
 import { DEFAULT_LOCALE } from '../../protocol/locale.ts';
@@ -119,7 +118,11 @@ export interface MinerPower {
 
 const KINDS = { P2P: 'P2P', AUCTION: 'AUCTION', GRID_BUY: 'GRID_buy', GRID_SELL: 'GRID_sell' } as const;
 
-function table(columns: readonly string[], rows: readonly Record<string, CsvCell>[], header = true): string {
+function table(
+  columns: readonly string[],
+  rows: readonly Record<string, CsvCell | undefined>[],
+  header = true,
+): string {
   return csvText(
     columns,
     rows.map((row) => columns.map((column) => row[column] ?? null)),
@@ -138,20 +141,6 @@ export function eurText(nanoEur: bigint): string {
   return `${nanoEur < 0n ? '-' : ''}${digits.slice(0, -9)}.${digits.slice(-9)}`;
 }
 
-/** The project's columns in kWh, and ours. */
-function flowCells(flows: HomeStep | undefined): Record<string, CsvCell> {
-  if (flows?.storedWh === undefined) return {};
-  const { pvWh, loadWh, storedWh } = flows;
-  return {
-    pv_generation: kilo(pvWh),
-    load: kilo(loadWh),
-    battery_level: kilo(storedWh),
-    pv_generation_wh: pvWh,
-    load_wh: loadWh,
-    battery_level_wh: storedWh,
-  };
-}
-
 function transactionsCell(trades: readonly Trade[], hour: number): string {
   const list = trades.map((trade) => ({
     sender: accountName(trade.seller),
@@ -166,56 +155,99 @@ function transactionsCell(trades: readonly Trade[], hour: number): string {
 
 const BETWEEN_MEMBERS = ['P2P', 'AUCTION'];
 
-function lineCells(line: SettlementLine, trades: readonly Trade[]): Record<string, CsvCell> {
+/** What a member's row is made from. */
+interface RowSource {
+  readonly step: ChainStep;
+  readonly hour: number;
+  readonly startUtc: string;
+  readonly line: SettlementLine;
+  readonly trades: readonly Trade[];
+  readonly paid: ReturnType<typeof paymentsOf>;
+  readonly balanceNanoEur: bigint;
+  /** Of the member's first order in the step. */
+  readonly limitMicroEurPerKwh: number | undefined;
+  readonly prosumer: Pick<Member, 'pvWp' | 'batteryWh'> | undefined;
+  readonly neighbourhood: string | undefined;
+  readonly name: string | undefined;
+}
+
+/** Undefined: the step's prices are not known. */
+function standAloneOf({ step, line, trades }: RowSource) {
+  const prices = step.prices ?? line.sharing;
+  if (prices === undefined) return undefined;
+  const alone = step.flows[line.member]?.standAlone;
+  return alone
+    ? { prices, basis: 'own-home', costNanoEur: netCostNanoEur(alone.netWh, prices) }
+    : { prices, basis: 'metered', costNanoEur: meteredCostNanoEur(line, trades, prices) };
+}
+
+/** Undefined is an empty cell. One literal: an object merged from parts is slow to build and to read. */
+function prosumerRow(source: RowSource): Record<(typeof PROSUMER_COLUMNS)[number], CsvCell | undefined> {
+  const { step, line, trades, paid, prosumer, limitMicroEurPerKwh: limit } = source;
   const { sharing } = line;
+  const wholesale = step.clearing?.wholesaleMicroEurPerKwh;
+  const flows = step.flows[line.member];
+  const home = flows?.storedWh === undefined ? undefined : flows;
   const energy = energyByTier(line, trades);
+  const alone = standAloneOf(source);
   return {
+    hour: source.hour,
     id: accountName(line.member),
-    step: line.step,
+    pv_capacity: prosumer && kilo(prosumer.pvWp),
+    pv_generation: home && kilo(home.pvWh),
+    load: home && kilo(home.loadWh),
+    battery_capacity: prosumer && kilo(prosumer.batteryWh),
+    battery_level: home && kilo(home.storedWh!),
     imbalance: kilo(line.importWh - line.exportWh),
+    money_balance: eurText(source.balanceNanoEur),
+    trading_price: eurPerKwh(limit ?? 0),
+    neighbourhood: source.neighbourhood,
     bonus: line.bonusBps / 10_000,
     penalty: line.penaltyBps / 10_000,
     p2p_exchanges: line.p2pSteps,
     agg_exchanges: line.gridSteps,
+    market_price: wholesale == null ? null : eurPerKwh(wholesale),
+    transactions: transactionsCell(trades, source.hour),
+    step: line.step,
+    step_start_utc: source.startUtc,
+    pv_capacity_wp: prosumer?.pvWp,
+    battery_capacity_wh: prosumer?.batteryWh,
     import_wh: line.importWh,
     export_wh: line.exportWh,
     bought_from_members_wh: energy.boughtContractWh + energy.boughtAuctionWh,
     sold_to_members_wh: energy.soldContractWh + energy.soldAuctionWh,
     bought_from_aggregator_wh: energy.boughtGridWh,
     sold_to_aggregator_wh: energy.soldGridWh,
+    money_balance_nano_eur: source.balanceNanoEur,
+    trading_price_micro_eur_per_kwh: limit,
+    market_price_micro_eur_per_kwh: wholesale,
     bonus_bps: line.bonusBps,
     penalty_bps: line.penaltyBps,
     reading_substituted: line.flags & 1,
+    bonus_nano_eur: paid.bonusNanoEur,
+    penalty_nano_eur: paid.penaltyNanoEur,
+    network_fee_nano_eur: paid.feeNanoEur,
+    pv_generation_wh: home?.pvWh,
+    load_wh: home?.loadWh,
+    battery_level_wh: home?.storedWh,
     netted_bought_wh: energy.nettedBoughtWh,
     netted_sold_wh: energy.nettedSoldWh,
-    shared_wh: sharing?.sharedWh ?? null,
-    delivered_wh: sharing?.deliveredWh ?? null,
-    avoidable_wh: sharing?.avoidableWh ?? null,
+    shared_wh: sharing?.sharedWh,
+    delivered_wh: sharing?.deliveredWh,
+    avoidable_wh: sharing?.avoidableWh,
     corrected_wh: line.correctedWh,
     metering: meteringOf(line, trades).metering,
-    pool_price_micro_eur_per_kwh: sharing?.poolMicroEurPerKwh ?? null,
+    grid_buy_micro_eur_per_kwh: alone?.prices.buyMicroEurPerKwh,
+    grid_sell_micro_eur_per_kwh: alone?.prices.sellMicroEurPerKwh,
+    pool_price_micro_eur_per_kwh: sharing?.poolMicroEurPerKwh,
     sharing_charges_nano_eur: sharing?.chargesNanoEur ?? 0,
     loss_protection_nano_eur: sharing ? sharing.reliefNanoEur - sharing.reliefPaidNanoEur : 0,
     refund_nano_eur: sharing?.refundNanoEur ?? 0,
-  };
-}
-
-function savingCells(
-  step: ChainStep,
-  line: SettlementLine,
-  trades: readonly Trade[],
-  costNanoEur: bigint,
-): Record<string, CsvCell> {
-  const prices = step.prices ?? line.sharing;
-  if (prices === undefined) return {};
-  const alone = step.flows[line.member]?.standAlone;
-  const standAlone = alone ? netCostNanoEur(alone.netWh, prices) : meteredCostNanoEur(line, trades, prices);
-  return {
-    grid_buy_micro_eur_per_kwh: prices.buyMicroEurPerKwh,
-    grid_sell_micro_eur_per_kwh: prices.sellMicroEurPerKwh,
-    stand_alone_cost_nano_eur: standAlone,
-    saving_nano_eur: standAlone - costNanoEur,
-    stand_alone_basis: alone ? 'own-home' : 'metered',
+    cost_nano_eur: paid.costNanoEur,
+    stand_alone_cost_nano_eur: alone?.costNanoEur,
+    saving_nano_eur: alone && alone.costNanoEur - paid.costNanoEur,
+    stand_alone_basis: alone?.basis,
+    name: source.name,
   };
 }
 
@@ -236,40 +268,27 @@ export function createProsumerRows(
     }
     const startMs = calendar.startMs + step.step * calendar.stepMs;
     const [hour, startUtc] = [hourOf(startMs, calendar), new Date(startMs).toISOString()];
-    const wholesale = step.clearing?.wholesaleMicroEurPerKwh ?? null;
     const tradesOf = indexTrades(step.trades);
     const firstOrders = new Map([...step.orders].reverse().map((order) => [order.account, order]));
     const rows = step.lines.map((line) => {
       const trades = tradesOf(line.member);
       const paid = paymentsOf(line, trades);
-      const balance = (balances.get(line.member) ?? 0n) - paid.costNanoEur;
-      balances.set(line.member, balance);
-      const limit = firstOrders.get(line.member)?.limitMicroEurPerKwh ?? null;
+      const balanceNanoEur = (balances.get(line.member) ?? 0n) - paid.costNanoEur;
+      balances.set(line.member, balanceNanoEur);
       const prosumer = memberOf(line.member);
-      return {
+      return prosumerRow({
+        step,
         hour,
-        name: names[line.member] ?? null,
-        pv_capacity: prosumer === undefined ? null : kilo(prosumer.pvWp),
-        battery_capacity: prosumer === undefined ? null : kilo(prosumer.batteryWh),
-        money_balance: eurText(balance),
-        trading_price: limit === null ? 0 : eurPerKwh(limit),
-        neighbourhood: prosumer === undefined ? null : (pool[prosumer.neighbourhood]?.name ?? null),
-        market_price: wholesale === null ? null : eurPerKwh(wholesale),
-        transactions: transactionsCell(trades, hour),
-        step_start_utc: startUtc,
-        pv_capacity_wp: prosumer?.pvWp ?? null,
-        battery_capacity_wh: prosumer?.batteryWh ?? null,
-        money_balance_nano_eur: balance,
-        trading_price_micro_eur_per_kwh: limit,
-        market_price_micro_eur_per_kwh: wholesale,
-        bonus_nano_eur: paid.bonusNanoEur,
-        penalty_nano_eur: paid.penaltyNanoEur,
-        network_fee_nano_eur: paid.feeNanoEur,
-        cost_nano_eur: paid.costNanoEur,
-        ...lineCells(line, trades),
-        ...flowCells(step.flows[line.member]),
-        ...savingCells(step, line, trades, paid.costNanoEur),
-      };
+        startUtc,
+        line,
+        trades,
+        paid,
+        balanceNanoEur,
+        limitMicroEurPerKwh: firstOrders.get(line.member)?.limitMicroEurPerKwh,
+        prosumer,
+        neighbourhood: prosumer && pool[prosumer.neighbourhood]?.name,
+        name: names[line.member],
+      });
     });
     return table(PROSUMER_COLUMNS, rows, false);
   };
