@@ -82,7 +82,8 @@ export async function verdictsOf({ nodes }: HouseholdRun): Promise<NodeVerdict[]
   return Promise.all(
     nodes.map(async ({ name, call }, i) => {
       const { peerId } = await call('node_info');
-      const { hash, stateRoot } = await call('chain_getBlock', { height });
+      const { items } = await call('chain_getHeaders', { from: height, limit: 1 });
+      const { hash, stateRoot } = items[0]!;
       const verdict = {
         name,
         peerId,
