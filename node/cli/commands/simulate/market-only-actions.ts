@@ -11,13 +11,18 @@ import type { HorizonAccuracy } from '../../../studies/market/prediction-accurac
 import { simulateMarket } from '../../../studies/market/simulate.ts';
 import type { MarketOnlyOptions, MarketOnlySummary } from '../../../studies/market/summary.ts';
 import { savingsLines } from '../../../studies/savings/text.ts';
+import { defaultSteps } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { printPolicyWarnings } from '../../policy-actions.ts';
+import { inlineLess } from './engine-flags.ts';
 import { loadSimulateInput, type SimulateArguments } from './input.ts';
 import { withProgress } from './progress.ts';
 
 export type MarketOnlyArguments = SimulateArguments & MarketOnlyOptions;
+
+/** A longer study gains more from fully optimised code than it spends on compiling it. */
+const MAX_SHORT_STEPS = 3000;
 
 /** Errors of the price prediction at some horizons, beside naive ones. */
 function predictionFields(horizons: readonly HorizonAccuracy[], currency: string): [string, string][] {
@@ -56,6 +61,8 @@ export async function runMarketOnly(args: MarketOnlyArguments): Promise<void> {
   // By default V8 lets garbage grow to several times the live heap, which only long runs reach.
   setFlagsFromString('--heap-growing-percent=40');
   const input = await loadSimulateInput(args);
+  const steps = args.steps ?? defaultSteps(input.community, Number.POSITIVE_INFINITY);
+  if (steps === undefined || steps <= MAX_SHORT_STEPS) inlineLess();
   const isPreset = input.community === null;
   const startedMs = performance.now();
   const { summary, paths } = await withInterrupt((signal) =>

@@ -16,6 +16,7 @@ import { defaultSteps } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { printPolicyWarnings } from '../../policy-actions.ts';
+import { inlineLess } from './engine-flags.ts';
 import { loadSimulateInput, type SimulateArguments } from './input.ts';
 import { withProgress } from './progress.ts';
 
@@ -39,6 +40,7 @@ function strategyOf({ strategy, strategyMember }: SimulateRunArguments): MemberS
 
 /** `simulate run`. Throws CHECK_FAILED after the files are written, OUT_FOLDER, PRESET_UNKNOWN, CONFIG_*, PRICE_*, USAGE. */
 export async function run(args: SimulateRunArguments): Promise<void> {
+  inlineLess();
   const input = await loadSimulateInput(args);
   const { community } = input;
   const steps = args.steps ?? defaultSteps(community, MAX_DEFAULT_STEPS);
