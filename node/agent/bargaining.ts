@@ -22,7 +22,7 @@ import { expectedPrice } from './negotiation/reservation.ts';
 import { outsidePrices, referenceOf } from './pricing.ts';
 
 /** Ticks while a negotiation runs. */
-const TICK_MS = 200;
+export const TICK_MS = 200;
 const ANSWER_MS = 1500;
 /** Blocks that an offer leaves for its inclusion, and blocks beyond that before it counts as void. */
 const LIFE_BLOCKS = 4;

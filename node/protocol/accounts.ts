@@ -14,6 +14,10 @@ const SYSTEM_NAMES: Readonly<Record<number, string>> = {
   [TREASURY]: 'treasury',
 };
 
+const SYSTEM_ACCOUNTS = new Map(
+  Object.entries(SYSTEM_NAMES).map(([account, name]) => [name, Number(account)]),
+);
+
 export function isSystemAccount(account: number): boolean {
   return account >= SYSTEM_ACCOUNT_BASE && account <= TREASURY;
 }
@@ -25,7 +29,6 @@ export function accountName(account: number): string {
 
 /** The account behind a name, a bare member number included; `null` if it is neither. */
 export function accountFromName(name: string): number | null {
-  for (const [account, word] of Object.entries(SYSTEM_NAMES)) if (word === name) return Number(account);
   const match = /^(?:p-)?(\d{1,5})$/.exec(name);
-  return match ? Number(match[1]) : null;
+  return match ? Number(match[1]) : (SYSTEM_ACCOUNTS.get(name) ?? null);
 }

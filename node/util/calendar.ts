@@ -28,6 +28,11 @@ export function daysFromCivil(year: number, month: number, day: number): number 
   return era * 146_097 + dayOfEra - 719_468;
 }
 
+/** ISO weekday of a day since 1970-01-01, a Thursday. */
+function weekdayOf(days: number): number {
+  return ((((days + 3) % 7) + 7) % 7) + 1;
+}
+
 /** UTC civil time of an instant in ms since 1970 (the inverse of `daysFromCivil`, same source). */
 export function utcTime(utcMs: number): CivilTime {
   const days = Math.floor(utcMs / DAY_MS);
@@ -51,7 +56,7 @@ export function utcTime(utcMs: number): CivilTime {
     month,
     day: marchDay - Math.floor((153 * marchMonth + 2) / 5) + 1,
     dayOfYear: days - daysFromCivil(year, 1, 1) + 1,
-    weekday: ((((days + 3) % 7) + 7) % 7) + 1,
+    weekday: weekdayOf(days),
     hour: Math.floor(msOfDay / HOUR_MS),
     msOfDay,
   };
@@ -60,8 +65,7 @@ export function utcTime(utcMs: number): CivilTime {
 /** 01:00 UTC of the last Sunday of a month with 31 days. */
 function lastSundayUtcMs(year: number, month: number): number {
   const last = daysFromCivil(year, month, 31);
-  const { weekday } = utcTime(last * DAY_MS);
-  return (last - (weekday % 7)) * DAY_MS + HOUR_MS;
+  return (last - (weekdayOf(last) % 7)) * DAY_MS + HOUR_MS;
 }
 
 /**

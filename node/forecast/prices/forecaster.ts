@@ -71,8 +71,14 @@ function isUsable({ startUtcMs, lengthMs, priceMicroEurPerKwh }: ObservedPrice):
 function knownHours(periods: readonly LocalPeriod[]): (number | null)[] {
   const slots = slotMeans(periods);
   return Array.from({ length: HOURS }, (_, hour) => {
-    const quarters = [...slots.subarray(4 * hour, 4 * hour + 4)].filter((price) => !Number.isNaN(price));
-    return quarters.length === 0 ? null : quarters.reduce((sum, price) => sum + price, 0) / quarters.length;
+    let sum = 0;
+    let count = 0;
+    for (let slot = 4 * hour; slot < 4 * hour + 4; slot++) {
+      if (Number.isNaN(slots[slot])) continue;
+      sum += slots[slot]!;
+      count++;
+    }
+    return count === 0 ? null : sum / count;
   });
 }
 

@@ -7,10 +7,10 @@ import type { Core } from '../../core/node.ts';
 import { forecastReference, lowerMedian, MIN_REPORTS } from '../../market/observations.ts';
 import { openSteps } from '../../market/windows.ts';
 import { AGGREGATOR } from '../../protocol/accounts.ts';
-import { kindOf } from '../../protocol/codec.ts';
+import { kindOf, payloadOf } from '../../protocol/codec.ts';
 import type { Receipts } from '../../protocol/receipts.ts';
 import type { StateStore } from '../../protocol/state-interface.ts';
-import type { Block } from '../../protocol/types.ts';
+import type { Block, TransactionBody } from '../../protocol/types.ts';
 import { rulesOfStep } from '../../protocol/versions.ts';
 import { homeOf } from './household-meter.ts';
 
@@ -56,10 +56,10 @@ function referencesOf(core: Core, state: StateStore): Map<number, number> {
 /** Contracts in a block that concern an account. */
 function contractsOf(block: Block | undefined, account: number): ContractTerms[] {
   if (block === undefined) return [];
-  return block.transactions
-    .filter(({ body }) => kindOf(body) === 'contract')
-    .map(({ body }) => contractTermsOf(body))
-    .filter(({ seller, buyer }) => seller === account || buyer === account);
+  const isOwn = (body: TransactionBody) =>
+    kindOf(body) === 'contract' &&
+    (body.account === account || payloadOf(body, 'contract').buyer === account);
+  return block.transactions.filter(({ body }) => isOwn(body)).map(({ body }) => contractTermsOf(body));
 }
 
 /** Registered homes by account; null: not active. */

@@ -99,14 +99,15 @@ export function createNegotiationTransport(options: NegotiationTransportOptions)
     onIntent(topic, bytes) {
       const intent = checkIntent(topic, bytes);
       if (typeof intent === 'string') return intent;
-      const { peerId, addresses, ...body } = intent;
-      if (body.account === account) return 'ignore';
-      remember(body.account, {
-        peerId: text.decode(peerId),
-        addresses: addresses.map((address) => text.decode(address)),
+      if (intent.account === account) return 'ignore';
+      remember(intent.account, {
+        peerId: text.decode(intent.peerId),
+        addresses: intent.addresses.map((address) => text.decode(address)),
       });
       // What is beyond the budget is relayed unread.
-      if (agent.hasRoomFor(body.step, 'intent')) step({ type: 'intent', nowMs: ports.nowMs(), intent: body });
+      if (agent.hasRoomFor(intent.step, 'intent')) {
+        step({ type: 'intent', nowMs: ports.nowMs(), intent: withoutRoute(intent) });
+      }
       return 'accept';
     },
     onFrame(peerId, bytes) {
@@ -134,6 +135,10 @@ export function createNegotiationTransport(options: NegotiationTransportOptions)
       });
     },
   };
+}
+
+function withoutRoute({ account, step, side, minWh, maxWh, expiryMs }: Intent): Intent {
+  return { account, step, side, minWh, maxWh, expiryMs };
 }
 
 const TYPES = ['propose', 'counter', 'accept', 'reject'] as const;

@@ -1,5 +1,6 @@
 /** The members' services of a simulated community: the daemon's own, over simulated links and time. */
 
+import { TICK_MS } from '../../agent/bargaining.ts';
 import type { DeliveredStep } from '../../agent/interface.ts';
 import type { NegotiationStrategy } from '../../agent/negotiation/interface.ts';
 import type { NegotiationEffort } from '../../analytics/kpi/welfare-kpis.ts';
@@ -21,6 +22,7 @@ import { createSealedOrders, type SealedOrders } from '../../services/member/sea
 import type { ObservationSource } from '../../services/oracle/oracle.ts';
 import { getOrInsert } from '../../util/maps.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
+import type { Scheduler } from '../../util/scheduler.ts';
 import { createNegotiationMeter } from './negotiation-meter.ts';
 import type { Simulation } from './simulation.ts';
 import { type Machine, wallMs } from './world.ts';
@@ -92,6 +94,11 @@ function createMoves() {
 
 function submitAll(simulation: Simulation, machine: number, transactions: readonly Transaction[]): void {
   for (const transaction of transactions) simulation.submit(machine, transaction);
+}
+
+/** Nearly all ticks have the same delay, which the scheduler can queue without sorting. */
+function afterTick(scheduler: Scheduler, delayMs: number, action: () => void): number {
+  return delayMs === TICK_MS ? scheduler.afterUsual(delayMs, action) : scheduler.after(delayMs, action);
 }
 
 function topicsOf(genesis: Genesis, { member }: NodeConfig): string[] {
@@ -178,7 +185,7 @@ export function createSimMembers(given: SimMembersOptions): SimMembers {
     const nextMs = member.services.nextTickMs();
     if (nextMs === null) return;
     const delayMs = Math.max(1, nextMs - wallMs(simulation().machines[member.machine]!));
-    member.tickId = scheduler.after(delayMs, () => {
+    member.tickId = afterTick(scheduler, delayMs, () => {
       member.tickId = null;
       const isUp = simulation().machines[member.machine]!.core !== null;
       if (isUp) submitAll(simulation(), machineOf[node]!, member.services.tick());
