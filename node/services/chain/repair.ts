@@ -206,7 +206,10 @@ async function mend(repair: RepairState): Promise<boolean> {
 }
 
 /** False while the main chain's header or block at a record's height is unreadable; requests such a block. */
-async function isBlockStored({ core, store, dispatch }: RepairState, { height }: DamageRecord): Promise<boolean> {
+async function isBlockStored(
+  { core, store, dispatch }: RepairState,
+  { height }: DamageRecord,
+): Promise<boolean> {
   if (height === null || height <= core.chain.baseHeight()) return true;
   const node = ifReadable(() => core.chain.mainChainAt(height));
   if (!node) return false;
