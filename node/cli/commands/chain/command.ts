@@ -89,8 +89,8 @@ function blockCommand(y: Argv): Argv {
   );
 }
 
-/** Time allowed for a verification, generous enough for a small computer. */
-const VERIFY_S = { least: 300, perBlock: 0.05 };
+/** A small computer needs hours for each year of blocks. */
+const VERIFY_TIMEOUT_S = 7 * 86_400;
 
 function verifyCommand(y: Argv): Argv {
   return y.command(
@@ -102,9 +102,7 @@ function verifyCommand(y: Argv): Argv {
         .option('to', { type: 'number', describe: 'Last height (default: the tip)' })
         .example('$0 chain verify --node n03', 'Exit code 7 if a block is corrupt'),
     async (args) => {
-      const { height, firstHeight } = await (await connectToNode(args)).client.call('chain_getInfo');
-      const timeout = VERIFY_S.least + Math.ceil((height - firstHeight) * VERIFY_S.perBlock);
-      const { client } = await connectToNode({ ...args, timeout: Math.max(args.timeout, timeout) });
+      const { client } = await connectToNode({ ...args, timeout: Math.max(args.timeout, VERIFY_TIMEOUT_S) });
       const range = {
         ...(args.from === undefined ? {} : { from: args.from }),
         ...(args.to === undefined ? {} : { to: args.to }),
