@@ -77,11 +77,12 @@ async function withFollower(subject: Subject, settings: Settings, use: (target: 
   }
 }
 
-/** Measured after the initial sync, without a restart. */
-function lightRss(target: Target): Promise<number> {
-  return withNode(target, async (synced) => {
-    await timeStatement(synced);
-    return rssMbOf(synced.pid);
+/** After a restart, as for the full node: a long sync leaves garbage that says nothing about the chain's age. */
+async function lightRss(target: Target): Promise<number> {
+  await withNode(target, timeStatement);
+  return withNode(target, async (restarted) => {
+    await timeStatement(restarted);
+    return rssMbOf(restarted.pid);
   });
 }
 
