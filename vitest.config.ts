@@ -1,8 +1,9 @@
 import { configDefaults, defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** Run in isolation: they replace modules or globals, or inspect ports that another test might take. */
+/** Run in isolation: they replace modules or globals, count the heap, or inspect ports that another test might take. */
 const APART = [
+  'node/services/chain/archive/retention.test.ts',
   'node/forecast/prices/retention.test.ts',
   'node/simulation/engine/foresight.test.ts',
   'node/protocol/hashers.test.ts',
@@ -40,6 +41,16 @@ const SLOW = [
 /** Tests that start nodes and other programs; part of `npm run test:long`. */
 const PROCESSES = '**/*.e2e.test.ts';
 const LONG = '**/*.long.test.ts';
+/**
+ * Process tests that run one at a time: each testnet takes up to a core, and three of them starve each other on two slow
+ * ones. The package test shares the upgrade test's keys.
+ */
+const TESTNETS = [
+  'testnet/compatibility/package.long.test.ts',
+  'testnet/deploy/compose/prometheus.e2e.test.ts',
+  'testnet/e2e/{chaos,dashboard,demo,orphans}.e2e.test.ts',
+  'testnet/e2e/{kills,real-input}.long.test.ts',
+];
 /** Opens released data folders with real processes; part of `npm test`. */
 const COMPATIBILITY = 'testnet/compatibility/*.e2e.test.ts';
 /** Runs alone: it signs with the release fixture's keys, which only one process on a machine may hold. */
@@ -50,7 +61,7 @@ const WALK_THROUGH = 'testnet/operations/walk-through.long.test.ts';
 const CHAOS = '**/*.chaos.test.ts';
 
 /** The longest process tests start first. */
-const FIRST = ['join', 'dashboard', 'demo', 'lessons', 'negotiation', 'chaos', 'repair', 'sealed', 'policy'];
+const FIRST = ['join', 'lessons', 'negotiation', 'repair', 'sealed', 'policy'];
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -63,9 +74,7 @@ class LongestFirst extends BaseSequencer {
 }
 
 const WITH_PROCESSES = {
-  // Testnets mostly wait.
-  maxWorkers: 3,
-  // Vitest wants a group for each number of workers.
+  maxWorkers: 2,
   sequence: { groupOrder: 1 },
   // Where others use the machine, programs take long to start.
   testTimeout: 600_000,
@@ -96,7 +105,7 @@ export default defineConfig({
         test: {
           name: 'processes',
           include: [PROCESSES],
-          exclude: [...configDefaults.exclude, COMPATIBILITY],
+          exclude: [...configDefaults.exclude, COMPATIBILITY, ...TESTNETS],
           ...WITH_PROCESSES,
         },
       },
@@ -105,8 +114,18 @@ export default defineConfig({
         test: {
           name: 'long',
           include: [LONG],
-          exclude: [...configDefaults.exclude, UPGRADE, WALK_THROUGH],
+          exclude: [...configDefaults.exclude, UPGRADE, WALK_THROUGH, ...TESTNETS],
           ...WITH_PROCESSES,
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: 'testnets',
+          include: TESTNETS,
+          ...WITH_PROCESSES,
+          maxWorkers: 1,
+          sequence: { groupOrder: 4 },
         },
       },
       {
@@ -115,7 +134,7 @@ export default defineConfig({
       },
       {
         extends: true,
-        test: { name: 'operations', include: [WALK_THROUGH], ...WITH_PROCESSES, sequence: { groupOrder: 4 } },
+        test: { name: 'operations', include: [WALK_THROUGH], ...WITH_PROCESSES, sequence: { groupOrder: 5 } },
       },
       { extends: true, test: { name: 'chaos', include: [CHAOS] } },
     ],

@@ -1,7 +1,7 @@
 /**
- * Runs what package.json names `check:…`, beside one another, and prints what each says once it ends.
+ * Runs what package.json names `check:…`, or with another prefix, beside one another, and prints what each says once it ends.
  *
- * Usage: node scripts/check.mjs
+ * Usage: node scripts/check.mjs [--prefix PREFIX]
  */
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -10,7 +10,9 @@ import { text } from 'node:stream/consumers';
 import { readArguments } from './arguments.mjs';
 import { ROOT } from './build.mjs';
 
-readArguments(import.meta.url, { options: {} });
+const { values } = readArguments(import.meta.url, {
+  options: { prefix: { type: 'string', default: 'check:' } },
+});
 
 async function run(name) {
   const child = spawn(`npm run ${name} 2>&1`, {
@@ -26,7 +28,7 @@ async function run(name) {
 const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
 const passed = await Promise.all(
   Object.keys(scripts)
-    .filter((name) => name.startsWith('check:'))
+    .filter((name) => name.startsWith(values.prefix))
     .map(run),
 );
 process.exitCode = passed.every(Boolean) ? 0 : 1;
