@@ -96,7 +96,8 @@ export default defineConfig({
           isolate: false,
         },
       },
-      { extends: true, test: { name: 'slow', include: SLOW, isolate: false } },
+      // These share the cores with a testnet; the timeout only ends a test that hangs.
+      { extends: true, test: { name: 'slow', include: SLOW, isolate: false, testTimeout: 600_000 } },
       { extends: true, test: { name: 'compatibility', include: [COMPATIBILITY] } },
       // After the others, which start testnets too.
       { extends: true, test: { name: 'unit-apart', include: APART, sequence: { groupOrder: 2 } } },
