@@ -90,7 +90,7 @@ function blockCommand(y: Argv): Argv {
 }
 
 /** A small computer needs hours for each year of blocks. */
-const VERIFY_TIMEOUT_S = 7 * 86_400;
+const VERIFY_TIMEOUT_S = { default: 7 * 86_400, least: 300 };
 
 function verifyCommand(y: Argv): Argv {
   return y.command(
@@ -98,11 +98,13 @@ function verifyCommand(y: Argv): Argv {
     'Verify stored blocks by re-executing them',
     (options) =>
       withNodeOptions(options)
+        .default('timeout', VERIFY_TIMEOUT_S.default)
         .option('from', { type: 'number', describe: 'First height' })
         .option('to', { type: 'number', describe: 'Last height (default: the tip)' })
         .example('$0 chain verify --node n03', 'Exit code 7 if a block is corrupt'),
     async (args) => {
-      const { client } = await connectToNode({ ...args, timeout: Math.max(args.timeout, VERIFY_TIMEOUT_S) });
+      const timeout = Math.max(args.timeout, VERIFY_TIMEOUT_S.least);
+      const { client } = await connectToNode({ ...args, timeout });
       const range = {
         ...(args.from === undefined ? {} : { from: args.from }),
         ...(args.to === undefined ? {} : { to: args.to }),
