@@ -69,7 +69,10 @@ export interface StudyOptions {
   readonly replay: boolean;
   /** Told of every settled step, in order. */
   readonly onStep: (step: SettledStep) => void;
-  /** Its transactions may also book payments, end memberships and admit members to vacant homes. */
+  /**
+   * Its transactions may also book payments, let members leave and admit others to vacant homes, but not expel anybody.
+   * A joiner's stand-alone baseline starts with the battery charge that its predecessor left.
+   */
   readonly regulator?: Participants['regulator'];
   /** Told of the receipts of every block. */
   readonly onReceipts?: (receipts: Receipts) => void;
