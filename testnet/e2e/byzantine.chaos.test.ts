@@ -9,6 +9,7 @@ import { deriveKeySeed, publicKeyOf } from '../../node/community/keys.ts';
 import { NodeConfig } from '../../node/config/node-config.ts';
 import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
 import type { Genesis } from '../../node/protocol/types.ts';
+import { versionField } from '../../node/protocol/versions.ts';
 import { genesisFileText, writeNodeFolder } from '../../node/services/setup/node-folder.ts';
 import { toHex } from '../../node/util/bytes.ts';
 import type { AttackReport } from '../byzantine/attack.ts';
@@ -39,6 +40,7 @@ function communityGenesis(): Genesis {
   return {
     name: new TextEncoder().encode('byzantine'),
     timeMs: Date.now(),
+    ...versionField(preset.protocol),
     params: preset.params,
     policy: preset.policy,
     members,
