@@ -9,6 +9,7 @@ import { openReadings } from './open-readings.ts';
 import type { Outcome } from './reading.ts';
 import { MAX_REFUSED, openReadingStore } from './reading-store.ts';
 import { readingKey } from './records.ts';
+import { openRegisters } from './registers.ts';
 import { provesReading, telemetryProof, telemetryRoot } from './telemetry-root.ts';
 import {
   ARRIVAL,
@@ -81,6 +82,18 @@ describe('the reading store', () => {
       expect(await sequencesOf(store)).toEqual([1, 2, 3, 4]);
       expect(store.counters()).toMatchObject({ stored: 4, duplicate: 4 });
       await store.close();
+    }));
+
+  it('stores the last counter state of a group', () =>
+    withFolder(async (dir) => {
+      const store = await openStore(dir);
+      const state = openRegisters({ importWh: 0, exportWh: 0 });
+      const trackingOf = (sequence: number) => ({ format: 0, offsets: '0 0', sequence, state });
+      await Promise.all([1, 2, 3].map((sequence) => store.track('m1', trackingOf(sequence))));
+      await store.close();
+      const reopened = await openStore(dir);
+      expect(reopened.tracking('m1')).toEqual(trackingOf(3));
+      await reopened.close();
     }));
 
   it('refuses other figures under a known sequence', () =>

@@ -11,7 +11,6 @@ import {
   refusedKey,
   type StepClose,
   type Tracking,
-  trackingKey,
 } from './records.ts';
 import {
   closeOf,
@@ -193,9 +192,10 @@ function createReadingStore(holder: Holder, listeners: Listeners): ReadingStore 
     add: (reading, arrival) => addReading(holder.parts, reading, arrival),
     tracking: (meterId) => stateOf(meterId).tracking,
     track(meterId, tracking) {
-      const key = trackingKey(meterId);
+      const { unsavedTracking, group } = holder.parts;
       stateOf(meterId).tracking = tracking;
-      return holder.parts.group.commit([{ type: 'put', key, value: encodeJson(key, tracking) }]);
+      unsavedTracking.set(meterId, tracking);
+      return group.commit([]);
     },
     putAside(refused) {
       const { tally, group } = holder.parts;

@@ -1,7 +1,7 @@
 /** What the parts of the reading store share. */
 import { writeBatch } from '../../storage/level-walk.ts';
 import { toHex } from '../../util/bytes.ts';
-import { createGroupCommit, type GroupCommit } from './group-commit.ts';
+import { createGroupCommit, type GroupCommit, type Op } from './group-commit.ts';
 import { type MeteringLog, type ReadingsDb, readingsError } from './open-readings.ts';
 import { OUTCOMES, type Outcome, type Stored, type StoredReading } from './reading.ts';
 import {
@@ -57,6 +57,8 @@ export interface StoreParts {
   /** `storedIndex` of the newest reading on disk. */
   durableIndex: number;
   readonly inFlight: Map<string, Flight>;
+  /** Counter states for the next group, by meter: only a meter's last one is encoded and written. */
+  readonly unsavedTracking: Map<string, Tracking>;
   readonly listeners: Listeners;
   stateOf(meterId: string): MeterState;
 }
@@ -113,7 +115,17 @@ export interface PartsOptions {
   readonly onFailure: () => void;
 }
 
-function createGroup(db: ReadingsDb, given: PartsOptions, tally: Tally): GroupCommit {
+const putJson = (key: Uint8Array, value: unknown): Op => ({
+  type: 'put',
+  key,
+  value: encodeJson(key, value),
+});
+
+function createGroup(
+  db: ReadingsDb,
+  given: PartsOptions,
+  { tally, unsavedTracking }: Pick<StoreParts, 'tally' | 'unsavedTracking'>,
+): GroupCommit {
   return createGroupCommit({
     async write(ops) {
       try {
@@ -128,7 +140,11 @@ function createGroup(db: ReadingsDb, given: PartsOptions, tally: Tally): GroupCo
         throw failure;
       }
     },
-    finish: () => [{ type: 'put', key: COUNTERS_KEY, value: encodeJson(COUNTERS_KEY, tally) }],
+    finish() {
+      const ops = [...unsavedTracking].map(([meterId, tracking]) => putJson(trackingKey(meterId), tracking));
+      unsavedTracking.clear();
+      return [...ops, putJson(COUNTERS_KEY, tally)];
+    },
     nowMs: given.monotonicMs,
   });
 }
@@ -147,11 +163,13 @@ export async function loadParts(db: ReadingsDb, given: PartsOptions): Promise<St
     nextIndex,
     nextRefused: kept?.nextRefused ?? 0,
   };
+  const unsavedTracking = new Map<string, Tracking>();
   return {
     db,
     log,
-    group: createGroup(db, given, tally),
+    group: createGroup(db, given, { tally, unsavedTracking }),
     tally,
+    unsavedTracking,
     durableIndex: nextIndex - 1,
     inFlight: new Map(),
     listeners: given.listeners,
