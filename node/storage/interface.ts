@@ -32,6 +32,9 @@ export interface Store {
    */
   range(from: Uint8Array, to: Uint8Array, limit?: number): AsyncIterable<StoreEntry>;
 
-  /** Waits for the writes under way, then releases the store; calling it again is harmless. */
+  /** Frees the disk space of deleted records from `from` to `to`. Absent where a deletion frees it at once. */
+  compact?(from: Uint8Array, to: Uint8Array): Promise<void>;
+
+  /** Waits for the writes and compactions under way, then releases the store; calling it again is harmless. */
   close(): Promise<void>;
 }

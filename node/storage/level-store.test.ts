@@ -1,6 +1,10 @@
+import { randomBytes } from 'node:crypto';
+import { readdirSync, statSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { createRetryingStore } from './retrying-store.ts';
 import { openForTest, withRawLevel } from './testing/folder.ts';
 import { describeStoreContract } from './testing/store-contract.ts';
 
@@ -28,4 +32,35 @@ describeStoreContract('level', async () => {
       await rm(dir, { recursive: true, force: true });
     },
   };
+});
+
+it('frees the space of deleted records in a compaction, and keeps the others', async () => {
+  const dir = await mkdtemp(join(tmpdir(), 'wattmesh-store-'));
+  onTestFinished(() => rm(dir, { recursive: true, force: true }));
+  const reopen = () => openForTest(dir);
+  const data = join(dir, 'data');
+  const diskBytes = () => readdirSync(data).reduce((sum, name) => sum + statSync(join(data, name)).size, 0);
+  const records = Array.from({ length: 100 }, (_, i) => ({
+    type: 'put' as const,
+    key: Uint8Array.of(1, i),
+    value: Uint8Array.from(randomBytes(10_000)),
+  }));
+  const first = await reopen();
+  await first.write(records, { sync: true });
+  await first.close();
+  // Opening moves the records from the log into a table, as time does for old blocks.
+  const store = createRetryingStore(await reopen(), { reopen, hasSpace: async () => true });
+  await store.write(
+    records.slice(1).map(({ key }) => ({ type: 'del', key })),
+    { sync: true },
+  );
+  expect(diskBytes()).toBeGreaterThan(1_000_000);
+
+  await store.compact!(Uint8Array.of(1), Uint8Array.of(2));
+  expect(diskBytes()).toBeLessThan(100_000);
+  expect(await store.get(records[0]!.key)).toEqual(records[0]!.value);
+  await store.close();
+  await expect(store.compact!(Uint8Array.of(1), Uint8Array.of(2))).rejects.toMatchObject({
+    code: 'STORE_CLOSED',
+  });
 });

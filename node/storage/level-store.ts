@@ -5,7 +5,7 @@ import type { Store, StoreEntry, StoreOp } from './interface.ts';
 import { describeKey, type KeyRange } from './layout.ts';
 import { openGuardedDb, type StoreLog } from './level-open.ts';
 import type { StoreFolders } from './level-recovery.ts';
-import { type Bounds, type Db, walk, writeBatch } from './level-walk.ts';
+import { type Bounds, compactRange, type Db, walk, writeBatch } from './level-walk.ts';
 import { decodeRecord, encodeRecord } from './record.ts';
 import {
   closedError,
@@ -124,6 +124,11 @@ function createStore(db: Db, dir: string, log: StoreLog, onDamage: () => void): 
 
     range(from, to, limit = Number.POSITIVE_INFINITY) {
       return entries({ gte: Uint8Array.from(from), lt: Uint8Array.from(to) }, limit);
+    },
+
+    async compact(from, to) {
+      checkOpen();
+      await compactRange(db, Uint8Array.from(from), Uint8Array.from(to));
     },
 
     close() {

@@ -48,6 +48,15 @@ export async function writeBatch(
   }
 }
 
+/** Compacts the keys between two bounds, both included. LevelDB reports a failure at the next write. */
+export function compactRange(db: Db, from: Uint8Array, to: Uint8Array): Promise<void> {
+  // Inherited, but not in the types of `level`.
+  return (db as unknown as { compactRange(from: Uint8Array, to: Uint8Array): Promise<void> }).compactRange(
+    from,
+    to,
+  );
+}
+
 /** The file numbers of the tables that belong to the database; these are completely written. */
 export function liveTables(db: Db): Set<number> {
   // Inherited, but not in the types of `level`.

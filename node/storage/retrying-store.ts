@@ -100,6 +100,11 @@ export function createRetryingStore(store: Store, parts: PatienceParts): Retryin
         yield* (await readable(state)).range(...bounds, limit);
       })();
     },
+    async compact(from, to) {
+      if (state.closing !== null) throw closedError();
+      // A compaction needs free space itself, and the store may be closed for the wait.
+      if (state.cause === null) await state.store?.compact?.(from, to);
+    },
     close() {
       state.closing ??= close(state);
       return state.closing;

@@ -1,8 +1,8 @@
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { installHasher } from '../../crypto/hasher.ts';
 import { type Life, recordLife } from '../../host/testing/crash-world.ts';
 import type { Store } from '../../storage/interface.ts';
-import { blockKey, headerKey, parseKey, receiptsKey } from '../../storage/layout.ts';
+import { blockKey, FAMILIES, headerKey, parseKey, receiptsKey } from '../../storage/layout.ts';
 import { createMemoryStore } from '../../storage/memory-store.ts';
 import { folderDamagedError } from '../../storage/store-errors.ts';
 import { toHex } from '../../util/bytes.ts';
@@ -42,6 +42,21 @@ describe('pruning', () => {
       }
     },
   );
+
+  it('compacts the store only after pruning a multiple of the interval', async () => {
+    const compact = vi.fn(async (_from: Uint8Array, _to: Uint8Array) => {});
+    const store = { ...createMemoryStore(), compact };
+    const ids = await fill(store);
+    const blockAt = (height: number) => blockKey(height, ids.find((block) => block.height === height)!.id);
+    createPruning(store, () => false, BASE)(BASE - 1);
+    await expect.poll(() => store.get(blockAt(BASE - 1))).toBeNull();
+    expect(compact).not.toHaveBeenCalled();
+
+    // After a restart.
+    createPruning(store, () => false, BASE)(BASE);
+    await expect.poll(() => compact.mock.calls.length).toBe(Object.keys(FAMILIES).length);
+    expect(compact).toHaveBeenCalledWith(Uint8Array.of(0x10), Uint8Array.of(0x11));
+  });
 
   it('goes on where headers cannot be read', async () => {
     const store = createMemoryStore();

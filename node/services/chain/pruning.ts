@@ -3,7 +3,16 @@ import { decode, encode } from '../../protocol/codec.ts';
 import { Receipts } from '../../protocol/receipts.ts';
 import { Block, SignedHeader } from '../../protocol/types.ts';
 import type { Store, StoreOp } from '../../storage/interface.ts';
-import { headerKey, heightRange, type KeyRange, parseKey, receiptsKey } from '../../storage/layout.ts';
+import {
+  FAMILIES,
+  type Family,
+  familyRange,
+  headerKey,
+  heightRange,
+  type KeyRange,
+  parseKey,
+  receiptsKey,
+} from '../../storage/layout.ts';
 import { nullIfDamaged } from '../../storage/store-errors.ts';
 import { toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
@@ -11,24 +20,38 @@ import { indexEntries } from './index/block-index.ts';
 
 /** Blocks removed at once. */
 const BATCH = 64;
+/**
+ * The store is compacted whenever a multiple of this height is pruned: every six days at 30 s per block. Left to
+ * itself, LevelDB keeps more deleted data than a month of blocks takes.
+ */
+const COMPACT_EVERY = 16_384;
 
 /**
  * Gives a function that removes all blocks up to a height, with their receipts, a batch at a time while other work goes
  * on. It is told after the commit record that lets them go is on disk: a removal that a crash ends goes on with the
  * first block after the start. One that fails throws at the next call. Headers stay.
  */
-export function createPruning(store: Store, isIndexed = () => false): (baseHeight: number) => void {
+export function createPruning(
+  store: Store,
+  isIndexed = () => false,
+  compactEvery = COMPACT_EVERY,
+): (baseHeight: number) => void {
   let done = 0;
   let isRunning = false;
   let failure: { cause: unknown } | null = null;
   const run = async (baseHeight: number): Promise<void> => {
     try {
-      for (let removed = BATCH; removed === BATCH; )
+      let isCompactionDue = false;
+      let removed: Removed[];
+      do {
         removed = await removeSome(store, baseHeight, isIndexed());
+        isCompactionDue ||= removed.some(({ height }) => height % compactEvery === 0);
+      } while (removed.length === BATCH);
       for (const family of ['totals', 'milestone'] as const) {
         const ops = await deletionsOf(store, heightRange(family, 0, baseHeight));
         if (ops.length > 0) await store.write(ops, { sync: true });
       }
+      if (isCompactionDue) await compact(store);
       done = baseHeight;
     } catch (cause) {
       failure = { cause };
@@ -41,6 +64,14 @@ export function createPruning(store: Store, isIndexed = () => false): (baseHeigh
     isRunning = true;
     void run(baseHeight);
   };
+}
+
+/** One family at a time, because closing the store waits for the compaction under way. */
+async function compact(store: Store): Promise<void> {
+  for (const family of Object.keys(FAMILIES) as Family[]) {
+    const { from, to } = familyRange(family);
+    await store.compact?.(from, to);
+  }
 }
 
 export async function deletionsOf(store: Store, { from, to }: KeyRange): Promise<StoreOp[]> {
@@ -56,7 +87,7 @@ interface Removed {
   bytes: Uint8Array | null;
 }
 
-async function removeSome(store: Store, baseHeight: number, isIndexed: boolean): Promise<number> {
+async function removeSome(store: Store, baseHeight: number, isIndexed: boolean): Promise<Removed[]> {
   const { from, to } = heightRange('block', 0, baseHeight + 1);
   const ops: StoreOp[] = [];
   const removed: Removed[] = [];
@@ -73,7 +104,7 @@ async function removeSome(store: Store, baseHeight: number, isIndexed: boolean):
   // Synced before the blocks go: a crash may take a part of a batch.
   await store.write(await lostHeaders(store, removed), { sync: true });
   await store.write(ops, { sync: true });
-  return removed.length;
+  return removed;
 }
 
 /** The entries of a corrupt record stay behind, below every height that is searched. */
