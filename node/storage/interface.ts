@@ -32,7 +32,10 @@ export interface Store {
    */
   range(from: Uint8Array, to: Uint8Array, limit?: number): AsyncIterable<StoreEntry>;
 
-  /** Frees the disk space of deleted records from `from` to `to`. Absent where a deletion frees it at once. */
+  /**
+   * Frees the disk space of deleted records from `from` to `to`, unless the store is corrupt or the disk nearly full.
+   * Absent where a deletion frees the space at once.
+   */
   compact?(from: Uint8Array, to: Uint8Array): Promise<void>;
 
   /** Waits for the writes and compactions under way, then releases the store; calling it again is harmless. */

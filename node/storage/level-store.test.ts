@@ -34,7 +34,7 @@ describeStoreContract('level', async () => {
   };
 });
 
-it('frees the space of deleted records in a compaction, and keeps the others', async () => {
+it('frees the space of deleted records in a compaction, unless the disk is nearly full', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'wattmesh-store-'));
   onTestFinished(() => rm(dir, { recursive: true, force: true }));
   const reopen = () => openForTest(dir);
@@ -49,13 +49,16 @@ it('frees the space of deleted records in a compaction, and keeps the others', a
   await first.write(records, { sync: true });
   await first.close();
   // Opening moves the records from the log into a table, as time does for old blocks.
-  const store = createRetryingStore(await reopen(), { reopen, hasSpace: async () => true });
+  let hasSpace = false;
+  const store = createRetryingStore(await reopen(), { reopen, hasSpace: async () => hasSpace });
   await store.write(
     records.slice(1).map(({ key }) => ({ type: 'del', key })),
     { sync: true },
   );
+  await store.compact!(Uint8Array.of(1), Uint8Array.of(2));
   expect(diskBytes()).toBeGreaterThan(1_000_000);
 
+  hasSpace = true;
   await store.compact!(Uint8Array.of(1), Uint8Array.of(2));
   expect(diskBytes()).toBeLessThan(100_000);
   expect(await store.get(records[0]!.key)).toEqual(records[0]!.value);

@@ -44,17 +44,28 @@ export async function openLevelStore(
   }
   log.info({ dir }, 'store opened');
   const warn = (error: unknown) => log.warn({ dir, err: error }, 'cannot check the tables');
-  scrub.run(db).then((table) => {
-    if (table !== null) log.warn({ dir, table }, 'a table is corrupt: restart the node to rebuild the store');
+  let isDamaged = false;
+  const scrubbed = scrub.run(db).then((table) => {
+    if (table === null) return;
+    isDamaged = true;
+    log.warn({ dir, table }, 'a table is corrupt: restart the node to rebuild the store');
   }, warn);
   const onDamage = (): void => {
+    isDamaged = true;
     try {
       scrub.requestFullCheck();
     } catch (error) {
       warn(error);
     }
   };
-  return { ...createStore(db, dir, log, onDamage), losses };
+  const compact = async (from: Uint8Array, to: Uint8Array): Promise<void> => {
+    const bounds = [Uint8Array.from(from), Uint8Array.from(to)] as const;
+    // A compaction would give a corrupt table new checksums, and so hide the loss from the next start.
+    await scrubbed;
+    if (db.status !== 'open') throw closedError();
+    if (!isDamaged) await compactRange(db, ...bounds);
+  };
+  return { ...createStore(db, dir, log, onDamage), compact, losses };
 }
 
 function storeFolders(root: string): StoreFolders {
@@ -124,11 +135,6 @@ function createStore(db: Db, dir: string, log: StoreLog, onDamage: () => void): 
 
     range(from, to, limit = Number.POSITIVE_INFINITY) {
       return entries({ gte: Uint8Array.from(from), lt: Uint8Array.from(to) }, limit);
-    },
-
-    async compact(from, to) {
-      checkOpen();
-      await compactRange(db, Uint8Array.from(from), Uint8Array.from(to));
     },
 
     close() {

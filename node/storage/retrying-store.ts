@@ -9,6 +9,8 @@ import { closedError, storeError } from './store-errors.ts';
 export const MAX_HELD_BYTES = 64 * 1024 * 1024;
 /** Opening a LevelDB turns its log (4 MiB) into a table and begins another. */
 const REOPEN_BYTES = 8 * 1024 * 1024;
+/** Free space that a compaction asks for. */
+const COMPACTION_BYTES = 64 * 1024 * 1024;
 const RETRY_MS = 1000;
 
 /** What is known of a store that may wait. */
@@ -100,11 +102,7 @@ export function createRetryingStore(store: Store, parts: PatienceParts): Retryin
         yield* (await readable(state)).range(...bounds, limit);
       })();
     },
-    async compact(from, to) {
-      if (state.closing !== null) throw closedError();
-      // A compaction needs free space itself, and the store may be closed for the wait.
-      if (state.cause === null) await state.store?.compact?.(from, to);
-    },
+    compact: (from, to) => compact(state, Uint8Array.from(from), Uint8Array.from(to)),
     close() {
       state.closing ??= close(state);
       return state.closing;
@@ -122,6 +120,20 @@ async function write(state: RetryState, ops: readonly StoreOp[], sync: boolean):
   const held = state.queue.reduce((sum, { bytes }) => sum + bytes, 0);
   if (!sync || state.hasGivenUp || held + bytesOf(ops) > maxHeldBytes) throw state.cause;
   return enqueue(state, ops, sync);
+}
+
+/** Skipped on a nearly full disk: LevelDB keeps the output of a failed compaction until it is reopened. */
+async function compact(state: RetryState, from: Uint8Array, to: Uint8Array): Promise<void> {
+  if (state.closing !== null) throw closedError();
+  const { store } = state;
+  if (store?.compact === undefined || state.cause !== null) return;
+  if (!(await state.parts.hasSpace(COMPACTION_BYTES))) return;
+  try {
+    await store.compact(from, to);
+  } catch (error) {
+    // The store was closed meanwhile to be reopened; the next compaction makes up for this one.
+    if (state.store === store) throw error;
+  }
 }
 
 function bytesOf(ops: readonly StoreOp[]): number {
