@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -287,6 +288,18 @@ describe('processes', () => {
     } finally {
       child.kill('SIGKILL');
     }
+  });
+
+  it('have released their ports once they count as exited', async () => {
+    const program = `const server = require('net').createServer().listen(0, '127.0.0.1', () => console.log(server.address().port.toString()));
+      process.on('SIGTERM', () => process.exit(0));`;
+    const child = spawn(process.execPath, ['-e', program]);
+    onTestFinished(() => void child.kill('SIGKILL'));
+    const [port] = await once(child.stdout, 'data');
+    child.kill('SIGTERM');
+    // No await: the last threads outlive the main one by milliseconds.
+    while (birthOf(child.pid!) !== null);
+    expect(await isPortFree(Number(port))).toBe(true);
   });
 
   it('of a testnet whose pid was recycled count as down and are not killed', async () => {

@@ -25,8 +25,11 @@ function linuxBirth(pid: number): string | null {
   const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const [state] = fields;
+  const threads = Number(fields[17]);
   const startTicks = fields[19];
-  if (state === 'Z' || state === 'X' || startTicks === undefined) return null;
+  // The main thread becomes a zombie first; ports and file locks are released when the last thread exits.
+  const hasExited = state === 'X' || (state === 'Z' && threads <= 1);
+  if (hasExited || startTicks === undefined) return null;
   return `${readFileSync(BOOT_ID, 'latin1').trim()}:${startTicks}`;
 }
 
