@@ -4,6 +4,9 @@ import type { Policy } from '../../protocol/types.ts';
 import type { Rng } from '../../util/rng.ts';
 import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 
+/** Differs from every other band, so that a holiday changes the price at any hour. */
+const SUNDAY_BAND = { weekdays: 64, fromMinute: 0, untilMinute: 1440, energyMicroEurPerKwh: 85_000 };
+
 /** Clock changes and holidays fall just after `startMs`, so that short runs meet them. Needs sharing terms. */
 export function withRandomLocalTerms(rng: Rng, policy: Policy, startMs: number): Policy {
   if (policy.tariff.sharing === undefined || rng.below(4) === 0) return policy;
@@ -24,5 +27,6 @@ export function withRandomLocalTerms(rng: Rng, policy: Policy, startMs: number):
     feedInIndexBps: pick([0, 3333, 10_000]),
     feedInFeeMicroEurPerKwh: pick([0, 15_001]),
   };
-  return { ...policy, tariff: { ...policy.tariff, local } };
+  const bands = policy.tariff.bands.length === 0 ? [] : [SUNDAY_BAND, ...policy.tariff.bands];
+  return { ...policy, tariff: { ...policy.tariff, bands, local } };
 }
