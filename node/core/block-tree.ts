@@ -51,6 +51,8 @@ export interface BlockTree {
   readonly archive: HeaderArchive | undefined;
   /** Pinned, so that fork choice does not read it from disk while finality is stalled. */
   justified: HeaderNode | null;
+  /** The witness of the fork choice, once executed. */
+  witness: HeaderNode | null;
   final: HeaderNode;
   /** Blocks of the main chain up to here have no body on this node. */
   baseHeight: number;
@@ -89,6 +91,7 @@ export function createTree(
     main,
     archive: start.archive,
     justified: main[0]!.source && ancestorAt(node, options.finality.justifiedHeight(node)),
+    witness: null,
     final: ancestorAt(node, Math.min(start.finalHeight, node.height))!,
     baseHeight: start.baseHeight ?? 0,
     safeMode: null,
@@ -135,6 +138,7 @@ export function switchTo(tree: BlockTree, tip: HeaderNode, fork: HeaderNode): vo
   tree.main.length = fork.height - rootOf(tree).height + 1;
   for (const node of branch(tip, fork).reverse()) tree.main.push(node);
   tree.highestBody = Math.max(tree.highestBody, tip.height);
+  tree.witness = null;
   // Of a tip that has at least as much to offer, no other leaf becomes a rival.
   const isNoLess =
     tip.work >= before.work && finality.justifiedHeight(tip) >= finality.justifiedHeight(before);

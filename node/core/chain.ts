@@ -50,7 +50,7 @@ import {
   underChecked,
 } from './block-tree.ts';
 import { type Checkpoints, createCheckpoints } from './checkpoints.ts';
-import { bestBranch, createBestHeader, missingBodies } from './fork-choice.ts';
+import { chooseBranch, createHeaderChoice, missingBodies } from './fork-choice.ts';
 import { ifReadable } from './header-archive.ts';
 import { type CoreLimits, DEFAULT_LIMITS } from './limits.ts';
 
@@ -72,6 +72,11 @@ export type HeaderResult =
 export interface TipChange {
   connected: HeaderNode[];
   disconnected: HeaderNode[];
+}
+
+interface InvalidBlock {
+  node: HeaderNode;
+  violation: Violation;
 }
 
 export interface Chain {
@@ -104,6 +109,10 @@ export interface Chain {
   execution(node: HeaderNode): Execution;
   /** The best branch by headers alone whose bodies may come: what sync should bring bodies for. */
   bestHeader(): HeaderNode;
+  /** The executed block that justifies most of the main chain: the tip, or a side block that peers may lack. */
+  witness(): HeaderNode;
+  /** The same by headers alone, for the branch of `bestHeader`. */
+  headerWitness(): HeaderNode;
   /** Says that nobody gives the body of a block, or that somebody may after all. */
   setWithheld(idHex: string, isWithheld: boolean): void;
   /** Grows with every change that may move the best branch. */
@@ -118,7 +127,7 @@ export interface Chain {
   /** Stands on a final block whose state was not executed here: nothing was executed before. */
   adopt(node: HeaderNode, execution: Execution): void;
   /** Moves to the best executable branch; says what changed. */
-  advance(isKnown: KnownSignatures): TipChange & { invalid: { node: HeaderNode; violation: Violation }[] };
+  advance(isKnown: KnownSignatures): TipChange & { invalid: InvalidBlock[] };
   /** What was final before a start is final, as far as the main chain reaches: it leads there. */
   keepFinal(height: number): void;
   /** Lets go of what no allowed reorganisation needs; after the blocks that `advance` connected have been dealt with. */
@@ -158,7 +167,7 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
   const { sideHeaders } = options.limits ?? DEFAULT_LIMITS;
   const tree = createTree(start, { finality, maxSideHeaders: sideHeaders });
   const data: ChainData = { tree, rules, checkpoints, execute: options.execute ?? executeBody };
-  const bestHeader = createBestHeader(tree);
+  const byHeaders = createHeaderChoice(tree);
 
   return {
     rules,
@@ -180,10 +189,12 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
     isInvalid: (idHex) => tree.invalid.has(idHex),
     block: (idHex) => tree.bodies.get(idHex),
     execution: (node) => executionOf(data, node),
-    bestHeader,
+    bestHeader: () => byHeaders().best,
+    witness: () => tree.witness ?? tipOf(tree),
+    headerWitness: () => byHeaders().witness ?? byHeaders().best,
     version: () => tree.version,
     setWithheld: (idHex, isWithheld) => setWithheld(tree, idHex, isWithheld),
-    missingBodies: (limit) => missingBodies(tree, bestHeader(), limit),
+    missingBodies: (limit) => missingBodies(tree, byHeaders(), limit),
     mainChainAt: (height) => mainAt(tree, height),
     archivedHeight: () => rootOf(tree).height,
     firstHeader: () => firstHeader(tree),
@@ -343,18 +354,51 @@ function execute(data: ChainData, node: HeaderNode, isKnown: KnownSignatures): E
   return result;
 }
 
+/** Executes consecutive blocks, lowest first; invalidates and returns the first that fails. */
+function executePath(data: ChainData, path: HeaderNode[], isKnown: KnownSignatures): InvalidBlock | null {
+  for (const node of path) {
+    const result = execute(data, node, isKnown);
+    if (!isViolation(result)) continue;
+    invalidate(data.tree, node);
+    return { node, violation: result };
+  }
+  return null;
+}
+
+/** A witness is executed before it is served, because peers ban a node for the header of an invalid block. */
+function adoptWitness(
+  data: ChainData,
+  witness: HeaderNode | null,
+  isKnown: KnownSignatures,
+): InvalidBlock | null {
+  const { tree } = data;
+  if (witness === tree.witness) return null;
+  tree.witness = null;
+  const executed = witness && lastExecuted(tree, witness);
+  if (witness === null || executed === null) return null;
+  const path = branch(witness, executed).filter((node) => !isOnMain(tree, node));
+  const failure = executePath(data, path.reverse(), isKnown);
+  if (failure === null) tree.witness = witness;
+  return failure;
+}
+
 function advance(data: ChainData, isKnown: KnownSignatures) {
   const { tree } = data;
   if (tree.restedVersion === tree.version) return { connected: [], disconnected: [], invalid: [] };
   const before = tipOf(tree);
-  const invalid: { node: HeaderNode; violation: Violation }[] = [];
+  const invalid: InvalidBlock[] = [];
   const isMissing = (node: HeaderNode) => !tree.bodies.has(node.idHex);
   for (let moves = 0; ; moves++) {
     // Each move is to a better branch, and each failure takes a block away.
     assert(moves <= 2 * tree.nodes.size, 'the fork choice does not come to an end');
-    const best = bestBranch(tree, isMissing, tree.highestBody);
+    const { best, witness } = chooseBranch(tree, isMissing, tree.highestBody);
     const tip = tipOf(tree);
-    if (best === tip) break;
+    if (best === tip) {
+      const failure = adoptWitness(data, witness, isKnown);
+      if (failure === null) break;
+      invalid.push(failure);
+      continue;
+    }
     const fork = commonAncestor(best, tip);
     const path = branch(best, fork).reverse();
     // It began at a state and lost the blocks above: the branch leaves the chain below.
@@ -362,18 +406,10 @@ function advance(data: ChainData, isKnown: KnownSignatures) {
       tree.safeMode = `a branch with more work forks at ${fork.height}, below the oldest stored state`;
       break;
     }
-    let reached = fork;
-    for (const node of path) {
-      const result = execute(data, node, isKnown);
-      if (isViolation(result)) {
-        invalidate(tree, node);
-        invalid.push({ node, violation: result });
-        break;
-      }
-      reached = node;
-    }
+    const failure = executePath(data, path, isKnown);
     // An invalid block further up may leave a branch that is no better than where we stand.
-    if (reached === best) switchTo(tree, best, fork);
+    if (failure === null) switchTo(tree, best, fork);
+    else invalid.push(failure);
   }
   tree.restedVersion = tree.version;
   const after = tipOf(tree);

@@ -15,7 +15,7 @@ import {
   switchTo,
   tipOf,
 } from './block-tree.ts';
-import { bestBranch } from './fork-choice.ts';
+import { chooseBranch } from './fork-choice.ts';
 
 const MINERS = 4;
 const MAX_SIDE_HEADERS = 4;
@@ -71,7 +71,7 @@ it('is the one with most work that holds the highest justified block, whatever w
         if (other !== undefined && tree.nodes.has(other.idHex)) keepBody(tree, other, NO_BODY);
         const isMissing = ({ idHex }: HeaderNode) => !tree.bodies.has(idHex);
         for (let tip = tipOf(tree); ; tip = tipOf(tree)) {
-          const best = bestBranch(tree, isMissing, tree.highestBody);
+          const { best } = chooseBranch(tree, isMissing, tree.highestBody);
           if (best === tip) break;
           const fork = commonAncestor(best, tip);
           if (fork !== tip) reorganisations++;
@@ -112,7 +112,7 @@ describe('a branch that was left long ago', () => {
     const tree = leftBranch();
     expect([...tree.rivals].map((leaf) => tree.finality.justifiedHeight(leaf))).toEqual([4]);
     expect(tree.finality.justifiedHeight(tipOf(tree))).toBe(0);
-    expect(bestBranch(tree, isMissing)).toBe(tipOf(tree));
+    expect(chooseBranch(tree, isMissing).best).toBe(tipOf(tree));
     expect(tree.safeMode).toBeNull();
   });
 
@@ -124,7 +124,7 @@ describe('a branch that was left long ago', () => {
       addNode(tree, rival);
       keepBody(tree, rival, NO_BODY);
     }
-    expect(bestBranch(tree, isMissing)).toBe(tipOf(tree));
+    expect(chooseBranch(tree, isMissing).best).toBe(tipOf(tree));
     expect(tree.safeMode).toMatch(`${MAX_REORG_DEPTH + 1} blocks below the tip`);
   });
 });

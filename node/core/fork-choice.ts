@@ -2,20 +2,27 @@
 import { ancestorAt, commonAncestor, type HeaderNode } from '../consensus/header-chain.ts';
 import { type BlockTree, isOnMain, MAX_REORG_DEPTH, rootOf, tipOf } from './block-tree.ts';
 
+export interface ForkChoice {
+  readonly best: HeaderNode;
+  /** A block on another branch that justifies more of the best branch than that branch does itself; usually null. */
+  readonly witness: HeaderNode | null;
+}
+
 /**
  * The leaf with most work among those that hold the highest justified block of all; the present tip wins ties: first
  * seen. Whoever signs only on this one keeps the promise that finality rests on. Asked again after a move, it may have
  * more to say. A block that `isMissing` is of no use, nor is what builds on it, nor anything above `highest`.
  */
-export function bestBranch(
+export function chooseBranch(
   tree: BlockTree,
   isMissing: (node: HeaderNode) => boolean,
   highest = Number.POSITIVE_INFINITY,
-): HeaderNode {
+): ForkChoice {
   const tip = tipOf(tree);
   const usable = usableParts(tree, isMissing);
   const partOf = (leaf: HeaderNode) => usable(ancestorAt(leaf, Math.min(leaf.height, highest))!);
-  const anchor = highestJustified(tree, partOf);
+  const justifier = highestJustifier(tree, partOf);
+  const anchor = justifiedOf(tree, justifier);
   let best: HeaderNode | null = holds(tip, anchor) ? tip : null;
   for (const leaf of tree.rivals) {
     // An ancestor has no more to offer than its leaf.
@@ -24,12 +31,15 @@ export function bestBranch(
     if (node === tip || (best !== null && node.work <= best.work)) continue;
     if (holds(node, anchor) && holds(node, tree.final) && mayReorganise(tree, node)) best = node;
   }
-  return best ?? tip;
+  best ??= tip;
+  const isJustifiedByBest = tree.finality.justifiedHeight(best) >= anchor.height;
+  return { best, witness: isJustifiedByBest ? null : lowestJustifier(tree, justifier) };
 }
 
-/** The highest block that a usable branch justifies, if the tip holds it too or may leave its branch for it. */
-function highestJustified(tree: BlockTree, partOf: (leaf: HeaderNode) => HeaderNode): HeaderNode {
+/** The usable block that justifies the highest block that the tip holds or may leave its branch for. */
+function highestJustifier(tree: BlockTree, partOf: (leaf: HeaderNode) => HeaderNode): HeaderNode {
   const tip = tipOf(tree);
+  let justifier = tip;
   let anchor = justifiedOf(tree, tip);
   for (const leaf of tree.rivals) {
     // A block justifies only what lies below it, and no less than its ancestors do.
@@ -37,9 +47,19 @@ function highestJustified(tree: BlockTree, partOf: (leaf: HeaderNode) => HeaderN
     const node = partOf(leaf);
     const justified = justifiedOf(tree, node);
     if (justified.height <= anchor.height || !holds(node, tree.final)) continue;
-    if (holds(tip, justified) || mayReorganise(tree, node)) anchor = justified;
+    if (!holds(tip, justified) && !mayReorganise(tree, node)) continue;
+    anchor = justified;
+    justifier = node;
   }
-  return anchor;
+  return justifier;
+}
+
+/** The first block of a side branch that justifies as much as its top. */
+function lowestJustifier(tree: BlockTree, top: HeaderNode): HeaderNode {
+  const { justifiedHeight } = tree.finality;
+  let node = top;
+  while (!isOnMain(tree, node) && justifiedHeight(node.parent!) === justifiedHeight(top)) node = node.parent!;
+  return node;
 }
 
 function holds(branch: HeaderNode, node: HeaderNode): boolean {
@@ -88,11 +108,17 @@ function mayReorganise(tree: BlockTree, node: HeaderNode): boolean {
   return true;
 }
 
-/** Blocks of the branch of `best` whose bodies are not here, lowest first. */
-export function missingBodies(tree: BlockTree, best: HeaderNode, limit: number): HeaderNode[] {
+/** Blocks whose bodies are needed to follow a choice, each branch lowest first. */
+export function missingBodies(tree: BlockTree, { best, witness }: ForkChoice, limit: number): HeaderNode[] {
+  const missing = missingOnBranch(tree, best, limit);
+  if (witness === null) return missing;
+  return [...new Set([...missing, ...missingOnBranch(tree, witness, limit)])].slice(0, limit);
+}
+
+function missingOnBranch(tree: BlockTree, top: HeaderNode, limit: number): HeaderNode[] {
   const missing: HeaderNode[] = [];
   // Above the highest body all are missing.
-  let node = ancestorAt(best, Math.min(best.height, tree.highestBody + limit));
+  let node = ancestorAt(top, Math.min(top.height, tree.highestBody + limit));
   while (node !== null && !tree.executions.has(node.idHex) && !isOnMain(tree, node)) {
     if (!tree.bodies.has(node.idHex)) missing.push(node);
     node = node.parent;
@@ -100,15 +126,15 @@ export function missingBodies(tree: BlockTree, best: HeaderNode, limit: number):
   return missing.length === 0 ? missing : missing.reverse().slice(0, limit);
 }
 
-/** The best branch by headers alone whose bodies may still come, remembered until the tree changes. */
-export function createBestHeader(tree: BlockTree): () => HeaderNode {
+/** The choice by headers alone, among branches whose bodies may still come. Cached until the tree changes. */
+export function createHeaderChoice(tree: BlockTree): () => ForkChoice {
   let version = -1;
-  let best = tipOf(tree);
+  let choice: ForkChoice = { best: tipOf(tree), witness: null };
   return () => {
     if (version !== tree.version) {
-      best = bestBranch(tree, (node) => tree.withheld.has(node.idHex));
+      choice = chooseBranch(tree, (node) => tree.withheld.has(node.idHex));
       version = tree.version;
     }
-    return best;
+    return choice;
   };
 }

@@ -84,7 +84,8 @@ function isListening(machine: Machine): boolean {
   const best = sync.bestPeerStatus();
   const tip = chain.tip();
   const hasWork = best !== null && best.work <= tip.work;
-  const hasAll = hasWork && best.justifiedHeight <= chain.justifiedHeight(tip) && chain.bestHeader() === tip;
+  const justified = chain.justifiedHeight(chain.witness());
+  const hasAll = hasWork && best.justifiedHeight <= justified && chain.bestHeader() === tip;
   const { resyncedHeight } = machine;
   // Matching a peer proves nothing while the tip is old: the peer may have started empty too.
   const isStale = resyncedHeight !== null && tip.timestampMs < now.wallMs - LISTEN_MS;

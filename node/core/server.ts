@@ -28,8 +28,7 @@ export function answerRequest(
       return { type: 'respond', requestId, bytes: ownStatus(chain) };
     case 'headers': {
       const asked = decode(HeadersRequest, request.bytes);
-      const bytes =
-        asked === null ? null : encodeShared(HeadersAnswer, headersAfter(chain, asked.locator, asked.limit));
+      const bytes = asked === null ? null : encodeShared(HeadersAnswer, headersFor(chain, asked));
       return { type: 'respond', requestId, bytes };
     }
     case 'snapshot': {
@@ -51,6 +50,19 @@ export function answerRequest(
       return { type: 'respondBlocks', requestId, blocks: blocksOf(chain, asked) };
     }
   }
+}
+
+/**
+ * Main-chain headers, then the witness's side branch if all of it fits: without it the peer could stay on a branch that
+ * this node may not follow. A locator of one id asks for the main chain alone.
+ */
+function headersFor(chain: Chain, { locator, limit }: HeadersRequest): SignedHeader[] {
+  const headers = headersAfter(chain, locator, limit);
+  const side: SignedHeader[] = [];
+  let node = chain.witness();
+  for (; chain.mainChainAt(node.height) !== node; node = node.parent!) side.unshift(node.signed);
+  const fits = headers.length + side.length <= Math.min(limit, MAX_HEADERS);
+  return locator.length > 1 && fits ? [...headers, ...side] : headers;
 }
 
 /** Headers of the main chain after the first locator entry that lies on it. */

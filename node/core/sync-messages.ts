@@ -21,25 +21,32 @@ export type Answer =
   | { kind: 'malformed'; peer: string; protocol: Protocol }
   | { kind: 'unknown' };
 
-/** Encoded status of a chain, made once per tip, final block and base. */
-const statuses = new WeakMap<HeaderNode, { finalHeight: number; baseHeight: number; bytes: Uint8Array }>();
+type Heights = Pick<Status, 'finalHeight' | 'justifiedHeight' | 'baseHeight'>;
+
+/** Encoded status by tip, reused while its heights stay the same. */
+const statuses = new WeakMap<HeaderNode, Heights & { bytes: Uint8Array }>();
 
 export function ownStatus(chain: Chain): Uint8Array {
   const tip = chain.tip();
   const finalHeight = chain.final().height;
   const baseHeight = chain.baseHeight();
+  const justifiedHeight = chain.justifiedHeight(chain.witness());
   const known = statuses.get(tip);
-  if (known?.finalHeight === finalHeight && known.baseHeight === baseHeight) return known.bytes;
+  const isCurrent =
+    known?.finalHeight === finalHeight &&
+    known.justifiedHeight === justifiedHeight &&
+    known.baseHeight === baseHeight;
+  if (isCurrent) return known.bytes;
   const bytes = encode(Status, {
     genesisId: chain.genesis.id,
     tipId: tip.id,
     tipHeight: tip.height,
     finalHeight,
-    justifiedHeight: chain.justifiedHeight(tip),
+    justifiedHeight,
     baseHeight,
     work: tip.work,
   });
-  statuses.set(tip, { finalHeight, baseHeight, bytes });
+  statuses.set(tip, { finalHeight, justifiedHeight, baseHeight, bytes });
   return bytes;
 }
 

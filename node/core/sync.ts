@@ -160,11 +160,13 @@ function headerRequests(sync: SyncState): readonly OutgoingRequest[] {
   if (sync.comparedVersion === version) return NONE;
   sync.comparedVersion = version;
   const best = chain.bestHeader();
-  const justified = chain.justifiedHeight(best);
-  const isAhead = ({ status }: PeerState): boolean =>
-    status !== null &&
-    (status.work > best.work || status.justifiedHeight > justified) &&
-    !chain.node(toHex(status.tipId));
+  const justified = chain.justifiedHeight(chain.headerWitness());
+  const isAhead = ({ status }: PeerState): boolean => {
+    if (status === null || (status.work <= best.work && status.justifiedHeight <= justified)) return false;
+    const tip = chain.node(toHex(status.tipId));
+    // Beside a known tip, the peer may have a witness that is unknown here.
+    return tip === undefined || status.justifiedHeight > Math.max(justified, chain.justifiedHeight(tip));
+  };
   let isBehind = sync.wantHeaders.size > 0;
   for (const peer of sync.peers.values()) isBehind ||= isAhead(peer);
   if (!isBehind) return NONE;

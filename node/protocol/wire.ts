@@ -50,6 +50,7 @@ export const SnapshotAnswer = new ContainerType(
 export const TransactionBatch = new ListCompositeType(Transaction, MAX_BATCH);
 
 export type Status = ValueOf<typeof Status>;
+export type HeadersRequest = ValueOf<typeof HeadersRequest>;
 export type SnapshotRequest = ValueOf<typeof SnapshotRequest>;
 export type SnapshotAnswer = ValueOf<typeof SnapshotAnswer>;
 
