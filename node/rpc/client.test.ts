@@ -126,6 +126,21 @@ describe('createRpcClient', () => {
     expect(requests).toBe(3);
   });
 
+  it('retries on a new connection when several idle ones were closed', async () => {
+    const used = new Set<Socket>();
+    const server = createServer(({ socket }, response) => {
+      if (used.has(socket)) socket.resetAndDestroy();
+      else response.end('{"jsonrpc":"2.0","id":1,"result":true}');
+      used.add(socket);
+    });
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    onTestFinished(() => void server.close());
+    const rpc = client({ url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
+    await Promise.all([rpc.callAny('m'), rpc.callAny('m'), rpc.callAny('m')]);
+    expect(used.size).toBe(3);
+    expect(await rpc.callAny('m')).toBe(true);
+  });
+
   it('subscribes, unsubscribes and learns of the end', async () => {
     const { url, server } = await startTestServer();
     const rpc = client({ url });

@@ -57,9 +57,10 @@ export function createRpcClient(options: RpcClientOptions): RpcClient {
 
   const post = async (body: unknown): Promise<unknown> => {
     const text = JSON.stringify(body);
-    const send = () => exchange({ url: options.url, agent, headers, timeoutMs }, text);
-    const first = await send();
-    return first === RETRY ? finish(await send(), options.url) : first;
+    const target = { url: options.url, headers, timeoutMs };
+    const first = await exchange({ ...target, agent }, text);
+    // On a new connection: the other idle ones have probably been closed too.
+    return first === RETRY ? exchange({ ...target, agent: false }, text) : first;
   };
   const callAny = async (method: string, params?: unknown): Promise<unknown> => {
     const id = nextId++;
@@ -114,14 +115,9 @@ export function createRpcClient(options: RpcClientOptions): RpcClient {
   };
 }
 
-function finish(answer: unknown, url: string): unknown {
-  if (answer === RETRY) throw connectionError('ECONNRESET', url);
-  return answer;
-}
-
 /** One POST. `RETRY`: a kept-alive connection had been closed before the request was read. */
 function exchange(
-  target: { url: string; agent: Agent; headers: Record<string, string>; timeoutMs: number },
+  target: { url: string; agent: Agent | false; headers: Record<string, string>; timeoutMs: number },
   text: string,
 ): Promise<unknown> {
   const { url, agent, headers, timeoutMs } = target;
