@@ -23,7 +23,7 @@ import { equalBytes, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { type BlockIndex, createBlockIndex, indexEntries } from './index/block-index.ts';
 import { MILESTONE_INTERVAL } from './milestones.ts';
-import { createPruning, deletionsOf } from './pruning.ts';
+import { createPruning, deletionsOf, type Pruning } from './pruning.ts';
 
 export interface ChainStore {
   /** Writes one batch, atomically and synced. */
@@ -44,6 +44,7 @@ export interface ChainStore {
   waiting: Patience['waiting'];
   onWaiting: Patience['onWaiting'];
   giveUp: Patience['giveUp'];
+  prunedHeight: Pruning['prunedHeight'];
   readonly raw: Store;
   readonly index: BlockIndex;
   /** A light node's store has no states, and only its member's transactions. */
@@ -54,7 +55,7 @@ export interface ChainStore {
 export function createChainStore(store: Store & Partial<Patience>, sequence: bigint): ChainStore {
   let next = sequence + 1n;
   const index = createBlockIndex(store);
-  const prune = createPruning(store, index.isEnabled);
+  const { prune, prunedHeight } = createPruning(store, index.isEnabled);
   /** The state that was asked for last: peers ask for it part by part. */
   let shared: { idHex: string; state: Uint8Array } | null = null;
   const underWay = new Map<string, Promise<void>>();
@@ -63,6 +64,7 @@ export function createChainStore(store: Store & Partial<Patience>, sequence: big
   return {
     raw: store,
     index,
+    prunedHeight,
     isLight: false,
     waiting: store.waiting ?? (() => null),
     onWaiting: store.onWaiting ?? (() => {}),

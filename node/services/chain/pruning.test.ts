@@ -6,6 +6,7 @@ import { blockKey, FAMILIES, headerKey, parseKey, receiptsKey } from '../../stor
 import { createMemoryStore } from '../../storage/memory-store.ts';
 import { folderDamagedError } from '../../storage/store-errors.ts';
 import { toHex } from '../../util/bytes.ts';
+import { pruneLimit } from './archive/window.ts';
 import { createPruning } from './pruning.ts';
 
 let life: Life;
@@ -33,7 +34,7 @@ describe('pruning', () => {
       const lost = ids.find(({ height }) => height === 5)!;
       lose(records, toHex(headerKey(lost.height, lost.id)));
 
-      createPruning(store)(BASE);
+      createPruning(store).prune(BASE);
       await expect.poll(() => store.get(blockKey(lost.height, lost.id))).toBeNull();
       for (const [i, { height, id }] of ids.entries()) {
         expect(await store.get(headerKey(height, id))).toEqual(headers[i]);
@@ -48,14 +49,35 @@ describe('pruning', () => {
     const store = { ...createMemoryStore(), compact };
     const ids = await fill(store);
     const blockAt = (height: number) => blockKey(height, ids.find((block) => block.height === height)!.id);
-    createPruning(store, () => false, BASE)(BASE - 1);
+    createPruning(store, () => false, BASE).prune(BASE - 1);
     await expect.poll(() => store.get(blockAt(BASE - 1))).toBeNull();
     expect(compact).not.toHaveBeenCalled();
 
     // After a restart.
-    createPruning(store, () => false, BASE)(BASE);
+    createPruning(store, () => false, BASE).prune(BASE);
     await expect.poll(() => compact.mock.calls.length).toBe(Object.keys(FAMILIES).length);
     expect(compact).toHaveBeenCalledWith(Uint8Array.of(0x10), Uint8Array.of(0x11));
+  });
+
+  it('reads the receipts of a batch together, and reports a height only once its blocks are deleted', async () => {
+    const store = createMemoryStore();
+    const ids = await fill(store);
+    const { promise: released, resolve: release } = Promise.withResolvers<void>();
+    const get = vi.fn(async (key: Uint8Array) => released.then(() => store.get(key)));
+    const pruning = createPruning({ ...store, get }, () => true);
+    pruning.prune(BASE);
+    const due = ids.filter(({ height }) => height <= BASE);
+    await expect.poll(() => get.mock.calls.length).toBe(due.length);
+    expect(pruning.prunedHeight()).toBe(0);
+    release();
+    await expect.poll(pruning.prunedHeight).toBe(BASE);
+    for (const { height, id } of due) expect(await store.get(blockKey(height, id))).toBeNull();
+  });
+
+  it('deletes no header while its block is stored', () => {
+    const commit = { tipHeight: 200_000, finalHeight: 199_000, baseHeight: 110_592 } as never;
+    expect(pruneLimit(commit, 0)).toBeLessThanOrEqual(0);
+    expect(pruneLimit(commit, 64_000)).toBe(64_000 - 1536);
   });
 
   it('goes on where headers cannot be read', async () => {
@@ -68,7 +90,7 @@ describe('pruning', () => {
         return store.range(from, to, limit);
       },
     };
-    createPruning(unreadable)(BASE);
+    createPruning(unreadable).prune(BASE);
     await expect.poll(() => store.get(blockKey(height, id))).toBeNull();
     expect(await store.get(headerKey(height, id))).not.toBeNull();
   });

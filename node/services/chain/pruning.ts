@@ -18,33 +18,36 @@ import { toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { indexEntries } from './index/block-index.ts';
 
-/** Blocks removed at once. */
-const BATCH = 64;
+/** Blocks removed at once. A batch takes a few turns of the event loop, and a sync adds dozens of blocks in each. */
+const BATCH = 256;
 /**
  * The store is compacted whenever a multiple of this height is pruned: every six days at 30 s per block. Left to
  * itself, LevelDB keeps more deleted data than a month of blocks takes.
  */
 const COMPACT_EVERY = 16_384;
 
-/**
- * Gives a function that removes all blocks up to a height, with their receipts, a batch at a time while other work goes
- * on. It is told after the commit record that lets them go is on disk: a removal that a crash ends goes on with the
- * first block after the start. One that fails throws at the next call. Headers stay.
- */
-export function createPruning(
-  store: Store,
-  isIndexed = () => false,
-  compactEvery = COMPACT_EVERY,
-): (baseHeight: number) => void {
+export interface Pruning {
+  /**
+   * Deletes the blocks up to a height and their receipts in the background; headers stay. Call it after each commit, so
+   * that a deletion interrupted by a crash resumes. Throws the failure of an earlier deletion.
+   */
+  prune(baseHeight: number): void;
+  /** No block up to this height is left; 0 until the first deletion since the start has ended. */
+  prunedHeight(): number;
+}
+
+export function createPruning(store: Store, isIndexed = () => false, compactEvery = COMPACT_EVERY): Pruning {
   let done = 0;
   let isRunning = false;
   let failure: { cause: unknown } | null = null;
   const run = async (baseHeight: number): Promise<void> => {
     try {
       let isCompactionDue = false;
-      let removed: Removed[];
+      let removed: Removed[] = [];
       do {
-        removed = await removeSome(store, baseHeight, isIndexed());
+        // Starting at 0 again would read past every deleted key.
+        const range = heightRange('block', removed.at(-1)?.height ?? 0, baseHeight + 1);
+        removed = await removeSome(store, range, isIndexed());
         isCompactionDue ||= removed.some(({ height }) => height % compactEvery === 0);
       } while (removed.length === BATCH);
       for (const family of ['totals', 'milestone'] as const) {
@@ -58,11 +61,14 @@ export function createPruning(
     }
     isRunning = false;
   };
-  return (baseHeight) => {
-    if (failure !== null) throw failure.cause;
-    if (isRunning || baseHeight <= done) return;
-    isRunning = true;
-    void run(baseHeight);
+  return {
+    prune(baseHeight) {
+      if (failure !== null) throw failure.cause;
+      if (isRunning || baseHeight <= done) return;
+      isRunning = true;
+      void run(baseHeight);
+    },
+    prunedHeight: () => done,
   };
 }
 
@@ -87,8 +93,7 @@ interface Removed {
   bytes: Uint8Array | null;
 }
 
-async function removeSome(store: Store, baseHeight: number, isIndexed: boolean): Promise<Removed[]> {
-  const { from, to } = heightRange('block', 0, baseHeight + 1);
+async function removeSome(store: Store, { from, to }: KeyRange, isIndexed: boolean): Promise<Removed[]> {
   const ops: StoreOp[] = [];
   const removed: Removed[] = [];
   for await (const entry of store.range(from, to, BATCH)) {
@@ -98,9 +103,9 @@ async function removeSome(store: Store, baseHeight: number, isIndexed: boolean):
     ops.push({ type: 'del', key: receiptsKey(parsed.id) });
     removed.push({ ...parsed, bytes: 'damaged' in entry ? null : entry.value });
   }
-  for (const block of isIndexed ? removed : []) {
-    for (const { key } of await entriesOf(store, block)) ops.push({ type: 'del', key });
-  }
+  // In parallel: one read per turn of the event loop falls behind a sync.
+  const entries = isIndexed ? await Promise.all(removed.map((block) => entriesOf(store, block))) : [];
+  for (const { key } of entries.flat()) ops.push({ type: 'del', key });
   // Synced before the blocks go: a crash may take a part of a batch.
   await store.write(await lostHeaders(store, removed), { sync: true });
   await store.write(ops, { sync: true });

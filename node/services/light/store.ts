@@ -33,6 +33,7 @@ export function createLightStore(
   return {
     raw: store,
     index,
+    prunedHeight: () => 0,
     isLight: true,
     waiting: store.waiting ?? (() => null),
     onWaiting: store.onWaiting ?? (() => {}),

@@ -21,8 +21,10 @@ export function archiveLimit({ tipHeight, snapshotHeight }: Commit, kind: NodeKi
   return roundDown(Math.min(tipHeight - HEADER_WINDOW, kind === 'light' ? tipHeight : snapshotHeight));
 }
 
-function pruneLimit({ tipHeight, finalHeight, baseHeight = 0 }: Commit): number {
-  return roundDown(Math.min(tipHeight - MIN_KEPT_HEADERS, Math.min(baseHeight, finalHeight) - HEADER_WINDOW));
+/** Headers are deleted after their blocks, because deleting a block restores its header if that is missing. */
+export function pruneLimit({ tipHeight, finalHeight }: Commit, prunedHeight: number): number {
+  const belowBlocks = Math.min(prunedHeight, finalHeight) - HEADER_WINDOW;
+  return roundDown(Math.min(tipHeight - MIN_KEPT_HEADERS, belowBlocks));
 }
 
 /** The store, with a `persist` that also archives the headers that leave the window. */
@@ -39,8 +41,8 @@ export function withWindow<S extends ChainStore>(
     }
     if (archive.extent.top > chain.archivedHeight()) chain.evictBelow(archive.top());
     if (kind !== 'pruning') return;
-    for (let i = 0; i < PRUNED_AT_ONCE && archive.extent.floor < pruneLimit(commit); i++)
-      await archive.prune();
+    const limit = pruneLimit(commit, store.prunedHeight());
+    for (let i = 0; i < PRUNED_AT_ONCE && archive.extent.floor < limit; i++) await archive.prune();
   }
   return {
     ...store,
