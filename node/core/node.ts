@@ -40,6 +40,8 @@ export interface CoreOptions {
   start: ChainStart;
   /** Blocks after the start that a restart found on disk, oldest first. */
   replay: readonly Block[];
+  /** The stored branch of the witness, oldest first; it has no more work than the main chain. */
+  sideBlocks?: readonly Block[];
   /** Heights of the snapshots on disk, on the main chain. */
   snapshotHeights: readonly number[];
   /** Heights of blocks on the main chain whose body must be fetched again. */
@@ -122,6 +124,7 @@ function createMachine(options: CoreOptions): Machine {
   const limits = { ...DEFAULT_LIMITS, ...options.limits };
   const chain = createChain(options.rules, options.start, { limits, execute: options.execute });
   replay(chain, options.replay);
+  replay(chain, options.sideBlocks ?? []);
   // A branch that justifies more may have settled less: that takes nothing back.
   chain.keepFinal(options.start.finalHeight);
   chain.persisted(FROM_DISK);

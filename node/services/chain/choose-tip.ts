@@ -1,6 +1,7 @@
 /** Fork choice among the stored branches at start-up. */
 import type { Finality } from '../../consensus/finality.ts';
-import { ancestorAt, type HeaderNode } from '../../consensus/header-chain.ts';
+import { ancestorAt, commonAncestor, type HeaderNode } from '../../consensus/header-chain.ts';
+import { branch } from '../../core/block-tree.ts';
 import type { CommitRecord } from '../../storage/commit.ts';
 import { toHex } from '../../util/bytes.ts';
 import type { Records } from './stored-records.ts';
@@ -9,13 +10,13 @@ import type { Records } from './stored-records.ts';
  * Where the next start stands: of all branches that hold the final block and the highest justified one, the one whose
  * bodies reach furthest in work, as a running node chooses: its miner has perhaps signed there. The committed one among
  * equals. A batch that a crash tore may have left headers, or the commit, without bodies. With it the height of the
- * final block; null: no branch that is known here holds it.
+ * final block (null: no branch that is known here holds it) and the top of the branch that justifies most.
  */
 export function chooseTip(
   nodes: ReadonlyMap<string, HeaderNode>,
   records: Records,
   { commit, finality }: { commit: CommitRecord | null; finality: Finality },
-): { tip: HeaderNode; finalHeight: number | null } {
+): { tip: HeaderNode; finalHeight: number | null; justifier: HeaderNode } {
   const nodeOf = (id: Uint8Array | undefined) => (id === undefined ? undefined : nodes.get(toHex(id)));
   const committed = nodeOf(commit?.tipId);
   // A record of before has no id: the committed tip says which block it is.
@@ -29,13 +30,17 @@ export function chooseTip(
   const candidates = (committed === undefined ? leaves : [committed, ...leaves])
     .filter((tip) => final === null || ancestorAt(tip, final.height) === final)
     .map((tip) => ({ tip, reached: reached.get(tip) ?? tip }));
-  const anchor = highestJustified(candidates, finality);
+  const { justifiedHeight } = finality;
+  const justifier = candidates
+    .map((candidate) => candidate.reached)
+    .reduce((a, b) => (justifiedHeight(b) > justifiedHeight(a) ? b : a));
+  const anchor = candidates.length === 1 ? justifier : ancestorAt(justifier, justifiedHeight(justifier))!;
   let best: Candidate | null = null;
   for (const candidate of candidates) {
     if (ancestorAt(candidate.reached, anchor.height) !== anchor) continue;
     if (best === null || isBetter(candidate, best, committed)) best = candidate;
   }
-  return { tip: best!.tip, finalHeight: final?.height ?? null };
+  return { tip: best!.tip, finalHeight: final?.height ?? null, justifier };
 }
 
 /**
@@ -66,12 +71,18 @@ function isBetter(a: Candidate, b: Candidate, committed: HeaderNode | undefined)
   return b.tip !== committed && a.tip.work > b.tip.work;
 }
 
-/** The highest block that one of the branches justifies as far as its bodies reach; of a single one, its end. */
-function highestJustified(candidates: readonly Candidate[], finality: Finality): HeaderNode {
-  const [only] = candidates;
-  if (candidates.length === 1) return only!.reached;
-  const { justifiedHeight } = finality;
-  return candidates
-    .map(({ reached }) => ancestorAt(reached, justifiedHeight(reached))!)
-    .reduce((a, b) => (b.height > a.height ? b : a));
+/**
+ * The side branch that justifies more of the main chain than the main chain does; usually empty. A miner may have signed
+ * on it, so the node must go on holding the justified block after a restart (ADR 14).
+ */
+export function witnessBranch(
+  tip: HeaderNode,
+  justifier: HeaderNode,
+  { finality, snapshotHeight }: { finality: Finality; snapshotHeight: number },
+): HeaderNode[] {
+  if (justifier === tip || justifier.work > tip.work) return [];
+  const justified = finality.justifiedHeight(justifier);
+  if (justified <= finality.justifiedHeight(tip)) return [];
+  const fork = commonAncestor(justifier, tip);
+  return fork.height < Math.max(justified, snapshotHeight) ? [] : branch(justifier, fork).reverse();
 }

@@ -192,6 +192,22 @@ describe('a start among branches', () => {
     expect((await disk.start()).tip).toBe(left);
   });
 
+  it('keeps a block that only a side branch justifies, against a later branch with more work', async () => {
+    const disk = createDisk();
+    const trunk = disk.branchOf(disk.first, [0, 0, 1]);
+    const committed = disk.branchOf(trunk.at(-1)!, [0, 0]);
+    await disk.commit([...trunk, ...disk.branchOf(trunk.at(-1)!, [2])], 0);
+    await disk.commit(committed, 0);
+    const { chain } = (await readChain(disk.store, disk.options)).core;
+    for (const { node, block } of disk.branchOf(disk.first, [1, 1, 1, 1, 1, 1, 1])) {
+      chain.addHeader(node.signed, Number.MAX_SAFE_INTEGER);
+      chain.addBody(chain.node(node.idHex)!, block);
+    }
+    chain.advance(() => true);
+    expect(chain.tip().idHex).toBe(committed.at(-1)!.node.idHex);
+    expect([chain.tip(), chain.witness()].map(chain.justifiedHeight)).toEqual([0, 1]);
+  });
+
   it('keeps to the committed one among equals', async () => {
     const { disk, committed } = await forked([2, 0], [1, 0]);
     expect((await disk.start()).tip).toBe(committed);

@@ -18,7 +18,7 @@ import { fromHex, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { changesAt } from './archive/records.ts';
 import { HEADER_WINDOW } from './archive/window.ts';
-import { chooseTip } from './choose-tip.ts';
+import { chooseTip, witnessBranch } from './choose-tip.ts';
 import type { StoredChain } from './restore.ts';
 import { type Damage, noteMissing, type Records, readBodies, readHeaders } from './stored-records.ts';
 
@@ -112,7 +112,7 @@ export async function loadChain(
   const ownBlocks = withOwn(guards, records, { member, keys, commit, changes: changesAt(finality, root) });
   const signedUpTo = commit === null ? highestFinal(ownBlocks) : unguardedHeight(commit);
   const signed = { ownBlocks, signedUpTo };
-  const { tip, finalHeight } = chooseTip(nodes, records, { commit, finality });
+  const { tip, finalHeight, justifier } = chooseTip(nodes, records, { commit, finality });
   if (commit !== null) noteGap(tip, records, commit);
   const sequence = commit?.sequence ?? 0n;
   const { damage } = records;
@@ -144,6 +144,7 @@ export async function loadChain(
     stored: {
       headers: between(0, start).map((node) => node.signed),
       blocks,
+      sideBlocks: replayable(witnessBranch(reached, justifier, { finality, snapshotHeight: start }), records),
       // Nothing below a snapshot is undone; more is only sure of a branch that holds the committed final block.
       finalHeight: finalHeight ?? Math.min(commit?.finalHeight ?? finality.finalHeight(root), start),
       snapshot: snapshots.get(start) ?? null,

@@ -16,6 +16,8 @@ export interface StoredChain {
   headers: readonly SignedHeader[];
   /** Blocks after the snapshot (after genesis without one) up to the tip, oldest first. */
   blocks: readonly Block[];
+  /** The side branch that justifies a block of the main chain, oldest first. */
+  sideBlocks?: readonly Block[];
   /** Height at which this branch holds, or leads to, the final block; it may lie above the last of `blocks`. */
   finalHeight: number;
   /** State of the last of `headers`; null: begin at genesis. */
@@ -27,6 +29,7 @@ export interface StoredChain {
 export interface Restored {
   start: ChainStart;
   replay: readonly Block[];
+  sideBlocks: readonly Block[];
 }
 
 /** The genesis block and the state it commits to. */
@@ -57,6 +60,7 @@ export function restoreChain(
         finalHeight: stored?.finalHeight ?? 0,
       },
       replay: stored?.blocks ?? [],
+      sideBlocks: stored?.sideBlocks ?? [],
     };
   }
   const at = stored.headers.at(-1) ?? archive!.top().signed;
@@ -74,6 +78,7 @@ export function restoreChain(
       baseHeight: stored.baseHeight,
     },
     replay: stored.blocks,
+    sideBlocks: stored.sideBlocks ?? [],
   };
 }
 
