@@ -138,7 +138,6 @@ export function switchTo(tree: BlockTree, tip: HeaderNode, fork: HeaderNode): vo
   tree.main.length = fork.height - rootOf(tree).height + 1;
   for (const node of branch(tip, fork).reverse()) tree.main.push(node);
   tree.highestBody = Math.max(tree.highestBody, tip.height);
-  tree.witness = null;
   // Of a tip that has at least as much to offer, no other leaf becomes a rival.
   const isNoLess =
     tip.work >= before.work && finality.justifiedHeight(tip) >= finality.justifiedHeight(before);

@@ -190,7 +190,7 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
     block: (idHex) => tree.bodies.get(idHex),
     execution: (node) => executionOf(data, node),
     bestHeader: () => byHeaders().best,
-    witness: () => tree.witness ?? tipOf(tree),
+    witness: () => witnessOf(tree),
     headerWitness: () => byHeaders().witness ?? byHeaders().best,
     version: () => tree.version,
     setWithheld: (idHex, isWithheld) => setWithheld(tree, idHex, isWithheld),
@@ -229,6 +229,14 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
 function firstHeader({ archive }: BlockTree): number {
   const floor = archive?.extent.floor ?? 0;
   return floor === 0 ? 0 : floor + 1;
+}
+
+function witnessOf(tree: BlockTree): HeaderNode {
+  const { finality, witness } = tree;
+  const tip = tipOf(tree);
+  return witness !== null && finality.justifiedHeight(witness) > finality.justifiedHeight(tip)
+    ? witness
+    : tip;
 }
 
 function findNode({ nodes, archive }: BlockTree, idHex: string): HeaderNode | undefined {
@@ -376,8 +384,11 @@ function adoptWitness(
   tree.witness = null;
   const executed = witness && lastExecuted(tree, witness);
   if (witness === null || executed === null) return null;
-  const path = branch(witness, executed).filter((node) => !isOnMain(tree, node));
-  const failure = executePath(data, path.reverse(), isKnown);
+  const path = branch(witness, executed).reverse();
+  // A light node has no bodies, and serves nobody.
+  if (path.some((node) => !tree.bodies.has(node.idHex))) return null;
+  const side = path.filter((node) => !isOnMain(tree, node));
+  const failure = executePath(data, side, isKnown);
   if (failure === null) tree.witness = witness;
   return failure;
 }

@@ -6,6 +6,7 @@ import {
   BlocksRequest,
   HeadersAnswer,
   HeadersRequest,
+  LIMIT_WITH_WITNESS,
   MAX_HEADERS,
   type Protocol,
   SnapshotAnswer,
@@ -52,29 +53,29 @@ export function answerRequest(
   }
 }
 
-/**
- * Main-chain headers, then the witness's side branch if all of it fits: without it the peer could stay on a branch that
- * this node may not follow. A locator of one id asks for the main chain alone.
- */
+/** Main-chain headers, then on request the witness's side branch, if they reach the tip and all of it fits. */
 function headersFor(chain: Chain, { locator, limit }: HeadersRequest): SignedHeader[] {
-  const headers = headersAfter(chain, locator, limit);
+  const from = commonHeight(chain, locator);
+  const headers = headersAfter(chain, from, limit);
+  if (limit !== LIMIT_WITH_WITNESS || from + headers.length < chain.tip().height) return headers;
   const side: SignedHeader[] = [];
   let node = chain.witness();
   for (; chain.mainChainAt(node.height) !== node; node = node.parent!) side.unshift(node.signed);
-  const fits = headers.length + side.length <= Math.min(limit, MAX_HEADERS);
-  return locator.length > 1 && fits ? [...headers, ...side] : headers;
+  return headers.length + side.length <= MAX_HEADERS ? [...headers, ...side] : headers;
 }
 
-/** Headers of the main chain after the first locator entry that lies on it. */
-function headersAfter(chain: Chain, locator: readonly Uint8Array[], limit: number): SignedHeader[] {
-  let from = 0;
+/** Height of the first locator entry that lies on the main chain. */
+function commonHeight(chain: Chain, locator: readonly Uint8Array[]): number {
   for (const id of locator) {
     const node = chain.node(toHex(id));
     if (node !== undefined && chain.mainChainAt(node.height) === node) {
-      from = node.height;
-      break;
+      return node.height;
     }
   }
+  return 0;
+}
+
+function headersAfter(chain: Chain, from: number, limit: number): SignedHeader[] {
   const headers: SignedHeader[] = [];
   for (let height = from + 1; headers.length < Math.min(limit, MAX_HEADERS); height++) {
     const node = ifReadable(() => chain.mainChainAt(height));

@@ -4,8 +4,8 @@ import { encode } from '../protocol/codec.ts';
 import {
   BlocksRequest,
   HeadersRequest,
+  LIMIT_WITH_WITNESS,
   MAX_BLOCKS,
-  MAX_HEADERS,
   type Protocol,
   type Status,
 } from '../protocol/wire.ts';
@@ -179,7 +179,7 @@ function headerRequests(sync: SyncState): readonly OutgoingRequest[] {
     if (!isWanted && (!isAhead(peer) || open >= HEADER_REQUESTS)) continue;
     open++;
     const locator = locatorOf(chain, askFrom(chain, peer.reached));
-    const bytes = encode(HeadersRequest, { locator, limit: MAX_HEADERS });
+    const bytes = encode(HeadersRequest, { locator, limit: LIMIT_WITH_WITNESS });
     out.push(ask(sync, peer, 'headers', { bytes, ids: locator.map(toHex) }));
   }
   return out;

@@ -34,6 +34,8 @@ export const HeadersRequest = new ContainerType(
   { locator: new ListCompositeType(Bytes32, MAX_LOCATOR), limit: Uint16 },
   { typeName: 'HeadersRequest' },
 );
+/** A `limit` that also requests the witness's side branch. Release 0.1.0 reads it as `MAX_HEADERS`. */
+export const LIMIT_WITH_WITNESS = MAX_HEADERS + 1;
 export const HeadersAnswer = new ListCompositeType(SignedHeader, MAX_HEADERS);
 export const BlocksRequest = new ListCompositeType(Bytes32, MAX_BLOCKS);
 export const BlocksAnswer = new ListCompositeType(Block, MAX_BLOCKS);

@@ -1,5 +1,5 @@
 /** A quorum completed by a side block binds the node that has the block, so its peers must be able to get it. */
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { mineBlock, mineHeader } from '../../consensus/testing/helpers.ts';
 import { decode, encode } from '../../protocol/codec.ts';
 import {
@@ -53,7 +53,7 @@ const bytesOf = (effect: ReturnType<typeof respond>) => (effect.type === 'respon
 const statusBytes = (node: Victim) => bytesOf(respond(node, 'status', statusOf(trunk[0]!.node)));
 const tipOf = (node: Victim) => node.core.chain.tip().idHex;
 
-function headersFrom(node: Victim, locator: Mined[], limit = 512) {
+function headersFrom(node: Victim, locator: Mined[], limit = 513) {
   const request = encode(HeadersRequest, { locator: locator.map((mined) => mined.node.id), limit });
   return decode(HeadersAnswer, bytesOf(respond(node, 'headers', request)));
 }
@@ -66,12 +66,21 @@ describe('a node whose justified block is proved on a side branch', () => {
     expect(decode(Status, statusBytes(node))).toMatchObject({ tipHeight: 10, justifiedHeight: 2 });
   });
 
-  it('appends the side branch to its headers, unless it does not fit or the locator is a single id', () => {
+  it('appends the side branch to its headers, for a peer that asks for it', () => {
     const node = nodeWith([...shared, ...own, witness]);
     const [last, tip] = own as [Mined, Mined];
-    expect(headersFrom(node, [last, trunk[0]!])).toEqual([tip.node.signed, witness.node.signed]);
-    expect(headersFrom(node, [last, trunk[0]!], 1)).toEqual([tip.node.signed]);
-    expect(headersFrom(node, [last])).toEqual([tip.node.signed]);
+    expect(headersFrom(node, [last])).toEqual([tip.node.signed, witness.node.signed]);
+    expect(headersFrom(node, [last], 512)).toEqual([tip.node.signed]);
+  });
+
+  it('appends nothing to headers that end below its tip', () => {
+    const node = nodeWith([...shared, ...own, witness]);
+    const { chain } = node.core;
+    const { mainChainAt } = chain;
+    vi.spyOn(chain, 'mainChainAt').mockImplementation((height) =>
+      height === 3 ? null : mainChainAt(height),
+    );
+    expect(headersFrom(node, [trunk[0]!])).toEqual([shared[0]!.node.signed]);
   });
 
   it('neither serves nor obeys a side block that is invalid', () => {
@@ -97,6 +106,23 @@ it('a peer that has every other block fetches the side block and leaves the bran
   peer.answer('bound', 'blocks', encode(BlocksAnswer, [witness.block]));
   expect(tipOf(peer)).toBe(own.at(-1)!.node.idHex);
   expect(peer.penalties()).toEqual([]);
+});
+
+it('a chain without bodies, as a light node has, outlives the execution of the side block', () => {
+  const { chain } = createVictim().core;
+  const add = (blocks: Mined[]) => {
+    for (const { node, execution } of blocks) {
+      chain.addHeader(node.signed, Number.MAX_SAFE_INTEGER);
+      chain.addExecution(chain.node(node.idHex)!, execution);
+    }
+  };
+  const stalled = mineOn(own.at(-1)!, Array(66).fill(0));
+  add([trunk[0]!, ...shared, ...own, ...stalled]);
+  chain.advance(() => true);
+  add([witness, ...mineOn(witness, [6, 6, 6, 6])]);
+  chain.forget();
+  expect(chain.advance(() => true).invalid).toEqual([]);
+  expect(chain.tip().idHex).toBe(stalled.at(-1)!.node.idHex);
 });
 
 it('a node that has only the header of the side block follows the most work once nobody gives its body', () => {
