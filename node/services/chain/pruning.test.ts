@@ -74,6 +74,18 @@ describe('pruning', () => {
     for (const { height, id } of due) expect(await store.get(blockKey(height, id))).toBeNull();
   });
 
+  it('deletes a backlog of several batches, past a key that cannot be parsed', async () => {
+    const records = new Map<string, Uint8Array>();
+    const store = createMemoryStore(records);
+    const keys = Array.from({ length: 600 }, (_, i) => blockKey(i + 1, new Uint8Array(32)));
+    const ops = [...keys, keys[5]!.slice(0, -1)].map((key) => ({ type: 'put' as const, key, value: key }));
+    await store.write(ops, { sync: true });
+    const pruning = createPruning(store);
+    pruning.prune(599);
+    await expect.poll(pruning.prunedHeight).toBe(599);
+    expect([...records.keys()]).toEqual([toHex(keys[599]!)]);
+  });
+
   it('deletes no header while its block is stored', () => {
     const commit = { tipHeight: 200_000, finalHeight: 199_000, baseHeight: 110_592 } as never;
     expect(pruneLimit(commit, 0)).toBeLessThanOrEqual(0);

@@ -43,13 +43,13 @@ export function createPruning(store: Store, isIndexed = () => false, compactEver
   const run = async (baseHeight: number): Promise<void> => {
     try {
       let isCompactionDue = false;
-      let removed: Removed[] = [];
-      do {
-        // Starting at 0 again would read past every deleted key.
-        const range = heightRange('block', removed.at(-1)?.height ?? 0, baseHeight + 1);
-        removed = await removeSome(store, range, isIndexed());
-        isCompactionDue ||= removed.some(({ height }) => height % compactEvery === 0);
-      } while (removed.length === BATCH);
+      // A cursor, because starting at 0 again would read past every deleted key.
+      for (let first = 0, isFull = true; isFull; ) {
+        const batch = await removeSome(store, heightRange('block', first, baseHeight + 1), isIndexed());
+        isCompactionDue ||= batch.removed.some(({ height }) => height % compactEvery === 0);
+        first = batch.removed.at(-1)?.height ?? first;
+        isFull = batch.keys === BATCH;
+      }
       for (const family of ['totals', 'milestone'] as const) {
         const ops = await deletionsOf(store, heightRange(family, 0, baseHeight));
         if (ops.length > 0) await store.write(ops, { sync: true });
@@ -93,10 +93,17 @@ interface Removed {
   bytes: Uint8Array | null;
 }
 
-async function removeSome(store: Store, { from, to }: KeyRange, isIndexed: boolean): Promise<Removed[]> {
+/** `keys` also counts those that cannot be parsed. */
+async function removeSome(
+  store: Store,
+  { from, to }: KeyRange,
+  isIndexed: boolean,
+): Promise<{ removed: Removed[]; keys: number }> {
   const ops: StoreOp[] = [];
   const removed: Removed[] = [];
+  let keys = 0;
   for await (const entry of store.range(from, to, BATCH)) {
+    keys++;
     ops.push({ type: 'del', key: entry.key });
     const parsed = parseKey(entry.key);
     if (parsed?.family !== 'block') continue;
@@ -109,7 +116,7 @@ async function removeSome(store: Store, { from, to }: KeyRange, isIndexed: boole
   // Synced before the blocks go: a crash may take a part of a batch.
   await store.write(await lostHeaders(store, removed), { sync: true });
   await store.write(ops, { sync: true });
-  return removed;
+  return { removed, keys };
 }
 
 /** The entries of a corrupt record stay behind, below every height that is searched. */
