@@ -7,7 +7,14 @@ import type { Network, Verdict } from '../../p2p/interface.ts';
 import { BlockAnnouncement } from '../../protocol/announcement.ts';
 import { decode, encode } from '../../protocol/codec.ts';
 import type { Block } from '../../protocol/types.ts';
-import { BlocksAnswer, BlocksRequest, HeadersAnswer, HeadersRequest, Status } from '../../protocol/wire.ts';
+import {
+  BlocksAnswer,
+  BlocksRequest,
+  HeadersAnswer,
+  HeadersRequest,
+  MAX_HEADERS,
+  Status,
+} from '../../protocol/wire.ts';
 import type { ChainStore } from '../../services/chain/chain-store.ts';
 import { createRepair, type Repair } from '../../services/chain/repair.ts';
 import type { Damage } from '../../services/chain/stored-records.ts';
@@ -36,7 +43,7 @@ export function createTestPeer(chain: {
       const above = [...path.values()].reverse().slice((fork ?? genesis).height + 1);
       return encode(
         HeadersAnswer,
-        above.slice(0, asked.limit).map((node) => node.signed),
+        above.slice(0, Math.min(asked.limit, MAX_HEADERS)).map((node) => node.signed),
       );
     }
     const blocks = decode(BlocksRequest, bytes)!.map((id) => chain.block(toHex(id)));
