@@ -1,46 +1,25 @@
 /** The block tree: headers, bodies, executed states, the tip, finality. Synchronous and without I/O. */
 
-import {
-  checkExecution,
-  type Execution,
-  type ExecutionInput,
-  executeBody,
-  isViolation,
-  type KnownSignatures,
-} from '../consensus/apply-block.ts';
+import { type Execution, executeBody, type KnownSignatures } from '../consensus/apply-block.ts';
 import { finalityOf } from '../consensus/finality.ts';
 import { type ChainRules, checkHeader, latestTimestampMs } from '../consensus/header.ts';
-import {
-  ancestorAt,
-  commonAncestor,
-  type HeaderNode,
-  linkHeader,
-  marketClockMs,
-} from '../consensus/header-chain.ts';
+import { ancestorAt, type HeaderNode, linkHeader } from '../consensus/header-chain.ts';
 import type { MinerSchedule } from '../consensus/miner-set.ts';
 import type { Violation } from '../market/violation.ts';
 import { violation } from '../market/violation.ts';
 import { blockId, transactionsRoot } from '../protocol/codec.ts';
-import {
-  type Block,
-  type Miner,
-  PROTOCOL_VERSION,
-  type SignedHeader,
-  type Transaction,
-} from '../protocol/types.ts';
+import { type Block, type Miner, PROTOCOL_VERSION, type SignedHeader } from '../protocol/types.ts';
 import { rulesOfVersion } from '../protocol/versions.ts';
 import { equalBytes, toHex } from '../util/bytes.ts';
 import { assert } from '../util/errors.ts';
 import {
   addNode,
   type BlockTree,
-  branch,
   type ChainStart,
   createTree,
   evictBelow,
   forget,
   hasChildBy,
-  invalidate,
   isOnMain,
   keepBody,
   mainAt,
@@ -50,16 +29,17 @@ import {
   underChecked,
 } from './block-tree.ts';
 import { type Checkpoints, createCheckpoints } from './checkpoints.ts';
-import { chooseBranch, createHeaderChoice, missingBodies } from './fork-choice.ts';
+import {
+  advance,
+  type ExecuteBlock,
+  type Executor,
+  executionOf,
+  raiseFinal,
+  type TipChange,
+} from './execution.ts';
+import { createHeaderChoice, missingBodies } from './fork-choice.ts';
 import { ifReadable } from './header-archive.ts';
 import { type CoreLimits, DEFAULT_LIMITS } from './limits.ts';
-
-/** Executes a block on the state of its parent. */
-export type ExecuteBlock = (
-  rules: ChainRules,
-  input: ExecutionInput,
-  block: { id: Uint8Array; transactions: readonly Transaction[]; isKnown: KnownSignatures },
-) => Execution | Violation;
 
 export type HeaderResult =
   | { outcome: 'added' | 'known'; node: HeaderNode }
@@ -68,16 +48,6 @@ export type HeaderResult =
   | { outcome: 'stale' }
   | { outcome: 'later'; dueMs: number }
   | { outcome: 'invalid'; violation: Violation };
-
-export interface TipChange {
-  connected: HeaderNode[];
-  disconnected: HeaderNode[];
-}
-
-interface InvalidBlock {
-  node: HeaderNode;
-  violation: Violation;
-}
 
 export interface Chain {
   readonly rules: ChainRules;
@@ -127,7 +97,7 @@ export interface Chain {
   /** Stands on a final block whose state was not executed here: nothing was executed before. */
   adopt(node: HeaderNode, execution: Execution): void;
   /** Moves to the best executable branch; says what changed. */
-  advance(isKnown: KnownSignatures): TipChange & { invalid: InvalidBlock[] };
+  advance(isKnown: KnownSignatures): TipChange;
   /** What was final before a start is final, as far as the main chain reaches: it leads there. */
   keepFinal(height: number): void;
   /** Lets go of what no allowed reorganisation needs; after the blocks that `advance` connected have been dealt with. */
@@ -152,10 +122,7 @@ interface ChainOptions {
   execute?: ExecuteBlock | undefined;
 }
 
-interface ChainData {
-  readonly tree: BlockTree;
-  readonly rules: ChainRules;
-  readonly execute: ExecuteBlock;
+interface ChainData extends Executor {
   readonly checkpoints: Checkpoints;
 }
 
@@ -318,118 +285,4 @@ function setWithheld(tree: BlockTree, idHex: string, isWithheld: boolean): void 
   if (isWithheld) tree.withheld.add(idHex);
   else tree.withheld.delete(idHex);
   tree.version++;
-}
-
-/** The kept execution of a node, made again from the nearest kept ancestor when it was let go. */
-function executionOf(data: ChainData, node: HeaderNode): Execution {
-  const kept = lastExecuted(data.tree, node);
-  if (kept === null) throw new Error('no executed ancestor is kept');
-  let execution = data.tree.executions.get(kept.idHex)!;
-  for (const next of branch(node, kept).reverse()) {
-    const result = execute(data, next, () => true);
-    if (isViolation(result)) throw new Error(`block ${next.idHex} was valid before: ${result.message}`);
-    execution = result;
-  }
-  return execution;
-}
-
-/** The nearest block from a node down whose execution is kept; null: this node began at a state further up. */
-function lastExecuted(tree: BlockTree, node: HeaderNode): HeaderNode | null {
-  let at: HeaderNode | null = node;
-  while (at !== null && !tree.executions.has(at.idHex)) at = at.source === null ? at.parent : null;
-  return at;
-}
-
-/** Executes a block whose parent has an execution, and keeps the result when the header agrees. */
-function execute(data: ChainData, node: HeaderNode, isKnown: KnownSignatures): Execution | Violation {
-  const { tree, rules } = data;
-  const kept = tree.executions.get(node.idHex);
-  if (kept !== undefined) return kept;
-  const block = tree.bodies.get(node.idHex)!;
-  const parent = node.parent!;
-  const input = {
-    parentState: executionOf(data, parent).state,
-    clockMs: marketClockMs(parent),
-    height: node.height,
-    author: node.author,
-  };
-  const { transactions } = block;
-  const result = data.execute(rules, input, { id: node.id, transactions, isKnown });
-  if (isViolation(result)) return result;
-  const refused = checkExecution(block, result);
-  if (refused) return refused;
-  tree.executions.set(node.idHex, result);
-  return result;
-}
-
-/** Executes consecutive blocks, lowest first; invalidates and returns the first that fails. */
-function executePath(data: ChainData, path: HeaderNode[], isKnown: KnownSignatures): InvalidBlock | null {
-  for (const node of path) {
-    const result = execute(data, node, isKnown);
-    if (!isViolation(result)) continue;
-    invalidate(data.tree, node);
-    return { node, violation: result };
-  }
-  return null;
-}
-
-/** A witness is executed before it is served, because peers ban a node for the header of an invalid block. */
-function adoptWitness(
-  data: ChainData,
-  witness: HeaderNode | null,
-  isKnown: KnownSignatures,
-): InvalidBlock | null {
-  const { tree } = data;
-  if (witness === tree.witness) return null;
-  tree.witness = null;
-  const executed = witness && lastExecuted(tree, witness);
-  if (witness === null || executed === null) return null;
-  const path = branch(witness, executed).reverse();
-  // A light node has no bodies, and serves nobody.
-  if (path.some((node) => !tree.bodies.has(node.idHex))) return null;
-  const side = path.filter((node) => !isOnMain(tree, node));
-  const failure = executePath(data, side, isKnown);
-  if (failure === null) tree.witness = witness;
-  return failure;
-}
-
-function advance(data: ChainData, isKnown: KnownSignatures) {
-  const { tree } = data;
-  if (tree.restedVersion === tree.version) return { connected: [], disconnected: [], invalid: [] };
-  const before = tipOf(tree);
-  const invalid: InvalidBlock[] = [];
-  const isMissing = (node: HeaderNode) => !tree.bodies.has(node.idHex);
-  for (let moves = 0; ; moves++) {
-    // Each move is to a better branch, and each failure takes a block away.
-    assert(moves <= 2 * tree.nodes.size, 'the fork choice does not come to an end');
-    const { best, witness } = chooseBranch(tree, isMissing, tree.highestBody);
-    const tip = tipOf(tree);
-    if (best === tip) {
-      const failure = adoptWitness(data, witness, isKnown);
-      if (failure === null) break;
-      invalid.push(failure);
-      continue;
-    }
-    const fork = commonAncestor(best, tip);
-    const path = branch(best, fork).reverse();
-    // It began at a state and lost the blocks above: the branch leaves the chain below.
-    if (lastExecuted(tree, path[0]!) === null) {
-      tree.safeMode = `a branch with more work forks at ${fork.height}, below the oldest stored state`;
-      break;
-    }
-    const failure = executePath(data, path, isKnown);
-    // An invalid block further up may leave a branch that is no better than where we stand.
-    if (failure === null) switchTo(tree, best, fork);
-    else invalid.push(failure);
-  }
-  tree.restedVersion = tree.version;
-  const after = tipOf(tree);
-  if (after === before) return { connected: [], disconnected: [], invalid };
-  const fork = commonAncestor(before, after);
-  raiseFinal(tree, tree.finality.finalHeight(after));
-  return { connected: branch(after, fork).reverse(), disconnected: branch(before, fork), invalid };
-}
-
-function raiseFinal(tree: BlockTree, height: number): void {
-  if (height > tree.final.height) tree.final = mainAt(tree, height)!;
 }

@@ -11,8 +11,9 @@ import { equalBytes } from '../util/bytes.ts';
 import type { Rng } from '../util/rng.ts';
 import type { ChainStart } from './block-tree.ts';
 import { onBlockGossip, onBlocksAnswer, onDamaged, onHeadersAnswer, retryLater } from './blocks.ts';
-import { type Chain, createChain, type ExecuteBlock } from './chain.ts';
+import { type Chain, createChain } from './chain.ts';
 import type { CoreEvent, Effect, Now } from './events.ts';
+import type { ExecuteBlock } from './execution.ts';
 import { type CoreLimits, DEFAULT_LIMITS } from './limits.ts';
 import {
   type CoreStats,

@@ -62,7 +62,7 @@ const RULES: readonly Entry[] = [
   },
   {
     name: 'body-executed-on-tip',
-    file: 'node/core/chain.ts',
+    file: 'node/core/execution.ts',
     find: 'parentState: executionOf(data, parent).state,',
     replace: 'parentState: executionOf(data, tipOf(tree)).state,',
     why: "a side branch's block is executed on the state of the tip",
@@ -118,7 +118,7 @@ const CHOICE: readonly Entry[] = [
   },
   {
     name: 'roots-not-checked',
-    file: 'node/core/chain.ts',
+    file: 'node/core/execution.ts',
     find: 'const refused = checkExecution(block, result);',
     replace: 'const refused = data.tree.invalid.has(node.idHex) ? checkExecution(block, result) : null;',
     why: 'a block is connected although its execution gives another state',

@@ -1,7 +1,7 @@
 /** Results of block executions, shared between the nodes of a simulation. */
 import type { Execution } from '../../consensus/apply-block.ts';
 import { executeBody, isViolation } from '../../consensus/apply-block.ts';
-import type { ExecuteBlock } from '../../core/chain.ts';
+import type { ExecuteBlock } from '../../core/execution.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
 import { assert } from '../../util/errors.ts';
