@@ -63,6 +63,12 @@ it('follows a home from simulation through a faulty meter to a working one', asy
   };
   await publish('{"importWh":');
   await restart();
+  // An unsettled reading of the simulated home would clear READING_SUBSTITUTED without any meter.
+  const { step } = await node.call('market_getStep', {});
+  await until(
+    'the simulated steps settle',
+    async () => (await node.call('market_getStep', { step })).settled,
+  );
   await expectEverywhere(node, dir, {
     METER_REFUSED: 'malformed',
     READING_SUBSTITUTED: 'malformed',
