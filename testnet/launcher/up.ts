@@ -56,6 +56,8 @@ export interface UpOptions extends PolicyChoice {
 
 /** What a light node takes to start, on two cores. */
 const START_MS_PER_NODE = 300;
+/** The same for a miner. One that starts after the genesis time mines stale blocks until it has synchronised. */
+const START_MS_PER_MINER = 2500;
 
 const DEFAULT_PRESET = 'demo';
 const DEFAULT_SEED = '42';
@@ -97,6 +99,7 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
     light === null || community ? Math.max(prosumers, miners) : (light.prosumers ?? prosumers) + miners;
   const ports = await reservePorts(3 * total, options.portBase);
   try {
+    const startMs = START_MS_PER_MINER * miners + START_MS_PER_NODE * (total - miners);
     const planned = createManifest({
       preset: name,
       community,
@@ -105,7 +108,7 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
       policyFile: options.policyFile && resolve(options.policyFile),
       seed: options.seed ?? DEFAULT_SEED,
       // Its orders can be given once the households are there.
-      timeMs: Date.now() + (light === null ? 0 : START_MS_PER_NODE * total),
+      timeMs: Date.now() + (light === null ? 0 : startMs),
       portBase: ports.base,
       prices,
       light,
