@@ -96,6 +96,10 @@ export async function startNode(
 
 /** Where many nodes share a process, a small young heap would have them collect garbage a fifth of their time. */
 const SHARED_YOUNG_HEAP_MB = 32;
+/** In a large testnet V8's optimising compiler took up to a quarter of the CPU time. Less inlining reduces that. */
+const LARGE_TESTNET_FLAGS = ['--max-inlined-bytecode-size-cumulative=100'];
+
+const isLight = ({ roles }: ManifestNode): boolean => roles.includes('light');
 
 /** Starts the process of some nodes and waits until all of them answer. */
 async function startProcess(
@@ -110,10 +114,11 @@ async function startProcess(
     args: ['start', ...folders, ...(options.bound ? ['--die-with-parent'] : [])],
     outputPath: outputPath(roots[0]!),
     bound: options.bound,
+    flags: testnet.manifest.nodes.some(isLight) ? LARGE_TESTNET_FLAGS : [],
     ...(nodes.length > 1 ? { youngHeapMb: SHARED_YOUNG_HEAP_MB } : {}),
   });
   // The chain goes on whatever the households plan.
-  if (nodes.every(({ roles }) => roles.includes('light'))) yieldToOthers(record);
+  if (nodes.every(isLight)) yieldToOthers(record);
   for (const { name } of nodes) {
     writeNodeProcess(testnet.dir, name, { ...record, startedMs: Date.now() });
   }

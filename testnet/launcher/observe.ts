@@ -43,7 +43,7 @@ export interface CommunityView {
 
 export interface TestnetView {
   nodes: NodeView[];
-  /** Null: nobody answers. */
+  /** Null: no full node returned it in time. */
   community: CommunityView | null;
 }
 
@@ -115,20 +115,21 @@ async function viewCommunity(call: RpcCall, info: Result<'chain_getInfo'>): Prom
   }
 }
 
-/** Asks every node, and for the community the first that answers with the highest block. */
+/** Blocks that a node may lag and still summarise the market. Each node that is asked has to compute the summary. */
+const SUMMARY_LAG_BLOCKS = 2;
+
+/** Queries every node, and for the market the first full node that is near the highest block. */
 export async function observe(addresses: readonly NodeAddress[]): Promise<TestnetView> {
   const views = await Promise.all(addresses.map(viewNode));
-  let best: { address: NodeAddress; info: Result<'chain_getInfo'> } | null = null;
-  views.forEach((view, i) => {
-    if (addresses[i]!.isLight === true) return;
-    if (view.info !== null && (best === null || view.info.height > best.info.height)) {
-      best = { address: addresses[i]!, info: view.info };
-    }
+  const full = addresses.flatMap((address, i) => {
+    const { info } = views[i]!;
+    return info === null || address.isLight === true ? [] : [{ address, info }];
   });
-  const chosen = best as { address: NodeAddress; info: Result<'chain_getInfo'> } | null;
+  const highest = Math.max(...full.map(({ info }) => info.height));
+  const chosen = full.find(({ info }) => info.height >= highest - SUMMARY_LAG_BLOCKS);
   return {
     nodes: views.map(({ name, up }) => ({ name, up })),
-    community: chosen === null ? null : await viewCommunity(nodeCall(chosen.address), chosen.info),
+    community: chosen === undefined ? null : await viewCommunity(nodeCall(chosen.address), chosen.info),
   };
 }
 

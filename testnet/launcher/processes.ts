@@ -135,6 +135,8 @@ export interface SpawnOptions {
   bound: boolean;
   /** Room for what is new in memory; default: that of a single node. */
   youngHeapMb?: number;
+  /** Further options of Node.js. */
+  flags?: readonly string[];
 }
 
 export interface SpawnedProcess {
@@ -154,6 +156,7 @@ export function spawnProcess(options: SpawnOptions): Promise<SpawnedProcess> {
   const flags = [
     `--max-semi-space-size=${options.youngHeapMb ?? YOUNG_HEAP_MB}`,
     `--v8-pool-size=${V8_THREADS}`,
+    ...(options.flags ?? []),
   ];
   const child = spawn(process.execPath, [...flags, options.script, ...options.args], {
     detached: true,

@@ -4,7 +4,7 @@ import { nodeFolder } from '../../node/community/folder.ts';
 import { readRunningFile } from '../../node/config/running-file.ts';
 import { type CommunityView, type NodeView, observe } from './observe.ts';
 import { livingSupervisor, runningNodes, type Testnet } from './state.ts';
-import type { Colors } from './view.ts';
+import { type Colors, noSummaryText } from './view.ts';
 
 export interface NodeStatus {
   name: string;
@@ -83,7 +83,7 @@ export function statusLines(status: TestnetStatus, colors: Colors): string[] {
   const up = nodes.filter((node) => node.state === 'up').length;
   const step =
     community === null
-      ? 'no node is reachable'
+      ? noSummaryText(up > 0)
       : `height ${community.height}  final ${community.finalHeight}  step ${community.step} ${community.phase}  trades ${community.trades}`;
   const titles = [
     'NODE',

@@ -77,6 +77,12 @@ describe('the live view', () => {
     expect(plainLine(silent)).toContain('no node is reachable');
   });
 
+  it('does not call nodes unreachable when only the market summary is missing', () => {
+    const slow = { ...FRAME, view: { ...FRAME.view, community: null } };
+    expect(renderFrame(slow, plain).join('\n')).toContain('no full node returned the market summary');
+    expect(plainLine(slow)).toBe('no full node returned the market summary in time  nodes 1/2');
+  });
+
   it('has a plain form of one line without control sequences', () => {
     const line = plainLine(FRAME);
     expect(line).toContain('height 42');

@@ -68,9 +68,14 @@ function stepText(community: CommunityView, steps: number): string {
   return community.step < steps ? `step ${community.step} of 0-${steps - 1}` : `all ${steps} steps delivered`;
 }
 
+/** Why a view has no market summary. */
+export function noSummaryText(isAnyUp: boolean): string {
+  return isAnyUp ? 'no full node returned the market summary in time' : 'no node is reachable';
+}
+
 function communityLines(frame: ViewFrame, colors: Colors): string[] {
   const { community } = frame.view;
-  if (community === null) return [colors.red('no node is reachable')];
+  if (community === null) return [colors.red(noSummaryText(frame.view.nodes.some(({ up }) => up !== null)))];
   const final = community.finality ? String(community.finalHeight) : `${community.finalHeight} (no quorum)`;
   const market = `market ${kwhText(community.auctionWh, { decimals: 1 })} kWh, contracts ${kwhText(community.p2pWh, { decimals: 1 })} kWh`;
   const grid = `aggregator ${kwhText(community.gridBuyWh, { decimals: 1 })} kWh bought, ${kwhText(community.gridSellWh, { decimals: 1 })} kWh sold`;
@@ -106,7 +111,7 @@ export function renderFrame(frame: ViewFrame, colors: Colors): string[] {
 export function plainLine(frame: ViewFrame): string {
   const { community, nodes } = frame.view;
   const up = nodes.filter((node) => node.up !== null).length;
-  if (community === null) return `no node is reachable (${nodes.length} nodes)`;
+  if (community === null) return `${noSummaryText(up > 0)}  nodes ${up}/${nodes.length}`;
   return [
     stepText(community, frame.steps),
     community.phase,
