@@ -80,7 +80,7 @@ describe('the live view', () => {
   it('does not call nodes unreachable when only the market summary is missing', () => {
     const slow = { ...FRAME, view: { ...FRAME.view, community: null } };
     expect(renderFrame(slow, plain).join('\n')).toContain('no full node returned the market summary');
-    expect(plainLine(slow)).toBe('no full node returned the market summary in time  nodes 1/2');
+    expect(plainLine(slow)).toBe('no full node returned the market summary in time  nodes 2/3');
   });
 
   it('has a plain form of one line without control sequences', () => {
