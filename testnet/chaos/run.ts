@@ -111,7 +111,7 @@ async function observeScenario(scenario: Scenario, run: Run): Promise<ChaosRepor
     context.log('faults finished; checking convergence, finality and transaction outcomes');
     const reference = () => addressesOf(testnet)[0]!.name;
     const settled = await settle(context, { scenario, ledger, observer, reference });
-    const verdict = await verifyTestnet(addressesOf(testnet));
+    const verdict = await verifyTestnet(addressesOf(testnet), run.start.signal);
     for (const check of verdict.checks.filter(({ ok }) => !ok)) {
       const { name: invariant, detail, nodes = [], heights = [] } = check;
       violations.push({ invariant, nodes: [...nodes], heights: [...heights], detail });

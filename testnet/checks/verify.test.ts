@@ -4,6 +4,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import type { NodeAddress } from '../../node/reports/chain/collect.ts';
 import { verifyTestnet } from './verify.ts';
 
+const { signal } = new AbortController();
 const servers: Server[] = [];
 afterEach(() => {
   for (const server of servers.splice(0)) {
@@ -64,21 +65,28 @@ async function serve(name: string, change: Partial<Answers> = {}): Promise<NodeA
 
 /** Nodes and heights of the failed checks, by name. */
 async function places(addresses: NodeAddress[]) {
-  const { checks } = await verifyTestnet(addresses);
+  const { checks } = await verifyTestnet(addresses, signal);
   return Object.fromEntries(
     checks.flatMap(({ name, ok, nodes, heights }) => (ok ? [] : [[name, [nodes, heights]]])),
   );
 }
 
 async function failedChecks(addresses: NodeAddress[]): Promise<Record<string, string>> {
-  const { checks } = await verifyTestnet(addresses);
+  const { checks } = await verifyTestnet(addresses, signal);
   return Object.fromEntries(checks.filter((check) => !check.ok).map(({ name, detail }) => [name, detail]));
 }
 
 describe('the verdict on a testnet', () => {
+  it('is interrupted without waiting for a busy node', async () => {
+    const controller = new AbortController();
+    const node = await serve('n01');
+    servers[0]!.removeAllListeners('request').on('request', () => controller.abort(new Error('interrupted')));
+    await expect(verifyTestnet([node], controller.signal)).rejects.toThrow('interrupted');
+  });
+
   it('is good when all nodes verify the same chain, at the height that is final on all', async () => {
     const nodes = [await serve('n01'), await serve('n02', { finalHeight: 12 })];
-    const { nodes: verdicts, checks } = await verifyTestnet(nodes);
+    const { nodes: verdicts, checks } = await verifyTestnet(nodes, signal);
     expect(checks.filter((check) => !check.ok)).toEqual([]);
     expect(verdicts).toEqual(
       ['n01', 'n02'].map((name) => ({

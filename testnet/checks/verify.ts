@@ -1,4 +1,5 @@
 /** The verdict on a testnet, by RPC alone: every node verifies its whole chain, and all must agree. */
+import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import type { NodeAddress } from '../../node/reports/chain/collect.ts';
 import type { Check, NodeVerdict, Verdict } from '../../node/reports/chain/verdict.ts';
@@ -91,8 +92,17 @@ async function ledgerCheck(address: NodeAddress, height: number): Promise<Check>
   }
 }
 
-/** Judges every node at the highest block that is final on all of them. */
-export async function verifyTestnet(addresses: readonly NodeAddress[]): Promise<Verdict> {
+/** Verifies every node at the highest block that is final on all of them. An abort throws at once, without a verdict. */
+export async function verifyTestnet(
+  addresses: readonly NodeAddress[],
+  signal: AbortSignal,
+): Promise<Verdict> {
+  signal.throwIfAborted();
+  const aborted = once(signal, 'abort').then(() => Promise.reject(signal.reason));
+  return Promise.race([verifyAll(addresses), aborted]);
+}
+
+async function verifyAll(addresses: readonly NodeAddress[]): Promise<Verdict> {
   const finals = await Promise.all(addresses.map(finalHeightOf));
   const silent = addresses.filter((_, i) => finals[i] === null).map(({ name }) => name);
   const known = finals.filter((height) => height !== null);

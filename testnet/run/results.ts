@@ -114,7 +114,7 @@ export async function judge(watch: Watch, finished: Check): Promise<Summary> {
   // Before the verification, which is no part of a node's life.
   const usage = await usageSince(watch.counters, testnet, watch.addresses);
   output.line('Verifying the chain on every node ...');
-  const verdict = await verifyTestnet(watch.addresses);
+  const verdict = await verifyTestnet(watch.addresses, watch.startOptions.signal);
   const data = await collect(watch, verdict);
   const open = unsettledSteps(data ?? NO_DATA, steps);
   const checks: Check[] = [
