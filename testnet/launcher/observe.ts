@@ -115,18 +115,15 @@ async function viewCommunity(call: RpcCall, info: Result<'chain_getInfo'>): Prom
   }
 }
 
-/** Blocks that a node may lag and still summarise the market. Each node that is asked has to compute the summary. */
-const SUMMARY_LAG_BLOCKS = 2;
-
-/** Queries every node, and for the market the first full node that is near the highest block. */
-export async function observe(addresses: readonly NodeAddress[]): Promise<TestnetView> {
+/** Queries every node, and for the market the first full node at most `lagBlocks` behind the highest. */
+export async function observe(addresses: readonly NodeAddress[], lagBlocks = 0): Promise<TestnetView> {
   const views = await Promise.all(addresses.map(viewNode));
   const full = addresses.flatMap((address, i) => {
     const { info } = views[i]!;
     return info === null || address.isLight === true ? [] : [{ address, info }];
   });
   const highest = Math.max(...full.map(({ info }) => info.height));
-  const chosen = full.find(({ info }) => info.height >= highest - SUMMARY_LAG_BLOCKS);
+  const chosen = full.find(({ info }) => info.height >= highest - lagBlocks);
   return {
     nodes: views.map(({ name, up }) => ({ name, up })),
     community: chosen === undefined ? null : await viewCommunity(nodeCall(chosen.address), chosen.info),

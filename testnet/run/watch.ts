@@ -27,6 +27,8 @@ const POLL_MS = 2000;
 const POLL_MS_PER_NODE = 60;
 /** How long nodes behind the others may take to make the last block final. */
 const STRAGGLER_MS = 30_000;
+/** Blocks that a node may lag and still summarise the market. Each node that is asked has to compute the summary. */
+const SUMMARY_LAG_BLOCKS = 2;
 
 export interface Watch {
   testnet: Testnet;
@@ -99,7 +101,7 @@ export async function watchUntilFinal(watch: Watch): Promise<Check> {
     await serveRequests(watch);
     // Read before the nodes' heights, so that those cover the policy's last transactions.
     const isDecided = hasPolicy && isPolicyComplete(watch.testnet, steps);
-    const view = await observe(addresses);
+    const view = await observe(addresses, SUMMARY_LAG_BLOCKS);
     output.frame(frameOf(watch, view));
     const finals = view.nodes.flatMap((node) => (node.up === null ? [] : [node.up.finalHeight]));
     if (!hasPolicy) settled ??= await findSettled(full, steps - 1);
