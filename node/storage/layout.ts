@@ -116,7 +116,11 @@ export function totalsKey(height: number, id: Uint8Array): Uint8Array {
 /** Key of an index entry; height a u32. */
 export function indexKey(term: Uint8Array, height: number): Uint8Array {
   assert(term.length === TERM_BYTES, 'an index term has 6 bytes');
-  return Uint8Array.of(FAMILIES.index.prefix, ...term, height >>> 24, height >>> 16, height >>> 8, height);
+  const key = new Uint8Array(1 + TERM_BYTES + 4);
+  key[0] = FAMILIES.index.prefix;
+  key.set(term, 1);
+  key.set([height >>> 24, height >>> 16, height >>> 8, height], 1 + TERM_BYTES);
+  return key;
 }
 
 /** The height in the key of an index entry. */

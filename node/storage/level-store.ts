@@ -184,7 +184,7 @@ function pointReads(db: Db, { dir, checkOpen, open, onDamage }: Reading): Pick<S
 function toBatch(ops: readonly StoreOp[]) {
   return ops.map((op) => {
     assert(op.key.length > 0, 'a key is not empty');
-    const key = Uint8Array.from(op.key);
+    const key = new Uint8Array(op.key);
     return op.type === 'del'
       ? { type: 'del' as const, key }
       : { type: 'put' as const, key, value: encodeRecord(key, op.value) };

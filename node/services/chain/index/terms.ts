@@ -4,6 +4,9 @@ import { transactionId } from '../../../protocol/codec.ts';
 import { type Receipts, RegulatorAction, Trade } from '../../../protocol/receipts.ts';
 import type { Block } from '../../../protocol/types.ts';
 import { TERM_BYTES } from '../../../storage/layout.ts';
+import { concatBytes } from '../../../util/bytes.ts';
+
+const ID_TAG = Uint8Array.of(8);
 
 function numbered(tag: number, value = 0): Uint8Array {
   const term = new Uint8Array(TERM_BYTES);
@@ -26,7 +29,7 @@ export const TERMS = {
   tradeKind: (kind: number) => numbered(6, kind),
   transactionsOfStep: (step: number) => numbered(7, step),
   /** A transaction, trade or action, by the start of its id. A collision costs one more block read. */
-  id: (id: Uint8Array) => Uint8Array.of(8, ...id.subarray(0, TERM_BYTES - 1)),
+  id: (id: Uint8Array) => concatBytes(ID_TAG, id.slice(0, TERM_BYTES - 1)),
 };
 
 export function hasResults(receipts: Receipts): boolean {
