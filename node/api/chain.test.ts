@@ -109,6 +109,20 @@ describe('chain', () => {
     expect(info.phase).toBe('delivery');
   });
 
+  it('counts the authors above the final block as the chain grows', async () => {
+    const growing = await createFixture(2);
+    const { chain } = growing.core;
+    const seen = new Set();
+    for (let round = 0; round < 20; round++) {
+      await growing.run(1500);
+      const { finality, finalHeight, height } = await growing.call('chain_getInfo');
+      const above = Array.from({ length: height - finalHeight }, (_, n) => chain.mainChainAt(height - n)!);
+      expect(finality.authors).toBe(new Set(above.map(({ author }) => author)).size);
+      seen.add(finality.authors);
+    }
+    expect(seen.size).toBeGreaterThan(1);
+  });
+
   it('gives each block by height and by hash with all its receipts', async () => {
     let trades = 0;
     for (let height = 0; height <= fixture.core.chain.tip().height; height++) {

@@ -47,19 +47,34 @@ function authorsAbove(chain: Chain, floorHeight: number): number {
   return new Set(Array.from(blocksFrom(chain, from), ({ author }) => author)).size;
 }
 
+interface AuthorCounts {
+  tipHex: string;
+  finalHeight: number;
+  aboveFinal: number;
+  recent: number;
+}
+
+/** Clients poll `chain_getInfo`, and while finality is stalled a count reads hundreds of headers. */
+const lastCounts = new WeakMap<Chain, AuthorCounts>();
+
+function countAuthors(chain: Chain, finalityDepth: number): AuthorCounts {
+  const tip = chain.tip();
+  const finalHeight = chain.finalOnDisk().height;
+  const last = lastCounts.get(chain);
+  if (last?.tipHex === tip.idHex && last.finalHeight === finalHeight) return last;
+  // A healthy chain shows a quorum well within this window; a partition or dead miners do not.
+  const recent = authorsAbove(chain, Math.max(0, tip.height - QUORUM_LOOKBACK * finalityDepth));
+  const counts = { tipHex: tip.idHex, finalHeight, aboveFinal: authorsAbove(chain, finalHeight), recent };
+  lastCounts.set(chain, counts);
+  return counts;
+}
+
 function finalityOf(access: NodeAccess): Info['finality'] {
   const { chain } = access.core;
-  const { params } = genesisOf(access);
-  const tip = chain.tip();
-  const quorum = quorumOf(chain.miners(tip).length);
-  // A healthy chain shows a quorum well within this window; a partition or dead miners do not.
-  const recent = authorsAbove(chain, Math.max(0, tip.height - QUORUM_LOOKBACK * params.finalityDepth));
-  return {
-    depth: params.finalityDepth,
-    quorum,
-    authors: authorsAbove(chain, chain.finalOnDisk().height),
-    reached: recent >= quorum,
-  };
+  const depth = genesisOf(access).params.finalityDepth;
+  const quorum = quorumOf(chain.miners(chain.tip()).length);
+  const { aboveFinal, recent } = countAuthors(chain, depth);
+  return { depth, quorum, authors: aboveFinal, reached: recent >= quorum };
 }
 
 /** Mean distance of the newest blocks; genesis does not count, for its time was not mined. */
