@@ -49,12 +49,21 @@ function inArrivalOrder(reading: Reading, head: StoredReading | null, receivedMs
   return { ...reading, sequence: Math.max(atMs, head.sequence + 1) };
 }
 
-function settingsOf({ map, device, mapping, importOffsetWh, exportOffsetWh }: MeterSource) {
+type Settings = Pick<Tracking, 'format' | 'offsets'>;
+
+const knownSettings = new WeakMap<MeterSource, Settings>();
+
+function settingsOf(meter: MeterSource): Settings {
+  const known = knownSettings.get(meter);
+  if (known !== undefined) return known;
+  const { map, device, mapping, importOffsetWh, exportOffsetWh } = meter;
   const registers = mapping?.filter((field) => !isPower(field)) ?? null;
-  return {
+  const settings = {
     format: crc32(JSON.stringify([map, device, registers])),
     offsets: `${importOffsetWh} ${exportOffsetWh}`,
   };
+  knownSettings.set(meter, settings);
+  return settings;
 }
 
 /** The state to continue from. Another device starts new counters; new offsets say where its counters continue. */
@@ -131,7 +140,8 @@ export function createAssembler(store: Pick<ReadingStore, 'head' | 'tracking'>) 
         meterId,
         sequence: sequence ?? 0,
         atMs: atMs ?? receivedMs,
-        ...registers,
+        importWh: registers.importWh,
+        exportWh: registers.exportWh,
         powerW,
         pvW,
       };
@@ -155,6 +165,7 @@ export function createAssembler(store: Pick<ReadingStore, 'head' | 'tracking'>) 
     const result =
       skipped ?? build({ importWh: Math.max(state.importWh, leastImportWh), exportWh: state.exportWh });
     const newest = typeof result === 'string' ? head : result;
-    return { result, event, tracking: { ...settingsOf(meter), sequence: newest?.sequence ?? -1, state } };
+    const { format, offsets } = settingsOf(meter);
+    return { result, event, tracking: { format, offsets, sequence: newest?.sequence ?? -1, state } };
   };
 }

@@ -159,8 +159,10 @@ export function observe(
     spareUntilMs,
   });
   if (riseWh <= 0 && riseWh >= -JITTER_WH) {
-    const kept = series.point.valueWh === 0 ? { ...series, point } : series;
-    return { counter: { ...counter, series: kept, suspects: [] }, verdict: 'counted' };
+    const kept =
+      series.point.valueWh === 0 ? { point, totalWh: series.totalWh, former: series.former } : series;
+    const { spareWh, spareUntilMs } = counter;
+    return { counter: { series: kept, previous, suspects: [], spareWh, spareUntilMs }, verdict: 'counted' };
   }
   const start = confirmedSuspect(counter, point, limits);
   // The allowance grows with time, but a jump that was once too high never becomes consumption.

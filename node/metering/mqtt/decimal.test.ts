@@ -15,6 +15,7 @@ describe('decimals', () => {
     expect(scaledFloor(12.9, 0)).toBe(12);
     expect(scaledFloor(-0.0001, 3)).toBe(-1);
     expect(Object.is(scaledFloor(-0, 3), 0)).toBe(true);
+    expect([scaledFloor(-0, 0), scaledRound(-0, 0)]).toEqual([0, 0]);
   });
 
   it('are refused when they are none, or too large', () => {

@@ -26,6 +26,11 @@ function scale(value: number | string, shift: number): Scaled | null {
   return { negative, whole: digits / divisor, tenths: Number((rest * 10n) / divisor), hasRest: rest > 0n };
 }
 
+/** An integer that needs no scaling, as in most messages. */
+function isExact(value: number | string, shift: number): value is number {
+  return shift === 0 && Number.isSafeInteger(value) && !Object.is(value, -0);
+}
+
 function toNumber(value: bigint): number | null {
   const number = Number(value);
   return Number.isSafeInteger(number) ? number : null;
@@ -37,6 +42,7 @@ function toNumber(value: bigint): number | null {
  * Null: no decimal number, or beyond 2^53 - 1.
  */
 export function scaledFloor(value: number | string, shift: number): number | null {
+  if (isExact(value, shift)) return value;
   const scaled = scale(value, shift);
   if (scaled === null) return null;
   const { negative, whole, hasRest } = scaled;
@@ -45,6 +51,7 @@ export function scaledFloor(value: number | string, shift: number): number | nul
 
 /** As `scaledFloor`, to the nearest integer, halves away from zero: for powers, which nothing is settled by. */
 export function scaledRound(value: number | string, shift: number): number | null {
+  if (isExact(value, shift)) return value;
   const scaled = scale(value, shift);
   if (scaled === null) return null;
   const magnitude = scaled.whole + (scaled.tenths >= 5 ? 1n : 0n);

@@ -39,7 +39,9 @@ export function createGroupCommit(options: {
     while (queue.length > 0 && failure === null) {
       const group = queue;
       queue = [];
-      const ops = [...group.flatMap((waiter) => waiter.ops), ...(options.finish?.() ?? [])];
+      const ops: Op[] = [];
+      for (const waiter of group) for (const op of waiter.ops) ops.push(op);
+      ops.push(...(options.finish?.() ?? []));
       const startedMs = options.nowMs();
       try {
         await options.write(ops);

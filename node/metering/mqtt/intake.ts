@@ -39,9 +39,21 @@ function counted(parts: StoreParts, outcome: Outcome): Outcome {
 }
 
 function put(parts: StoreParts, state: MeterState, reading: Reading, arrival: Arrival): Promise<Outcome> {
-  const { meterId, sequence } = reading;
+  const { meterId, sequence, atMs, importWh, exportWh, powerW, pvW } = reading;
   const { receivedMs, attested, as } = arrival;
-  const stored: StoredReading = { ...reading, receivedMs, attested, storedIndex: parts.tally.nextIndex++ };
+  // Listed, because adding fields to a spread takes microseconds on Node 20.
+  const stored: StoredReading = {
+    meterId,
+    sequence,
+    atMs,
+    importWh,
+    exportWh,
+    powerW,
+    pvW,
+    receivedMs,
+    attested,
+    storedIndex: parts.tally.nextIndex++,
+  };
   const key = readingKey(meterId, sequence);
   if (state.head === null || sequence > state.head.sequence) state.head = stored;
   counted(parts, as);

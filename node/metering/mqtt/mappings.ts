@@ -96,9 +96,10 @@ function readNative(json: unknown): Telemetry | Refusal {
     ['export', figures.exportWh],
     ['power', figures.powerW],
   ] as const;
-  const samples = values.flatMap(([quantity, value]) =>
-    value === null ? [] : [{ channel: quantity, quantity, input: 0, value }],
-  );
+  const samples: Sample[] = [];
+  for (const [quantity, value] of values) {
+    if (value !== null) samples.push({ channel: quantity, quantity, input: 0, value });
+  }
   return { samples, figures, clockMs: figures.atMs };
 }
 

@@ -71,9 +71,13 @@ function isReplay(state: RegisterState, { samples, clockMs, isRedelivery }: Obse
 
 /** A new counter starts at its first value, so its lifetime total never counts. */
 function withCounters(state: RegisterState, { samples, receivedMs, clockMs }: Observation): RegisterState {
+  const added = samples.filter(({ channel }) => state.counters[channel] === undefined);
+  const isThreePhase = state.isThreePhase || samples.some(({ input }) => input === 2);
+  const hasGross = state.hasGross || samples.some(({ quantity }) => quantity === 'gross');
+  if (added.length === 0 && isThreePhase === state.isThreePhase && hasGross === state.hasGross) return state;
   const counters = { ...state.counters };
   const inherited = { ...state.inherited };
-  for (const sample of samples.filter(({ channel }) => counters[channel] === undefined)) {
+  for (const sample of added) {
     const register = registerOf(sample);
     const last = sample.input === 0 ? inherited[register] : undefined;
     counters[sample.channel] = openCounter({ valueWh: sample.value, receivedMs, clockMs });
@@ -84,15 +88,14 @@ function withCounters(state: RegisterState, { samples, receivedMs, clockMs }: Ob
     const valueWh = sample.value - (shownWh(primary, register) - last.valueWh);
     if (valueWh >= 0) counters[sample.channel] = openCounter({ ...last, valueWh });
   }
-  const isThreePhase = state.isThreePhase || samples.some(({ input }) => input === 2);
-  const hasGross = state.hasGross || samples.some(({ quantity }) => quantity === 'gross');
   return { ...state, counters, inherited, isThreePhase, hasGross };
 }
 
 function count(before: RegisterState, shown: Observation, limits: Limits): RegisterUpdate {
-  const observation = { ...shown, samples: countedSamples(before, shown.samples) };
+  const { receivedMs, clockMs, isRedelivery } = shown;
+  const samples = countedSamples(before, shown.samples);
+  const observation = { samples, receivedMs, clockMs, isRedelivery };
   if (isReplay(before, observation)) return { state: before, skipped: 'duplicate', event: null };
-  const { samples, receivedMs, clockMs } = observation;
   const opened = withCounters(before, observation);
   const state = { ...opened, counters: { ...opened.counters }, newest: { ...opened.newest } };
   let skipped: RegisterUpdate['skipped'] = samples.some(({ input }) => input === 0 || state.isThreePhase)
@@ -102,13 +105,10 @@ function count(before: RegisterState, shown: Observation, limits: Limits): Regis
   let event: CounterEvent | null = null;
   let isAlive = false;
   const trustsZero = Object.values(before.counters).some(isRunning);
+  const trusting = { maxPowerW: limits.maxPowerW, burstMs: limits.burstMs, trustsZero };
   for (const sample of samples) {
     const old = state.counters[sample.channel]!;
-    const { counter, verdict } = observe(
-      old,
-      { valueWh: sample.value, receivedMs, clockMs },
-      { ...limits, trustsZero },
-    );
+    const { counter, verdict } = observe(old, { valueWh: sample.value, receivedMs, clockMs }, trusting);
     state.counters[sample.channel] = counter;
     const isSteady = counter.suspects.length === 0 || old.suspects.at(-1)?.valueWh === sample.value;
     state.newest[sample.channel] = isSteady ? sample : null;
