@@ -181,12 +181,13 @@ function pointReads(db: Db, { dir, checkOpen, open, onDamage }: Reading): Pick<S
   };
 }
 
+/** Copies into Node's buffer pool: a block has an index entry for each transaction. */
 function toBatch(ops: readonly StoreOp[]) {
   return ops.map((op) => {
     assert(op.key.length > 0, 'a key is not empty');
-    const key = new Uint8Array(op.key);
+    const key = Buffer.from(op.key);
     return op.type === 'del'
       ? { type: 'del' as const, key }
-      : { type: 'put' as const, key, value: encodeRecord(key, op.value) };
+      : { type: 'put' as const, key, value: encodeRecord(key, op.value, Buffer.allocUnsafe) };
   });
 }

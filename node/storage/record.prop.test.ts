@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeRecord, encodeRecord, RECORD_OVERHEAD_BYTES } from './record.ts';
@@ -13,6 +14,18 @@ describe('record', () => {
       `0102000000${'039058c6f2c0cb492c533b0a4d14ef77'}0203`,
     );
     expect(record.length).toBe(RECORD_OVERHEAD_BYTES + 2);
+  });
+
+  it.each([0, 1, 1024, 1025, 5000])('frames %i bytes the same in reused memory', (length) => {
+    const key = Uint8Array.of(0xff, 0x80, 0);
+    const payload = Uint8Array.from({ length }, (_, i) => i * 7);
+    const head = Buffer.from([1, length & 0xff, length >> 8, 0, 0]);
+    const digest = createHash('sha256').update(key).update(payload).digest();
+    const expected = Uint8Array.from(Buffer.concat([head, digest.subarray(0, 16), payload]));
+    const reused = (size: number) => new Uint8Array(size + 8).fill(0xaa).subarray(8);
+    expect(encodeRecord(key, payload)).toEqual(expected);
+    expect(encodeRecord(key, payload, reused)).toEqual(expected);
+    expect(decodeRecord(key, expected)).toEqual(payload);
   });
 
   it('gives back the payload, also from the middle of a larger buffer', () => {

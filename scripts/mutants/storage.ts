@@ -74,8 +74,8 @@ const READING: readonly Entry[] = [
   {
     name: 'checksum-ignored',
     file: 'node/storage/record.ts',
-    find: 'if (bytes[CHECKSUM_AT + i] !== expected[i]) return null;',
-    replace: 'if (bytes[CHECKSUM_AT + i] === undefined && expected[i] === undefined) return null;',
+    find: 'if (bytes[CHECKSUM_AT + i] !== digest.charCodeAt(i)) return null;',
+    replace: 'if (bytes[CHECKSUM_AT + i] === undefined && digest.charCodeAt(i) === undefined) return null;',
     why: 'a flipped bit is read as it is',
   },
   {
