@@ -59,12 +59,26 @@ const UNMETERED = { tariff: null, substituted: false, corrected: false };
 
 type Draft = Omit<Line, 'calendarMs' | 'amountNanoEur'>;
 
+// Drafts and lines do not start with a spread: on Node 20, each field added after one takes microseconds.
 function finished(genesis: Genesis, draft: Draft): Line {
-  const { valueNanoEur: value, feeNanoEur, bonusNanoEur, penaltyNanoEur } = draft;
+  const { step, valueNanoEur: value, feeNanoEur, bonusNanoEur, penaltyNanoEur, posting } = draft;
   return {
-    ...draft,
-    calendarMs: calendarMs(genesis, draft.step),
+    step,
+    calendarMs: calendarMs(genesis, step),
+    kind: draft.kind,
+    counterparty: draft.counterparty,
+    energyWh: draft.energyWh,
+    priceMicroEurPerKwh: draft.priceMicroEurPerKwh,
+    valueNanoEur: value,
+    feeNanoEur,
+    bonusNanoEur,
+    penaltyNanoEur,
     amountNanoEur: value + feeNanoEur + bonusNanoEur + penaltyNanoEur,
+    tariff: draft.tariff,
+    substituted: draft.substituted,
+    corrected: draft.corrected,
+    ...(posting && { posting }),
+    receiptId: draft.receiptId,
   };
 }
 
@@ -72,7 +86,8 @@ function finished(genesis: Genesis, draft: Draft): Line {
 export function tradeLines(block: StatementBlock, rules: StatementRules): Line[] {
   const { receipts, tradeId } = block;
   const lines: Line[] = [];
-  for (const [index, trade] of receipts.trades.entries()) {
+  for (let index = 0; index < receipts.trades.length; index++) {
+    const trade = receipts.trades[index]!;
     if (rules.member !== trade.buyer && rules.member !== trade.seller && rules.member !== block.author)
       continue;
     const id = tradeId(index);
@@ -81,7 +96,7 @@ export function tradeLines(block: StatementBlock, rules: StatementRules): Line[]
       ...withAggregator(block, index, rules),
       ...feeShare(block, trade, rules),
     ];
-    for (const draft of drafts) lines.push(finished(rules.genesis, { ...draft, receiptId: id }));
+    for (const draft of drafts) lines.push(finished(rules.genesis, { receiptId: id, ...draft }));
   }
   return lines;
 }
@@ -93,7 +108,6 @@ export function sharingLines(genesis: Genesis, settled: SettlementLine): Line[] 
   const { step, sharing } = settled;
   if (sharing === undefined) return [];
   const common = {
-    step,
     energyWh: 0,
     priceMicroEurPerKwh: null,
     valueNanoEur: 0n,
@@ -120,7 +134,7 @@ export function sharingLines(genesis: Genesis, settled: SettlementLine): Line[] 
     { kind: 'fund-refund', counterparty: FUND, valueNanoEur: sharing.refundNanoEur },
   ] as const;
   return payments
-    .map((payment) => finished(genesis, { ...common, ...payment }))
+    .map((payment) => finished(genesis, { step, ...common, ...payment }))
     .filter(({ energyWh, amountNanoEur }) => energyWh > 0 || amountNanoEur !== 0n);
 }
 
@@ -163,8 +177,8 @@ function betweenMembers(trade: Trade, member: number): Nameless[] {
   const lines: Nameless[] = [];
   if (buyer === member) {
     lines.push({
-      ...common,
       kind: `${tier as 'contract' | 'auction'}-purchase`,
+      ...common,
       counterparty: seller,
       valueNanoEur: -value,
       feeNanoEur: -trade.feeNanoEur,
@@ -174,9 +188,9 @@ function betweenMembers(trade: Trade, member: number): Nameless[] {
   }
   if (seller === member) {
     lines.push({
+      kind: `${tier as 'contract' | 'auction'}-sale`,
       ...common,
       ...NOTHING,
-      kind: `${tier as 'contract' | 'auction'}-sale`,
       counterparty: buyer,
       valueNanoEur: value,
       bonusNanoEur: trade.sellerBonusNanoEur,
@@ -191,6 +205,7 @@ function withAggregator({ receipts }: StatementBlock, index: number, rules: Stat
   const { genesis, member } = rules;
   const { step, seller, buyer, energyWh, priceMicroEurPerKwh, penaltyNanoEur } = trade;
   const kind = TRADE_KINDS[trade.kind];
+  if (kind !== 'GRID_BUY' && kind !== 'GRID_SELL') return [];
   const settled = receipts.settlements.find((line) => line.step === step && line.member === member);
   // Two tariffs can split the same price differently, so a version 6 step tries its own first.
   const policies = settled?.sharing ? [rules.policyAtClearing(step), ...rules.policies] : rules.policies;
@@ -207,11 +222,11 @@ function withAggregator({ receipts }: StatementBlock, index: number, rules: Stat
   const value = valueNanoEur(energyWh, priceMicroEurPerKwh);
   const delivery = { step, energyWh, priceMicroEurPerKwh };
   if (kind === 'GRID_BUY' && buyer === member) {
-    const parts = retailParts(genesis, policies, { ...delivery, surchargeNanoEur: penaltyNanoEur });
+    const parts = retailParts(genesis, policies, { surchargeNanoEur: penaltyNanoEur, ...delivery });
     return [
       {
-        ...common,
         kind: 'aggregator-purchase',
+        ...common,
         valueNanoEur: -value,
         penaltyNanoEur: -penaltyNanoEur,
         tariff: parts === null ? null : negated(parts),
@@ -227,9 +242,9 @@ function withAggregator({ receipts }: StatementBlock, index: number, rules: Stat
         at > index && later.step === step && later.kind === trade.kind && later.seller === member,
     );
   const tariff = isCorrection
-    ? retailParts(genesis, policies, { ...delivery, surchargeNanoEur: 0n })
+    ? retailParts(genesis, policies, { surchargeNanoEur: 0n, ...delivery })
     : feedInParts(policies, delivery);
-  return [{ ...common, kind: isCorrection ? 'correction' : 'aggregator-sale', valueNanoEur: value, tariff }];
+  return [{ kind: isCorrection ? 'correction' : 'aggregator-sale', ...common, valueNanoEur: value, tariff }];
 }
 
 function negated(parts: TariffParts): TariffParts {
