@@ -76,7 +76,8 @@ export type Notice =
       disconnected: HeaderNode[];
       finalHeight: number;
     }
-  | { type: 'dropped'; transaction: Transaction; violation: Violation }
+  /** `receivedMs`: wall time at which an expired transaction entered a light node's mempool. */
+  | { type: 'dropped'; transaction: Transaction; violation: Violation; receivedMs?: number }
   /** A block with good work and signature whose execution breaks a rule. */
   | { type: 'invalid'; node: HeaderNode; violation: Violation }
   /** The node stands on a block whose state came from peers; it has none of the bodies up to there. */

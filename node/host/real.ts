@@ -11,7 +11,7 @@ import { createLogger } from '../log/logger.ts';
 import { createMiner, type Miner } from '../miner/miner.ts';
 import { onStandby } from '../miner/standby.ts';
 import { identityFromSeed } from '../p2p/identity.ts';
-import { kindOf, transactionIdHex } from '../protocol/codec.ts';
+import { kindOf, payloadOf, transactionIdHex } from '../protocol/codec.ts';
 import type { Signer, Verifier } from '../protocol/signing.ts';
 import { connectedPeers } from '../services/chain/ask-peers.ts';
 import { openDroppedFile } from '../services/chain/dropped-file.ts';
@@ -265,11 +265,13 @@ function onNotice(node: LiveNode, notice: Notice): void {
   const { core } = node.chain;
   node.history.onNotice(core, notice, Date.now());
   if (notice.type === 'dropped') {
-    const { transaction, violation: why } = notice;
+    const { transaction, violation: why, receivedMs } = notice;
+    const kind = kindOf(transaction.body);
+    const expiryHeight = kind === 'contract' ? payloadOf(transaction.body, kind).expiryHeight : undefined;
     const given = { code: why.code, step: transaction.body.step, id: transactionIdHex(transaction) };
     if (why.code === 'TX_EXPIRED')
       log.info(
-        { event: 'expired', kind: kindOf(transaction.body), ...given },
+        { event: 'expired', kind, ...given, receivedMs, expiryHeight },
         'not included in a block in time',
       );
     else log.debug(given, 'transaction dropped');

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createTestGenesis } from '../../node/market/testing/helpers.ts';
-import { readingWindow, sendWindow } from '../../node/market/windows.ts';
+import { orderWindow, readingWindow, sendWindow } from '../../node/market/windows.ts';
 import type { BlockSeen } from '../../node/reports/chain/collect.ts';
 import { type Expired, lostCheck } from './lost.ts';
 
@@ -11,9 +11,9 @@ const reading: Expired = { id: 'r', kind: 'reading', step: 3 };
 /** Blocks with so much time since the one before them, and their market clocks. */
 function chain(...blocks: [gapMs: number, marketClockMs: number][]): BlockSeen[] {
   let timestampMs = genesis.timeMs;
-  return blocks.map(([gapMs, marketClockMs]) => {
+  return blocks.map(([gapMs, marketClockMs], index) => {
     timestampMs += gapMs;
-    return { timestampMs, marketClockMs } as BlockSeen;
+    return { height: index + 1, timestampMs, marketClockMs } as BlockSeen;
   });
 }
 const isFine = (blocks: BlockSeen[], ...expired: Expired[]) => lostCheck(genesis, blocks, expired).ok;
@@ -36,6 +36,23 @@ describe('a transaction that no block holds', () => {
     expect(isFine(blocks, reading)).toBe(true);
     expect(isFine(blocks, { ...reading, kind: 'order' })).toBe(false);
     expect(isFine(blocks, { ...reading, kind: 'register' })).toBe(false);
+  });
+
+  it('was lost, as a contract, unless its last valid block came within two seconds', () => {
+    const open = orderWindow(genesis, 3).fromMs;
+    const blocks = chain([60_000, open], [5000, open], [5000, open]);
+    const sent = (beforeMs: number): Expired => {
+      const receivedMs = genesis.timeMs + 65_000 - beforeMs;
+      return { id: 'c', kind: 'contract', step: 3, receivedMs, expiryHeight: 2 };
+    };
+    expect(lostCheck(genesis, blocks, [sent(1999)])).toMatchObject({
+      ok: true,
+      detail: 'contracts sent less than 2 s before their last valid block: 1',
+    });
+    expect(isFine(blocks, sent(2000))).toBe(false);
+    expect(isFine(blocks, { ...sent(1999), expiryHeight: 3 })).toBe(false);
+    expect(isFine(blocks, { ...sent(1999), expiryHeight: 4 })).toBe(false);
+    expect(isFine(blocks, { ...sent(1999), receivedMs: undefined })).toBe(false);
   });
 
   it('was lost where nobody shows the chain, and is not missed where there is none', () => {

@@ -116,10 +116,10 @@ export function included(machine: LightMachine, transaction: Transaction): void 
 
 /** Drops what no block can include any more. */
 export function expire(machine: LightMachine): void {
-  for (const { transaction, idHex } of machine.mempool.expire(clockMs(machine))) {
+  for (const { transaction, idHex, receivedMs } of machine.mempool.expire(clockMs(machine))) {
     const late = violation('TX_EXPIRED', 'its window closed before a block included it');
     if (machine.sending.has(idHex)) heard(machine, idHex, late);
     machine.sending.delete(idHex);
-    emit(machine, { type: 'notify', notice: { type: 'dropped', transaction, violation: late } });
+    emit(machine, { type: 'notify', notice: { type: 'dropped', transaction, violation: late, receivedMs } });
   }
 }
