@@ -22,7 +22,17 @@ it.each(['1250.10', '"1.250,10"', '"1,250.1"'])('reads the amount %s', (amount) 
   ]);
 });
 
+it.each(['Total,8.50,', 'Summe,"8,50"', ',8.50,', 'Totale,,'])('skips the totals row %s', (total) => {
+  expect(payments(`3,10.00,a\n4,-1.50,b\n${total}`).map(({ account }) => account)).toEqual([
+    'p-0003',
+    'p-0004',
+  ]);
+});
+
 it.each([
+  ['3,1,a\nTotal,2,', 'not the total of the rows above, 1.00'],
+  ['3,1,a\n,2,', 'the row has no member'],
+  ['3,1,a\n,1,b', 'not a member id'],
   ['3,1.250,a', 'not a clear amount'],
   ['3,,a', 'not a clear amount'],
   ['3,12,50,a', 'more cells'],

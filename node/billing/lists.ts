@@ -1,5 +1,6 @@
 /** The operator's own tables: the register of names and lists of payments. */
 import { accountFromName, accountName, isSystemAccount } from '../protocol/accounts.ts';
+import { isSummaryRow } from '../tables/layout.ts';
 import { parseNumber } from '../tables/numbers.ts';
 import { readGrid } from '../tables/read.ts';
 import { type Grid, type Row, TableError, textAt, wordsOf } from '../tables/table.ts';
@@ -8,6 +9,8 @@ import { NANO_PER_CENT } from './cents.ts';
 
 /** By member id. */
 export type Register = ReadonlyMap<string, { name: string; address: string; meters: string[] }>;
+
+type CellReader = (row: Row) => string;
 
 const PAYMENT_KINDS = ['payment', 'payout', 'deposit'] as const;
 const MAX_CENTS = 100_000_000;
@@ -116,6 +119,23 @@ function centsIn(row: Row, text: string): number {
   );
 }
 
+/** Drops a last row that holds the total. It is checked, because a wrong total may hide a payment without a member. */
+function withoutTotal(rows: readonly Row[], member: CellReader, amount: CellReader): readonly Row[] {
+  const [last, payments] = [rows.at(-1), rows.slice(0, -1)];
+  if (last === undefined || payments.length === 0 || accountFromName(member(last).toLowerCase()) !== null)
+    return rows;
+  const isBare = last.cells.filter((cell) => cell !== '').length === 1 && amount(last) !== '';
+  if (!isBare && !isSummaryRow(last)) return rows;
+  const sum = payments.reduce((cents, row) => cents + centsIn(row, amount(row)), 0);
+  // A spreadsheet that was never recalculated saves its formula without a value.
+  if (amount(last) === '' || centsIn(last, amount(last)) === sum) return payments;
+  throw new TableError(
+    last.line,
+    `the row has no member, and ${amount(last)} is not the total of the rows above, ${(sum / 100).toFixed(2)}`,
+    'correct or remove the total, or name the member',
+  );
+}
+
 /** Also reads a month's `statements.csv`, as if every amount due was paid. Throws TableError. */
 export function parsePayments(grid: Grid) {
   const { rows, optional, required } = columnsOf(grid);
@@ -125,7 +145,7 @@ export function parsePayments(grid: Grid) {
     required('reference', 'number'),
   ];
   const unique = uniqueCheck('reference');
-  const entries = rows.flatMap((row) => {
+  const entries = withoutTotal(rows, member, amount).flatMap((row) => {
     const account = accountIn(row, member(row), { isMember: false });
     const cents = centsIn(row, amount(row));
     if (cents === 0) return [];

@@ -28,6 +28,8 @@ const VALUE_UNIT = /^(?:\S{1,4} ?\/ ?)?[km]?w[hp]?$|^(?:€|eur|[[(].*[\])])$/i;
 
 const filled = (row: Row) => row.cells.filter((cell) => cell !== '');
 const isComment = (row: Row): boolean => /^(?:#(?![#A-Z/]+!?$)|\/\/|[-=]{3})/.test(textAt(row, 0));
+/** Whether a row's first text labels a total, an average or the like. */
+export const isSummaryRow = (row: Row): boolean => SUMMARY.test(wordsOf(String(filled(row)[0])));
 const hasValue = (row: Row, dateColumn: number): boolean =>
   row.cells.some((cell, i) => i !== dateColumn && isNumeric(cell));
 
@@ -123,8 +125,7 @@ export function findTable(grid: Grid): Table {
         !DATE_LIKE.test(textAt(row, dateColumn)) &&
         !hasValue(row, dateColumn) &&
         (i > last || filled(row).length === 1);
-      if (!isRemark && !isComment(row) && !SUMMARY.test(wordsOf(String(filled(row)[0]))))
-        throw notADate(row, dateColumn);
+      if (!isRemark && !isComment(row) && !isSummaryRow(row)) throw notADate(row, dateColumn);
       skippedLines.push(row.line);
     }
   }
