@@ -43,6 +43,8 @@ export interface DataFolder {
   readonly register: string;
   /** Closed months, one subfolder each. */
   readonly billing: string;
+  /** Path of the latest backup and checksums of the files in it. */
+  readonly lastBackup: string;
 }
 
 export function dataFolder(root: string): DataFolder {
@@ -68,6 +70,7 @@ export function dataFolder(root: string): DataFolder {
     request: join(root, 'founding-request.json'),
     billing: join(root, 'billing'),
     register: join(root, 'register.csv'),
+    lastBackup: join(root, 'last-backup.json'),
   };
 }
 

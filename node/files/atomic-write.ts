@@ -134,7 +134,9 @@ export function writeFileAtomic(path: string, data: string | Uint8Array, options
 }
 
 /** Creates all of the files or, after an error, none, so that the command can be repeated. Never replaces a file. */
-export function createFiles(files: readonly { path: string; text: string; mode?: number }[]): void {
+export function createFiles(
+  files: readonly { path: string; text: string | Uint8Array; mode?: number }[],
+): void {
   for (const [index, { path, text, ...options }] of files.entries()) {
     try {
       writeFileAtomic(path, text, { ...options, exclusive: true });

@@ -1,26 +1,13 @@
-/** Lists, exports, backs up and restores the contents of a data folder. */
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-} from 'node:fs';
+/** Lists and exports the contents of a data folder. */
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import * as z from 'zod';
-import { awaitsAdmission, type DataFolder } from '../../config/data-folder.ts';
-import { readJsonFile } from '../../config/json-file.ts';
+import type { DataFolder } from '../../config/data-folder.ts';
 import { readNodeConfig } from '../../config/layers.ts';
-import { createFiles, writeFileAtomic } from '../../files/atomic-write.ts';
-import { MAX_BYTES, readTextFile } from '../../files/read-file.ts';
+import { writeFileAtomic } from '../../files/atomic-write.ts';
 import type { StoredReading } from '../../metering/mqtt/reading.ts';
 import { openReadingStore } from '../../metering/mqtt/reading-store.ts';
 import { WattmeshError } from '../../util/errors.ts';
-import { isKeystoreFile } from '../keys/keys-file.ts';
 import { meterSources } from '../member/metering.ts';
 
 const CONTENT = [
@@ -37,6 +24,7 @@ const CONTENT = [
   ['request', 'the signed founding request', 'until deleted'],
   ['billing', 'monthly statements with names', 'until deleted'],
   ['register', "members' names", 'until deleted'],
+  ['lastBackup', 'path of the latest backup, and checksums of its files', 'until the next backup'],
 ] as const satisfies readonly (readonly [keyof DataFolder, string, string])[];
 
 function bytesOf(path: string): number {
@@ -81,8 +69,8 @@ async function readingsOf(
   }
 }
 
-/** Never over another file. Throws DATA_FILE. */
-function writeNew(path: string, value: unknown): void {
+/** Never replaces a file. Throws DATA_FILE. */
+export function writeNewJson(path: string, value: unknown): void {
   try {
     writeFileAtomic(path, `${JSON.stringify(value, null, 2)}\n`, { exclusive: true, mode: 0o600 });
   } catch (cause) {
@@ -95,25 +83,6 @@ function writeNew(path: string, value: unknown): void {
     });
   }
 }
-
-/** What `backup` writes; each file as it stands. */
-const Backup = z
-  .strictObject({
-    format: z.literal('wattmesh-backup'),
-    version: z.literal(1),
-    genesis: z.string().optional(),
-    terms: z.string().optional(),
-    config: z.string(),
-    keys: z.string(),
-    upgrade: z.string().optional(),
-    checkpoints: z.string().optional(),
-    register: z.string().optional(),
-  })
-  .refine(({ genesis, terms }) => (genesis ?? terms) !== undefined, {
-    path: ['genesis'],
-    message: 'missing',
-  });
-const SAVED_IF_PRESENT = ['upgrade', 'checkpoints', 'register'] as const;
 
 export function folderContents(folder: DataFolder) {
   return CONTENT.map(([name, what, kept]) => ({
@@ -133,35 +102,6 @@ export async function exportHousehold(
   const { config } = readNodeConfig({ path: folder.config, env: {}, settings: [] });
   const state = existsSync(folder.household) ? JSON.parse(readFileSync(folder.household, 'utf8')) : null;
   const readings = await readingsOf(folder, warn);
-  writeNew(path, { name: config.name, household: config.household, state, readings });
+  writeNewJson(path, { name: config.name, household: config.household, state, readings });
   return Object.values(readings).reduce((sum, list) => sum + list.length, 0);
-}
-
-export function writeBackup(folder: DataFolder, path: string): { isEncrypted: boolean } {
-  const present = SAVED_IF_PRESENT.filter((name) => existsSync(folder[name]));
-  const names = [awaitsAdmission(folder) ? 'terms' : 'genesis', 'config', 'keys', ...present] as const;
-  const files = names.map((name) => [name, readTextFile(folder[name], MAX_BYTES.document)]);
-  const isEncrypted = isKeystoreFile(folder.keys);
-  writeNew(path, { format: 'wattmesh-backup', version: 1, ...Object.fromEntries(files) });
-  return { isEncrypted };
-}
-
-/** Throws DATA_FOLDER_IN_USE. */
-export function restoreBackup(folder: DataFolder, path: string): { isMiner: boolean } {
-  const backup = readJsonFile(path, Backup, MAX_BYTES.records);
-  if (existsSync(folder.genesis) || existsSync(folder.keys)) {
-    throw new WattmeshError({
-      code: 'DATA_FOLDER_IN_USE',
-      message: `${folder.root} already contains a node`,
-      remedy: 'choose an empty folder with --data-dir',
-    });
-  }
-  mkdirSync(folder.root, { recursive: true, mode: 0o700 });
-  const files = (['config', 'keys', ...SAVED_IF_PRESENT, 'terms', 'genesis'] as const).flatMap((name) => {
-    const text = backup[name];
-    return text === undefined ? [] : [{ path: folder[name], text, mode: 0o600 }];
-  });
-  createFiles(files);
-  const { config } = readNodeConfig({ path: folder.config, env: {}, settings: [] });
-  return { isMiner: config.roles.includes('miner') };
 }

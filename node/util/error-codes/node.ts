@@ -7,7 +7,7 @@ export const NODE_ERRORS = {
   CONFIG_INVALID: ['usage', 'A configuration file or value is invalid.'],
   CONFIG_KEY_UNKNOWN: ['usage', 'Unknown setting; see `wattmesh config show`.'],
   CONFIG_MISSING: ['failure', 'A data folder file is missing; check `--data-dir` or run `init`.'],
-  DATA_FILE: ['failure', 'The output path already exists; choose another `--out`.'],
+  DATA_FILE: ['failure', 'The output path exists or is unsuitable, or a backup is too large or damaged.'],
   DATA_FOLDER_IN_USE: ['refused', 'The folder already contains a node; choose an empty one.'],
   DATA_NOT_FOUND: ['notFound', 'The folder contains no node; check `--data-dir`.'],
   JOIN_ADDRESS: ['usage', 'The peer address is invalid.'],

@@ -11,6 +11,7 @@ import { usageError } from '../../../util/usage-error.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { findNode } from '../../target.ts';
+import { warnOfStaleBackup } from '../data/backup-warnings.ts';
 import { findRegister, withNames } from './register.ts';
 
 type Options = NodeOptions & Partial<Record<'month' | 'member' | 'register' | 'out', string | undefined>>;
@@ -94,11 +95,12 @@ export async function close(args: Options): Promise<void> {
     const { billed, paidSinceCents } = await readBills(client, period);
     const named = withNames(billed, register);
     if (writeClosed(root, named)) {
-      return printResult(args.json, { month, folder, alreadyClosed: false, bills: named.bills }, () => [
+      printResult(args.json, { month, folder, alreadyClosed: false, bills: named.bills }, () => [
         heading(named),
         ...summaryLines(named, paidSinceCents),
         `Closed ${month}: ${named.bills.length} statement(s) and statements.csv are in ${folder}`,
       ]);
+      return warnOfStaleBackup(dataDir, [root, args.register]);
     }
   }
   printResult(
@@ -106,4 +108,5 @@ export async function close(args: Options): Promise<void> {
     { month, folder, alreadyClosed: true, bills: readClosed(root, period)!.bills },
     () => [`${month} is already closed; nothing changed. The statements are in ${folder}`],
   );
+  warnOfStaleBackup(dataDir, [root]);
 }

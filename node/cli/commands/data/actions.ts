@@ -4,12 +4,8 @@ import { resolve } from 'node:path';
 import { type DataFolder, dataFolder } from '../../../config/data-folder.ts';
 import { deleteReadings } from '../../../metering/mqtt/delete-readings.ts';
 import { tableLines } from '../../../reports/terminal/table.ts';
-import {
-  exportHousehold,
-  folderContents,
-  restoreBackup,
-  writeBackup,
-} from '../../../services/setup/folder-data.ts';
+import { type BackupContents, restoreBackup, writeBackup } from '../../../services/setup/backup.ts';
+import { exportHousehold, folderContents } from '../../../services/setup/folder-data.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import { printNote, printResult } from '../../output.ts';
@@ -68,24 +64,45 @@ export function deleteData(
   printResult(args.json, { deleted: path }, () => [`Deleted ${path}. On-chain data is not affected.`]);
 }
 
-export function backupData(args: FolderArguments & { out: string }): void {
+function bookkeepingText({ hasRegister, billingFiles, closedMonths }: BackupContents): string {
+  const span = [...new Set([closedMonths[0], closedMonths.at(-1)])].join(' to ');
+  const months = closedMonths.length === 0 ? 'no closed months' : `closed months ${span}`;
+  return `${hasRegister ? 'the register' : 'no register'}, ${months}, ${billingFiles} billing file(s)`;
+}
+
+const hasBookkeeping = ({ hasRegister, billingFiles }: BackupContents): boolean =>
+  hasRegister || billingFiles > 0;
+
+export function backupData(args: FolderArguments & { out: string; billing: boolean }): void {
   const folder = folderOf(args);
   const path = resolve(args.out);
-  const { isEncrypted } = writeBackup(folder, path);
-  printResult(args.json, { path, encrypted: isEncrypted }, () => [
+  const { isEncrypted, ...contents } = writeBackup(folder, path, {
+    withBilling: args.billing,
+    warn: (message) => printNote(`warning: ${message}`),
+  });
+  printResult(args.json, { path, encrypted: isEncrypted, ...contents }, () => [
     `${path} contains the member's keys: store it securely, off this computer.`,
     isEncrypted
       ? 'The keys are encrypted with the keys.json password, which is not in the backup.'
       : 'The keys are unencrypted. Run "wattmesh key encrypt", then back up again.',
+    ...(hasBookkeeping(contents)
+      ? [`Bookkeeping, not encrypted: ${bookkeepingText(contents)}. Back up again when it changes.`]
+      : []),
   ]);
 }
 
 export function restoreData(args: FolderArguments & { file: string }): void {
   const folder = folderOf(args);
-  const { isMiner } = restoreBackup(folder, resolve(args.file));
+  const { isMiner, ...contents } = restoreBackup(folder, resolve(args.file));
   const start = `wattmesh start --data-dir ${folder.root}`;
-  printResult(args.json, { path: folder.root, miner: isMiner }, () => [
+  printResult(args.json, { path: folder.root, miner: isMiner, ...contents }, () => [
     `${folder.root} is ready. Never run two nodes with these keys.`,
+    ...(hasBookkeeping(contents)
+      ? [
+          `Bookkeeping: ${bookkeepingText(contents)}.`,
+          'Changes to the register and months closed after this backup are missing: add them again.',
+        ]
+      : []),
     ...(isMiner
       ? [
           'This node was a miner and the backup has no record of the blocks it signed: sync before mining.',

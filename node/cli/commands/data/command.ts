@@ -51,13 +51,18 @@ export function dataCommand(y: Argv): Argv {
     ownDataCommands(group)
       .command(
         'backup',
-        'Back up genesis, settings and keys to one file',
+        'Back up genesis, settings, keys, the register and closed months to one file',
         (options) =>
           withFolder(options)
             .option('out', {
               type: 'string',
               demandOption: true,
               describe: 'Output file (must not exist; readable only by you)',
+            })
+            .option('billing', {
+              type: 'boolean',
+              default: true,
+              describe: 'Include the billing folder; --no-billing leaves it out',
             })
             .example('$0 data backup --out member.json', 'Works while the node runs; encrypt the keys first'),
         async (args) => (await load()).backupData(args),

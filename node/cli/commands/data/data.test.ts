@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import {
   existsSync,
   mkdirSync,
@@ -9,11 +10,13 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { dataFolder } from '../../../config/data-folder.ts';
 import { NodeConfig } from '../../../config/node-config.ts';
 import { ARRIVAL, openStore, readingOf } from '../../../metering/mqtt/testing/helpers.ts';
+import { writeBackup } from '../../../services/setup/backup.ts';
+import { backupWarnings } from '../../../services/setup/backup-record.ts';
 import { main } from '../../main.ts';
 
 let home: string;
@@ -144,4 +147,87 @@ it('backs up and restores settings that were saved as UTF-16', async () => {
   await data('node', 'backup', '--out', at('saved'));
   await data('restored', 'restore', at('saved'));
   expect(readFileSync(at('restored/node.json'), 'utf8')).toBe(text);
+});
+
+function put(name: string, content: string | Buffer): void {
+  mkdirSync(dirname(at(name)), { recursive: true });
+  writeFileSync(at(name), content);
+}
+const warnings = (folder: string, ...used: string[]) =>
+  backupWarnings(dataFolder(at(folder)), used).join('\n');
+
+it('restores the billing folder byte for byte, with the current register', async () => {
+  const files = {
+    'billing/2027-03/month.json': Buffer.from('{"month":"2027-03"}'),
+    'billing/2027-03/statements.csv': Buffer.from('\uFEFFname\r\nMüller\r\n'),
+    'billing/2027-04/revision 1/Rechnung März.pdf': Buffer.from([0x25, 0x50, 0xff, 0xfe, 0x00, 0x80]),
+    'billing/empty.log': Buffer.alloc(0),
+    'register.csv': Buffer.from('member,name,address\np-0000,Müller,Hauptstraße 1\n'),
+  };
+  for (const [name, content] of Object.entries(files)) put(`node/${name}`, content);
+  put('node/billing/.closing-killed/month.json', '{');
+  const summary = 'the register, closed months 2027-03 to 2027-04, 4 billing file(s)';
+  expect((await data('node', 'backup', '--out', at('saved'))).out).toContain(summary);
+  expect((await data('again', 'restore', at('saved'))).out).toContain(summary);
+  for (const [name, content] of Object.entries(files))
+    expect(readFileSync(at(`again/${name}`))).toEqual(content);
+  expect(readdirSync(at('again/billing')).sort()).toEqual(['2027-03', '2027-04', 'empty.log']);
+  expect(warnings('again')).toBe('');
+});
+
+it('says what the latest backup lacks', async () => {
+  put('node/register.csv', 'member,name\n');
+  expect(warnings('node')).toContain('no backup of keys.json, register.csv is on record');
+  await data('node', 'backup', '--out', at('first'));
+  expect(warnings('node', at('node/billing'), at('node/register.csv'))).toBe('');
+  expect(warnings('node', at('node/billing-old'))).toContain(`does not include ${at('node/billing-old')}`);
+  put('node/register.csv', 'member,name\np-0000,A\n');
+  put('node/billing/2027-03/month.json', '{}');
+  put('node/billing/2027-03/statements.csv', '');
+  expect(warnings('node')).toContain(
+    `${at('first')} is out of date: it lacks the current register.csv, billing/2027-03.`,
+  );
+  await data('node', 'backup', '--out', at('second'), '--no-billing');
+  expect(warnings('node')).toContain('it lacks the current billing/2027-03.');
+  // The first format is the one that earlier releases restore.
+  expect(JSON.parse(readFileSync(at('second'), 'utf8')).version).toBe(1);
+  await data('node', 'backup', '--out', at('third'));
+  expect(warnings('node')).toBe('');
+});
+
+it('follows a linked billing folder, and warns when its drive is missing', async () => {
+  symlinkSync(at('disk'), at('node/billing'));
+  expect((await data('node', 'backup', '--out', at('first'))).err).toContain('billing is not in the backup');
+  put('disk/2027-03/month.json', '{}');
+  symlinkSync(at('disk'), at('disk/2027-03/loop'));
+  expect((await data('node', 'backup', '--out', at('second'))).out).toContain('2027-03, 1 billing file(s)');
+});
+
+it('keeps billing files that survived, and refuses to replace different ones', async () => {
+  put('node/billing/2027-03/month.json', 'March');
+  await data('node', 'backup', '--out', at('saved'));
+  put('same/billing/2027-03/month.json', 'March');
+  expect(await data('same', 'restore', at('saved'))).toMatchObject({ code: 0 });
+  put('other/billing/2027-03/month.json', 'revised');
+  expect(await data('other', 'restore', at('saved'))).toMatchObject({ code: 5 });
+  expect(readdirSync(at('other'))).toEqual(['billing']);
+});
+
+it.each([
+  ['damaged content', 'H4sI', 'H4sJ'],
+  ['a path outside the billing folder', '2027-03/month.json', '../month.json'],
+])('restores nothing from a backup with %s', async (_, good, bad) => {
+  put('node/billing/2027-03/month.json', '{}');
+  await data('node', 'backup', '--out', at('saved'));
+  put('saved', readFileSync(at('saved'), 'utf8').replace(good, bad));
+  expect((await data('again', 'restore', at('saved'))).err).toContain('is damaged at');
+  expect(existsSync(at('again'))).toBe(false);
+});
+
+it('writes no backup that is too large to restore, and none among the statements', async () => {
+  put('node/billing/2027-03/scan.pdf', randomBytes(30_000));
+  const options = { withBilling: true, warn() {}, maxBytes: 40_000 };
+  expect(() => writeBackup(dataFolder(at('node')), at('saved'), options)).toThrow('does not fit');
+  expect(existsSync(at('saved'))).toBe(false);
+  expect((await data('node', 'backup', '--out', at('node/billing/saved'))).err).toContain('DATA_FILE');
 });
