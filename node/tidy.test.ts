@@ -14,6 +14,7 @@ const MAY_IMPORT: Record<string, string> = {
   util: '',
   protocol: '',
   market: '',
+  accounting: 'market',
   consensus: 'market',
   core: 'consensus market',
   forecast: '',
@@ -43,7 +44,7 @@ const MAY_IMPORT: Record<string, string> = {
   host: 'api community config core crypto files log market metrics miner p2p rpc services storage',
   proofs: 'consensus crypto market rpc',
   reports: 'analytics charts community consensus crypto files market proofs rpc tariffs time',
-  billing: 'files market profiles reports rpc tables',
+  billing: 'accounting files market profiles reports rpc tables',
   simulation:
     'agent analytics api community config consensus core crypto feeds files forecast host household market metering miner p2p reports rpc services storage',
   studies:
@@ -64,7 +65,7 @@ const MAY_IMPORT: Record<string, string> = {
   cli: '*',
 };
 const FOLDERS = Object.keys(MAY_IMPORT);
-const PURE = 'util protocol market consensus core forecast household agent analytics'.split(' ');
+const PURE = 'util protocol market accounting consensus core forecast household agent analytics'.split(' ');
 const DAEMON_ENTRIES = [
   'node/host/daemon.ts',
   'node/miner/worker.ts',

@@ -23,7 +23,7 @@ interface Metered {
   prices: MemberPrices;
 }
 
-interface MemberPrices extends AggregatorPrices {
+export interface MemberPrices extends AggregatorPrices {
   refundMicroEurPerKwh: number;
 }
 
@@ -60,10 +60,10 @@ export function meterMember(
  * The deviation from the agreed position. A reading over several steps settles both
  * directions, for what went in and what came out at different times does not cancel.
  */
-function deviation(
-  { importWh, exportWh, metering }: Metered,
+export function deviation(
+  { importWh, exportWh, metering }: Pick<Metered, 'importWh' | 'exportWh' | 'metering'>,
   { boughtWh, soldWh }: { boughtWh: number; soldWh: number },
-  rules: VersionRules,
+  rules: Pick<VersionRules, 'settlesGapsSeparately'>,
 ): { shortWh: number; longWh: number } {
   // The flow may be from any step of the gap: an agreement must not cover night imports with noon surplus.
   if (rules.settlesGapsSeparately && metering !== 'exact') {

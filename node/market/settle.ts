@@ -8,7 +8,7 @@ import { checkFeeder } from './feeder.ts';
 import { type MeteredMember, meterMember } from './meter.ts';
 import type { AuditedMember } from './policies/interface.ts';
 import { predictPrices, type SettledHousehold } from './prediction/predict.ts';
-import { settleSharing } from './sharing/payments.ts';
+import { bookSharing } from './sharing/booking.ts';
 import { penaltyNanoEur, stepPrices } from './tariff.ts';
 
 /** A member whose penalty is paid, before it trades with the aggregator. */
@@ -41,7 +41,7 @@ export function settleStep(context: BlockContext, step: number): void {
   const settled: Settled[] =
     cleared === null
       ? members.map((metered) => penaliseDeviation(context, metered))
-      : settleSharing(context, cleared, members, prices);
+      : bookSharing(context, cleared, members, prices);
   const households = settled.map((member) => tradeWithAggregator(context, step, member));
   const audited = settled.map(auditedOf);
   checkFeeder(context, step, audited);

@@ -80,15 +80,15 @@ const REWARDS: readonly Entry[] = [
   {
     name: 'relief-beyond-saving',
     file: 'node/market/sharing/payments.ts',
-    find: '-savings[to]!, savings[from]!',
-    replace: '-savings[to]!',
+    find: '-claimant.savingNanoEur, payer.savingNanoEur',
+    replace: '-claimant.savingNanoEur',
     why: 'relief leaves its payer worse off',
   },
   {
     name: 'refund-spends-reserve',
     file: 'node/market/sharing/payments.ts',
-    find: 'balanceNanoEur(FUND) - reserveNanoEur',
-    replace: 'balanceNanoEur(FUND)',
+    find: 'result.fundNanoEur - reserveNanoEur',
+    replace: 'result.fundNanoEur',
     why: "the refund empties the fund's reserve",
   },
 ];

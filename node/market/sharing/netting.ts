@@ -7,9 +7,17 @@ import type { MeteredMember } from '../meter.ts';
 import { allocate, fraction, proRata, sum } from './keys.ts';
 import type { PoolPrices } from './terms.ts';
 
-/** A member during settlement; `sharing` becomes part of its line. */
-export interface Participant {
-  readonly metered: MeteredMember;
+/** A member's energies in a step, and its standing before it. */
+export interface StepMember {
+  readonly metered: Omit<MeteredMember, 'paidNanoEur'>;
+  readonly bonusBps: number;
+  readonly penaltyBps: number;
+  /** Total saving so far, which limits loss relief. */
+  savingNanoEur: bigint;
+}
+
+/** A member during settlement; `sharing` becomes part of its line, and `savingNanoEur` includes the step. */
+export interface Participant extends StepMember {
   readonly isExact: boolean;
   /** Both are 0 without a reading of exactly this step. */
   readonly netImportWh: number;
@@ -27,7 +35,8 @@ export interface Delivery {
   readonly importedWh: number;
 }
 
-export function participantOf(metered: MeteredMember, pool: PoolPrices): Participant {
+export function participantOf(member: StepMember, pool: PoolPrices): Participant {
+  const { metered, bonusBps, penaltyBps, savingNanoEur } = member;
   const isExact = metered.metering === 'exact';
   const netWh = isExact ? metered.importWh - metered.exportWh : 0;
   const sharing: Sharing = {
@@ -49,7 +58,17 @@ export function participantOf(metered: MeteredMember, pool: PoolPrices): Partici
     refundNanoEur: 0n,
   };
   const [netImportWh, netExportWh] = [Math.max(0, netWh), Math.max(0, -netWh)];
-  return { metered, isExact, netImportWh, netExportWh, sharing, penaltyNanoEur: 0n };
+  return {
+    metered,
+    bonusBps,
+    penaltyBps,
+    savingNanoEur,
+    isExact,
+    netImportWh,
+    netExportWh,
+    sharing,
+    penaltyNanoEur: 0n,
+  };
 }
 
 /** Nets the deviations of members with an exact reading, and sets their charges on energy from members. */

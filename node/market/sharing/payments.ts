@@ -1,12 +1,12 @@
-/** The money of a netted step: pool, charges, loss protection, penalties, rewards and refund (docs/protocol.md, 16.6). */
-import { AGGREGATOR, FUND, NETWORK_OPERATOR } from '../../protocol/accounts.ts';
+/**
+ * One step's settlement as a pure function: pool, charges, loss protection, penalties, rewards and refund
+ * (docs/protocol.md, 16.6). Consensus, final settlement and studies all call it.
+ */
 import type { ClearedStep } from '../../protocol/state.ts';
+import type { SharingTerms } from '../../protocol/types.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
-import type { BlockContext } from '../context.ts';
-import type { MeteredMember } from '../meter.ts';
 import { promisedBonus, scaledBonuses } from '../policies/bonuses.ts';
 import { type AggregatorPrices, penaltyNanoEur } from '../tariff.ts';
-import { stepsPerDay } from '../windows.ts';
 import {
   type Delivery,
   measureAvoidable,
@@ -14,17 +14,34 @@ import {
   net,
   type Participant,
   participantOf,
+  type StepMember,
 } from './netting.ts';
 import { netFlowCostNanoEur, sharingCostNanoEur } from './savings.ts';
-import { poolPrices, sharingTerms } from './terms.ts';
+import type { PoolPrices } from './terms.ts';
 
-interface Settlement {
-  readonly context: BlockContext;
+export interface StepInput extends Pick<ClearedStep, 'agreements' | 'offers'> {
+  readonly terms: SharingTerms;
   readonly prices: AggregatorPrices;
+  readonly pool: PoolPrices;
+  /** Paid from the fund on a consumer's shared energy. */
+  readonly incentiveMicroEurPerKwh: number;
+  /** The fund refunds its surplus in the last step of a day. */
+  readonly endsDay: boolean;
+  /** The fund's balance before the step; at least 0. */
+  readonly fundNanoEur: bigint;
+  /** By ascending member number; includes both parties of every agreement and the seller of every offer. */
+  readonly members: readonly StepMember[];
+}
+
+export interface StepResult {
+  /** In the order of `members`. */
   readonly participants: readonly Participant[];
   readonly deliveries: readonly Delivery[];
-  /** Running total by member number, in nanoEUR. */
-  readonly savings: bigint[];
+  readonly reliefs: { from: number; to: number; amountNanoEur: bigint }[];
+  /** After the step. */
+  fundNanoEur: bigint;
+  /** Rewards earned, whatever the fund could pay of them. */
+  rewardsDueNanoEur: bigint;
 }
 
 /** The smallest amount, or 0 if one is negative. */
@@ -33,55 +50,37 @@ function payable(...limits: bigint[]): bigint {
   return least > 0n ? least : 0n;
 }
 
-/** Moves all money of a step but that for energy traded with the aggregator. Results are in the order of `members`. */
-export function settleSharing(
-  context: BlockContext,
-  cleared: ClearedStep,
-  members: readonly MeteredMember[],
-  prices: AggregatorPrices,
-): Participant[] {
-  const { genesis, state } = context;
-  const { tariff } = cleared.policy;
-  const terms = sharingTerms(genesis, tariff);
-  const pool = poolPrices(tariff, prices);
-  const participants = members.map((metered) => participantOf(metered, pool));
+/** Computes all payments of a step except those for agreements and for energy traded with the aggregator. */
+export function settleSharing(input: StepInput): StepResult {
+  const { terms, pool, prices, fundNanoEur } = input;
+  const participants = input.members.map((member) => participantOf(member, pool));
   const byMember = new Map(participants.map((participant) => [participant.metered.member, participant]));
   net(participants, terms, pool);
-  const deliveries = measureDeliveries(byMember, cleared.agreements);
-  measureAvoidable(byMember, cleared.offers);
+  const deliveries = measureDeliveries(byMember, input.agreements);
+  measureAvoidable(byMember, input.offers);
 
-  const settlement = { context, prices, participants, deliveries, savings: state.savingsNanoEur() };
-  payPool(settlement);
-  countSavings(settlement);
-  if (terms.lossProtection) relieveLosses(settlement);
-  chargePenalties(settlement);
-  payRewards(settlement, tariff.sharedMicroEurPerKwh);
-  if ((cleared.step + 1) % stepsPerDay(genesis) === 0) refundSurplus(settlement, terms.fundReserveNanoEur);
-  state.setSavingsNanoEur(settlement.savings);
-  return participants;
+  const result: StepResult = { participants, deliveries, reliefs: [], fundNanoEur, rewardsDueNanoEur: 0n };
+  countSavings(result, prices);
+  if (terms.lossProtection) relieveLosses(result);
+  chargePenalties(result, prices);
+  payRewards(result, input.incentiveMicroEurPerKwh);
+  if (input.endsDay) refundSurplus(result, terms.fundReserveNanoEur);
+  return result;
 }
 
-/** The aggregator's account clears the pool, without a margin. */
-function payPool({ context: { ledger }, participants }: Settlement): void {
-  for (const { metered, sharing } of participants) {
-    const nettedWh = sharing.nettedBoughtWh - sharing.nettedSoldWh;
-    ledger.pay(metered.member, AGGREGATOR, valueNanoEur(nettedWh, sharing.poolMicroEurPerKwh));
-    ledger.transfer(metered.member, NETWORK_OPERATOR, sharing.chargesNanoEur);
-  }
-}
-
-function countSavings({ participants, deliveries, prices, savings }: Settlement): void {
+function countSavings({ participants, deliveries }: StepResult, prices: AggregatorPrices): void {
   for (const { agreement, seller, buyer } of deliveries) {
     const { energyWh, sellerMicroEurPerKwh, buyerMicroEurPerKwh } = agreement;
-    if (seller.isExact) savings[agreement.seller]! += valueNanoEur(energyWh, sellerMicroEurPerKwh);
-    if (buyer.isExact) savings[agreement.buyer]! -= valueNanoEur(energyWh, buyerMicroEurPerKwh);
+    if (seller.isExact) seller.savingNanoEur += valueNanoEur(energyWh, sellerMicroEurPerKwh);
+    if (buyer.isExact) buyer.savingNanoEur -= valueNanoEur(energyWh, buyerMicroEurPerKwh);
   }
-  for (const { metered, sharing, isExact } of participants) {
+  for (const participant of participants) {
+    const { metered, sharing, isExact } = participant;
     if (!isExact) continue;
     const importWh = metered.shortWh - sharing.nettedBoughtWh;
     const exportWh = metered.longWh - sharing.nettedSoldWh;
     const cost = netFlowCostNanoEur({ importWh, exportWh }, prices) + sharingCostNanoEur(sharing);
-    savings[metered.member]! += netFlowCostNanoEur(metered, prices) - cost;
+    participant.savingNanoEur += netFlowCostNanoEur(metered, prices) - cost;
   }
 }
 
@@ -101,15 +100,15 @@ function resalePrice({ metered: { longWh }, sharing }: Participant): number {
  * A member whose total saving is negative recovers its loss on undelivered energy from the other party of that
  * agreement, out of that party's saving. The fund pays nothing, or two members could stage a loss and collect it.
  */
-function relieveLosses({ context, deliveries, savings }: Settlement): void {
+function relieveLosses({ deliveries, reliefs }: StepResult): void {
   const relieve = (claimant: Participant, payer: Participant, lossNanoEur: bigint): void => {
     const [to, from] = [claimant.metered.member, payer.metered.member];
-    const amount = payable(lossNanoEur, -savings[to]!, savings[from]!);
-    context.ledger.transfer(from, to, amount);
+    const amount = payable(lossNanoEur, -claimant.savingNanoEur, payer.savingNanoEur);
+    reliefs.push({ from, to, amountNanoEur: amount });
     claimant.sharing.reliefNanoEur += amount;
     payer.sharing.reliefPaidNanoEur += amount;
-    savings[to]! += amount;
-    savings[from]! -= amount;
+    claimant.savingNanoEur += amount;
+    payer.savingNanoEur -= amount;
   };
   for (const { agreement, seller, buyer, exportedWh, importedWh } of deliveries) {
     if (!seller.isExact || !buyer.isExact) continue;
@@ -128,35 +127,31 @@ function relieveLosses({ context, deliveries, savings }: Settlement): void {
 }
 
 /** Not capped at the saving: two members could move theirs back and forth and never pay. */
-function chargePenalties(settlement: Settlement): void {
-  const { context, participants, deliveries, prices, savings } = settlement;
-  const { ledger } = context;
+function chargePenalties(result: StepResult, prices: AggregatorPrices): void {
+  const { participants, deliveries } = result;
   // A seller that is short buys on behalf of its buyers, so their factors apply too.
-  const buyersBps = new Map<number, number>();
-  for (const { agreement } of deliveries) {
-    const { seller, buyer } = agreement;
-    buyersBps.set(seller, Math.max(buyersBps.get(seller) ?? 0, ledger.account(buyer).penaltyBps));
+  const buyersBps = new Map<Participant, number>();
+  for (const { seller, buyer } of deliveries) {
+    buyersBps.set(seller, Math.max(buyersBps.get(seller) ?? 0, buyer.penaltyBps));
   }
   for (const participant of participants) {
-    const { member } = participant.metered;
-    const factorBps = Math.max(ledger.account(member).penaltyBps, buyersBps.get(member) ?? 0);
+    const factorBps = Math.max(participant.penaltyBps, buyersBps.get(participant) ?? 0);
     participant.penaltyNanoEur = penaltyNanoEur(participant.sharing.avoidableWh, prices, factorBps);
-    ledger.transfer(member, FUND, participant.penaltyNanoEur);
-    savings[member]! -= participant.penaltyNanoEur;
+    result.fundNanoEur += participant.penaltyNanoEur;
+    participant.savingNanoEur -= participant.penaltyNanoEur;
   }
 }
 
-function payFromFund({ context, savings }: Settlement, member: number, amountNanoEur: bigint): bigint {
-  context.ledger.transfer(FUND, member, amountNanoEur);
-  savings[member]! += amountNanoEur;
+function payFromFund(result: StepResult, participant: Participant, amountNanoEur: bigint): bigint {
+  result.fundNanoEur -= amountNanoEur;
+  participant.savingNanoEur += amountNanoEur;
   return amountNanoEur;
 }
 
 /** Bonuses are valued at the pool price, which the parties cannot choose. */
-function payRewards(settlement: Settlement, incentiveMicroEurPerKwh: number): void {
-  const { context, participants } = settlement;
-  const due = participants.flatMap(({ metered: { member }, sharing, netImportWh }) => {
-    const { bonusBps } = context.ledger.account(member);
+function payRewards(result: StepResult, incentiveMicroEurPerKwh: number): void {
+  const { participants } = result;
+  const due = participants.flatMap(({ metered: { member }, sharing, netImportWh, bonusBps }) => {
     const { sellerNanoEur, buyerNanoEur } = promisedBonus({
       energyWh: sharing.deliveredWh,
       sellerPriceMicroEurPerKwh: sharing.poolMicroEurPerKwh,
@@ -170,19 +165,25 @@ function payRewards(settlement: Settlement, incentiveMicroEurPerKwh: number): vo
       { member, amountNanoEur: isConsumer ? valueNanoEur(sharing.sharedWh, incentiveMicroEurPerKwh) : 0n },
     ];
   });
-  for (const { amountNanoEur } of due) context.bonusesDueNanoEur += amountNanoEur;
-  const paid = scaledBonuses(due, context.ledger.balanceNanoEur(FUND));
-  for (const [i, { metered, sharing }] of participants.entries()) {
-    sharing.bonusNanoEur = payFromFund(settlement, metered.member, paid[2 * i]!.amountNanoEur);
-    sharing.incentiveNanoEur = payFromFund(settlement, metered.member, paid[2 * i + 1]!.amountNanoEur);
+  for (const { amountNanoEur } of due) result.rewardsDueNanoEur += amountNanoEur;
+  if (result.rewardsDueNanoEur === 0n) return;
+  const paid = scaledBonuses(due, result.fundNanoEur);
+  for (const [i, participant] of participants.entries()) {
+    const { sharing } = participant;
+    sharing.bonusNanoEur = payFromFund(result, participant, paid[2 * i]!.amountNanoEur);
+    sharing.incentiveNanoEur = payFromFund(result, participant, paid[2 * i + 1]!.amountNanoEur);
   }
 }
 
 /** Equal shares: a refund by penalties paid or energy bought would cancel the incentive. */
-function refundSurplus(settlement: Settlement, reserveNanoEur: bigint): void {
-  const { context, participants } = settlement;
-  const surplus = payable(context.ledger.balanceNanoEur(FUND) - reserveNanoEur);
-  for (const { metered, sharing } of participants) {
-    sharing.refundNanoEur = payFromFund(settlement, metered.member, surplus / BigInt(participants.length));
+function refundSurplus(result: StepResult, reserveNanoEur: bigint): void {
+  const { participants } = result;
+  const surplus = payable(result.fundNanoEur - reserveNanoEur);
+  for (const participant of participants) {
+    participant.sharing.refundNanoEur = payFromFund(
+      result,
+      participant,
+      surplus / BigInt(participants.length),
+    );
   }
 }

@@ -12,7 +12,7 @@ import type { Book } from '../../market/clearing/interface.ts';
 import { type BlockContext, createBlockContext } from '../../market/context.ts';
 import type { MeteredMember } from '../../market/meter.ts';
 import { bookOf, termsOf } from '../../market/order-book.ts';
-import { settleSharing } from '../../market/sharing/payments.ts';
+import { bookSharing } from '../../market/sharing/booking.ts';
 import { tradeCostNanoEur } from '../../market/sharing/savings.ts';
 import type { AggregatorPrices } from '../../market/tariff.ts';
 import { AGGREGATOR, FUND } from '../../protocol/accounts.ts';
@@ -102,7 +102,7 @@ function netAgain(context: BlockContext, { step, prices, trades, lines }: Settle
     };
   });
   const cleared = { step, policy: context.genesis.policy, departed: [], agreements, offers: [] };
-  for (const [i, { sharing }] of settleSharing(context, cleared, members, prices).entries())
+  for (const [i, { sharing }] of bookSharing(context, cleared, members, prices).entries())
     lines[i]!.sharing = sharing;
 }
 

@@ -1,0 +1,55 @@
+/** Runs a step's settlement on the chain's state and books the result. */
+import { AGGREGATOR, FUND, NETWORK_OPERATOR } from '../../protocol/accounts.ts';
+import type { Sharing } from '../../protocol/receipts.ts';
+import type { ClearedStep } from '../../protocol/state.ts';
+import { valueNanoEur } from '../../protocol/units.ts';
+import type { BlockContext } from '../context.ts';
+import type { MeteredMember } from '../meter.ts';
+import type { AggregatorPrices } from '../tariff.ts';
+import { stepsPerDay } from '../windows.ts';
+import { settleSharing } from './payments.ts';
+import { poolPrices, sharingTerms } from './terms.ts';
+
+/** Moves all money of a step but that for energy traded with the aggregator. Results are in the order of `members`. */
+export function bookSharing(
+  context: BlockContext,
+  cleared: ClearedStep,
+  members: readonly MeteredMember[],
+  prices: AggregatorPrices,
+): { metered: MeteredMember; sharing: Sharing; penaltyNanoEur: bigint }[] {
+  const { genesis, state, ledger } = context;
+  const { tariff } = cleared.policy;
+  const savings = state.savingsNanoEur();
+  const { participants, reliefs, rewardsDueNanoEur } = settleSharing({
+    terms: sharingTerms(genesis, tariff),
+    prices,
+    pool: poolPrices(tariff, prices),
+    incentiveMicroEurPerKwh: tariff.sharedMicroEurPerKwh,
+    endsDay: (cleared.step + 1) % stepsPerDay(genesis) === 0,
+    fundNanoEur: ledger.balanceNanoEur(FUND),
+    agreements: cleared.agreements,
+    offers: cleared.offers,
+    members: members.map((metered) => {
+      const { bonusBps, penaltyBps } = ledger.account(metered.member);
+      return { metered, bonusBps, penaltyBps, savingNanoEur: savings[metered.member]! };
+    }),
+  });
+  for (const { metered, sharing, penaltyNanoEur, savingNanoEur } of participants) {
+    const { member } = metered;
+    // The aggregator's account clears the pool, without a margin.
+    const nettedWh = sharing.nettedBoughtWh - sharing.nettedSoldWh;
+    ledger.pay(member, AGGREGATOR, valueNanoEur(nettedWh, sharing.poolMicroEurPerKwh));
+    ledger.transfer(member, NETWORK_OPERATOR, sharing.chargesNanoEur);
+    ledger.transfer(member, FUND, penaltyNanoEur);
+    ledger.transfer(FUND, member, sharing.bonusNanoEur + sharing.incentiveNanoEur + sharing.refundNanoEur);
+    savings[member] = savingNanoEur;
+  }
+  for (const { from, to, amountNanoEur } of reliefs) ledger.transfer(from, to, amountNanoEur);
+  context.bonusesDueNanoEur += rewardsDueNanoEur;
+  state.setSavingsNanoEur(savings);
+  return participants.map(({ sharing, penaltyNanoEur }, i) => ({
+    metered: members[i]!,
+    sharing,
+    penaltyNanoEur,
+  }));
+}
