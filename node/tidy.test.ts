@@ -44,7 +44,7 @@ const MAY_IMPORT: Record<string, string> = {
   host: 'api community config core crypto files log market metrics miner p2p rpc services storage',
   proofs: 'consensus crypto market rpc',
   reports: 'analytics charts community consensus crypto files market proofs rpc tariffs time',
-  billing: 'accounting files market profiles reports rpc tables',
+  billing: 'accounting community feeds files market profiles reports rpc tables tariffs time',
   simulation:
     'agent analytics api community config consensus core crypto feeds files forecast host household market metering miner p2p reports rpc services storage',
   studies:

@@ -10,6 +10,10 @@ export const label = z
     params: { remedy: 'write the name as one line of text' },
   });
 
+export const localDate = z.iso
+  .date()
+  .refine((day) => day >= '1971' && day < '2200', 'is outside 1971 to 2199');
+
 /** Currency units. */
 export const amount = z.number().min(0).max(1e9);
 

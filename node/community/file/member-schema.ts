@@ -2,6 +2,7 @@
 import * as z from 'zod';
 import { profileSourceSchema } from '../../profiles/source.ts';
 import { HEATING_TYPES } from '../../protocol/households.ts';
+import { MemberBilling } from './billing-schema.ts';
 import { amount, issueReporter, Location, label } from './fields.ts';
 
 /** Largest power of a member, kW. */
@@ -64,6 +65,12 @@ export const MemberSection = z
     export: profileSourceSchema.optional().describe('Measured energy to the grid.'),
     battery: Battery.optional().describe('Battery, such as {kwh: 10, kw: 5}.'),
     home: Building.optional().describe('The household behind a synthetic load.'),
+    ...MemberBilling.shape,
+  })
+  .refine(({ joined, left }) => joined === undefined || left === undefined || joined <= left, {
+    path: ['left'],
+    message: 'is before joined',
+    params: { remedy: 'correct one of the dates' },
   })
   .refine((member) => member.load === undefined || (member.import ?? member.export) === undefined, {
     path: ['load'],

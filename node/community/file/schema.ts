@@ -3,18 +3,17 @@ import * as z from 'zod';
 import { OBJECTIVE_RULES } from '../../market/policies/objectives.ts';
 import { MAX_ZONES } from '../../protocol/types.ts';
 import { currencyProblemOf, currencySchema, tariffSchema, timeZoneSchema } from '../../tariffs/schema.ts';
-import { amount, issueReporter, Location, label } from './fields.ts';
+import { accountKey, BillingSection } from './billing-schema.ts';
+import { amount, issueReporter, Location, label, localDate } from './fields.ts';
 import { MemberSection } from './member-schema.ts';
 import { PricesSection } from './prices.ts';
 
 const MAX_LISTED_MEMBERS = 2000;
 
-const date = z.iso.date().refine((day) => day >= '1971' && day < '2200', 'is outside 1971 to 2199');
-
 const Period = z
   .strictObject({
-    from: date.optional().describe('First local day, such as "2024-01-01".'),
-    to: date.optional().describe('Last local day, inclusive, such as "2024-12-31".'),
+    from: localDate.optional().describe('First local day, such as "2024-01-01".'),
+    to: localDate.optional().describe('Last local day, inclusive, such as "2024-12-31".'),
   })
   .refine(({ from, to }) => from === undefined || to === undefined || from <= to, {
     path: ['to'],
@@ -25,13 +24,17 @@ const Period = z
 function checkMembers(members: MemberSection[], context: z.RefinementCtx): void {
   const report = issueReporter(context);
   const names = new Set<string>();
+  const accounts = new Set<string>();
   const zones = new Set<string | undefined>();
-  for (const [index, { name, neighbourhood }] of members.entries()) {
+  for (const [index, { name, account, neighbourhood }] of members.entries()) {
     const key = name.normalize().trim();
     if (names.has(key)) {
       report([index, 'name'], `duplicate member "${name}"`, 'rename one of the two, or remove it');
+    } else if (accounts.has(accountKey({ name, account }))) {
+      report([index, 'account'], 'another member has the same account', 'give each member its own');
     }
     names.add(key);
+    accounts.add(accountKey({ name, account }));
     if (zones.add(neighbourhood).size > MAX_ZONES) {
       report([index, 'neighbourhood'], `more than ${MAX_ZONES} neighbourhoods`, 'merge some of them');
     }
@@ -53,6 +56,7 @@ export const CommunityFile = z
     stepMinutes: z.literal([15, 30, 60]).default(60).describe('Length of a market step.'),
     period: Period.optional().describe('Days to simulate; default: the period that all data cover.'),
     tariff: tariffSchema,
+    billing: BillingSection.optional().describe('Terms and details of invoices: {model: "own-suppliers"}.'),
     prices: PricesSection.optional().describe('Prices for a wholesale-indexed tariff: {file: "prices.csv"}.'),
     policy: z
       .enum(OBJECTIVE_RULES.map(({ name }) => name))
@@ -71,7 +75,11 @@ export const CommunityFile = z
       .superRefine(checkMembers)
       .describe('The members in order, such as [{name: "Home 1"}]; the first is p-0000.'),
   })
-  .superRefine(({ tariff, currency }, context) => {
+  .superRefine(({ tariff, currency, billing }, context) => {
+    if (billing?.incentive && !tariff.incentive) {
+      const remedy = 'add incentive: {scheme: "italy", zone: "north"} to the tariff';
+      issueReporter(context)(['billing', 'incentive'], 'needs tariff.incentive', remedy);
+    }
     const problem = currencyProblemOf(tariff, currency);
     if (problem)
       context.addIssue({ code: 'custom', message: problem.message, path: ['tariff', ...problem.path] });

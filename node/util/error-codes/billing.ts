@@ -2,7 +2,9 @@ import type { ErrorTable } from './categories.ts';
 
 export const BILLING_ERRORS = {
   BILLING_CURSOR: ['conflict', 'The page cursor is no longer valid.'],
+  BILLING_DATA: ['refused', 'Meter data of the month are missing or implausible.'],
   BILLING_FILE: ['failure', 'A register, payment list or closed month cannot be read.'],
+  BILLING_MAIL: ['failure', 'Some invoices were not sent.'],
   BILLING_METER: ['usage', 'A meter of the export cannot be assigned to a member or a direction.'],
   BILLING_MISMATCH: ['checkFailed', 'The billing records disagree with the chain.'],
   BILLING_NOT_FINAL: ['refused', 'The period is not settled in final blocks.'],

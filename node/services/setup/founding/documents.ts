@@ -10,10 +10,18 @@ import { MAX_SIGNATURES } from '../../../protocol/types.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { parseAddress } from './address.ts';
 
-/** What all founders agree on: the community file without its members and study data. */
+/** What all founders agree on: the community file without its members, study data and invoice details. */
 export const Terms = z
   .object(CommunityFile.shape)
-  .omit({ $schema: true, description: true, members: true, period: true, prices: true, weather: true });
+  .omit({
+    $schema: true,
+    description: true,
+    members: true,
+    period: true,
+    prices: true,
+    weather: true,
+    billing: true,
+  });
 export type Terms = z.infer<typeof Terms>;
 
 export const KEY_NAMES = ['account', 'meter', 'oracle', 'regulator'] as const;

@@ -1,0 +1,107 @@
+/** An issued document as the books store it. Amounts are whole cents; what the member owes is positive. */
+import type { Language } from '../../community/file/billing-schema.ts';
+import type { BillingTerms } from './terms.ts';
+import type { Energy, ItemKind, MemberTotals, Payment } from './totals.ts';
+
+export interface InvoiceLine {
+  readonly kind: ItemKind | 'fee' | 'incentive' | 'invoiced';
+  readonly energyWh: number;
+  /** Null without a quantity. Unsigned unless the price itself is negative. */
+  readonly priceMicroEurPerKwh: number | null;
+  /** Whether the price is the mean of the steps' prices. */
+  readonly isMean: boolean;
+  readonly netCents: number;
+  readonly vatBps: number;
+  readonly vatCents: number;
+}
+
+export interface Party {
+  readonly name: string;
+  readonly address: readonly string[];
+  readonly vatId: string | null;
+  /** Valid and without spaces. */
+  readonly iban: string | null;
+}
+
+export interface Issuer extends Party {
+  readonly email: string | null;
+  readonly bic: string | null;
+  readonly creditorId: string | null;
+}
+
+export interface Invoice extends Energy {
+  /** Year of issue and a running number: 2027-00042. */
+  readonly number: string;
+  /** The member's key in the books. */
+  readonly account: string;
+  readonly member: string;
+  readonly recipient: Party;
+  readonly language: Language;
+  readonly meters: readonly string[];
+  /** First and last billed day. */
+  readonly from: string;
+  readonly to: string;
+  readonly isFinal: boolean;
+  /** The number of the document that this one corrects. */
+  readonly corrects: string | null;
+  /** The whole month, also in a correction. */
+  readonly lines: readonly InvoiceLine[];
+  /** In a correction: what was invoiced for the month before, negated, per VAT rate. */
+  readonly deductions: readonly InvoiceLine[];
+  readonly supplyVatBps: number;
+  /** Lines and deductions, with VAT. */
+  readonly totalCents: number;
+  /** The balance after the member's previous document. */
+  readonly previousCents: number;
+  readonly payments: readonly Payment[];
+  /** Earlier direct debits (positive) and payouts that no bank statement has confirmed. They are not ordered again. */
+  readonly pending: readonly { readonly number: string; readonly cents: number }[];
+  readonly dueCents: number;
+  /** `debit` and `payout` are in the SEPA files; a `credit` is carried forward. */
+  readonly settledBy: 'transfer' | 'debit' | 'payout' | 'credit' | 'nothing';
+  readonly mandate: { readonly id: string; readonly signed: string } | null;
+  /** For the month, against the tariff. Null if unknown. */
+  readonly saving: {
+    readonly standAloneCents: number;
+    readonly supplierCents: number;
+    readonly cents: number;
+  } | null;
+  readonly estimate: MemberTotals['estimate'];
+  readonly isAllocated: boolean;
+  /** Per day: import, received, export and supplied Wh. */
+  readonly days: readonly (readonly [number, number, number, number])[];
+}
+
+/** The documents of one close or revision. */
+export interface Issue {
+  readonly kind: 'issue';
+  readonly month: string;
+  /** 1 for the close. */
+  readonly revision: number;
+  readonly root: string;
+  readonly community: string;
+  readonly issuer: Issuer;
+  readonly issuedAtMs: number;
+  readonly issueDate: string;
+  readonly dueDate: string;
+  readonly note: string;
+  readonly terms: BillingTerms;
+  /** The whole incentive of the month, before the community's share. */
+  readonly incentive: { readonly cents: number; readonly isEstimate: boolean } | null;
+  readonly invoices: readonly Invoice[];
+}
+
+export const sumOf = <T>(rows: readonly T[], value: (row: T) => number): number =>
+  rows.reduce((sum, row) => sum + value(row), 0);
+
+export const grossCents = (lines: readonly InvoiceLine[]): number =>
+  sumOf(lines, ({ netCents, vatCents }) => netCents + vatCents);
+
+/** What the member's own supplier bills and pays for. */
+export function supplierEnergy({ model, isVirtual }: BillingTerms, energy: Energy) {
+  if (model === 'community') return { importWh: 0, exportWh: 0 };
+  const { importWh, exportWh, receivedWh, suppliedWh } = energy;
+  return isVirtual
+    ? { importWh, exportWh }
+    : { importWh: importWh - receivedWh, exportWh: exportWh - suppliedWh };
+}

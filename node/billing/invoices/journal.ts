@@ -1,0 +1,102 @@
+/**
+ * The books: an append-only journal in `DIR/journal/`. One rename creates an entry whole and fails if its number is
+ * taken, so neither a crash nor a concurrent command can repeat or skip an invoice number.
+ */
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import * as z from 'zod';
+import { syncDirectory, writeFileAtomic } from '../../files/atomic-write.ts';
+import { MAX_BYTES, readTextFile } from '../../files/read-file.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import type { Issue } from './invoice.ts';
+import type { Payment } from './totals.ts';
+
+export interface BookedPayment extends Payment {
+  readonly account: string;
+  /** The invoice that it refers to, if known. */
+  readonly number: string | null;
+}
+
+export type Entry = Issue | { readonly kind: 'payments'; readonly payments: readonly BookedPayment[] };
+
+export interface Books {
+  readonly dir: string;
+  readonly entries: readonly Entry[];
+}
+
+const Stored = z.object({
+  format: z.literal('wattmesh-books'),
+  version: z.literal(1),
+  sha256: z.string(),
+  entry: z.unknown(),
+});
+
+const ENTRY_FILE = 'entry.json';
+const entryFolder = (dir: string, index: number): string =>
+  join(dir, 'journal', String(index + 1).padStart(6, '0'));
+const checksumOf = (entry: unknown): string =>
+  createHash('sha256').update(JSON.stringify(entry)).digest('hex');
+
+function readEntry(dir: string, index: number): Entry {
+  const path = join(entryFolder(dir, index), ENTRY_FILE);
+  try {
+    const { sha256, entry } = Stored.parse(JSON.parse(readTextFile(path, MAX_BYTES.records)));
+    if (checksumOf(entry) !== sha256) throw new Error('wrong checksum');
+    return entry as Entry;
+  } catch (cause) {
+    throw new WattmeshError({
+      code: 'BILLING_FILE',
+      message: `${path} is missing, edited or damaged`,
+      remedy: 'restore it from a backup; to change an invoice, use "billing close --revise"',
+      cause,
+    });
+  }
+}
+
+/** Empty books if `dir` has no journal. Throws BILLING_FILE. */
+export function readBooks(dir: string): Books {
+  const journal = join(dir, 'journal');
+  const names = existsSync(journal) ? readdirSync(journal).filter((name) => /^\d{6}$/.test(name)) : [];
+  return { dir, entries: names.map((_, index) => readEntry(dir, index)) };
+}
+
+/** Creates a folder whole or not at all. False if it exists. */
+export async function createFolder(
+  path: string,
+  fill: (staging: string) => void | Promise<void>,
+): Promise<boolean> {
+  const parent = dirname(path);
+  mkdirSync(parent, { recursive: true });
+  const staging = mkdtempSync(join(parent, '.closing-'));
+  try {
+    await fill(staging);
+    renameSync(staging, path);
+  } catch (error) {
+    rmSync(staging, { recursive: true, force: true });
+    if (existsSync(path)) return false;
+    throw error;
+  }
+  syncDirectory(parent);
+  return true;
+}
+
+/** Throws BILLING_PENDING if the journal grew after `books` was read. */
+export async function appendEntry({ dir, entries }: Books, entry: Entry): Promise<Books> {
+  const text = `${JSON.stringify({ format: 'wattmesh-books', version: 1, sha256: checksumOf(entry), entry })}\n`;
+  const isNew = await createFolder(entryFolder(dir, entries.length), (staging) =>
+    writeFileAtomic(join(staging, ENTRY_FILE), text, { mode: 0o600 }),
+  );
+  if (!isNew) {
+    throw new WattmeshError({
+      code: 'BILLING_PENDING',
+      message: `another command changed the books in ${dir}; this one booked nothing`,
+      remedy: 'repeat the command',
+    });
+  }
+  syncDirectory(dir);
+  return { dir, entries: [...entries, entry] };
+}
+
+export const issuesOf = ({ entries }: Books, month?: string): Issue[] =>
+  entries.filter((entry): entry is Issue => entry.kind === 'issue' && (month ?? entry.month) === entry.month);

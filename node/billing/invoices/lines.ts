@@ -1,0 +1,119 @@
+/** Prices a member's totals under the billing terms. Each line and its VAT are rounded to cents. */
+import { BPS_ONE } from '../../protocol/units.ts';
+import { NANO_PER_CENT } from '../cents.ts';
+import { grossCents, type Invoice, type InvoiceLine, sumOf } from './invoice.ts';
+import type { BillingTerms } from './terms.ts';
+import type { Item, ItemKind, MemberTotals } from './totals.ts';
+
+/** Rounds halves away from zero, as on paper, so a credit mirrors the same charge. */
+export function divideRounded(value: bigint, divisor: bigint): number {
+  const size = (2n * (value < 0n ? -value : value) + divisor) / (2n * divisor);
+  return Number(value < 0n ? -size : size);
+}
+
+const toCents = (nanoEur: bigint): number => divideRounded(nanoEur, NANO_PER_CENT);
+
+const SUPPLIER_KINDS: readonly ItemKind[] = ['grid-import', 'grid-export', 'sharing-charges'];
+const isSale = (kind: ItemKind): boolean => kind === 'supplied' || kind === 'grid-export';
+
+function amountLine(kind: InvoiceLine['kind'], netCents: number, vatBps: number): InvoiceLine {
+  const vatCents = divideRounded(BigInt(netCents) * BigInt(vatBps), BigInt(BPS_ONE));
+  return { kind, energyWh: 0, priceMicroEurPerKwh: null, isMean: false, netCents, vatBps, vatCents };
+}
+
+function itemLine({ kind, energyWh, netNanoEur }: Item, vatBps: number): InvoiceLine {
+  const line = amountLine(kind, toCents(netNanoEur), vatBps);
+  if (energyWh === 0) return line;
+  const value = isSale(kind) ? -netNanoEur : netNanoEur;
+  return {
+    ...line,
+    energyWh,
+    priceMicroEurPerKwh: divideRounded(value, BigInt(energyWh)),
+    isMean: value % BigInt(energyWh) !== 0n,
+  };
+}
+
+/** Shared energy at the fixed prices, if there are any. One Wh at one microEUR/kWh is one nanoEUR. */
+function repriced(item: Item, { prices, isVirtual }: BillingTerms): Item[] {
+  if (item.kind !== 'received' && item.kind !== 'supplied') return [item];
+  if (prices === null) return isVirtual ? [] : [item];
+  const price = item.kind === 'received' ? prices.buyMicroEurPerKwh : -prices.sellMicroEurPerKwh;
+  return [{ ...item, netNanoEur: BigInt(item.energyWh) * BigInt(price) }];
+}
+
+interface MemberTerms {
+  /** Billed days, and days of the month. */
+  readonly days: number;
+  readonly monthDays: number;
+  readonly supplyVatBps: number;
+  readonly incentiveCents: number;
+}
+
+export function linesOf(totals: MemberTotals, terms: BillingTerms, own: MemberTerms): InvoiceLine[] {
+  const usualVatBps = ({ kind, netNanoEur }: Item): number => {
+    if (isSale(kind) || (kind === 'trades' && netNanoEur < 0n)) return own.supplyVatBps;
+    return kind === 'received' || kind === 'trades' ? terms.vatBps : 0;
+  };
+  const feeCents = divideRounded(BigInt(terms.feeCents) * BigInt(own.days), BigInt(own.monthDays));
+  return [
+    ...totals.items
+      .filter(({ kind }) => terms.model === 'community' || !SUPPLIER_KINDS.includes(kind))
+      .flatMap((item) => repriced(item, terms))
+      .map((item) => itemLine(item, item.vatBps ?? usualVatBps(item))),
+    amountLine('fee', feeCents, terms.feeVatBps),
+    amountLine('incentive', -own.incentiveCents, 0),
+  ].filter(
+    ({ netCents, energyWh, kind }) => netCents !== 0 || (energyWh !== 0 && kind !== 'sharing-charges'),
+  );
+}
+
+/** Stand-alone cost, less the supplier's remaining bill and this month's lines. */
+export function savingOf(
+  totals: MemberTotals,
+  terms: BillingTerms,
+  lines: readonly InvoiceLine[],
+): Invoice['saving'] {
+  if (totals.standAloneNanoEur === null) return null;
+  const standAloneCents = toCents(totals.standAloneNanoEur);
+  const restNanoEur = totals.items
+    .filter(({ kind }) => terms.model === 'own-suppliers' && SUPPLIER_KINDS.includes(kind))
+    .reduce(
+      (sum, { netNanoEur, vatBps = 0 }) => sum + (netNanoEur * BigInt(BPS_ONE + vatBps)) / BigInt(BPS_ONE),
+      0n,
+    );
+  const supplierCents = terms.isVirtual ? standAloneCents : toCents(restNanoEur);
+  return { standAloneCents, supplierCents, cents: standAloneCents - supplierCents - grossCents(lines) };
+}
+
+/** Cancels earlier lines, with one line per VAT rate. */
+export function deductionsOf(earlier: readonly InvoiceLine[]): InvoiceLine[] {
+  return [...new Set(earlier.map(({ vatBps }) => vatBps))].map((vatBps) => {
+    const lines = earlier.filter((line) => line.vatBps === vatBps);
+    return {
+      ...amountLine('invoiced', 0 - sumOf(lines, ({ netCents }) => netCents), vatBps),
+      vatCents: 0 - sumOf(lines, ({ vatCents }) => vatCents),
+    };
+  });
+}
+
+/**
+ * Divides Italy's incentive in proportion to the members' estimated parts, after the community's share. `paidCents` is
+ * GSE's payment, if known. Rounding the running total leaves no remainder.
+ */
+export function divideIncentive(
+  members: readonly MemberTotals[],
+  keptBps: number,
+  paidCents: number | undefined,
+) {
+  const total = members.reduce((sum, { incentiveNanoEur = 0n }) => sum + incentiveNanoEur, 0n);
+  const cents = paidCents ?? toCents(total);
+  const divided = BigInt(divideRounded(BigInt(cents) * BigInt(BPS_ONE - keptBps), BigInt(BPS_ONE)));
+  let [weight, given] = [0n, 0];
+  const byMember = members.map(({ incentiveNanoEur = 0n }) => {
+    weight += incentiveNanoEur;
+    const own = (total === 0n ? 0 : divideRounded(divided * weight, total)) - given;
+    given += own;
+    return own;
+  });
+  return { whole: { cents, isEstimate: paidCents === undefined }, byMember };
+}

@@ -1,0 +1,52 @@
+/** The terms under which a month is billed. The books keep them, so that a revision uses the prices of its month. */
+import type { CommunityFile } from '../../community/file/schema.ts';
+import { percentToBps, toMicro } from '../../tariffs/bands.ts';
+
+export interface BillingTerms
+  extends Pick<CommunityFile, 'tariff' | 'stepMinutes' | 'timeZone' | 'currency'> {
+  readonly model: 'own-suppliers' | 'community';
+  /** Italy: suppliers bill all energy, shared or not, so shared energy has no price unless one is fixed. */
+  readonly isVirtual: boolean;
+  /** Null: the pool price. */
+  readonly prices: { readonly buyMicroEurPerKwh: number; readonly sellMicroEurPerKwh: number } | null;
+  readonly feeCents: number;
+  readonly vatBps: number;
+  readonly feeVatBps: number;
+  /** The community's part of Italy's incentive. Null: the incentive is not on the invoices. */
+  readonly incentiveKeptBps: number | null;
+}
+
+export function billingTermsOf(file: CommunityFile): BillingTerms {
+  const { tariff, stepMinutes, timeZone, currency, billing = {} } = file;
+  const { model = 'community', buyPerKwh, sellPerKwh, vatPercent, feeVatPercent = vatPercent } = billing;
+  return {
+    tariff,
+    stepMinutes,
+    timeZone,
+    currency,
+    model,
+    isVirtual: model === 'own-suppliers' && tariff.incentive !== undefined,
+    prices:
+      buyPerKwh === undefined
+        ? null
+        : { buyMicroEurPerKwh: toMicro(buyPerKwh), sellMicroEurPerKwh: toMicro(sellPerKwh) },
+    feeCents: Math.round((billing.feePerMonth ?? 0) * 100),
+    vatBps: percentToBps(vatPercent),
+    feeVatBps: percentToBps(feeVatPercent),
+    incentiveKeptBps: billing.incentive ? percentToBps(billing.incentive.communityPercent) : null,
+  };
+}
+
+/** What the operator should know about the billing section before invoices go out. */
+export function termsWarnings({ billing = {}, tariff }: CommunityFile): string[] {
+  const { model, issuer = {}, incentive } = billing;
+  const missing = (['address', 'iban'] as const).filter((key) => issuer[key] === undefined);
+  return [
+    model === undefined &&
+      'billing.model is not set, so the invoices cover all energy. If members keep their own suppliers they would pay twice: set billing: { model: "own-suppliers" }, or "community" to confirm',
+    missing.length > 0 && `the invoices lack the issuer's ${missing.join(' and ')}: add billing.issuer`,
+    tariff.incentive !== undefined &&
+      incentive === undefined &&
+      "Italy's incentive is not on the invoices: add billing.incentive to divide it among the members",
+  ].filter((warning) => warning !== false);
+}

@@ -1,0 +1,82 @@
+/** A month's settled totals: the input of invoices, from files or from a chain. */
+
+/**
+ * - `received`, `supplied`: energy allocated by the key, at the pool price. Fixed prices replace its value.
+ * - `grid-import`, `grid-export`, `sharing-charges`: the rest, at the tariff. Under `own-suppliers` they count towards the
+ *   saving but are not invoiced.
+ * - `trades`: delivered traded energy x (trade price - pool price).
+ */
+export type ItemKind =
+  | 'received'
+  | 'supplied'
+  | 'grid-import'
+  | 'grid-export'
+  | 'sharing-charges'
+  | 'trades'
+  | 'rewards'
+  | 'penalties'
+  | 'relief'
+  | 'refund';
+
+export interface Item {
+  readonly kind: ItemKind;
+  /** 0 for an amount without a quantity. */
+  readonly energyWh: number;
+  /** Before VAT. Charges to the member are positive, credits negative. */
+  readonly netNanoEur: bigint;
+  /** The tariff's rate. Default: the billing section's for `received`, `trades` and `supplied`, otherwise none. */
+  readonly vatBps?: number;
+}
+
+export interface Energy {
+  readonly importWh: number;
+  readonly exportWh: number;
+  /** The parts of import and export that were shared. */
+  readonly receivedWh: number;
+  readonly suppliedWh: number;
+}
+
+/** Money that moved between a member and the community. */
+export interface Payment {
+  /** Unique per bank transaction. A payment whose id is in the books is not booked again. */
+  readonly id: string;
+  /** YYYY-MM-DD. */
+  readonly date: string;
+  /** Received from the member; negative if paid to it or returned. */
+  readonly cents: number;
+}
+
+export interface MemberTotals extends Energy {
+  /** As in the community file, which supplies the address and bank details. */
+  readonly name: string;
+  /** Such as p-0003. */
+  readonly member: string;
+  /** The part of the month in which it was a member, UTC ms; the end is exclusive. */
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** Default: the member's `meter` in the community file. */
+  readonly meters?: readonly string[];
+  readonly items: readonly Item[];
+  /** The cost of the same metered energy with no community, VAT included. Null if unknown. */
+  readonly standAloneNanoEur: bigint | null;
+  /** The member's part of Italy's estimated incentive, before the community's share is deducted. */
+  readonly incentiveNanoEur?: bigint;
+  /** One entry per local day from `fromMs` on, for the chart. May be empty. */
+  readonly days: readonly Energy[];
+  /** Null if every step was measured. `energyWh` is the import and export that was assumed. */
+  readonly estimate: { method: 'similar-days' | 'zero' | 'chain'; steps: number; energyWh: number } | null;
+  /** Whether the shared energy is the grid operator's own allocation. */
+  readonly isAllocated?: boolean;
+  /** Owed by the member before its first invoice. Ignored once the books hold an invoice for it. */
+  readonly openingCents?: number;
+  /** Payments recorded outside the books, as on a chain. */
+  readonly payments?: readonly Payment[];
+}
+
+export interface PeriodTotals {
+  /** YYYY-MM. */
+  readonly month: string;
+  /** Identifies the inputs, in hex. Printed in full on every invoice. */
+  readonly root: string;
+  readonly members: readonly MemberTotals[];
+}

@@ -1,0 +1,121 @@
+/** The `billing` section of a community file, and the keys of a member that only billing reads. */
+import * as z from 'zod';
+import { amount, issueReporter, label, localDate } from './fields.ts';
+
+export const LANGUAGES = ['en', 'de', 'it'] as const;
+export type Language = (typeof LANGUAGES)[number];
+
+const hasDecimals = (digits: number) => (value: number) => Number(value.toFixed(digits)) === value;
+
+const price = z
+  .number()
+  .min(0)
+  .max(10, 'the highest supported price is 10 per kWh; write 12 cents as 0.12')
+  .refine(hasDecimals(6), 'has more than six decimals; round it');
+const money = amount.refine(hasDecimals(2), 'has more than two decimals; round it to cents');
+const vatPercent = z
+  .number()
+  .min(0)
+  .max(100)
+  .refine((vat) => vat === 0 || vat >= 1, 'is a fraction; write 20 % as 20, not as 0.2')
+  .refine(hasDecimals(2), 'has more than two decimals; round it');
+const address = z.union([label, z.array(label).min(1).max(5)]);
+const language = z.enum(LANGUAGES);
+/** Check digits are verified when billing, so that one wrong number stops nobody else's invoice. */
+const iban = z.string().max(64);
+const bic = z
+  .string()
+  .regex(
+    /^[A-Z0-9]{4}[A-Z]{2}[A-Z0-9]{2}(?:[A-Z0-9]{3})?$/,
+    'is not a BIC; write its 8 or 11 capitals and digits',
+  );
+
+const Issuer = z
+  .strictObject({
+    name: label.describe("Legal name and account holder; default: the community's name."),
+    address: address.describe('Postal address: one line, or a list of lines.'),
+    vatId: label.describe('VAT or tax number.'),
+    email: label.describe('Printed on invoices, and the sender of "billing send".'),
+    iban: iban.describe("The community's bank account."),
+    bic: bic.describe('BIC of that account.'),
+    creditorId: label.describe('SEPA creditor identifier; needed for direct debits.'),
+  })
+  .partial();
+
+const Incentive = z.strictObject({
+  communityPercent: z
+    .number()
+    .min(0)
+    .max(100)
+    .describe('Part that the community keeps. tariff.incentive.producersPercent divides the rest.'),
+  paid: z
+    .record(z.string().regex(/^\d{4}-(?:0[1-9]|1[0-2])$/), money)
+    .optional()
+    .describe('What GSE paid, by month: {"2027-03": 84.12}. Other months use an estimate.'),
+});
+
+const Smtp = z.strictObject({
+  host: label.describe('Name of the mail server.'),
+  port: z.int().min(1).max(65_535).optional().describe('Default 587; 465 uses TLS from the start.'),
+  user: label.optional().describe('Login. The password comes from WATTMESH_SMTP_PASSWORD.'),
+});
+
+export const BillingSection = z
+  .strictObject({
+    model: z
+      .enum(['own-suppliers', 'community'])
+      .describe('Who bills the energy that is not shared. Default: community, with a warning.'),
+    buyPerKwh: price.describe('Price of energy received from members, before VAT; default: the pool price.'),
+    sellPerKwh: price.describe('Paid for energy supplied to members, before VAT; default: the pool price.'),
+    feePerMonth: money.describe('Fee per member, before VAT; pro rata by days in a part month.'),
+    vatPercent: vatPercent.describe('VAT on received energy and on the fee; default 0.'),
+    feeVatPercent: vatPercent.describe('VAT on the fee, if it differs.'),
+    incentive: Incentive.describe("Credits Italy's incentive on the invoices: {communityPercent: 10}."),
+    language: language.describe('Language of invoices and mails; default en.'),
+    dueDays: z.int().min(1).max(365).describe('Days from the issue date to the due date; default 14.'),
+    note: z.string().max(1000).describe('Text at the end of every invoice, such as a VAT exemption.'),
+    issuer: Issuer.describe('Who issues the invoices.'),
+    smtp: Smtp.describe('Mail server for "billing send".'),
+  })
+  .partial()
+  .superRefine(({ buyPerKwh, sellPerKwh }, context) => {
+    if ((buyPerKwh === undefined) === (sellPerKwh === undefined)) return;
+    const [given, other] =
+      buyPerKwh === undefined ? ['sellPerKwh', 'buyPerKwh'] : ['buyPerKwh', 'sellPerKwh'];
+    issueReporter(context)([given], `needs ${other}`, 'set both prices, or neither for the pool price');
+  });
+export type BillingSection = z.infer<typeof BillingSection>;
+
+const Mandate = z.strictObject({
+  id: z
+    .string()
+    .regex(
+      /^[A-Za-z0-9+?/:().,'-]{1,35}$/,
+      "is not a mandate reference; use up to 35 letters, digits and +?/:().,'-",
+    )
+    .describe('Mandate reference.'),
+  signed: localDate.describe('Day of the signature, such as "2027-01-15".'),
+});
+
+export const MemberBilling = z
+  .strictObject({
+    account: label.describe('Key in the books; default: the name. Set it to the old name after renaming.'),
+    meter: z.union([label, z.array(label).min(1)]).describe("Id in the grid operator's files, or several."),
+    joined: localDate.describe('First billed day, such as "2027-03-15".'),
+    left: localDate.describe('Last billed day, inclusive.'),
+    address: address.describe('Postal address: one line, or a list of lines.'),
+    email: label.describe('Where "billing send" mails the invoice.'),
+    language: language.describe('Overrides billing.language.'),
+    iban: iban.describe('Account for payouts and, with a mandate, for direct debits.'),
+    mandate: Mandate.describe('SEPA direct-debit mandate: {id: "M-17", signed: "2027-01-15"}.'),
+    vatId: label.describe('VAT or tax number, printed on the invoice.'),
+    vatPercent: vatPercent.describe('VAT on the energy that this member supplies; default 0.'),
+  })
+  .partial();
+
+/** Meter ids are compared without spaces and case. */
+export const meterKey = (id: string): string => id.replace(/\s/g, '').toUpperCase();
+
+/** The key under which the books hold a member's balance. */
+export const accountKey = ({ account, name }: { account?: string | undefined; name: string }): string =>
+  (account ?? name).normalize().trim();
