@@ -213,7 +213,7 @@ export function convert(
       conversion,
     );
     if (intervals.length === 0) throw refusal('has no readings', 'export a period that has data');
-    return { series: seriesOf(intervals), unit };
+    return { series: { ...seriesOf(intervals), estimated: column.estimated }, unit };
   }
   if (conversion.cumulative === undefined) notify(`"${column.name}" is read as a cumulative register`);
   const readings = registerReadings(column, scale);

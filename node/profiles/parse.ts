@@ -3,13 +3,14 @@ import { basename } from 'node:path';
 import { findTable, type Table } from '../tables/layout.ts';
 import { readNumbers } from '../tables/numbers.ts';
 import { readDataFile } from '../tables/read.ts';
-import { listOf, TableError, wordsOf } from '../tables/table.ts';
+import { type Cell, listOf, TableError, wordsOf } from '../tables/table.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { matchRole, meterNamedIn, type Role, roleNamedIn } from './headings.ts';
 import { greenButtonGrid } from './layouts/green-button.ts';
 import { detectLayout, GREEN_BUTTON, type Layout } from './layouts/layouts.ts';
 import { dayRowsToTimes, splitCellUnits } from './layouts/reshape.ts';
 import { groupRows, type RowGroup } from './row-groups.ts';
+import { joinPeriods, type Period } from './series.ts';
 import type { ParseOptions } from './source.ts';
 import { readTimeline, type Timeline } from './timeline.ts';
 import { type ProfileUnit, unitNamedIn } from './units.ts';
@@ -32,6 +33,7 @@ export interface Column {
   readonly timeline: Timeline;
   /** In the order of the timeline, NaN where missing. A faulty column fails only when it is used. */
   readonly values: Float64Array | TableError;
+  readonly estimated: readonly Period[];
 }
 
 export interface ProfileFile {
@@ -39,6 +41,8 @@ export interface ProfileFile {
   readonly layout: Layout;
   readonly format: string;
   readonly headerLine: number;
+  /** Of all columns, including empty ones. */
+  readonly headings: readonly string[];
   readonly columns: readonly Column[];
   readonly notices: readonly string[];
 }
@@ -60,6 +64,24 @@ function readValues(
     if (error instanceof TableError) return error;
     throw error;
   }
+}
+
+/** Of several columns of values, each may have its quality mark beside it. Otherwise a mark applies to its row. */
+function estimatedPeriods(
+  { rows }: Table,
+  column: number,
+  valueColumns: readonly number[],
+  timeline: Timeline,
+): Period[] {
+  const isMark = (cell: Cell | undefined) => typeof cell === 'string' && ESTIMATED.test(cell);
+  const hasOwnMark = valueColumns.length > 1 && !valueColumns.includes(column + 1);
+  const periods: Period[] = [];
+  for (const [i, index] of timeline.rowIndex.entries()) {
+    const { cells } = rows[index]!;
+    if (hasOwnMark ? isMark(cells[column + 1]) : cells.some(isMark))
+      periods.push({ startMs: timeline.startMs[i]!, endMs: timeline.endMs[i]! });
+  }
+  return joinPeriods(periods);
 }
 
 function describe(
@@ -143,6 +165,7 @@ export function parseProfile(path: string, options: ParseOptions, timeZone: stri
           isSigned,
           timeline,
           values,
+          estimated: estimatedPeriods(part, index, valueColumns, timeline),
         },
       ];
     });
@@ -166,5 +189,13 @@ export function parseProfile(path: string, options: ParseOptions, timeZone: stri
       ? [`rows of totals or remarks skipped: ${skippedLines.length}, from line ${skippedLines[0]}`]
       : []),
   ];
-  return { path, layout, format: table.description, headerLine: table.headerLine, columns, notices };
+  return {
+    path,
+    layout,
+    format: table.description,
+    headerLine: table.headerLine,
+    headings: table.names,
+    columns,
+    notices,
+  };
 }

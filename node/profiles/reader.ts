@@ -5,6 +5,7 @@ import { isTimeZone } from '../time/time-zone.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { getOrInsert } from '../util/maps.ts';
 import { HOUR_MS } from '../util/time.ts';
+import { type Allocation, mergeAllocations, readAllocation } from './allocation.ts';
 import { convert } from './convert.ts';
 import type { Role } from './headings.ts';
 import { findChannel, findMeters } from './meters.ts';
@@ -45,6 +46,15 @@ export interface Meter {
   /** Whether the file states the id, as opposed to a heading suggesting it. */
   readonly isStated: boolean;
   readonly channels: Partial<Record<Channel, MeterChannel>>;
+  /** Undefined unless the file has columns for the grid operator's allocation. */
+  readonly allocation?: Allocation | undefined;
+}
+
+interface ChannelReading {
+  readonly series: Series;
+  readonly meter: string;
+  readonly allocation: Allocation | undefined;
+  readonly notices: string[];
 }
 
 interface Part {
@@ -86,15 +96,22 @@ export class ProfileReader {
     this.#options = options;
   }
 
-  /** One channel of one meter. `kwp` scales units per kWp only. */
-  series(source: ProfileSource, channel: Channel, kwp?: number): { series: Series; notices: string[] } {
+  /** One channel of one meter, and its stated number or ''. `kwp` scales units per kWp only. */
+  series(source: ProfileSource, channel: Channel, kwp?: number): ChannelReading {
     const parts = this.#open(source).map((file) => ({
       file,
       columns: this.#within(file.path, () => findChannel(file, source, channel)),
     }));
     const notices = new Set<string>();
     const { series } = this.#read(parts, source, channel, kwp, notices);
-    return { series, notices: [...notices] };
+    const allocation = mergeAllocations(
+      parts.map(({ file, columns: [column] }) =>
+        this.#within(file.path, () =>
+          column!.role === 'export' ? readAllocation(file, undefined, column) : readAllocation(file, column),
+        ),
+      ),
+    );
+    return { series, meter: parts[0]!.columns[0]!.meter, allocation, notices: [...notices] };
   }
 
   /** Every meter that the source selects. Units per kWp are read for 1 kWp. */
@@ -114,7 +131,14 @@ export class ProfileReader {
         if (parts.length > 0) channels[channel] = this.#read(parts, source, channel, 1, notices);
         for (const column of parts.flatMap(({ columns }) => columns)) used.add(column);
       }
-      return { id, isStated: id !== '' && [...used].some(({ meter }) => meter === id), channels };
+      const allocation = mergeAllocations(
+        files.map(({ file, found }) =>
+          this.#within(file.path, () =>
+            readAllocation(file, found.get(id)?.import[0], found.get(id)?.export[0]),
+          ),
+        ),
+      );
+      return { id, isStated: id !== '' && [...used].some(({ meter }) => meter === id), channels, allocation };
     });
     for (const { file } of files) {
       const unused = file.columns.filter((column) => !used.has(column)).map(({ name }) => name);

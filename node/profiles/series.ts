@@ -20,6 +20,8 @@ export interface Series {
   readonly wh: Float64Array;
   /** Periods between distant register readings: the total is measured, its distribution is not. */
   readonly interpolated: readonly Period[];
+  /** Intervals whose values the grid operator marks as its own estimates. */
+  readonly estimated?: readonly Period[];
 }
 
 export const isoTime = (utcMs: number): string => new Date(utcMs).toISOString().replace('.000Z', 'Z');
@@ -53,6 +55,38 @@ export function gapsOf({ startMs, endMs }: Series): Period[] {
     if (endMs[i - 1]! < startMs[i]!) gaps.push({ startMs: endMs[i - 1]!, endMs: startMs[i]! });
   }
   return gaps;
+}
+
+/** The parts of a period without a reading, including those before the first reading and after the last. */
+export function missingIn(series: Series, { startMs, endMs }: Period): Period[] {
+  const covered = periodOf(series);
+  return [{ startMs, endMs: covered.startMs }, ...gapsOf(series), { startMs: covered.endMs, endMs }]
+    .map((gap) => ({ startMs: Math.max(startMs, gap.startMs), endMs: Math.min(endMs, gap.endMs) }))
+    .filter((gap) => gap.startMs < gap.endMs);
+}
+
+/** The intervals that overlap a period, uncut; undefined if there is none. */
+export function sliceSeries(series: Series, period: Period): Series | undefined {
+  const { startMs, endMs, wh } = series;
+  const from = partitionPoint(0, wh.length, (i) => endMs[i]! <= period.startMs);
+  const to = partitionPoint(0, wh.length, (i) => startMs[i]! < period.endMs);
+  if (to <= from) return undefined;
+  return {
+    ...series,
+    startMs: startMs.subarray(from, to),
+    endMs: endMs.subarray(from, to),
+    wh: wh.subarray(from, to),
+  };
+}
+
+/** Sorts periods and joins those that touch. */
+export function joinPeriods(periods: readonly Period[]): Period[] {
+  const joined: Period[] = [];
+  for (const { startMs, endMs } of periods.toSorted((a, b) => a.startMs - b.startMs)) {
+    const open = startMs <= (joined.at(-1)?.endMs ?? Number.NEGATIVE_INFINITY) ? joined.pop() : undefined;
+    joined.push({ startMs: open?.startMs ?? startMs, endMs: Math.max(endMs, open?.endMs ?? endMs) });
+  }
+  return joined;
 }
 
 /** Interval lengths with their counts, the most frequent first. */
@@ -94,10 +128,13 @@ export function combine(parts: readonly Series[], join: (wh: (number | null)[]) 
     });
     if (values.some((wh) => wh !== null)) intervals.push({ startMs, endMs, wh: join(values) });
   }
-  return seriesOf(
-    intervals,
-    parts.flatMap(({ interpolated }) => interpolated),
-  );
+  return {
+    ...seriesOf(
+      intervals,
+      parts.flatMap(({ interpolated }) => interpolated),
+    ),
+    estimated: joinPeriods(parts.flatMap(({ estimated = [] }) => estimated)),
+  };
 }
 
 export const sumSeries = (parts: readonly Series[]): Series =>
@@ -121,5 +158,11 @@ export function mergeSeries(parts: readonly Series[]): {
     if (Math.max(...known) - Math.min(...known) > 1) conflicts++;
     return known.at(-1)!;
   });
-  return { series, overlaps, conflicts };
+  // An estimate that a later download covers has been replaced, or is marked there again.
+  const estimated = oldestFirst.flatMap((part, i) =>
+    oldestFirst
+      .slice(i + 1)
+      .reduce((left, later) => left.flatMap((period) => missingIn(later, period)), part.estimated ?? []),
+  );
+  return { series: { ...series, estimated: joinPeriods(estimated) }, overlaps, conflicts };
 }

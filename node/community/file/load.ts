@@ -2,6 +2,7 @@
 
 import { dirname, resolve } from 'node:path';
 import type { HomeModel } from '../../household/model.ts';
+import { findingText } from '../../profiles/plausibility.ts';
 import { FILL_RULE, resample } from '../../profiles/resample.ts';
 import { periodOf } from '../../profiles/series.ts';
 import { listOf } from '../../tables/table.ts';
@@ -10,7 +11,7 @@ import { usageError } from '../../util/usage-error.ts';
 import type { Home } from '../community.ts';
 import { climateShiftMs, isInFittedClimate } from '../fitted-climate.ts';
 import { placeOf, statedLocation } from './homes.ts';
-import { type Measurement, readMeasurements, type Warn } from './measurements.ts';
+import { checkMeasurements, type Measurement, readMeasurements, type Warn } from './measurements.ts';
 import { type ChannelEnergy, resolveMember } from './member-model.ts';
 import { type Coverage, type StepGrid, stepGridOf } from './period.ts';
 import type { LoadedCommunity } from './plan.ts';
@@ -91,6 +92,13 @@ export function loadCommunity(path: string, run: RunOptions = {}): LoadedCommuni
     climateShiftMs: climateShiftMs(placeOf(file)),
     series: { startMs, stepMs, ...(hours && weatherSeries(source, hours, grid, warn)) },
   };
+  for (const finding of checkMeasurements(source, measurements, {
+    startMs,
+    endMs: startMs + steps * stepMs,
+  })) {
+    // A study raises a stated connection that is too small, with a warning of its own.
+    if (finding.kind !== 'beyond-connection' || finding.severity !== 'error') warn(findingText(finding));
+  }
   const energy = energyByMember(measurements, grid, warn);
   const members = file.members.map((_, i) =>
     resolveMember({ source, grid, site, warn }, i, energy.get(i) ?? {}),

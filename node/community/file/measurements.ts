@@ -1,8 +1,11 @@
 /** Reads the data files that the members of a community file name. */
 import { dirname } from 'node:path';
+import type { Allocation } from '../../profiles/allocation.ts';
+import { checkPlausibility, type Finding } from '../../profiles/plausibility.ts';
 import { ProfileReader } from '../../profiles/reader.ts';
-import { CHANNELS, type Channel, type Series } from '../../profiles/series.ts';
+import { CHANNELS, type Channel, type Period, type Series } from '../../profiles/series.ts';
 import { WattmeshError } from '../../util/errors.ts';
+import { fromKilo } from './homes.ts';
 import type { CommunitySource } from './read.ts';
 
 export interface Measurement {
@@ -11,6 +14,9 @@ export interface Measurement {
   /** Member, channel and file, for messages. */
   readonly name: string;
   readonly series: Series;
+  /** The meter's number as its file states it, or ''. */
+  readonly meter: string;
+  readonly allocation: Allocation | undefined;
 }
 
 export type Warn = (warning: string) => void;
@@ -36,11 +42,33 @@ export function readMeasurements(source: CommunitySource, warn: Warn): Measureme
       const given = entry[channel];
       const file = given?.file;
       if (file === undefined) return [];
-      const { series, notices } = readAt(source, ['members', member, channel], () =>
+      const { notices, ...reading } = readAt(source, ['members', member, channel], () =>
         reader.series({ ...given, file }, channel, channel === 'pv' ? entry.pv?.kwp : undefined),
       );
       for (const notice of notices) warn(notice);
-      return { member, channel, name: `${channel} of "${entry.name}" (${[file].flat().join(', ')})`, series };
+      return {
+        member,
+        channel,
+        name: `${channel} of "${entry.name}" (${[file].flat().join(', ')})`,
+        ...reading,
+      };
     }),
   );
+}
+
+/** Checks the measurements against each other and against the members' connections. */
+export function checkMeasurements(
+  { file }: CommunitySource,
+  measurements: readonly Measurement[],
+  period?: Period,
+): Finding[] {
+  const members = file.members.map(({ name, connectionKw, battery }, index) => ({
+    name,
+    connectionW: connectionKw === undefined ? undefined : fromKilo(connectionKw),
+    hasBattery: battery !== undefined,
+    flows: Object.fromEntries(
+      measurements.filter(({ member }) => member === index).map(({ channel, series }) => [channel, series]),
+    ),
+  }));
+  return checkPlausibility(members, file.timeZone, period);
 }

@@ -5,6 +5,14 @@ import type { RoleRules } from '../headings.ts';
 import type { ProfileUnit } from '../units.ts';
 import { datadisHours, edaColumns, periodColumnsToRows } from './reshape.ts';
 
+/** Patterns for the words of a heading. */
+export interface AllocationRules {
+  /** Energy that the community covered: received by a consumer, or supplied by a producer. */
+  readonly shared: RegExp;
+  /** Generation and the surplus that the community left of it. For each interval, the first pair with values counts. */
+  readonly surplus: readonly (readonly [generation: RegExp, surplus: RegExp])[];
+}
+
 export interface Layout {
   readonly name: string;
   /** Rewrites the file as one header and a row per time. */
@@ -17,6 +25,7 @@ export interface Layout {
   readonly roles?: RoleRules;
   /** Finds the meter's number in a heading, a title or the file name. */
   readonly meter?: RegExp;
+  readonly allocation?: AllocationRules;
   /** All registers of one direction add up. */
   readonly summed?: true;
   /** Rows are state changes of one home's sensors: a value holds until the next row. */
@@ -82,6 +91,10 @@ const LAYOUTS: readonly (Layout & { readonly header: RegExp })[] = [
       ['import', /^(?:gemessener )?verbrauch/],
       ['export', /^(?:gemessene )?einspeisung|^gemessene menge/],
     ],
+    allocation: {
+      shared: /^eigendeckung (?:teilnehmer )?kwh$/,
+      surplus: [[/^(?:gemessene )?einspeisung/, /^gemeinschaftsuberschuss kwh$/]],
+    },
   },
   {
     name: 'Wiener Netze',
@@ -100,9 +113,17 @@ const LAYOUTS: readonly (Layout & { readonly header: RegExp })[] = [
     reshape: edaColumns,
     roles: [
       ['other', /^(?:total|mm)\b/],
+      // Reports from 2023 give a producer's total the heading of a consumer's.
+      ['export', /gesamte gemeinschaftliche erzeugung|\bgeneration gesamtverbrauch/],
       ['import', /gesamtverbrauch/],
-      ['export', /gesamte gemeinschaftliche erzeugung/],
     ],
+    allocation: {
+      shared: /eigendeckung gemeinschaftliche erzeugung/,
+      surplus: [
+        [/erzeugung lt messung entsprechend/, /restuberschuss/],
+        [/gesamte gemeinschaftliche erzeugung/, /gemeinschaftsuberschuss/],
+      ],
+    },
   },
   {
     name: 'ESB HDF',

@@ -59,11 +59,15 @@ function toWholeMinute(cell: Cell): Cell {
     : new Date(Math.round(ms / MINUTE_MS) * MINUTE_MS).toISOString().slice(0, 16);
 }
 
-/** Joins the two of EDA's header rows that identify a column. */
+/** Joins EDA's header rows that identify a column. The direction is added only where the heading contradicts it. */
 export function edaColumns(grid: Grid): Grid {
   const ids = rowNamed(grid, 'MeteringpointID');
   const codes = rowNamed(grid, 'Metercode');
-  const names = codes.cells.map((code, i) => (i === 0 ? 'start' : `${textAt(ids, i)} ${code}`));
+  const directions = grid.rows.find((row) => /^energy ?direction$/i.test(textAt(row, 0)));
+  const names = codes.cells.map((code, i) => {
+    const isProducer = directions?.cells[i] === 'GENERATION' && /^Gesamtverbrauch/.test(String(code));
+    return i === 0 ? 'start' : `${textAt(ids, i)} ${isProducer ? 'GENERATION ' : ''}${code}`;
+  });
   const rows = grid.rows
     .filter((row) => row.line > codes.line && /^\d/.test(textAt(row, 0)))
     .map(({ line, cells }) => ({ line, cells: cells.with(0, toWholeMinute(cells[0]!)) }));

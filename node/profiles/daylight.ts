@@ -1,0 +1,54 @@
+/** How energy is distributed over the local day, as evidence of solar generation. */
+import { offsetMsAt } from '../time/time-zone.ts';
+import { getOrInsert } from '../util/maps.ts';
+import { DAY_MS, HOUR_MS } from '../util/time.ts';
+
+/** Intervals with a value each; NaN where it is missing. */
+interface Readings {
+  readonly startMs: ArrayLike<number>;
+  readonly endMs: ArrayLike<number>;
+  readonly values: ArrayLike<number>;
+}
+
+/** Returns the local time of an instant. The offset is looked up once per day, so it may lag a clock change. */
+export function localClock(timeZone: string): (utcMs: number) => number {
+  const offsets = new Map<number, number>();
+  return (utcMs) =>
+    utcMs + getOrInsert(offsets, Math.floor(utcMs / DAY_MS), () => offsetMsAt(utcMs, timeZone));
+}
+
+export const timeOfDay = (wallMs: number): number => ((wallMs % DAY_MS) + DAY_MS) % DAY_MS;
+
+/** From 23:00 to 03:00 the sun is down in every season, wherever a zone's clock is within two hours of solar time. */
+export const isNightHour = (hour: number): boolean => hour >= 23 || hour < 3;
+
+/** The mean value in each local hour; NaN for an hour without readings. Intervals above an hour do not count. */
+function hourlyMeans({ startMs, endMs, values }: Readings, timeZone: string): number[] {
+  const local = localClock(timeZone);
+  const hours = Array.from({ length: 24 }, () => ({ sum: 0, count: 0 }));
+  for (let i = 0; i < values.length; i++) {
+    if (Number.isNaN(values[i]) || endMs[i]! - startMs[i]! > HOUR_MS) continue;
+    const hour = hours[Math.floor(timeOfDay(local(startMs[i]!)) / HOUR_MS)]!;
+    hour.sum += values[i]!;
+    hour.count++;
+  }
+  return hours.map(({ sum, count }) => sum / count);
+}
+
+const MIN_SUNNY_HOURS = 4;
+const MIN_HOURS = 20;
+
+/** Whether values of at least zero vanish at night and rise to a peak around noon. Needs about a day of readings. */
+export function followsSun(readings: Readings, timeZone: string): boolean {
+  const means = hourlyMeans(readings, timeZone);
+  const known = means.filter((mean) => !Number.isNaN(mean));
+  const peak = Math.max(...known);
+  if (known.length < MIN_HOURS || !(peak > 0)) return false;
+  const sum = (pick: (hour: number) => boolean) =>
+    means.reduce((total, mean, hour) => total + (pick(hour) ? mean || 0 : 0), 0);
+  return (
+    sum((hour) => hour >= 22 || hour < 4) < 0.01 * peak &&
+    sum((hour) => hour >= 9 && hour < 17) > 0.65 * sum(() => true) &&
+    known.filter((mean) => mean > 0.05 * peak).length >= MIN_SUNNY_HOURS
+  );
+}
