@@ -24,6 +24,7 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
     version: VERSION,
     startedMs,
     nowMs: Date.now,
+    clockOffset: node.peerClock.offset,
     core,
     store,
     get agent() {

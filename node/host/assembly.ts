@@ -6,6 +6,7 @@ import type { Logger } from '../log/logger.ts';
 import type { createHistory } from '../services/chain/history.ts';
 import type { OpenChain } from '../services/chain/open-chain.ts';
 import type { Repair } from '../services/chain/repair.ts';
+import type { PeerClock } from '../services/clock/peer-clock.ts';
 import type { LiveMember } from '../services/member/live-member.ts';
 import type { PeerSide } from './peer-handlers.ts';
 import type { Runtime } from './runtime.ts';
@@ -51,6 +52,7 @@ export interface LiveNode {
   readonly runtime: () => Runtime;
   side: PeerSide;
   clock: { skewMs: number };
+  peerClock: PeerClock;
   onTip: (notice: Extract<Notice, { type: 'tip' }>) => void;
 }
 

@@ -8,6 +8,7 @@ import { intentTopic } from '../protocol/negotiation-wire.ts';
 import { MAX_ZONES } from '../protocol/types.ts';
 import { MAX_ANSWER_BYTES, TOPICS, type Topic } from '../protocol/wire.ts';
 import { encodeOffer } from '../services/chain/genesis-offer.ts';
+import { TIME_PROTOCOL } from '../services/clock/peer-clock.ts';
 import { createIntentCheck } from '../services/member/intent-check.ts';
 import { NEGOTIATION, topicsOf } from '../services/member/live-member.ts';
 import { addressesKey } from '../storage/layout.ts';
@@ -45,6 +46,32 @@ function routeIntents(
   };
 }
 
+function handlersOf(node: LiveNode, onIntent: NetworkHandlers['onMessage']): NetworkHandlers {
+  const { side, peerClock } = node;
+  return {
+    ...side.handlers,
+    onPeerIntroduced(peerId, protocols) {
+      peerClock.onPeerIntroduced(peerId, protocols);
+      side.handlers.onPeerIntroduced?.(peerId, protocols);
+    },
+    onPeerDown(peerId) {
+      peerClock.onPeerDown(peerId);
+      side.handlers.onPeerDown(peerId);
+    },
+    onMessage(message) {
+      const { topic, messageId, from, bytes } = message;
+      if (!TOPICS.includes(topic as Topic)) onIntent(message);
+      else node.runtime().dispatch({ type: 'gossip', topic: topic as Topic, messageId, from, bytes });
+    },
+    async onRequest(request) {
+      const { protocol, from, bytes } = request;
+      if (protocol === TIME_PROTOCOL.name) return peerClock.respond();
+      if (protocol === NEGOTIATION.name) return node.member.onFrame(from, bytes);
+      return side.handlers.onRequest(request);
+    },
+  };
+}
+
 export async function createPeerNetwork(
   node: LiveNode,
   identity: { privateKey: Uint8Array; peerId: string },
@@ -71,7 +98,7 @@ export async function createPeerNetwork(
       topics: [...node.side.options.topics, ...ownTopics, ...forwardedTopics],
       forwardedTopics,
       delayedRelayTopics: ['tx'],
-      protocols: [...node.side.options.protocols, NEGOTIATION],
+      protocols: [...node.side.options.protocols, NEGOTIATION, TIME_PROTOCOL],
       ...access,
       maxMessageBytes: Math.max(document.genesis.params.maxBlockBytes, MAX_ANSWER_BYTES / 4) + 4096,
       targetPeers: config.p2p.targetPeers,
@@ -90,19 +117,7 @@ export async function createPeerNetwork(
       agent: `wattmesh/${VERSION} ${config.name}`,
       linkFaults: config.dev,
     },
-    {
-      ...node.side.handlers,
-      onMessage(message) {
-        const { topic, messageId, from, bytes } = message;
-        if (!TOPICS.includes(topic as Topic)) onIntent(message);
-        else node.runtime().dispatch({ type: 'gossip', topic: topic as Topic, messageId, from, bytes });
-      },
-      async onRequest(request) {
-        const { protocol, from, bytes } = request;
-        if (protocol === NEGOTIATION.name) return node.member.onFrame(from, bytes);
-        return node.side.handlers.onRequest(request);
-      },
-    },
+    handlersOf(node, onIntent),
   );
   return network;
 }

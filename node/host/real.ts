@@ -11,6 +11,7 @@ import { createLogger } from '../log/logger.ts';
 import { createMiner, type Miner } from '../miner/miner.ts';
 import { onStandby } from '../miner/standby.ts';
 import { identityFromSeed } from '../p2p/identity.ts';
+import type { Network } from '../p2p/interface.ts';
 import { kindOf, payloadOf, transactionIdHex } from '../protocol/codec.ts';
 import type { Signer, Verifier } from '../protocol/signing.ts';
 import { connectedPeers } from '../services/chain/ask-peers.ts';
@@ -18,6 +19,8 @@ import { openDroppedFile } from '../services/chain/dropped-file.ts';
 import { createHistory } from '../services/chain/history.ts';
 import { type OpenChain, openChain } from '../services/chain/open-chain.ts';
 import { createRepair } from '../services/chain/repair.ts';
+import { createMeterClock } from '../services/clock/meter-clock.ts';
+import { type PeerClock, startPeerClock } from '../services/clock/peer-clock.ts';
 import { holdAccount } from '../services/keys/account-key.ts';
 import { readNodeKeys } from '../services/keys/keys-file.ts';
 import { openLightChain } from '../services/light/open-light-chain.ts';
@@ -117,8 +120,8 @@ async function assemble(assembly: Assembly): Promise<string> {
   const { options, folder, config, keys, log, stack } = assembly;
   const { chain, account, verifier } = await openChainAndAccount(assembly);
   const meter = signerFromHex(keys.meter);
-  const clock = { skewMs: 0 };
-  const metering = await openMetering(assembly, { chain, verifier, meter, clock });
+  const clocks = startClocks(assembly, () => network);
+  const metering = await openMetering(assembly, { chain, verifier, meter, peerClock: clocks.peerClock });
   const node: LiveNode = {
     assembly,
     chain,
@@ -152,11 +155,11 @@ async function assemble(assembly: Assembly): Promise<string> {
     }),
     runtime: () => runtime,
     side: createPeerSide({ config, chain, log, runtime: () => runtime, network: () => network }),
-    clock,
+    ...clocks,
     onTip: () => {},
   };
   const miner = isLight(config) ? null : createWorkerMiner(node, options.workerUrl);
-  const network = await createPeerNetwork(node, identityFromSeed(fromHex(keys.peer)!));
+  const network: Network = await createPeerNetwork(node, identityFromSeed(fromHex(keys.peer)!));
   stack.push({ name: 'member', stop: () => node.member.stop() });
   const runtime: Runtime = createRuntime({
     core: chain.core,
@@ -200,6 +203,21 @@ async function startParts(node: LiveNode, parts: Served): Promise<string> {
   return url;
 }
 
+function startClocks(
+  { log, stack }: Assembly,
+  network: () => Network,
+): Pick<LiveNode, 'clock' | 'peerClock'> {
+  const clock = { skewMs: 0 };
+  const peerClock = startPeerClock({
+    systemMs: () => Date.now() + clock.skewMs,
+    monotonicMs: () => performance.now(),
+    request: (...request) => network().request(...request),
+    log,
+  });
+  stack.push({ name: 'peer clock', stop: peerClock.stop });
+  return { clock, peerClock };
+}
+
 /** Null: this node signs for nobody. */
 async function takeAccount({ keys, stack }: Assembly, core: OpenChain['core']): Promise<Signer | null> {
   const next = signerFromHex(keys.nextAccount ?? null);
@@ -226,10 +244,11 @@ function openFeeds({ config, folder, log, stack }: Assembly, { document }: OpenC
 /** Null: the configuration has no metering. */
 async function openMetering(
   { config, folder, keys, log, stack }: Assembly,
-  given: { chain: OpenChain; verifier: Verifier; meter: Signer | null; clock: { skewMs: number } },
+  given: { chain: OpenChain; verifier: Verifier; meter: Signer | null; peerClock: PeerClock },
 ): Promise<Metering | null> {
   const { genesis } = given.chain.document;
   const { stepNominalMs, stepMs } = genesis.params;
+  const clock = createMeterClock(given.peerClock);
   const metering = await startMetering({
     config,
     keys,
@@ -239,7 +258,8 @@ async function openMetering(
     dataDir: folder.root,
     readingsDir: folder.readings,
     meterKey: given.meter?.publicKey ?? null,
-    nowMs: () => calendarNow(genesis, Date.now() + given.clock.skewMs),
+    clock,
+    nowMs: () => calendarNow(genesis, clock.nowMs()),
     speed: stepNominalMs / stepMs,
   });
   if (metering !== null) stack.push({ name: 'metering', stop: () => metering.stop() });

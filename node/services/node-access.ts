@@ -15,6 +15,7 @@ import type { ChainStore } from './chain/chain-store.ts';
 import type { ArrivalRecord, ReorgRecord, TransactionStatus } from './chain/history.ts';
 import type { DamageRecord } from './chain/stored-records.ts';
 import type { ChainVerification } from './chain/verify-chain.ts';
+import type { ClockOffset } from './clock/offset.ts';
 import type { Metering } from './member/metering.ts';
 import type { SealedOrders } from './member/sealed-orders.ts';
 import type { InstalledUpgrade } from './upgrade/installed.ts';
@@ -37,6 +38,8 @@ export interface NodeAccess {
   readonly version: string;
   readonly startedMs: number;
   readonly nowMs: () => number;
+  /** The system clock against the peers'; null or absent: not measured. */
+  readonly clockOffset?: () => ClockOffset | null;
   readonly core: Core;
   readonly store: ChainStore;
   readonly network: Network;

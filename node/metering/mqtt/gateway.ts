@@ -42,6 +42,8 @@ export interface GatewayOptions {
   readonly nowMs: () => number;
   /** The wall clock, which real devices follow; default: `nowMs`. */
   readonly wallMs?: () => number;
+  /** Receives each message's timestamp before the clocks are read for it, so that it can correct them. */
+  readonly onMeterTime?: (meterId: string, atMs: number) => void;
   readonly verify: (publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array) => boolean;
   /** How far ahead a meter's clock may be; further, the time of arrival counts. */
   readonly maxAheadMs?: number;
@@ -197,6 +199,7 @@ export function createGateway(options: GatewayOptions): Gateway {
     if (typeof telemetry === 'string') return counted(store, telemetry);
     const { meterId, atMs } = telemetry.figures;
     if (meterId !== null && meterId !== meterOf(message.topic)?.meterId) return counted(store, 'wrong-meter');
+    if (atMs !== null && !message.retain) options.onMeterTime?.(meter.meterId, atMs);
     const isRecent = atMs !== null && Math.abs(wallMs() - atMs) < DELAYED_MS;
     if (message.retain && !isRecent) return counted(store, 'retained');
     return take(meter, telemetry, message.dup === true);

@@ -27,6 +27,7 @@ import type { Genesis } from '../../protocol/types.ts';
 import { fromHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { DAY_MS } from '../../util/time.ts';
+import { gatewayClock, type MeterClock } from '../clock/meter-clock.ts';
 
 export interface Metering {
   readonly store: ReadingStore;
@@ -64,6 +65,8 @@ export interface MeteringOptions {
   meterKey: Uint8Array | null;
   /** The calendar of the community (`calendarNow`). */
   nowMs: () => number;
+  /** The wall clock behind `nowMs`; default: the system's. */
+  clock?: MeterClock;
   /** Calendar ms in a ms of the wall clock. */
   speed: number;
   log: MeteringLog;
@@ -238,7 +241,7 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
     store,
     meters,
     nowMs,
-    wallMs: Date.now,
+    ...gatewayClock(options, store, ids),
     verify: (publicKey, message, signature) =>
       verifySignature(options.verifier, { publicKey, message, signature }),
     maxAheadMs: MAX_AHEAD_MS * speed,
