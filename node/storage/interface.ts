@@ -3,6 +3,9 @@ export type StoreOp = { type: 'put'; key: Uint8Array; value: Uint8Array } | { ty
 /** One entry of a range: a record that proved itself, or the key of one that did not. */
 export type StoreEntry = { key: Uint8Array; value: Uint8Array } | { key: Uint8Array; damaged: true };
 
+/** Why a compaction did not run to its end. */
+export type CompactionSkip = { reason: 'no-space' | 'damaged' } | { reason: 'failed'; error: unknown };
+
 /**
  * An ordered map of bytes that never returns a value other than the one written.
  *
@@ -33,10 +36,13 @@ export interface Store {
   range(from: Uint8Array, to: Uint8Array, limit?: number): AsyncIterable<StoreEntry>;
 
   /**
-   * Frees the disk space of deleted records from `from` to `to`, unless the store is corrupt or the disk nearly full.
-   * Absent where a deletion frees the space at once.
+   * Frees the disk space of deleted records from `from` to `to`; resolves with null once that is done. Absent where a
+   * deletion frees the space at once.
    */
-  compact?(from: Uint8Array, to: Uint8Array): Promise<void>;
+  compact?(from: Uint8Array, to: Uint8Array): Promise<CompactionSkip | null>;
+
+  /** Why a compaction since the opening is still outstanding. Absent where skipped ones are not repeated. */
+  skippedCompaction?(): CompactionSkip | null;
 
   /** Waits for the writes and compactions under way, then releases the store; calling it again is harmless. */
   close(): Promise<void>;

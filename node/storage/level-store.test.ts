@@ -34,7 +34,7 @@ describeStoreContract('level', async () => {
   };
 });
 
-it('frees the space of deleted records in a compaction, unless the disk is nearly full', async () => {
+it('frees the space of deleted records in a compaction, once the disk has room for it', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'wattmesh-store-'));
   onTestFinished(() => rm(dir, { recursive: true, force: true }));
   const reopen = () => openForTest(dir);
@@ -50,16 +50,24 @@ it('frees the space of deleted records in a compaction, unless the disk is nearl
   await first.close();
   // Opening moves the records from the log into a table, as time does for old blocks.
   let hasSpace = false;
-  const store = createRetryingStore(await reopen(), { reopen, hasSpace: async () => hasSpace });
+  const timers: (() => void)[] = [];
+  const after = (_delayMs: number, action: () => void) => {
+    timers.push(action);
+    return () => {};
+  };
+  const store = createRetryingStore(await reopen(), { reopen, after, hasSpace: async () => hasSpace });
   await store.write(
     records.slice(1).map(({ key }) => ({ type: 'del', key })),
     { sync: true },
   );
   await store.compact!(Uint8Array.of(1), Uint8Array.of(2));
   expect(diskBytes()).toBeGreaterThan(1_000_000);
+  expect(store.skippedCompaction!()).toEqual({ reason: 'no-space' });
 
   hasSpace = true;
-  await store.compact!(Uint8Array.of(1), Uint8Array.of(2));
+  timers.pop()!();
+  await expect.poll(store.skippedCompaction!, { timeout: 20_000 }).toBeNull();
+  expect(timers).toEqual([]);
   expect(diskBytes()).toBeLessThan(100_000);
   expect(await store.get(records[0]!.key)).toEqual(records[0]!.value);
   await store.close();

@@ -1,11 +1,12 @@
 import { join } from 'node:path';
 import { toHex } from '../util/bytes.ts';
 import { assert, type WattmeshError } from '../util/errors.ts';
-import type { Store, StoreEntry, StoreOp } from './interface.ts';
+import type { CompactionSkip, Store, StoreEntry, StoreOp } from './interface.ts';
 import { describeKey, type KeyRange } from './layout.ts';
+import { compactInSlices } from './level-compaction.ts';
 import { openGuardedDb, type StoreLog } from './level-open.ts';
 import type { StoreFolders } from './level-recovery.ts';
-import { type Bounds, compactRange, type Db, walk, writeBatch } from './level-walk.ts';
+import { type Bounds, type Db, walk, writeBatch } from './level-walk.ts';
 import { decodeRecord, encodeRecord } from './record.ts';
 import {
   closedError,
@@ -30,7 +31,7 @@ export type LevelStore = Store & {
  */
 export async function openLevelStore(
   dir: string,
-  options: { log: StoreLog; scrub?: ScrubLimits },
+  options: { log: StoreLog; scrub?: ScrubLimits; compactionSliceBytes?: number },
 ): Promise<LevelStore> {
   const { log } = options;
   const scrub = createTableScrub(dir, options.scrub);
@@ -58,14 +59,22 @@ export async function openLevelStore(
       warn(error);
     }
   };
-  const compact = async (from: Uint8Array, to: Uint8Array): Promise<void> => {
-    const bounds = [Uint8Array.from(from), Uint8Array.from(to)] as const;
+  const { store, betweenWrites, failure } = createStore(db, dir, log, onDamage);
+  const compact = async (from: Uint8Array, to: Uint8Array): Promise<CompactionSkip | null> => {
+    const bounds = { from: Uint8Array.from(from), to: Uint8Array.from(to) };
     // A compaction would give a corrupt table new checksums, and so hide the loss from the next start.
     await scrubbed;
     if (db.status !== 'open') throw closedError();
-    if (!isDamaged) await compactRange(db, ...bounds);
+    const isDone = await compactInSlices(db, bounds, {
+      betweenWrites: async (task) => !isDamaged && betweenWrites(task),
+      sliceBytes: options.compactionSliceBytes,
+    });
+    if (isDone) return null;
+    if (isDamaged) return { reason: 'damaged' };
+    const error = failure() ?? closedError();
+    return error.code === 'STORE_NO_SPACE' ? { reason: 'no-space' } : { reason: 'failed', error };
   };
-  return { ...createStore(db, dir, log, onDamage), compact, losses };
+  return { ...store, compact, losses };
 }
 
 function storeFolders(root: string): StoreFolders {
@@ -77,10 +86,20 @@ function storeFolders(root: string): StoreFolders {
   };
 }
 
-function createStore(db: Db, dir: string, log: StoreLog, onDamage: () => void): Store {
+/** Runs tasks one at a time, in the order of the calls. */
+function createQueue() {
+  let last: Promise<unknown> = Promise.resolve();
+  return <T>(task: () => Promise<T>): Promise<T> => {
+    const done = last.then(task);
+    last = done.catch(() => null); // the caller of this task has the error
+    return done;
+  };
+}
+
+function createStore(db: Db, dir: string, log: StoreLog, onDamage: () => void) {
   let closing: Promise<void> | null = null;
   let failure: WattmeshError | null = null;
-  let lastWrite: Promise<unknown> = Promise.resolve();
+  const inTurn = createQueue();
 
   function checkOpen(): void {
     if (closing !== null) throw closedError();
@@ -122,13 +141,14 @@ function createStore(db: Db, dir: string, log: StoreLog, onDamage: () => void): 
     }
   }
 
-  return {
+  const betweenWrites = (task: () => Promise<void>) =>
+    inTurn(async () => failure === null && closing === null && task().then(() => true));
+
+  const store: Store = {
     async write(ops, { sync }) {
       checkOpen();
       const batch = toBatch(ops);
-      const done = lastWrite.then(() => apply(batch, sync));
-      lastWrite = done.catch(() => null); // the caller of this write has the error
-      await done;
+      await inTurn(() => apply(batch, sync));
     },
 
     ...pointReads(db, { dir, checkOpen, open, onDamage }),
@@ -138,10 +158,11 @@ function createStore(db: Db, dir: string, log: StoreLog, onDamage: () => void): 
     },
 
     close() {
-      closing ??= lastWrite.then(() => db.close());
+      closing ??= inTurn(() => db.close());
       return closing;
     },
   };
+  return { store, betweenWrites, failure: () => failure };
 }
 
 interface Reading {

@@ -2,7 +2,8 @@
 import { open, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { WattmeshError } from '../util/errors.ts';
-import type { Store, StoreOp } from './interface.ts';
+import { createCompactionRetry } from './compaction-retry.ts';
+import type { CompactionSkip, Store, StoreOp } from './interface.ts';
 import { closedError, storeError } from './store-errors.ts';
 
 /** Bytes of held writes; what comes on top is refused. */
@@ -12,6 +13,7 @@ const REOPEN_BYTES = 8 * 1024 * 1024;
 /** Free space that a compaction asks for. */
 const COMPACTION_BYTES = 64 * 1024 * 1024;
 const RETRY_MS = 1000;
+const NO_SPACE: CompactionSkip = { reason: 'no-space' };
 
 /** What is known of a store that may wait. */
 export interface Patience {
@@ -85,6 +87,10 @@ export function createRetryingStore(store: Store, parts: PatienceParts): Retryin
     hasGivenUp: false,
     closing: null,
   };
+  const compaction = createCompactionRetry(
+    (from, to) => compact(state, from, to),
+    parts.after ?? afterRealTime,
+  );
   return {
     write: (ops, { sync }) => write(state, ops, sync),
     async get(wanted) {
@@ -102,8 +108,10 @@ export function createRetryingStore(store: Store, parts: PatienceParts): Retryin
         yield* (await readable(state)).range(...bounds, limit);
       })();
     },
-    compact: (from, to) => compact(state, Uint8Array.from(from), Uint8Array.from(to)),
+    compact: compaction.compact,
+    skippedCompaction: compaction.skippedCompaction,
     close() {
+      compaction.stop();
       state.closing ??= close(state);
       return state.closing;
     },
@@ -123,16 +131,18 @@ async function write(state: RetryState, ops: readonly StoreOp[], sync: boolean):
 }
 
 /** Skipped on a nearly full disk: LevelDB keeps the output of a failed compaction until it is reopened. */
-async function compact(state: RetryState, from: Uint8Array, to: Uint8Array): Promise<void> {
+async function compact(state: RetryState, from: Uint8Array, to: Uint8Array): Promise<CompactionSkip | null> {
   if (state.closing !== null) throw closedError();
   const { store } = state;
-  if (store?.compact === undefined || state.cause !== null) return;
-  if (!(await state.parts.hasSpace(COMPACTION_BYTES))) return;
+  if (store !== null && store.compact === undefined) return null;
+  if (store?.compact === undefined || state.cause !== null) return NO_SPACE;
+  if (!(await state.parts.hasSpace(COMPACTION_BYTES))) return NO_SPACE;
   try {
-    await store.compact(from, to);
+    return await store.compact(from, to);
   } catch (error) {
-    // The store was closed meanwhile to be reopened; the next compaction makes up for this one.
+    // The store was closed meanwhile to be reopened after a full disk.
     if (state.store === store) throw error;
+    return NO_SPACE;
   }
 }
 

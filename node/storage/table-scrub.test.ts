@@ -29,7 +29,7 @@ it('finds a corrupt table that the start skipped, and recovers at the next start
   expect(running.losses).toEqual([]);
   // A compaction must not rewrite the table, neither before the scrub has reached it nor after.
   await running.write([{ type: 'del', key: Uint8Array.of(2) }], { sync: true });
-  await running.compact!(Uint8Array.of(0), Uint8Array.of(9));
+  expect(await running.compact!(Uint8Array.of(0), Uint8Array.of(9))).toEqual({ reason: 'damaged' });
   expect(await warned).toContain('a table is corrupt');
   await running.close();
 
