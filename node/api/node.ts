@@ -48,6 +48,7 @@ export function healthOf(access: NodeAccess): Result<'node_health'> {
       },
       ...unready.map((detail) => ({ name: 'readiness', ok: false, detail })),
     ],
+    clock: access.clockOffset?.() ?? null,
   };
 }
 

@@ -2,6 +2,16 @@
 import type { Result } from '../rpc/schema/methods.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 
+/** The measured offset of a node's clock. */
+export function offsetText({
+  offsetMs,
+  peers,
+  agreeing,
+}: NonNullable<Result<'node_health'>['clock']>): string {
+  const offset = `${offsetMs < 0 ? '-' : '+'}${(Math.abs(offsetMs) / 1000).toFixed(1)} s`;
+  return `${offset} against ${agreeing} of ${peers} measured ${peers === 1 ? 'peer' : 'peers'}`;
+}
+
 export function warningLines({
   warnings = [],
   notices = [],

@@ -42,7 +42,6 @@ export const messages = {
     jump: (digit: number) => `Shortcut: g ${digit}`,
     warning: 'Warning:',
     simulated: 'Simulated home: these figures include energy that no meter measured.',
-    notFinal: 'Finality has stalled: too few miners are active.',
     safeMode: 'This node is in safe mode:',
     catchingUp: (behind: string) => `This node is ${behind} blocks behind.`,
   },

@@ -62,6 +62,7 @@ function valuesOf(access: NodeAccess, report: WarningReport | undefined): Metric
     wattmesh_agent_failures_total: access.agentFailures(),
     wattmesh_warning: activeByCode(WARNING_CODES, report?.warnings),
     wattmesh_notice: activeByCode(NOTICE_CODES, report?.notices),
+    wattmesh_clock_offset_seconds: (access.clockOffset?.()?.offsetMs ?? Number.NaN) / 1000,
     wattmesh_peers: network.peers().length,
     wattmesh_mesh_peers: network.meshPeers('block').length,
     wattmesh_peers_received_bytes_total: traffic.receivedBytes,

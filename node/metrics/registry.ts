@@ -43,10 +43,14 @@ export const METRICS = {
   },
   wattmesh_warning: {
     kind: 'gauge',
-    help: '1 while the metering or price warning with this code is active',
+    help: '1 while the warning with this code is active',
     label: 'code',
   },
   wattmesh_notice: { kind: 'gauge', help: '1 while the input with this code is simulated', label: 'code' },
+  wattmesh_clock_offset_seconds: {
+    kind: 'gauge',
+    help: "System clock minus the peers'; NaN while not measured",
+  },
   wattmesh_peers: { kind: 'gauge', help: 'Connected peers' },
   wattmesh_mesh_peers: { kind: 'gauge', help: 'Peers in the gossip mesh of blocks' },
   wattmesh_peers_received_bytes_total: {

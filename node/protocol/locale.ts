@@ -43,3 +43,10 @@ export function offsetMsOf({ offsets }: LocalCalendar, utcMs: number): number {
 /** The currency of an RPC result or a summary, which omits the default. */
 export const currencyOf = (source: { readonly currency?: string | undefined } | undefined): string =>
   source?.currency ?? DEFAULT_LOCALE.currency;
+
+/** An amount for a message, rounded half away from zero to two decimals: `-4.92 EUR`. */
+export function centsText(nanoEur: bigint, currency: string): string {
+  const cents = ((nanoEur < 0n ? -nanoEur : nanoEur) + 5_000_000n) / 10_000_000n;
+  const digits = String(cents).padStart(3, '0');
+  return `${nanoEur < 0n && cents > 0n ? '-' : ''}${digits.slice(0, -2)}.${digits.slice(-2)} ${currency}`;
+}

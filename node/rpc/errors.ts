@@ -59,10 +59,15 @@ export function invalidParams(message: string, details: Record<string, unknown> 
   });
 }
 
+const RULE_REMEDIES: Partial<Record<ErrorCode, string>> = {
+  ORDER_CREDIT:
+    'order less, cancel an open order, pay the community what is due, or ask its regulator for a higher credit limit',
+};
+
 /** For a transaction that breaks a rule: the rule's own code becomes the reason. */
 export function rejected(
   violation: { code: ErrorCode; message: string },
-  remedy = 'correct the transaction, sign it again and submit it again',
+  remedy = RULE_REMEDIES[violation.code] ?? 'correct the transaction, sign it again and submit it again',
 ): WattmeshError {
   return new WattmeshError({ code: violation.code, message: violation.message, remedy });
 }

@@ -8,3 +8,18 @@ export const DAY_MS = 24 * HOUR_MS;
 
 /** Zone of displayed and entered dates. Must agree with the consensus DST rule in `calendar.ts`. */
 export const COMMUNITY_TIME_ZONE = 'Europe/Rome';
+
+/** A length of time in its two largest units, such as `4 min 5 s` or `3 d`. */
+export function spanText(ms: number): string {
+  const seconds = Math.round(ms / 1000);
+  const parts: [number, string][] = [
+    [Math.floor(seconds / 86_400), 'd'],
+    [Math.floor(seconds / 3600) % 24, 'h'],
+    [Math.floor(seconds / 60) % 60, 'min'],
+    [seconds % 60, 's'],
+  ];
+  const first = parts.findIndex(([count]) => count > 0);
+  if (first < 0) return '0 s';
+  const shown = parts.slice(first, first + 2).filter(([count]) => count > 0);
+  return shown.map(([count, unit]) => `${count} ${unit}`).join(' ');
+}

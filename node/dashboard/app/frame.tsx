@@ -98,9 +98,6 @@ function Warnings() {
           {messages.app.safeMode} {data.safeMode}
         </p>
       )}
-      {!data.finality.reached && data.height > data.finality.depth && (
-        <p className="notice">{messages.app.notFinal}</p>
-      )}
       {behind > 2 && <p className="notice">{messages.app.catchingUp(count(behind))}</p>}
     </>
   );

@@ -1,4 +1,4 @@
-/** The node's metering and price warnings, and the labels of simulated data. */
+/** The node's warnings, and the labels of simulated data. */
 import { messages } from '../messages.ts';
 import { useRpc } from '../rpc/queries.ts';
 

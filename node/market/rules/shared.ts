@@ -1,4 +1,5 @@
 /** What several rules ask of a market transaction. */
+import { centsText, localeOf } from '../../protocol/locale.ts';
 import { STATUS } from '../../protocol/membership.ts';
 import { STEP_RING, type TransactionBody } from '../../protocol/types.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
@@ -93,11 +94,13 @@ export function checkHeadroom(
 export function checkCredit(context: BlockContext, account: number, costNanoEur: bigint): Violation | null {
   const { creditLimitNanoEur } = context.state.member(account);
   const reservedNanoEur = context.state.reservedNanoEur(account);
-  const freeNanoEur = context.ledger.balanceNanoEur(account) + creditLimitNanoEur - reservedNanoEur;
+  const balanceNanoEur = context.ledger.balanceNanoEur(account);
+  const freeNanoEur = balanceNanoEur + creditLimitNanoEur - reservedNanoEur;
   if (costNanoEur > freeNanoEur) {
+    const money = (nanoEur: bigint) => centsText(nanoEur, localeOf(context.state.policy()).currency);
     return violation(
       'ORDER_CREDIT',
-      `may cost ${costNanoEur} nanoEUR; available credit is ${freeNanoEur} nanoEUR`,
+      `not enough credit: this may cost ${money(costNanoEur)}, but the balance is ${money(balanceNanoEur)}, the credit limit is ${money(creditLimitNanoEur)} and open orders reserve ${money(reservedNanoEur)}`,
     );
   }
   return null;

@@ -13,6 +13,16 @@ export function health() {
     live: z.boolean(),
     ready: z.boolean(),
     checks: z.array(z.strictObject({ name: text(40), ok: z.boolean(), detail: text() })),
+    clock: z
+      .strictObject({
+        state: z.enum(['ok', 'wrong', 'disputed']).describe('disputed: no majority of clocks agrees'),
+        offsetMs: z.int().describe("the system clock minus the peers'"),
+        peers: uint32().describe('peers measured'),
+        agreeing: uint32().describe('peers that support the offset'),
+      })
+      .nullable()
+      .optional()
+      .describe('null: not measured'),
     ...warningFields(),
   });
 }

@@ -1,4 +1,4 @@
-/** Conditions under which a running node bills something other than measured energy at reported prices. */
+/** Conditions on a running node that somebody must act on. */
 import * as z from 'zod';
 
 export const WARNING_CODES = [
@@ -23,6 +23,12 @@ export const WARNING_CODES = [
   'ORACLE_KEY',
   'CALENDAR_EXPIRING',
   'CALENDAR_MISMATCH',
+  'CLOCK_WRONG',
+  'CLOCK_DISPUTED',
+  'FINALITY_STALLED',
+  'CREDIT_LOW',
+  'CREDIT_EXHAUSTED',
+  'COMPACTION_SKIPPED',
 ] as const;
 
 /** Labels of simulated input: normal on a testnet, so they are kept apart from warnings. */
@@ -45,7 +51,7 @@ export interface WarningReport {
 /** Optional because older nodes do not send them. */
 export function warningFields() {
   return {
-    warnings: z.array(warning()).optional().describe('current metering and price problems'),
+    warnings: z.array(warning()).optional().describe('current problems, each with its remedy'),
     notices: z.array(warning()).optional().describe('inputs that are simulated'),
   };
 }

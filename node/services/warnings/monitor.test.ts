@@ -23,9 +23,12 @@ const configOf = (metering: object | null) =>
 async function monitorOf(given: Partial<NodeAccess>, prefix: string) {
   const state = createTestMarket(genesis).state();
   const checkpoints = { awaited: () => null };
-  const core = { chain: { rules: { genesis }, checkpoints, tip: () => null, execution: () => ({ state }) } };
+  const tip = () => ({ height: 0, timestampMs: nowMs() });
+  const blocks = { tip, final: tip, bestHeader: tip, miners: () => genesis.miners };
+  const core = { chain: { rules: { genesis }, checkpoints, ...blocks, execution: () => ({ state }) } };
+  const idle = { store: { raw: {} }, network: { peers: () => [] } };
   const log = { info: vi.fn(), warn: vi.fn(), error: vi.fn() };
-  const access = { config: configOf(null), core, nowMs, ...given } as NodeAccess;
+  const access = { config: configOf(null), core, nowMs, ...idle, ...given } as NodeAccess;
   const monitor = await startWarningMonitor(access, log as unknown as Logger);
   onTestFinished(monitor.stop);
   const isWanted = ({ code }: { code: string }) => code.startsWith(prefix);

@@ -12,10 +12,14 @@ import type { NodeAccess } from '../node-access.ts';
 import { genesisOf, tipState } from '../node-access.ts';
 import { authorityWarnings } from './authorities.ts';
 import { calendarWarnings } from './calendar.ts';
+import { clockWarnings } from './clock.ts';
+import { memberCreditWarnings, ownCreditWarnings } from './credit.ts';
+import { finalityWarnings } from './finality.ts';
 import { type MeterWarning, meteringWarnings, trackRefusals } from './gateway.ts';
 import { priceNotices, priceWarnings } from './prices.ts';
 import { readingWarnings, type SubmittedReading } from './readings.ts';
 import { homeNotices, type Periods, trackSimulatedPeriods } from './simulated-home.ts';
+import { storageWarnings } from './storage.ts';
 import { upgradeWarnings } from './upgrade.ts';
 
 const CHECK_EVERY_MS = 2000;
@@ -36,7 +40,7 @@ function memberWarnings(access: NodeAccess, state: StateStore, problem: Warning 
   if (config.member === null) return [];
   const latestMs = metering?.store.latest(metering.meterId)?.atMs ?? null;
   try {
-    return readingWarnings({
+    const readings = readingWarnings({
       genesis: genesisOf(access),
       state,
       account: config.member,
@@ -44,6 +48,7 @@ function memberWarnings(access: NodeAccess, state: StateStore, problem: Warning 
       submitted: lastSubmitted(access),
       meter: metering === undefined ? null : { id: metering.meterId, latestMs, problem },
     });
+    return [...readings, ...ownCreditWarnings(state, config.member)];
   } catch (error) {
     // A light node that was just admitted has no proof of its account yet.
     if (error instanceof WattmeshError && error.code === 'LIGHT_DISABLED') return [];
@@ -59,12 +64,17 @@ function currentReport(access: NodeAccess, periods: Periods, refused: MeterWarni
   const current = { ...genesis, oracles: oracles.filter(isKey) };
   const gateway = metering === undefined ? [] : [...meteringWarnings(metering), ...refused];
   const own = gateway.find(({ meterId }) => meterId === metering?.meterId);
+  const overseesCredit = config.roles.includes('regulator') && !config.roles.includes('light');
   const warnings = [
+    ...clockWarnings(access.clockOffset?.() ?? null),
+    ...finalityWarnings(access),
+    ...storageWarnings(access.store.raw.skippedCompaction?.() ?? null),
     ...(isProven(state) ? upgradeWarnings(access) : []),
     ...(isProven(state) ? calendarWarnings(genesis, state) : []),
     ...authorityWarnings(access),
     ...gateway,
     ...(isProven(state) ? memberWarnings(access, state, own) : []),
+    ...(overseesCredit ? memberCreditWarnings(state, config.member) : []),
     ...(access.priceProblems?.() ?? []),
     ...(isProven(state)
       ? priceWarnings(config, current, state.market(), state.policy())

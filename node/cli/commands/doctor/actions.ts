@@ -7,7 +7,6 @@ import { WattmeshError } from '../../../util/errors.ts';
 import { printJson, printLine } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 import {
-  checkClock,
   checkConfig,
   checkDisk,
   checkFolder,
@@ -46,9 +45,8 @@ export async function findAll(place: Place): Promise<Finding[]> {
     ...(isWritable ? [checkDisk(place)] : []),
     await checkTimer(),
     checkMemory(),
-    checkClock(Date.now()),
     ...(await checkConfig(place, url !== null)),
-    ...(await checkWarnings(place, url)),
+    ...(await checkWarnings(place, url, Date.now())),
     ...checkPrograms(place),
   ];
 }

@@ -48,8 +48,6 @@ const LAG_WATCH_MS = 1000;
 const SLOW_LAG_MS = 100;
 /** A node needs about 130 MB. */
 const LEAST_FREE_BYTES = 256 * 1024 * 1024;
-/** Before this the clock was certainly not set. */
-const EARLIEST_MS = Date.UTC(2025, 0, 1);
 
 const finding = (name: string, state: State, detail: string, remedy: string | null = null): Finding => ({
   name,
@@ -198,16 +196,6 @@ async function watchTimer(): Promise<number> {
   delay.disable();
   // What is measured includes the interval itself.
   return Math.max(0, delay.percentile(99) / 1e6 - 10);
-}
-
-export function checkClock(nowMs: number): Finding {
-  const text = new Date(nowMs).toISOString();
-  return finding(
-    'clock',
-    nowMs >= EARLIEST_MS ? 'ok' : 'bad',
-    `system time is ${text}`,
-    'set the clock, preferably with NTP: timedatectl set-ntp true',
-  );
 }
 
 export function checkMemory(freeBytes = freemem()): Finding {

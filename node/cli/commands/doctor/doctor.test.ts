@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { dataFolder } from '../../../config/data-folder.ts';
+import { judgeOffsets } from '../../../services/clock/offset.ts';
 import { initNode } from '../../../services/setup/init.ts';
 import {
-  checkClock,
   checkConfig,
   checkDisk,
   checkFolder,
@@ -18,6 +18,7 @@ import {
   findProgram,
   syncTimes,
 } from './checks.ts';
+import { checkClock } from './clock.ts';
 
 let dir: string;
 beforeEach(() => {
@@ -60,9 +61,26 @@ describe('doctor', () => {
     expect([await timer(100), await timer(100.1)]).toEqual(['ok', 'note']);
     const memory = (bytes: number) => checkMemory(bytes).state;
     expect([memory(256 * 1024 * 1024), memory(256 * 1024 * 1024 - 1)]).toEqual(['ok', 'note']);
-    const clock = (ms: number) => checkClock(ms).state;
-    expect([clock(Date.UTC(2025, 0, 1)), clock(Date.UTC(2025, 0, 1) - 1)]).toEqual(['ok', 'bad']);
+    const clock = (ms: number) => checkClock(ms, null).state;
+    expect([clock(Date.UTC(2025, 0, 1)), clock(Date.UTC(2025, 0, 1) - 1)]).toEqual(['note', 'bad']);
     expect([checkSignatures('sodium').state, checkSignatures('node').state]).toEqual(['ok', 'note']);
+  });
+
+  it('calls the clock ok only after a measurement', () => {
+    const nowMs = Date.UTC(2026, 0, 1);
+    const measured = (offsetsMs: number[]) => checkClock(nowMs, { clock: judgeOffsets(offsetsMs) });
+    expect(measured([20])).toMatchObject({ state: 'ok', remedy: null });
+    expect(measured([])).toMatchObject({ state: 'note', detail: expect.stringContaining('not measured') });
+    expect(checkClock(nowMs, {}).state).toBe('note');
+    expect(measured([245_000])).toMatchObject({
+      state: 'note',
+      detail: expect.stringContaining('4 min 5 s ahead'),
+    });
+    expect(measured([-240_000, -240_000])).toMatchObject({
+      state: 'bad',
+      detail: expect.stringContaining('4 min behind'),
+      remedy: expect.stringContaining('set-ntp'),
+    });
   });
 
   it('measures writes that reach the disk, and leaves nothing behind', () => {

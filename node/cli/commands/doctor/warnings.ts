@@ -1,11 +1,13 @@
-/** The metering and price findings of `wattmesh doctor`. */
+/** The findings of `wattmesh doctor` that come from the node's warnings. */
 import { existsSync } from 'node:fs';
 import { dataFolder } from '../../../config/data-folder.ts';
 import { clientOf } from '../../../rpc/client-pool.ts';
+import type { Result } from '../../../rpc/schema/methods.ts';
 import type { Warning } from '../../../rpc/schema/warnings.ts';
 import { folderReport } from '../../../services/warnings/folder.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import type { Finding, Place } from './checks.ts';
+import { checkClock } from './clock.ts';
 
 const TIMEOUT_MS = 10_000;
 
@@ -15,31 +17,53 @@ const note = (detail: string, remedy: string): Finding => ({
   detail,
   remedy,
 });
-const findingOf = ({ code, message, remedy }: Warning): Finding => note(`${message} (${code})`, remedy);
 
-async function ofRunningNode(url: string): Promise<Finding[]> {
-  const { warnings, notices = [] } = await clientOf({ url, timeoutMs: TIMEOUT_MS }).call('node_health');
+/** The name of a warning's finding, if it is not `billing`. */
+const NAMES: Partial<Record<Warning['code'], string>> = {
+  CLOCK_WRONG: 'clock',
+  CLOCK_DISPUTED: 'clock',
+  FINALITY_STALLED: 'finality',
+  CREDIT_LOW: 'credit',
+  CREDIT_EXHAUSTED: 'credit',
+  COMPACTION_SKIPPED: 'storage',
+};
+
+const findingOf = ({ code, message, remedy }: Warning): Finding => ({
+  ...note(`${message} (${code})`, remedy),
+  name: NAMES[code] ?? 'billing',
+});
+
+function ofRunningNode({ warnings, notices = [] }: Result<'node_health'>): Finding[] {
   if (warnings === undefined) return [note('the running node is too old to report warnings', 'restart it')];
-  const findings = [...warnings, ...notices].map(findingOf);
-  if (findings.length > 0) return findings;
-  return [{ name: 'billing', state: 'ok', detail: 'no metering or price warnings', remedy: null }];
+  const findings = [...warnings, ...notices].map(findingOf).filter(({ name }) => name !== 'clock');
+  if (findings.some(({ name }) => name === 'billing')) return findings;
+  return [
+    ...findings,
+    { name: 'billing', state: 'ok', detail: 'no metering or price warnings', remedy: null },
+  ];
 }
 
 function ofStoppedNode({ dataDir, env }: Place): Finding[] {
   const { warnings, notices } = folderReport(dataDir, env);
   return [
     ...[...warnings, ...notices].map(findingOf),
-    note('readings and the price file are only checked on a running node', 'start it and run doctor again'),
+    note(
+      'readings, credit, finality and the price file are only checked on a running node',
+      'start it and run doctor again',
+    ),
   ];
 }
 
-/** `url` is null for a stopped node. Warnings are notes: a node works despite them. */
-export async function checkWarnings(place: Place, url: string | null): Promise<Finding[]> {
-  if (!existsSync(dataFolder(place.dataDir).genesis)) return [];
+/** `url` is null for a stopped node. Except for a wrong clock, warnings are notes: a node works despite them. */
+export async function checkWarnings(place: Place, url: string | null, nowMs: number): Promise<Finding[]> {
+  const unmeasured = checkClock(nowMs, null);
+  if (!existsSync(dataFolder(place.dataDir).genesis)) return [unmeasured];
   try {
-    return url === null ? ofStoppedNode(place) : await ofRunningNode(url);
+    if (url === null) return [unmeasured, ...ofStoppedNode(place)];
+    const health = await clientOf({ url, timeoutMs: TIMEOUT_MS }).call('node_health');
+    return [checkClock(nowMs, health), ...ofRunningNode(health)];
   } catch (error) {
     if (!(error instanceof WattmeshError)) throw error;
-    return [note(`not checked: ${error.message}`, error.remedy)];
+    return [unmeasured, note(`not checked: ${error.message}`, error.remedy)];
   }
 }

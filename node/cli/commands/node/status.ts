@@ -6,7 +6,7 @@ import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
-import { warningLines } from '../../warning-lines.ts';
+import { offsetText, warningLines } from '../../warning-lines.ts';
 
 function protocolFields({ protocolVersion, protocol }: Result<'node_info'>): [string, string][] {
   const fromStep = protocol?.activated?.at(-1)?.fromStep ?? 0;
@@ -52,6 +52,12 @@ export function statusCommand(y: Argv): Argv {
           ['height', `${chain.height} ${chain.hash.slice(0, 16)}`],
           ['final', `${chain.finalHeight}${chain.finality.reached ? '' : ' (no quorum: finality stalled)'}`],
           ['step', `${chain.step} ${chain.phase}`],
+          [
+            'clock',
+            health.clock
+              ? `${health.clock.state}, ${offsetText(health.clock)}`
+              : 'not measured against peers',
+          ],
           ['started', timeText(info.startedMs)],
           ['data', info.dataDir],
           ['ready', health.ready ? 'yes' : 'no'],

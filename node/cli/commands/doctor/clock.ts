@@ -1,0 +1,33 @@
+/** The clock finding of `wattmesh doctor`. */
+import type { Result } from '../../../rpc/schema/methods.ts';
+import { clockWarnings, SET_CLOCK } from '../../../services/warnings/clock.ts';
+import { offsetText } from '../../warning-lines.ts';
+import type { Finding } from './checks.ts';
+
+/** Before this the clock was certainly not set. */
+const EARLIEST_MS = Date.UTC(2025, 0, 1);
+
+/** Only a measurement makes the clock `ok`. `health` is null without a running node. */
+export function checkClock(nowMs: number, health: Pick<Result<'node_health'>, 'clock'> | null): Finding {
+  const name = 'clock';
+  const time = `system time is ${new Date(nowMs).toISOString()}`;
+  const clock = health?.clock ?? null;
+  const [warning] = clockWarnings(clock);
+  const isUnset = nowMs < EARLIEST_MS;
+  if (warning !== undefined) {
+    const state = warning.code === 'CLOCK_WRONG' || isUnset ? 'bad' : 'note';
+    return { name, state, detail: `${warning.message} (${warning.code})`, remedy: warning.remedy };
+  }
+  if (isUnset) return { name, state: 'bad', detail: time, remedy: SET_CLOCK };
+  if (clock !== null) return { name, state: 'ok', detail: `${time}, ${offsetText(clock)}`, remedy: null };
+  const next =
+    health === null
+      ? 'start the node and run doctor again'
+      : 'it is measured once this node and a connected peer both run release 0.2.0 or newer';
+  return {
+    name,
+    state: 'note',
+    detail: `not measured against peers; ${time}`,
+    remedy: `compare it with a phone's time; ${next}`,
+  };
+}

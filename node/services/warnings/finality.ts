@@ -1,0 +1,81 @@
+/** The warning about stalled finality. It needs only headers, so light nodes give it too. */
+import { newestByAuthor, quorumOf } from '../../consensus/finality.ts';
+import type { HeaderNode } from '../../consensus/header-chain.ts';
+import { accountName } from '../../protocol/accounts.ts';
+import type { Params } from '../../protocol/types.ts';
+import type { Warning } from '../../rpc/schema/warnings.ts';
+import { spanText } from '../../util/time.ts';
+import { genesisOf, type NodeAccess } from '../node-access.ts';
+
+/** A healthy chain shows a quorum of authors well within this many finality depths, or quorums if those are larger. */
+const WINDOW_DEPTHS = 3;
+/** Fast chains get this long for a restart or a slow launch. */
+const MIN_SILENCE_MS = 600_000;
+/** With a quorum present, finality may lag by this many windows; it does so after competing branches. */
+const MAX_LAG_WINDOWS = 4;
+const MAX_NAMES = 20;
+
+export interface FinalityFacts {
+  params: Pick<Params, 'finalityDepth' | 'spacingMs'>;
+  tip: HeaderNode;
+  final: Pick<HeaderNode, 'height' | 'timestampMs'>;
+  /** Member numbers of the miners in force. */
+  miners: readonly number[];
+  nowMs: number;
+  hasPeers: boolean;
+}
+
+/** Members by name, shortened if they are many. */
+export function namesText(members: readonly number[]): string {
+  const names = members.slice(0, MAX_NAMES).map(accountName).join(', ');
+  return members.length > MAX_NAMES ? `${names} and ${members.length - MAX_NAMES} more` : names;
+}
+
+function remedyOf(lacksQuorum: boolean, hasPeers: boolean): string {
+  if (!hasPeers) return 'this node has no peers: check its internet connection and p2p.seeds';
+  return lacksQuorum
+    ? 'ask the owners of the missing miners to start their nodes and run wattmesh doctor; if they are lost for good, see "Recovering finality" in docs/guides/authorities.md'
+    : 'run wattmesh doctor on the miners, and check their clocks and connections';
+}
+
+export function stallWarnings({ params, tip, final, miners, nowMs, hasPeers }: FinalityFacts): Warning[] {
+  const quorum = quorumOf(miners.length);
+  const windowBlocks = WINDOW_DEPTHS * Math.max(params.finalityDepth, quorum);
+  // With few miners left, blocks come too slowly to fill the window, or not at all.
+  const windowMs = Math.max(MIN_SILENCE_MS, 2 * windowBlocks * params.spacingMs);
+  const lag = tip.height - final.height;
+  const ageMs = Math.max(nowMs, tip.timestampMs) - final.timestampMs;
+  if (lag <= windowBlocks && ageMs <= windowMs) return [];
+  const recent = newestByAuthor(tip, tip.height - windowBlocks + 1, Number.POSITIVE_INFINITY);
+  const active = new Set(
+    recent.filter((block) => nowMs - block.timestampMs <= windowMs).map(({ author }) => author),
+  );
+  const missing = miners.filter((member) => !active.has(member));
+  const activeCount = miners.length - missing.length;
+  if (activeCount >= quorum && lag <= MAX_LAG_WINDOWS * windowBlocks) return [];
+  const stalled = `no block has become final since block ${final.height}, ${spanText(ageMs)} ago, so newer steps cannot be billed`;
+  const count = `${activeCount} of ${miners.length} miners are active and ${quorum} are needed`;
+  return [
+    {
+      code: 'FINALITY_STALLED',
+      message: `${stalled}: ${count}${missing.length === 0 ? '' : `; missing: ${namesText(missing)}`}`,
+      remedy: remedyOf(activeCount < quorum, hasPeers),
+    },
+  ];
+}
+
+export function finalityWarnings(access: NodeAccess): Warning[] {
+  const { chain } = access.core;
+  const tip = chain.tip();
+  // A node that is catching up does not know yet.
+  if (chain.bestHeader().height - tip.height > 2) return [];
+  return stallWarnings({
+    params: genesisOf(access).params,
+    tip,
+    final: chain.final(),
+    miners: chain.miners(tip).map(({ member }) => member),
+    // A clock that is ahead would make every block look old.
+    nowMs: access.nowMs() - Math.max(0, access.clockOffset?.()?.offsetMs ?? 0),
+    hasPeers: access.network.peers().length > 0,
+  });
+}
