@@ -27,6 +27,10 @@ const NEXT: Readonly<Record<string, string>> = {
   SUSPEND_LONG: 'specify an earlier step: wattmesh regulator policy shows the next one',
   SANCTION_EVIDENCE: 'cite a transaction or block as evidence: --evidence HASH',
   POLICY_TIME_LOCK: 'omit --from-step, or check the time lock: wattmesh regulator policy',
+  POLICY_STALE:
+    'nothing was signed; check the schedule with wattmesh regulator policy, and propose the change again',
+  POLICY_ORDER:
+    'co-sign the earlier file first, then this one; if that was abandoned, propose this change again without --after',
   POLICY_RANGE: 'correct the policy: shares at most 10000, factors at least 10000, feed-in below every price',
   ADMIN_FULL: 'wait until some of them take effect: wattmesh regulator actions',
   ADMIN_SEQUENCE:

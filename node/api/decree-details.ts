@@ -86,12 +86,12 @@ function fieldLines(value: unknown, path = ''): string[] {
   return Object.entries(value).flatMap(([name, field]) => fieldLines(field, path ? `${path}.${name}` : name));
 }
 
+/** For a policy, see `policyDetails`. */
 export function decreeDetails(genesis: Genesis, state: StateStore, body: TransactionBody): string[] {
   const kind = kindOf(body);
   if (kind === 'post') return payloadOf(body, kind).entries.map((entry) => postingLine(state, entry));
   if (kind === 'amend') return amendmentLines(genesis, state, payloadOf(body, kind));
   if (kind === 'admit' || kind === 'admitWithLimit') return admissionLines(state, body);
   if (kind === 'authority') return authorityLines(state, payloadOf(body, kind));
-  const unchanged = new Set(fieldLines(jsonOf(state.policy()), 'policy'));
-  return fieldLines(jsonOf(body.payload.value)).filter((line) => !unchanged.has(line));
+  return fieldLines(jsonOf(body.payload.value));
 }

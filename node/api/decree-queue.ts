@@ -20,13 +20,17 @@ export function waitingDecrees(access: NodeAccess): TransactionBody[] {
   });
 }
 
+/** How many decrees must be included before one with this sequence; negative if its turn has passed. */
+export function turnsAhead(access: NodeAccess, sequence: number): number {
+  const turns = (sequence - tipState(access).market().adminSequence + SEQUENCES) % SEQUENCES;
+  return turns < SEQUENCES / 2 ? turns : turns - SEQUENCES;
+}
+
 /** The least free sequence; with `after`, the least that also follows that one. */
 export function nextSequence(access: NodeAccess, after?: number): number {
   const taken = new Set(waitingDecrees(access).map(({ sequence }) => sequence));
   let sequence = tipState(access).market().adminSequence;
-  if (after !== undefined && (after - sequence + SEQUENCES) % SEQUENCES < SEQUENCES / 2) {
-    sequence = (after + 1) % SEQUENCES;
-  }
+  if (after !== undefined && turnsAhead(access, after) >= 0) sequence = (after + 1) % SEQUENCES;
   while (taken.has(sequence)) sequence = (sequence + 1) % SEQUENCES;
   return sequence;
 }

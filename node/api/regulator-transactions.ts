@@ -1,25 +1,35 @@
-/** What a regulator orders: proposed and signed here, signed by others where the community wants more than one. */
+/** Proposes, reviews and co-signs the regulator's actions. */
 
 import { LOCATION_GRID_MICRO_DEG } from '../config/node-config.ts';
-import { isAdministrative } from '../market/rules/admin.ts';
 import { admissionOf } from '../market/rules/joining.ts';
 import { checkTransactionVersion } from '../market/rules/upgrade.ts';
 import { orderWindow } from '../market/windows.ts';
-import { createBody, decode, encode, kindOf, payloadOf, transactionIdHex } from '../protocol/codec.ts';
+import { createBody, kindOf, payloadOf, transactionIdHex } from '../protocol/codec.ts';
 import { type Signer, transactionMessage, verifySignature } from '../protocol/signing.ts';
-import { Transaction, type TransactionBody, type Upgrade } from '../protocol/types.ts';
+import type { Transaction, TransactionBody, Upgrade } from '../protocol/types.ts';
 import { stateVersion } from '../protocol/versions.ts';
 import { invalidParams, rejected } from '../rpc/errors.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
 import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf, tipState } from '../services/node-access.ts';
+import type { PolicySchedule } from '../services/policy/schedule.ts';
 import { equalBytes, fromHex, toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { lastOpenStep, refusedAct } from './admin-transactions.ts';
 import { authorityChange, tipAuthorities } from './authorities.ts';
 import { decreeDetails } from './decree-details.ts';
+import { actionOf, type DecreeFile, decodeDecreeFile, encodeDecreeFile, NO_BASIS } from './decree-file.ts';
 import { checkAgainstWaiting, nextSequence, withLatestExpiry } from './decree-queue.ts';
 import { membershipBody } from './membership-decrees.ts';
+import {
+  checkPolicyFile,
+  checkPolicyTurn,
+  entryOf,
+  openPolicies,
+  policyBodies,
+  scheduleBefore,
+} from './policy-decrees.ts';
+import { policyDetails } from './policy-details.ts';
 import { changedPolicy, policyAt } from './policy-json.ts';
 import { accountOf, asOf } from './queries.ts';
 import { foresee } from './submit.ts';
@@ -40,8 +50,15 @@ interface Vote {
   signature: Uint8Array;
 }
 
+const byRegulator = (a: Vote, b: Vote): number => a.regulator - b.regulator;
+
+interface OwnKey {
+  signer: Signer;
+  regulator: number;
+}
+
 /** Throws REGULATOR_KEY_MISSING, REGULATOR_KEY_UNKNOWN. */
-export function ownKey(access: NodeAccess): { signer: Signer; regulator: number } {
+export function ownKey(access: NodeAccess): OwnKey {
   const signer = access.regulator;
   if (signer === undefined) {
     throw new WattmeshError({
@@ -82,7 +99,12 @@ function cancellation(access: NodeAccess): Upgrade {
   );
 }
 
-function bodyOf(access: NodeAccess, proposal: Proposal, sequence: number): TransactionBody {
+function bodyOf(
+  access: NodeAccess,
+  proposal: Proposal,
+  sequence: number,
+  schedule: PolicySchedule,
+): TransactionBody {
   const place = { step: lastOpenStep(access), account: 0, sequence };
   switch (proposal.kind) {
     case 'admit':
@@ -131,13 +153,16 @@ function bodyOf(access: NodeAccess, proposal: Proposal, sequence: number): Trans
       return createBody({ kind: 'upgrade', ...place, payload: cancellation(access) });
     case 'tariff':
     case 'calendar':
-      return createBody({ kind: 'policy', ...place, payload: tariffPayload(access, proposal, place.step) });
+      return createBody({
+        kind: 'policy',
+        ...place,
+        payload: tariffPayload(access, proposal, place.step, schedule),
+      });
     case 'policy': {
-      const state = tipState(access);
       const { timeLockSteps } = genesisOf(access).params;
       // Counted from the last step in which the act can still reach a block: early enough in every case.
       const fromStep = proposal.fromStep ?? place.step + timeLockSteps;
-      const base = policyAt(state.policy(), state.pendingPolicies(), fromStep);
+      const base = policyAt(schedule.current, schedule.entries, fromStep);
       const payload = { policy: changedPolicy(access, base, proposal.change), fromStep };
       return createBody({ kind: 'policy', ...place, payload });
     }
@@ -179,108 +204,124 @@ function checkAct(access: NodeAccess, body: TransactionBody): void {
   if (inTurn !== null) throw refusedAct(inTurn);
 }
 
-function actOf(access: NodeAccess, body: TransactionBody, votes: readonly Vote[]): Act {
+const messageOf = (access: NodeAccess, body: TransactionBody): Uint8Array =>
+  transactionMessage(access.core.chain.rules.genesisRoot, body);
+
+const scheduleOfFile = (access: NodeAccess, { transactions, earlier }: DecreeFile): PolicySchedule =>
+  scheduleBefore(access, transactions[0]!.body.sequence, earlier);
+
+const isPolicyFile = (file: DecreeFile): boolean => kindOf(actionOf(file).body) === 'policy';
+
+/** Throws COSIGN_SIGNATURE, POLICY_STALE and the rule that a transaction breaks. */
+function checkFile(access: NodeAccess, file: DecreeFile): void {
+  const signers = file.transactions.map((transaction) =>
+    votesOf(access, transaction)
+      .map(({ regulator }) => regulator)
+      .join(),
+  );
+  if (new Set(signers).size > 1) throw badSignature('the transactions of this action have different signers');
+  for (const { body } of [...file.transactions].reverse()) checkAct(access, body);
+  if (isPolicyFile(file)) checkPolicyFile(access, file, scheduleOfFile(access, file));
+}
+
+function actOf(access: NodeAccess, file: DecreeFile): Act {
   const { regulators, regulatorThreshold } = tipAuthorities(access);
-  const ordered = [...votes].sort((a, b) => a.regulator - b.regulator);
-  const transaction = { body, signatures: ordered.map(({ signature }) => signature) };
+  const transaction = actionOf(file);
+  const { body } = transaction;
+  const votes = votesOf(access, transaction);
   const missing = Math.max(0, regulatorThreshold - votes.length);
+  const isSingleAndSigned = missing === 0 && file.transactions.length === 1;
   return {
     status: missing === 0 ? 'pending' : 'partly-signed',
     id: missing === 0 ? transactionIdHex(transaction) : null,
     ...summaryOf(body),
     step: body.step,
     sequence: body.sequence,
-    transaction: toHex(encode(Transaction, transaction)),
-    signedBy: ordered.map(({ regulator }) => toHex(regulators[regulator]!)),
+    transaction: encodeDecreeFile(isSingleAndSigned ? { ...file, earlier: [], basis: NO_BASIS } : file),
+    signedBy: votes.map(({ regulator }) => toHex(regulators[regulator]!)),
     missing,
-    details: decreeDetails(genesisOf(access), tipState(access), body),
+    details: isPolicyFile(file)
+      ? policyDetails(
+          access,
+          scheduleOfFile(access, file),
+          file.transactions.map((signed) => entryOf(signed.body)),
+        )
+      : decreeDetails(genesisOf(access), tipState(access), body),
     expiresAtMs: orderWindow(genesisOf(access), body.step).untilMs,
     asOf: asOf(access),
   };
 }
 
-/** Submits the action if it has all its signatures. */
-async function finish(access: NodeAccess, body: TransactionBody, votes: readonly Vote[]): Promise<Act> {
-  const act = actOf(access, body, votes);
+/** Checks and signs the file, and submits it if it then has all its signatures. */
+async function sign(access: NodeAccess, { signer, regulator }: OwnKey, given: DecreeFile): Promise<Act> {
+  checkFile(access, given);
+  const transactions = given.transactions.map((transaction) => {
+    const { body } = transaction;
+    const others = votesOf(access, transaction).filter((vote) => vote.regulator !== regulator);
+    const votes = [...others, { regulator, signature: signer.sign(messageOf(access, body)) }].sort(
+      byRegulator,
+    );
+    return { body, signatures: votes.map(({ signature }) => signature) };
+  });
+  const file = { ...given, transactions };
+  const act = actOf(access, file);
   if (act.missing > 0) return act;
-  const { violation } = await access.submit(decodeDecree(act.transaction));
-  if (violation !== null) throw refusedAct(violation);
+  if (isPolicyFile(file)) checkPolicyTurn(access, file);
+  for (const transaction of transactions) {
+    const { violation } = await access.submit(transaction);
+    if (violation !== null) throw refusedAct(violation);
+  }
   return act;
-}
-
-function voteOf({ signer, regulator }: ReturnType<typeof ownKey>, message: Uint8Array): Vote {
-  return { regulator, signature: signer.sign(message) };
 }
 
 export async function propose(access: NodeAccess, proposal: Proposal, after?: string): Promise<Act> {
   const own = ownKey(access);
-  const previous = after === undefined ? undefined : decodeDecree(after).body.sequence;
-  const draft = bodyOf(access, proposal, nextSequence(access, previous));
+  const previous = after === undefined ? undefined : decodeDecreeFile(after);
+  const earlier = previous === undefined ? [] : openPolicies(access, previous);
+  // The new decree copies from these, so they must be a regulator's work.
+  for (const transaction of earlier) {
+    if (votesOf(access, transaction).length === 0) throw badSignature('the earlier action is unsigned');
+  }
+  const sequence = nextSequence(access, previous && actionOf(previous).body.sequence);
+  const schedule = scheduleBefore(access, sequence, earlier);
+  const draft = bodyOf(access, proposal, sequence, schedule);
   const needsCosigners = tipAuthorities(access).regulatorThreshold > 1;
   const body = needsCosigners ? withLatestExpiry(access, draft) : draft;
-  checkAct(access, body);
-  const message = transactionMessage(access.core.chain.rules.genesisRoot, body);
-  return finish(access, body, [voteOf(own, message)]);
+  const { bodies, basis } =
+    kindOf(body) === 'policy' ? policyBodies(access, schedule, body) : { bodies: [body], basis: NO_BASIS };
+  const transactions = bodies.map((unsigned) => ({ body: unsigned, signatures: [] }));
+  return sign(access, own, { transactions, earlier, basis });
 }
 
-/** Whose each signature is. Throws COSIGN_SIGNATURE for one that is nobody's or given twice. */
-function votesOf(access: NodeAccess, { signatures }: Transaction, message: Uint8Array): Vote[] {
+const badSignature = (message: string): WattmeshError =>
+  new WattmeshError({
+    code: 'COSIGN_SIGNATURE',
+    message,
+    remedy: "use the other regulator's transaction, complete and unmodified",
+  });
+
+/** In the order of the regulators. Throws COSIGN_SIGNATURE for a signature that is nobody's or given twice. */
+function votesOf(access: NodeAccess, { body, signatures }: Transaction): Vote[] {
   const { verifier } = access.core.chain.rules;
+  const message = messageOf(access, body);
   const votes: Vote[] = [];
   for (const [index, signature] of signatures.entries()) {
     const regulator = tipAuthorities(access).regulators.findIndex((publicKey) =>
       verifySignature(verifier, { publicKey, message, signature }),
     );
-    if (regulator < 0 || votes.some((vote) => vote.regulator === regulator)) {
-      throw new WattmeshError({
-        code: 'COSIGN_SIGNATURE',
-        message: `signature ${index} is ${regulator < 0 ? 'not from a regulator' : 'a duplicate'}`,
-        remedy: "use the other regulator's transaction, complete and unmodified",
-      });
-    }
+    if (regulator < 0 || votes.some((vote) => vote.regulator === regulator))
+      throw badSignature(`signature ${index} is ${regulator < 0 ? 'not from a regulator' : 'a duplicate'}`);
     votes.push({ regulator, signature });
   }
-  return votes;
-}
-
-/** Throws TX_MALFORMED, COSIGN_KIND. */
-function decodeDecree(hex: string): Transaction {
-  const transaction = decode(Transaction, bytesOf(hex));
-  if (transaction === null) {
-    throw rejected(
-      { code: 'TX_MALFORMED', message: 'these bytes are not the canonical SSZ encoding of a transaction' },
-      "copy the whole line from the other regulator's output",
-    );
-  }
-  const { body } = transaction;
-  if (!isAdministrative(kindOf(body))) {
-    throw new WattmeshError({
-      code: 'COSIGN_KIND',
-      message: `a transaction of kind ${kindOf(body)} needs no regulator`,
-      remedy: 'submit it directly with tx_submit',
-    });
-  }
-  return transaction;
-}
-
-/** Throws TX_MALFORMED, COSIGN_KIND, COSIGN_SIGNATURE, and the rule that the action breaks. */
-function checkedDecree(access: NodeAccess, hex: string) {
-  const transaction = decodeDecree(hex);
-  const { body } = transaction;
-  const message = transactionMessage(access.core.chain.rules.genesisRoot, body);
-  const votes = votesOf(access, transaction, message);
-  checkAct(access, body);
-  return { body, message, votes };
+  return votes.sort(byRegulator);
 }
 
 export function review(access: NodeAccess, hex: string): Act {
-  const { body, votes } = checkedDecree(access, hex);
-  return actOf(access, body, votes);
+  const file = decodeDecreeFile(hex);
+  checkFile(access, file);
+  return actOf(access, file);
 }
 
 export async function cosign(access: NodeAccess, hex: string): Promise<Act> {
-  const own = ownKey(access);
-  const { body, message, votes } = checkedDecree(access, hex);
-  const hasOwn = votes.some(({ regulator }) => regulator === own.regulator);
-  return finish(access, body, hasOwn ? votes : [...votes, voteOf(own, message)]);
+  return sign(access, ownKey(access), decodeDecreeFile(hex));
 }

@@ -261,7 +261,7 @@ describe('a change', () => {
     await fixture.run(8000);
     const next = { ...policyOf(before), ...change, tariff: { ...before.tariff, ...change.tariff } };
     const { pending } = await fixture.call('regulator_getPolicy');
-    expect(pending).toEqual([{ fromStep: act.fromStep, policy: next }]);
+    expect(pending).toEqual([{ fromStep: act.fromStep, fromMs: expect.any(Number), policy: next }]);
     // A second change that comes later builds on the first.
     const second = await order({
       kind: 'policy',

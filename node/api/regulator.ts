@@ -7,6 +7,7 @@ import type { StateStore } from '../protocol/state-store.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { genesisOf, tipState } from '../services/node-access.ts';
+import { policyStartMs } from '../services/policy/schedule.ts';
 import { toHex } from '../util/bytes.ts';
 import { tipAuthorities } from './authorities.ts';
 import { effectivePolicyRow } from './policy-json.ts';
@@ -62,6 +63,7 @@ export function regulatorHandlers(queries: Queries): RegulatorHandlers {
         nextStep: state.market().nextToClear,
         pending: state.pendingPolicies().map(({ fromStep, policy }) => ({
           fromStep,
+          fromMs: policyStartMs(genesisOf(access), fromStep),
           policy: effectivePolicyRow(access, policy, fromStep),
         })),
         asOf: asOf(access),

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { decree } from '../market/testing/helpers.ts';
 import { statementHtml } from '../reports/statement/html.ts';
 import { statementLines } from '../reports/statement/text.ts';
-import { genesisOf } from '../services/node-access.ts';
+import { genesisOf, tipState } from '../services/node-access.ts';
 import { calendarWarnings } from '../services/warnings/calendar.ts';
 import { dateOfDay } from '../tariffs/calendar.ts';
 import { toChainTariff } from '../tariffs/convert.ts';
@@ -24,10 +24,12 @@ const chainWith = (
   steps: Parameters<typeof plannedChain>[0] = [step],
 ) => plannedChain(steps, { params, policy: { tariff } });
 const { access } = chainWith();
+const payloadAt = (node, proposal) =>
+  tariffPayload(node, proposal, 1, { current: tipState(node).policy(), entries: [] });
 
 it('bills a scheduled tariff from local midnight, in local time and currency', async () => {
   const tariff = '{ networkPerKwh: 0.1, vatPercent: 5, wholesale: { exchangeRate: 0.8 } }';
-  const payload = tariffPayload(access, { kind: 'tariff', tariff, fromDate: '2027-04-01' }, 1);
+  const payload = payloadAt(access, { kind: 'tariff', tariff, fromDate: '2027-04-01' });
   expect(payload.fromStep).toBe(6);
   const chain = chainWith(undefined, [
     { ...step, bodies: [decree('policy', { step: 0, sequence: 0 }, payload)] },
@@ -57,7 +59,7 @@ it.each([
   [{ tariff: '{ buyPerKwh: 30 }' }, 'tariff.buyPerKwh: the highest'],
   [{ tariff: '{' }, 'invalid JSON5'],
 ])('refuses %j', (change, message) => {
-  expect(() => tariffPayload(access, { kind: 'tariff', tariff: JSON.stringify(FLAT), ...change }, 1)).toThrow(
+  expect(() => payloadAt(access, { kind: 'tariff', tariff: JSON.stringify(FLAT), ...change })).toThrow(
     message,
   );
 });
@@ -74,8 +76,8 @@ it('warns before the calendar ends, until the regulator extends it', () => {
   Object.assign(old.local!.calendar, { holidays: [1], untilDay: Date.parse('2027-09-01') / 86_400_000 });
   const chain = chainWith(old);
   expect(warningsOf(chain)).toEqual(['CALENDAR_EXPIRING']);
-  expect(() => tariffPayload(chain.access, { kind: 'calendar' }, 1)).toThrow('list them again');
-  const { tariff } = tariffPayload(chain.access, { kind: 'calendar', holidays: ['12-25'] }, 1).policy;
+  expect(() => payloadAt(chain.access, { kind: 'calendar' })).toThrow('list them again');
+  const { tariff } = payloadAt(chain.access, { kind: 'calendar', holidays: ['12-25'] }).policy;
   expect(dateOfDay(tariff.local!.calendar.holidays.at(-1)!)).toBe('2037-12-25');
   expect(tariff.bands).toEqual(old.bands);
   expect(warningsOf(chainWith(tariff))).toEqual([]);

@@ -7,7 +7,8 @@ import { type Locale, localeOf } from '../protocol/locale.ts';
 import type { Payloads, Policy, Tariff } from '../protocol/types.ts';
 import { invalidParams } from '../rpc/errors.ts';
 import type { Params } from '../rpc/schema/methods.ts';
-import { genesisOf, type NodeAccess, tipState } from '../services/node-access.ts';
+import { genesisOf, type NodeAccess } from '../services/node-access.ts';
+import type { PolicySchedule } from '../services/policy/schedule.ts';
 import { buildCalendar } from '../tariffs/calendar.ts';
 import { toChainTariff } from '../tariffs/convert.ts';
 import { firstStepOfDate } from '../tariffs/periods.ts';
@@ -82,13 +83,16 @@ function withNewCalendar(tariff: Tariff, startMs: number, holidays: string[] | u
 }
 
 /** `openStep` is the last step in which the transaction can reach a block. */
-export function tariffPayload(access: NodeAccess, proposal: Proposal, openStep: number): Payloads['policy'] {
+export function tariffPayload(
+  access: NodeAccess,
+  proposal: Proposal,
+  openStep: number,
+  { current, entries }: PolicySchedule,
+): Payloads['policy'] {
   const genesis = genesisOf(access);
-  const state = tipState(access);
-  const pending = state.pendingPolicies();
-  const locale = localeFor([state.policy(), ...pending.map(({ policy }) => policy)], proposal);
+  const locale = localeFor([current, ...entries.map(({ policy }) => policy)], proposal);
   const fromStep = startOf(access, proposal, locale.timeZone, openStep);
-  const base = policyAt(state.policy(), pending, fromStep);
+  const base = policyAt(current, entries, fromStep);
   const startMs = calendarMs(genesis, fromStep);
   if (proposal.kind === 'calendar') {
     return {

@@ -2,6 +2,7 @@
 import type { LocalTerms } from '../protocol/local-terms.ts';
 import { asciiText, localeOf } from '../protocol/locale.ts';
 import type { Tariff } from '../protocol/types.ts';
+import { BPS_ONE, scalePriceUp } from '../protocol/units.ts';
 import { timeOfDay } from './bands.ts';
 import { dateOfDay } from './calendar.ts';
 
@@ -17,18 +18,33 @@ function calendarLine({ calendar: { timeZone, holidays, untilDay } }: LocalTerms
   return ['calendar', `${asciiText(timeZone)} until ${lastDate}, with ${holidays.length} holidays`];
 }
 
-export function describeTariff({
-  sharing,
-  ...tariff
-}: Omit<Tariff, 'sharing'> & { sharing?: Charges | undefined }): Line[] {
+export const perKwhText = (micro: number, currency: string): string =>
+  `${(micro / 1e6).toFixed(micro % 100 === 0 ? 4 : 6)} ${currency}/kWh`;
+
+/** `withRetail` adds to each band what a buyer pays in all. */
+export function describeTariff(
+  { sharing, ...tariff }: Omit<Tariff, 'sharing'> & { sharing?: Charges | undefined },
+  { withRetail = false } = {},
+): Line[] {
   const { bands, local } = tariff;
   const { currency } = localeOf({ tariff });
-  const perKwh = (micro: number) => `${(micro / 1e6).toFixed(micro % 100 === 0 ? 4 : 6)} ${currency}/kWh`;
+  const perKwh = (micro: number) => perKwhText(micro, currency);
+  const priceText = (energy: number): string => {
+    const price = perKwh(energy) + indexText(local?.buyIndexBps);
+    const grossBps = BPS_ONE + tariff.vatBps;
+    const retail = scalePriceUp(
+      energy + tariff.networkMicroEurPerKwh + tariff.leviesMicroEurPerKwh,
+      grossBps,
+    );
+    const total = perKwh(retail) + indexText(((local?.buyIndexBps ?? 0) * grossBps) / BPS_ONE);
+    return withRetail && total !== price ? `${price} (${total} with charges and VAT)` : price;
+  };
   const lines = bands.map(({ weekdays, fromMinute, untilMinute, energyMicroEurPerKwh }, index): Line => {
     const days = DAYS.filter((_, day) => weekdays & (1 << day)).join(' ');
-    const price = perKwh(energyMicroEurPerKwh) + indexText(local?.buyIndexBps);
-    const isDefault = index > 0 && weekdays === 0b111_1111 && untilMinute - fromMinute === 24 * 60;
-    if (isDefault) return ['tariff', `all other times ${price}`];
+    const price = priceText(energyMicroEurPerKwh);
+    const isAlways = weekdays === 0b111_1111 && untilMinute - fromMinute === 24 * 60;
+    if (isAlways && index > 0) return ['tariff', `all other times ${price}`];
+    if (isAlways && withRetail) return ['tariff', price];
     return ['tariff', `${days} ${timeOfDay(fromMinute)}-${timeOfDay(untilMinute)} ${price}`];
   });
   if (bands.length === 0) lines.push(['tariff', 'wholesale price plus margin']);

@@ -6,6 +6,7 @@ import { blockTargets } from './targets/blocks.ts';
 import { cliTargets } from './targets/cli.ts';
 import { communityTarget } from './targets/community.ts';
 import { coreTargets } from './targets/core.ts';
+import { decreeFileTarget } from './targets/decree-file.ts';
 import { fileTargets } from './targets/files.ts';
 import { foundingTargets } from './targets/founding.ts';
 import { p2pTargets } from './targets/p2p.ts';
@@ -33,6 +34,7 @@ export const TARGETS: readonly Target[] = [
   ...billingTargets,
   ...telemetryTargets,
   ...transactionTargets,
+  decreeFileTarget,
   ...blockTargets,
   ...coreTargets,
   ...rpcTargets,

@@ -204,7 +204,9 @@ function act() {
     fromStep: uint32()
       .nullable()
       .describe('step at which a policy or upgrade takes effect; null for other actions'),
-    transaction: hexBytes().describe('SSZ bytes with the signatures so far, for regulator_cosign'),
+    transaction: hexBytes().describe(
+      'for regulator_cosign: SSZ bytes with the signatures so far, in an envelope if other policy changes are involved',
+    ),
     signedBy: z.array(hash()).describe('keys of the regulators who signed'),
     missing: uint(255),
     details: z.array(z.string()).optional().describe('what the action does, for its signers'),
@@ -266,7 +268,13 @@ export const regulatorMethods = {
         regulators: z.array(hash()),
         timeLockSteps: uint(0xffff),
         nextStep: uint32().describe('next step to clear; immediate changes apply from this step'),
-        pending: z.array(z.strictObject({ fromStep: uint32(), policy: z.strictObject(policyFields()) })),
+        pending: z.array(
+          z.strictObject({
+            fromStep: uint32(),
+            fromMs: uint(Number.MAX_SAFE_INTEGER).optional().describe('start of `fromStep` on the calendar'),
+            policy: z.strictObject(policyFields()),
+          }),
+        ),
         asOf: asOf(),
       }),
     example: () => ({
@@ -367,7 +375,7 @@ export const regulatorMethods = {
 function decreeParam() {
   return z
     .string()
-    .max(2 * MAX_TRANSACTION_BYTES + 2)
+    .max(8 * MAX_TRANSACTION_BYTES + 2)
     .regex(/^(?:0[xX])?(?:[0-9a-fA-F]{2})+$/, 'expected hex-encoded SSZ bytes')
     .overwrite(bareHex)
     .describe('as returned by regulator_propose or regulator_cosign on another node');

@@ -11,6 +11,8 @@ const printable = z
   .max(512)
   .transform((text) => text.replace(/\p{Cc}/gu, '?'));
 
+const policy = z.record(z.string(), z.unknown());
+
 /** Everything that a non-member may learn; kept in an applicant's `terms.json`. */
 export const PublicTerms = z.object({
   membersOnly: z.literal(true),
@@ -21,7 +23,9 @@ export const PublicTerms = z.object({
   development: z.boolean(),
   stepNominalMs: z.int(),
   /** Tariff, fees and incentives in force, as in `genesis.json`, without members' static shares. */
-  policy: z.record(z.string(), z.unknown()),
+  policy,
+  /** Policies that will replace it, in order. Release 0.1.0 sends none. */
+  scheduled: z.array(z.object({ fromMs: z.int().min(0).max(8.64e15), policy })).optional(),
   defaults: HomeConfig.pick({ latitudeMicroDeg: true, longitudeMicroDeg: true, creditLimitNanoEur: true }),
 });
 export type PublicTerms = z.infer<typeof PublicTerms>;

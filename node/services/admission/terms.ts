@@ -1,10 +1,15 @@
 /** What a community tells applicants about itself. */
 import { checkGenesis } from '../../consensus/genesis.ts';
 import type { Chain } from '../../core/chain.ts';
+import { checkPolicy } from '../../market/regulator.ts';
+import { localeOf } from '../../protocol/locale.ts';
 import { type Genesis, Policy } from '../../protocol/types.ts';
 import { stateVersion } from '../../protocol/versions.ts';
+import { isTimeZone } from '../../time/time-zone.ts';
 import { toHex } from '../../util/bytes.ts';
+import { WattmeshError } from '../../util/errors.ts';
 import { mean } from '../../util/statistics.ts';
+import { latestPerStep, policyStartMs } from '../policy/schedule.ts';
 import type { PublicTerms } from './messages.ts';
 
 /** A tenth of a degree, about 10 km: the region and no street. */
@@ -27,11 +32,34 @@ export function homeDefaults({ members }: Genesis, gridMicroDeg: number): Public
   };
 }
 
+function publicPolicy(given: Policy): PublicTerms['policy'] {
+  const policy = Policy.clone(given);
+  if (policy.tariff.sharing !== undefined) policy.tariff.sharing.sharesBps = [];
+  return Policy.toJson(policy) as PublicTerms['policy'];
+}
+
+/** Throws JOIN_CHAIN. The range check also keeps control characters out of the currency and time zone. */
+export function policyOfTerms(json: PublicTerms['policy']): Policy {
+  try {
+    const policy = Policy.fromJson(json);
+    const refused = checkPolicy(policy);
+    if (refused !== null) throw new Error(refused.message);
+    if (!isTimeZone(localeOf(policy).timeZone)) throw new Error('its time zone is unknown');
+    return policy;
+  } catch (cause) {
+    throw new WattmeshError({
+      code: 'JOIN_CHAIN',
+      message: "the tariff in the community's terms cannot be read",
+      remedy:
+        'join through another node of the community, and check that both run the same version of wattmesh',
+      cause,
+    });
+  }
+}
+
 export function publicTerms(chain: Chain): PublicTerms {
   const { genesis, genesisRoot } = chain.rules;
   const { state } = chain.execution(chain.tip());
-  const policy = Policy.clone(state.policy());
-  if (policy.tariff.sharing !== undefined) policy.tariff.sharing.sharesBps = [];
   return {
     membersOnly: true,
     protocolVersion: stateVersion(state),
@@ -40,7 +68,11 @@ export function publicTerms(chain: Chain): PublicTerms {
     genesisRoot: toHex(genesisRoot),
     development: checkGenesis(genesis, { development: false }) !== null,
     stepNominalMs: genesis.params.stepNominalMs,
-    policy: Policy.toJson(policy) as PublicTerms['policy'],
+    policy: publicPolicy(state.policy()),
+    scheduled: latestPerStep(state.pendingPolicies()).map(({ fromStep, policy }) => ({
+      fromMs: policyStartMs(genesis, fromStep),
+      policy: publicPolicy(policy),
+    })),
     defaults: homeDefaults(genesis, PUBLIC_GRID_MICRO_DEG),
   };
 }

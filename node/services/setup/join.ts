@@ -14,7 +14,7 @@ import { equalBytes, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { usageError } from '../../util/usage-error.ts';
 import { decodeMessage, PublicTerms, Refusal } from '../admission/messages.ts';
-import { homeDefaults, roundLocation } from '../admission/terms.ts';
+import { homeDefaults, policyOfTerms, roundLocation } from '../admission/terms.ts';
 import { developmentChain, readOffer, requireKnownVersion } from '../chain/genesis-offer.ts';
 import { genesisFileText, writeNodeFolder } from './node-folder.ts';
 import { realHomeSettings } from './real-home.ts';
@@ -124,6 +124,7 @@ function communityOf(fetched: FetchedGenesis, development: boolean) {
   const terms = decodeMessage(PublicTerms, fetched.bytes);
   if (terms !== null) {
     requireKnownVersion(terms.protocolVersion);
+    for (const { policy } of [terms, ...(terms.scheduled ?? [])]) policyOfTerms(policy);
     if (terms.development && !development) throw developmentChain('it has too few miners');
     return { ...terms, chainName: terms.name, text: jsonText(terms) };
   }

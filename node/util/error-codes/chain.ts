@@ -79,6 +79,11 @@ export const CHAIN_ERRORS = {
     'A policy file needs protocol 6 and a full node that can sign alone as the regulator.',
   ],
   POLICY_RANGE: ['adminRejected', 'A policy value is out of range, or the tariff rewards round trips.'],
+  POLICY_ORDER: [
+    'adminRejected',
+    'A policy or tariff change gets its last signature only after the actions before it.',
+  ],
+  POLICY_STALE: ['adminRejected', 'The change would undo another scheduled change, or be undone by it.'],
   POLICY_TIME_LOCK: ['adminRejected', 'The change is scheduled before the time lock allows.'],
   PROTOCOL_UNSUPPORTED: ['failure', 'The chain needs a newer protocol; install a newer release.'],
   READING_BACKWARDS: ['rejected', 'A register decreased, or the step can no longer be reported.'],

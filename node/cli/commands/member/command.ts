@@ -8,6 +8,7 @@ import { findApplicant } from '../../applicant.ts';
 import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
+import { defaultDataDir } from '../../paths.ts';
 import { leaveCommand, updateCommand } from './changes.ts';
 import { openMeterCommand, registersText, replaceMeterCommand } from './meter.ts';
 
@@ -89,6 +90,19 @@ function statusCommand(y: Argv): Argv {
   );
 }
 
+function termsCommand(y: Argv): Argv {
+  return y.command(
+    'terms',
+    'Show the prices and fees that a members-only community stated to this applicant',
+    (options) =>
+      options
+        .option('data-dir', { type: 'string', describe: `Data directory (default: ${defaultDataDir()})` })
+        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .example('$0 member terms --data-dir ./home', 'Members see the current ones with "regulator policy"'),
+    async (args) => (await import('./terms.ts')).printTerms(args.dataDir ?? defaultDataDir(), args.json),
+  );
+}
+
 function appealCommand(y: Argv): Argv {
   return y.command(
     'appeal <action>',
@@ -122,6 +136,7 @@ export function memberCommand(y: Argv): Argv {
     const commands = [
       registerCommand,
       statusCommand,
+      termsCommand,
       openMeterCommand,
       replaceMeterCommand,
       updateCommand,
@@ -131,7 +146,7 @@ export function memberCommand(y: Argv): Argv {
     for (const add of commands) add(group);
     return group.demandCommand(
       1,
-      'expected a subcommand: register, status, appeal, open-meter, replace-meter, update, leave',
+      'expected a subcommand: register, status, terms, appeal, open-meter, replace-meter, update, leave',
     );
   });
 }

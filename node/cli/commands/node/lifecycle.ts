@@ -56,7 +56,8 @@ function withInitOptions<T>(y: Argv<T>) {
     );
 }
 
-function joinedLines({ dataDir, chainName, genesisHash, home, termsFile }: Joined): string[] {
+async function joinedLines({ dataDir, chainName, genesisHash, home, termsFile }: Joined): Promise<string[]> {
+  const { readTerms, termsLines } = await import('../member/terms.ts');
   const place = [home.latitudeMicroDeg, home.longitudeMicroDeg].map((deg) => (deg / 1_000_000).toFixed(2));
   const here = `--data-dir ${dataDir}`;
   const start = `  wattmesh start ${here}`;
@@ -67,7 +68,8 @@ function joinedLines({ dataDir, chainName, genesisHash, home, termsFile }: Joine
     ...(termsFile === null
       ? ['Next:', start, register]
       : [
-          `The community is members-only. Read its terms in ${termsFile}, and confirm the hash above with a member.`,
+          'The community is members-only. Confirm the hash above with a member, and read its terms:',
+          ...termsLines(readTerms(termsFile)).map((line) => `  ${line}`),
           'Next (the node waits until the regulator admits it):',
           register,
           start,
@@ -114,7 +116,7 @@ export function initCommand(y: Argv): Argv {
             yearBuilt,
           },
         });
-        await printCreated(args.json, joined, joinedLines(joined));
+        await printCreated(args.json, joined, await joinedLines(joined));
         return;
       }
       const { initNode } = await import('../../../services/setup/init.ts');

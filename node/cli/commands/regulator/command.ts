@@ -1,15 +1,11 @@
 /** `wattmesh regulator policy|registrations|actions|simulate-policy`; the acts of a regulator stand beside. */
 
 import type { Argv } from 'yargs';
-import { accountName } from '../../../protocol/accounts.ts';
-import { currencyOf } from '../../../protocol/locale.ts';
+import { currencyOf, DEFAULT_LOCALE } from '../../../protocol/locale.ts';
 import { moneyText } from '../../../reports/format.ts';
 import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { ACTION_NAMES } from '../../../rpc/schema/regulator.ts';
-import { bandOfRow } from '../../../tariffs/bands.ts';
-import { describeTariff } from '../../../tariffs/describe.ts';
-import { localTermsOf } from '../../../tariffs/local-row.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { authorityCommands } from './authorities.ts';
@@ -18,56 +14,9 @@ import { simulatePolicyCommand } from './simulate.ts';
 import { tariffCommands } from './tariff.ts';
 import { actCommands } from './transactions.ts';
 
-type Policy = Result<'regulator_getPolicy'>;
-type Tariff = Policy['tariff'];
-
-const percent = (bps: number): string => `${(bps / 100).toFixed(2)} %`;
-
-function tariffFields({ bands, local, ...prices }: Tariff): [string, string][] {
-  return describeTariff({
-    ...prices,
-    bands: bands.map(bandOfRow),
-    ...(local && { local: localTermsOf(local) }),
-  });
-}
-
-function sharingFields({ sharing, local }: Tariff): [string, string][] {
-  if (sharing === undefined) return [];
-  const { key } = sharing;
-  const shares = key === 'dynamic' ? [] : sharing.sharesBps;
-  return [
-    ['sharing key', key],
-    ...shares.flatMap((bps, member): [string, string][] =>
-      bps === 0 ? [] : [[`share of ${accountName(member)}`, percent(bps)]],
-    ),
-    ['loss protection', sharing.lossProtection ? 'on' : 'off'],
-    ['fund reserve', `${moneyText(sharing.fundReserveNanoEur)} ${currencyOf(local)}`],
-  ];
-}
-
 function untilText({ kind, untilStep }: Result<'regulator_listActions'>['items'][number]): string {
   if (kind === 'upgrade' || kind === 'upgrade-in-force') return `protocol ${untilStep}`;
   return untilStep === 0 ? '-' : String(untilStep);
-}
-
-function tiersText(tiers: Policy['bonusTiers']): string | null {
-  const texts = tiers.map(
-    ({ threshold, factorBps }) => `${(factorBps / 10_000).toFixed(2)} from ${threshold}`,
-  );
-  return texts.length === 0 ? null : texts.join(', ');
-}
-
-function policyFields(policy: Policy['pending'][number]['policy']): [string, string | null][] {
-  return [
-    ['objective', policy.objective],
-    ['aggregator margin', percent(policy.aggregatorFeeBps)],
-    ['network fee', percent(policy.networkFeeBps)],
-    ['miner fee share', percent(policy.minerFeeShareBps)],
-    ['bonus', tiersText(policy.bonusTiers)],
-    ['penalty', tiersText(policy.penaltyTiers)],
-    ...tariffFields(policy.tariff),
-    ...sharingFields(policy.tariff),
-  ];
 }
 
 function policyCommand(y: Argv): Argv {
@@ -81,17 +30,23 @@ function policyCommand(y: Argv): Argv {
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const policy = await (await findNode(args)).client.call('regulator_getPolicy');
+      const { policyTextFields, startText } = await import('../../../rpc/policy-text.ts');
+      const { latestPerStep } = await import('../../../services/policy/schedule.ts');
+      const heading = ({ fromStep, fromMs, policy: { tariff } }: (typeof policy.pending)[number]) =>
+        fromMs === undefined
+          ? `from step ${fromStep}:`
+          : `from step ${fromStep}, ${startText(fromMs, (tariff.local ?? DEFAULT_LOCALE).timeZone)}:`;
       printResult(args.json, policy, () => [
         ...fieldLines([
-          ...policyFields(policy),
+          ...policyTextFields(policy),
           ['fund', `${moneyText(policy.fundNanoEur)} ${currencyOf(policy.tariff.local)}`],
           ['signatures', `${policy.regulatorThreshold} of ${policy.regulators.length} regulators`],
           ['next step', policy.nextStep],
           ['time lock', `${policy.timeLockSteps} steps`],
         ]),
-        ...policy.pending.flatMap((next) => [
-          `from step ${next.fromStep}:`,
-          ...fieldLines(policyFields(next.policy)).map((line) => `  ${line}`),
+        ...latestPerStep(policy.pending).flatMap((next) => [
+          heading(next),
+          ...fieldLines(policyTextFields(next.policy)).map((line) => `  ${line}`),
         ]),
       ]);
     },

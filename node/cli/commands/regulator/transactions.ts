@@ -9,7 +9,7 @@ import { WattmeshError } from '../../../util/errors.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import { connectToNode } from '../../connect.ts';
 import { type NodeOptions, withNodeOptions } from '../../options.ts';
-import { printNote, printResult } from '../../output.ts';
+import { printResult } from '../../output.ts';
 import { moneyOption } from '../../quantity-options.ts';
 
 type Proposal = ParamsInput<'regulator_propose'>['action'];
@@ -77,16 +77,7 @@ async function transactionHex(given: string): Promise<string> {
 export async function propose(args: DecreeOptions, action: Proposal): Promise<void> {
   const after = args.after === undefined ? undefined : await transactionHex(args.after);
   const { client } = await connectToNode(args);
-  const act = await client.call('regulator_propose', { action, after });
-  await printAct(args, act);
-  if (act.kind !== 'policy') return;
-  const { pending } = await client.call('regulator_getPolicy');
-  for (const step of new Set(pending.map(({ fromStep }) => fromStep))) {
-    if (step <= act.fromStep!) continue;
-    printNote(
-      `warning: the policy scheduled for step ${step} replaces this change; to keep it, repeat the command with --from-step ${step}`,
-    );
-  }
+  await printAct(args, await client.call('regulator_propose', { action, after }));
 }
 
 function admitCommand(y: Argv): Argv {

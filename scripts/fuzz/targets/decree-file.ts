@@ -1,0 +1,36 @@
+/** The files that regulators pass to each other for signing. */
+import { decodeDecreeFile, encodeDecreeFile, NO_BASIS } from '../../../node/api/decree-file.ts';
+import { createTestGenesis } from '../../../node/market/testing/helpers.ts';
+import { createBody } from '../../../node/protocol/codec.ts';
+import { fromHex, toHex } from '../../../node/util/bytes.ts';
+import { WattmeshError } from '../../../node/util/errors.ts';
+import { promise, type Target } from '../interface.ts';
+
+function seeds(): Uint8Array[] {
+  const payload = { policy: createTestGenesis().policy, fromStep: 9 };
+  const body = createBody({ kind: 'policy', step: 1, account: 0, sequence: 0, payload });
+  const one = { body, signatures: [new Uint8Array(64)] };
+  return [
+    { transactions: [one], earlier: [], basis: NO_BASIS },
+    { transactions: [one, one], earlier: [one], basis: new Uint8Array(32) },
+  ].map((file) => fromHex(encodeDecreeFile(file))!);
+}
+
+function run(input: Uint8Array): string {
+  try {
+    promise(decodeDecreeFile(toHex(input)).transactions.length > 0, 'the file has nothing to sign');
+    return 'read';
+  } catch (error) {
+    if (error instanceof WattmeshError) return 'refused';
+    throw error;
+  }
+}
+
+export const decreeFileTarget: Target = {
+  name: 'decree-file',
+  about: 'partly signed regulator actions: refused, or read with a transaction to sign',
+  maxBytes: 2048,
+  briefRuns: 200,
+  mustReach: ['read', 'refused'],
+  open: () => ({ seeds: seeds(), words: [], run }),
+};
