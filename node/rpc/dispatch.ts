@@ -3,7 +3,8 @@ import { type JSONRPCRequest, type JSONRPCResponse, JSONRPCServer } from 'json-r
 import type * as z from 'zod';
 import { WattmeshError } from '../util/errors.ts';
 import { type ParsedEntry, parseBody, responseId } from './body.ts';
-import { invalidParams, limitExceeded, toRpcError } from './errors.ts';
+import { invalidParams, toRpcError } from './errors.ts';
+import { minJsonBytes } from './json-size.ts';
 import type { RpcLimits } from './limits.ts';
 import type { Log } from './log.ts';
 import type { RateLimits } from './rate-limits.ts';
@@ -51,22 +52,22 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
   const { limits, log } = options;
   const server = createServer(options);
 
-  const answer = async (entry: ParsedEntry, context: CallContext): Promise<string | null> => {
+  /** Null for a notification. A result that cannot fit into `room` bytes is measured, but not serialised. */
+  const answer = async (entry: ParsedEntry, context: CallContext, room: number): Promise<Answer | null> => {
     const id = responseId(entry) ?? 'null';
-    if ('error' in entry) return errorText(id, entry.error);
+    if ('error' in entry) return measured(errorText(id, entry.error));
     const response = await server.receive(entry.request as JSONRPCRequest, context);
     if (response === null) return null;
     try {
-      return responseText(
-        id,
-        response.error ? { error: response.error } : { result: response.result ?? null },
-      );
+      const outcome = response.error ? { error: response.error } : { result: response.result ?? null };
+      const bytes = minJsonBytes(outcome, limits.maxResponseBytes);
+      return bytes > room ? { text: null, bytes } : measured(responseText(id, outcome));
     } catch (error) {
       log('error', 'cannot serialise RPC result as JSON', {
         method: entry.request.method,
         error: String(error),
       });
-      return errorText(id, error);
+      return measured(errorText(id, error));
     }
   };
 
@@ -74,20 +75,42 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
     async handle(text, context) {
       const { batch, entries } = parseBody(text, limits);
       const answers: string[] = [];
-      let bytes = 0;
+      // Every call must get an answer, so the room for its refusal and its comma is set aside first.
+      const reserved = entries.map((entry) => (batch ? refusalBytes(entry, limits) : 0));
+      let free = limits.maxResponseBytes - reserved.reduce((sum, bytes) => sum + bytes + 1, batch ? 1 : -1);
+      let isFull = false;
       // One after the other: a batch gets no more of the node at a time than a single request.
-      for (const entry of entries) {
-        let next = bytes > limits.maxResponseBytes ? tooLarge(entry, limits) : await answer(entry, context);
-        if (next === null) continue;
-        if (next.length > limits.maxResponseBytes) next = tooLarge(entry, limits)!;
-        bytes += next.length;
-        answers.push(next);
+      for (const [index, entry] of entries.entries()) {
+        const room = free + reserved[index]!;
+        let next: string | null;
+        if (isFull) next = tooLarge(entry, limits, { executed: false });
+        else {
+          const found = await answer(entry, context, room);
+          if (found === null) continue;
+          const fits = found.bytes <= room;
+          next = fits ? found.text : tooLarge(entry, limits, { executed: true });
+          // An answer that is too large by itself leaves its room to the others.
+          isFull = !fits && found.bytes <= limits.maxResponseBytes;
+          if (fits) free = room - found.bytes;
+        }
+        if (next !== null) answers.push(next);
       }
       if (answers.length === 0) return null;
       return batch ? `[${answers.join(',')}]` : answers[0]!;
     },
   };
 }
+
+/** `text` is null if the answer was too large to build; `bytes` is then a lower bound. */
+interface Answer {
+  text: string | null;
+  bytes: number;
+}
+
+const measured = (text: string): Answer => ({ text, bytes: Buffer.byteLength(text) });
+
+const refusalBytes = (entry: ParsedEntry, limits: RpcLimits): number =>
+  Buffer.byteLength(tooLarge(entry, limits, { executed: false }) ?? '');
 
 function responseText(idJson: string, outcome: { result: unknown } | { error: unknown }): string {
   return `{"jsonrpc":"2.0","id":${idJson},${JSON.stringify(outcome).slice(1)}`;
@@ -98,16 +121,17 @@ export function errorText(idJson: string, error: unknown): string {
   return responseText(idJson, { error: toRpcError(error) });
 }
 
-function tooLarge(entry: ParsedEntry, limits: RpcLimits): string | null {
+function tooLarge(entry: ParsedEntry, limits: RpcLimits, details: { executed: boolean }): string | null {
   const id = responseId(entry);
   if (id === undefined) return null;
   return errorText(
     id,
-    limitExceeded(
-      'RPC_RESPONSE_TOO_LARGE',
-      `the response exceeds ${limits.maxResponseBytes} bytes`,
-      'paginate with limit and cursor, or send smaller batches',
-    ),
+    new WattmeshError({
+      code: 'RPC_RESPONSE_TOO_LARGE',
+      message: `the response exceeds ${limits.maxResponseBytes} bytes`,
+      remedy: 'paginate with limit and cursor, or send smaller batches',
+      details,
+    }),
   );
 }
 

@@ -4,7 +4,7 @@ export interface RpcLimits {
   /** Nested arrays and objects. */
   maxDepth: number;
   maxBatch: number;
-  /** Text of one answer; a batch stops there. */
+  /** UTF-8 bytes of one response, which for a batch is all its answers together. */
   maxResponseBytes: number;
   maxConnections: number;
   /** HTTP requests in work at the same time. */

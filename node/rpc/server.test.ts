@@ -107,12 +107,13 @@ describe('calls', () => {
   });
 
   it('stops a batch whose answers grow too large', async () => {
-    const { url } = await startTestServer({ limits: { maxResponseBytes: 3000 } });
+    const { url } = await startTestServer({ limits: { maxResponseBytes: 4000 } });
     const answers = await rpc(
       url,
       Array.from({ length: 10 }, (_, i) => callBody('chain_getInfo', {}, i)),
     );
     expect(answers).toHaveLength(10);
+    expect(JSON.stringify(answers).length).toBeLessThanOrEqual(4000);
     expect(answers[0].result.height).toBe(42);
     expect(answers[9].error).toMatchObject({ code: -32005, data: { reason: 'RPC_RESPONSE_TOO_LARGE' } });
   });

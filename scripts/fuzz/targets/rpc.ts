@@ -92,7 +92,7 @@ async function checkHandle(
     promise(due === 0, `${due} requests stay without an answer`);
     return 'silent';
   }
-  promise(answer.length <= (LIMITS.maxBatch + 1) * LIMITS.maxResponseBytes, 'an answer over the limit');
+  promise(Buffer.byteLength(answer) <= LIMITS.maxResponseBytes, 'an answer over the limit');
   const parsed = JSON.parse(answer) as Reply | Reply[];
   promise(Array.isArray(parsed) === batch, 'a batch is answered by one, or one by a batch');
   const replies = Array.isArray(parsed) ? parsed : [parsed];

@@ -1,0 +1,68 @@
+import { expect, it } from 'vitest';
+import { createDispatcher } from './dispatch.ts';
+import { minJsonBytes } from './json-size.ts';
+import { DEFAULT_LIMITS } from './limits.ts';
+import { callBody, exampleHandlers } from './testing/server.ts';
+
+const MIB = 1024 * 1024;
+
+/** Answers a batch with one call per result. */
+async function batchOf(results: unknown[], maxResponseBytes = DEFAULT_LIMITS.maxResponseBytes) {
+  let calls = 0;
+  const dispatcher = createDispatcher({
+    handlers: exampleHandlers({ web3_clientVersion: () => results[calls++] }),
+    limits: { ...DEFAULT_LIMITS, maxResponseBytes },
+    log() {},
+    checkResults: false,
+  });
+  const body = JSON.stringify(results.map((_, id) => callBody('web3_clientVersion', undefined, id)));
+  const text = await dispatcher.handle(body, { access: 'read', subscriptions: null });
+  const answers = JSON.parse(text);
+  const outcomes = answers.map(({ error }) => error?.data.reason ?? 'ok');
+  return { bytes: Buffer.byteLength(text), answers, outcomes, calls };
+}
+
+it('keeps a batch within 8 MiB, and says which calls it did not execute', async () => {
+  const { bytes, answers, outcomes, calls } = await batchOf(Array(3).fill('x'.repeat(8_000_000)));
+  expect(bytes).toBeLessThanOrEqual(8 * MIB);
+  expect(outcomes).toEqual(['ok', 'RPC_RESPONSE_TOO_LARGE', 'RPC_RESPONSE_TOO_LARGE']);
+  expect(calls).toBe(2);
+  expect(answers.slice(1).map(({ id, error }) => [id, error.data.executed])).toEqual([
+    [1, true],
+    [2, false],
+  ]);
+});
+
+it.each(['x', '€', '\n'])('counts the bytes of %j, of the punctuation and of the errors', async (char) => {
+  const full = [];
+  for (let length = 0; length < 700; length += 7) {
+    const { bytes, outcomes } = await batchOf(Array(4).fill(char.repeat(length)), 2000);
+    expect(bytes).toBeLessThanOrEqual(2000);
+    full.push(outcomes.every((outcome) => outcome === 'ok'));
+  }
+  expect([full[0], full.at(-1)]).toEqual([true, false]);
+});
+
+it('sends an answer of exactly the limit, and no byte more', async () => {
+  const length = 2000 - '[{"jsonrpc":"2.0","id":0,"result":""}]'.length;
+  expect(await batchOf(['x'.repeat(length)], 2000)).toMatchObject({ bytes: 2000, outcomes: ['ok'] });
+  expect((await batchOf(['x'.repeat(length + 1)], 2000)).outcomes).toEqual(['RPC_RESPONSE_TOO_LARGE']);
+});
+
+it('stops reading a result that is too large by itself, and answers the other calls', async () => {
+  let reads = 0;
+  const row = {
+    get text() {
+      reads++;
+      return 'x'.repeat(1000);
+    },
+  };
+  const { outcomes } = await batchOf([{ items: Array(1000).fill(row) }, 'small'], 5000);
+  expect(outcomes).toEqual(['RPC_RESPONSE_TOO_LARGE', 'ok']);
+  expect(reads).toBeLessThanOrEqual(5);
+});
+
+it('measures plain values exactly', () => {
+  const value = { a: [1, -2.5, true, false, null, [], {}], b: undefined, c: { d: 'text' } };
+  expect(minJsonBytes(value, 1000)).toBe(JSON.stringify(value).length);
+});
