@@ -57,9 +57,34 @@ export function createRelay({ servesRelay, maxConnections }: Settings): Relay {
       store = (transport as unknown as { reservationStore: ReservationStore }).reservationStore;
       return transport;
     },
-    services: servesRelay ? { relay: server } : {},
+    services: servesRelay ? { relay: (components) => withRenewals(server(components)) } : {},
     createClient: (parts) => createClient(parts, store),
   };
+}
+
+/** The private store of the relay server. */
+interface ServerStore {
+  get(peer: PeerId): { signal: { clear(): void } } | undefined;
+  reserve(peer: PeerId, ...rest: unknown[]): unknown;
+  removeReservation(peer: PeerId): void;
+}
+
+/**
+ * Makes a renewal replace the reservation. The library resets its timer instead, and `retimeable-signal` 1.0.1 cannot
+ * cancel a timer that was reset: the reservation would end two hours after its first renewal.
+ */
+function withRenewals<Server>(server: Server): Server {
+  const store = (server as { reservationStore: ServerStore }).reservationStore;
+  const [reserve, remove] = [store.reserve.bind(store), store.removeReservation.bind(store)];
+  store.removeReservation = (peer) => {
+    store.get(peer)?.signal.clear();
+    remove(peer);
+  };
+  store.reserve = (peer, ...rest) => {
+    store.removeReservation(peer);
+    return reserve(peer, ...rest);
+  };
+  return server;
 }
 
 function createClient(parts: ClientParts, store: ReservationStore): RelayClient {
