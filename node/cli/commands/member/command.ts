@@ -146,7 +146,7 @@ export function memberCommand(y: Argv): Argv {
     for (const add of commands) add(group);
     return group.demandCommand(
       1,
-      'expected a subcommand: register, status, terms, appeal, open-meter, replace-meter, update, leave',
+      'expected a subcommand: register, status, appeal, open-meter, replace-meter, update, leave, terms',
     );
   });
 }
