@@ -144,3 +144,32 @@ it('signs no checkpoint for a change that a quorum has voted for', async () => {
   expect((await authorities()).pendingMiners).toHaveLength(1);
   expect((await regulator(1).fail('recovery_createFile')).data.reason).toBe('RECOVERY_NOT_NEEDED');
 });
+
+it('needs each signer to confirm the loss of miners that could form a quorum', async () => {
+  fixture = await createFixture(7, { regulators: [1, 2, 3].map(signer), threshold: 2, version: 6 });
+  await fixture.run(10_000);
+  const mine = async (blocks: number) => {
+    const height = fixture.core.chain.tip().height + blocks;
+    for (let i = 0; i < 200 && fixture.core.chain.tip().height < height; i++) await fixture.run(5000);
+  };
+  for (const node of [2, 3, 4]) fixture.simulation.crash(node);
+  await enact({ kind: 'changeMiner', remove: 'p-0004', add: 'p-0004', key: key(14) });
+  await mine(15);
+  // Three of five are missing, one short of a quorum.
+  const { file } = await regulator(1).call('recovery_createFile');
+  fixture.simulation.crash(1);
+  await mine(16);
+  const refusal = {
+    message: expect.stringContaining('4 of 5 miners are missing (p-0001, p-0002, p-0003, p-0004)'),
+    data: {
+      reason: 'RECOVERY_MAY_SPLIT',
+      hint: expect.stringMatching(/heals by itself.*--confirm-miners-lost/),
+    },
+  };
+  expect(await regulator(1).fail('recovery_createFile')).toMatchObject(refusal);
+  expect(await regulator(2).fail('recovery_signFile', { file })).toMatchObject(refusal);
+  expect((await regulator(1).call('recovery_createFile', { confirmMinersLost: true })).file).toEqual(file);
+  expect((await regulator(2).call('recovery_signFile', { file, confirmMinersLost: true })).status).toBe(
+    'signed',
+  );
+});

@@ -43,12 +43,12 @@ function inspect(access: NodeAccess, file: CheckpointFile): Inspection {
 }
 
 export function authorityHandlers({ access }: Queries): Pick<RpcHandlers, keyof typeof authorityMethods> {
-  const sign = (file: CheckpointFile) =>
-    inspect(access, signCheckpoint(access.core.chain, file, ownKey(access).signer));
+  const sign = (file: CheckpointFile, confirmMinersLost = false) =>
+    inspect(access, signCheckpoint(access.core.chain, file, ownKey(access).signer, { confirmMinersLost }));
   return {
     regulator_getAuthorities: () => getAuthorities(access),
-    recovery_createFile: () => sign(newCheckpoint(access.core.chain)),
-    recovery_signFile: ({ file }) => sign(file),
+    recovery_createFile: ({ confirmMinersLost }) => sign(newCheckpoint(access.core.chain), confirmMinersLost),
+    recovery_signFile: ({ file, confirmMinersLost }) => sign(file, confirmMinersLost),
     recovery_inspectFile: ({ file }) => inspect(access, file),
     recovery_acceptFile({ file, trust }) {
       requireAcceptable(access.core.chain, file, { trust, isLight: access.config.roles.includes('light') });

@@ -74,6 +74,13 @@ const result = {
 };
 const fileParams = () => z.strictObject({ file: checkpointFile() });
 
+const confirmation = () => ({
+  confirmMinersLost: z
+    .boolean()
+    .optional()
+    .describe('sign although the missing miners could form a quorum: they will never run again'),
+});
+
 export const authorityMethods = {
   regulator_getAuthorities: method({
     summary: 'Returns the miners in force, pending miner changes, and the oracle and regulator keys',
@@ -107,14 +114,14 @@ export const authorityMethods = {
   recovery_createFile: method({
     summary: "Creates a checkpoint for all pending miner changes, signed with the node's regulator key",
     access: 'regulator',
-    params: () => z.strictObject({}),
+    params: () => z.strictObject(confirmation()),
     result: inspection,
     example: () => ({ params: {}, result }),
   }),
   recovery_signFile: method({
     summary: "Adds the signature of the node's regulator key to a checkpoint",
     access: 'regulator',
-    params: fileParams,
+    params: () => fileParams().extend(confirmation()),
     result: inspection,
     example: () => ({ params: { file }, result }),
   }),

@@ -1,15 +1,17 @@
 /** Creates and verifies recovery checkpoints against a node's chain. */
 
+import { newestByAuthor, quorumOf } from '../../consensus/finality.ts';
 import { ancestorAt } from '../../consensus/header-chain.ts';
 import { type ChangedSet, changesUpTo, heightOf, pendingSets } from '../../consensus/miner-set.ts';
 import type { Chain } from '../../core/chain.ts';
 import { ifReadable } from '../../core/header-archive.ts';
 import { isProven } from '../../core/light/proven-state.ts';
+import { accountName } from '../../protocol/accounts.ts';
 import { authoritiesOf } from '../../protocol/authorities.ts';
 import { blockId } from '../../protocol/codec.ts';
 import { type Signer, signingMessage, verifySignature } from '../../protocol/signing.ts';
 import type { CheckpointFile } from '../../rpc/schema/authorities.ts';
-import { fromHex, toHex } from '../../util/bytes.ts';
+import { equalBytes, fromHex, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 
 export interface CheckpointReview {
@@ -86,8 +88,42 @@ export function newCheckpoint(chain: Chain): CheckpointFile {
   };
 }
 
+/** A miner counts as missing without a block among this many per seat. */
+const RECENT_BLOCKS_PER_MINER = 3;
+
+/**
+ * Missing miners that form a quorum may be finalising a chain of their own. Missing are those that the checkpoint
+ * removes, and those without a recent block above it. Throws RECOVERY_MAY_SPLIT.
+ */
+function requireMinority(chain: Chain, checkpoint: ChangedSet): void {
+  const tip = chain.tip();
+  const miners = chain.miners(tip);
+  const lowest = Math.max(heightOf(checkpoint), tip.height - RECENT_BLOCKS_PER_MINER * miners.length) + 1;
+  const authors = new Set(newestByAuthor(tip, lowest, miners.length).map(({ author }) => author));
+  const missing = miners.filter(
+    ({ member, key }) => !authors.has(member) || !checkpoint.miners.some((kept) => equalBytes(kept.key, key)),
+  );
+  const quorum = quorumOf(miners.length);
+  if (missing.length < quorum) return;
+  const names = missing.map(({ member }) => accountName(member));
+  throw new WattmeshError({
+    code: 'RECOVERY_MAY_SPLIT',
+    message:
+      `${missing.length} of ${miners.length} miners are missing (${names.join(', ')}), and ${quorum} are a quorum. ` +
+      'If they are only cut off from this node, they finalise their own chain, and a recovery splits the community for good',
+    remedy:
+      'an outage needs no recovery: the chain heals by itself when they reconnect. Ask their operators, and only if these nodes will never run again, repeat with --confirm-miners-lost',
+    details: { missing: names, quorum },
+  });
+}
+
 /** A checkpoint in force can be signed again, for joiners that know other regulator keys. */
-export function signCheckpoint(chain: Chain, file: CheckpointFile, signer: Signer): CheckpointFile {
+export function signCheckpoint(
+  chain: Chain,
+  file: CheckpointFile,
+  signer: Signer,
+  { confirmMinersLost }: { confirmMinersLost: boolean },
+): CheckpointFile {
   const { height, pending, isSynced } = reviewCheckpoint(chain, file);
   if (height === null || !isSynced)
     throw notSynced(file, 'let the node sync; if the block was reorganised away, create a new checkpoint');
@@ -109,6 +145,7 @@ export function signCheckpoint(chain: Chain, file: CheckpointFile, signer: Signe
       remedy: `retry after ${wait} more block(s)`,
     });
   }
+  if (pending.length > 0 && !confirmMinersLost) requireMinority(chain, pending.at(-1)!);
   return {
     ...file,
     signatures: [...new Set([...file.signatures, toHex(signer.sign(messageOf(chain, file)))])],

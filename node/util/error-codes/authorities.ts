@@ -14,6 +14,10 @@ export const AUTHORITY_ERRORS = {
   RECOVERY_BLOCK: ['refused', "The checkpoint's block is neither verified by this node nor trusted."],
   RECOVERY_CHAIN: ['refused', 'The checkpoint belongs to another chain.'],
   RECOVERY_FILE: ['failure', 'The checkpoint file cannot be read.'],
+  RECOVERY_MAY_SPLIT: [
+    'refused',
+    'The missing miners could form a quorum, so a recovery could split the chain.',
+  ],
   RECOVERY_NOT_NEEDED: ['refused', 'No miner change is pending, or a quorum has voted for it.'],
   RECOVERY_PENDING: ['failure', 'A peer builds on a checkpoint that this node has not accepted.'],
   RECOVERY_QUORUM: ['refused', 'The checkpoint lacks regulator signatures.'],

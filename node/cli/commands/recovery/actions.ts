@@ -12,6 +12,7 @@ import { minerChangeLines } from '../regulator/authorities.ts';
 
 type Inspection = Result<'recovery_inspectFile'>;
 type FileArguments = NodeOptions & { file: string };
+type Confirmation = { confirmMinersLost: boolean | undefined };
 
 const NEXT: Record<Inspection['status'], string> = {
   'partly-signed': 'The next regulator runs: wattmesh recovery sign FILE',
@@ -36,16 +37,21 @@ function print(args: NodeOptions, inspection: Inspection): void {
   ]);
 }
 
-export async function createFile(args: NodeOptions & { out: string }): Promise<void> {
+export async function createFile(args: NodeOptions & Confirmation & { out: string }): Promise<void> {
   if (existsSync(args.out)) throw usageError(`${args.out} already exists`, 'name a new file with --out');
-  const created = await (await findNode(args)).client.call('recovery_createFile', {});
+  const created = await (await findNode(args)).client.call('recovery_createFile', {
+    confirmMinersLost: args.confirmMinersLost,
+  });
   writeText(args.out, checkpointText(created.file));
   print(args, created);
 }
 
-export async function signFile(args: FileArguments): Promise<void> {
+export async function signFile(args: FileArguments & Confirmation): Promise<void> {
   const file = readCheckpointFile(args.file);
-  const signed = await (await findNode(args)).client.call('recovery_signFile', { file });
+  const signed = await (await findNode(args)).client.call('recovery_signFile', {
+    file,
+    confirmMinersLost: args.confirmMinersLost,
+  });
   writeText(args.file, checkpointText(signed.file));
   print(args, signed);
 }

@@ -7,6 +7,11 @@ const load = () => import('./actions.ts');
 const withFile = (y: Argv) =>
   withNodeOptions(y).positional('file', { type: 'string', demandOption: true, describe: 'Checkpoint file' });
 
+const CONFIRM = {
+  type: 'boolean',
+  describe: 'Sign although the missing miners could form a quorum: they will never run again',
+} as const;
+
 export function recoveryCommand(y: Argv): Argv {
   return y.command('recovery', 'Restore finality after too many miners are lost for good', (group) =>
     group
@@ -16,6 +21,7 @@ export function recoveryCommand(y: Argv): Argv {
         (options) =>
           withNodeOptions(options)
             .option('out', { type: 'string', demandOption: true, describe: 'New file to write' })
+            .option('confirm-miners-lost', CONFIRM)
             .example(
               '$0 recovery create --out checkpoint.json',
               'After "regulator miner replace" for each lost miner',
@@ -26,7 +32,9 @@ export function recoveryCommand(y: Argv): Argv {
         'sign <file>',
         "Add this regulator's signature to a checkpoint",
         (options) =>
-          withFile(options).example('$0 recovery sign checkpoint.json', 'Updates the file in place'),
+          withFile(options)
+            .option('confirm-miners-lost', CONFIRM)
+            .example('$0 recovery sign checkpoint.json', 'Updates the file in place'),
         async (args) => (await load()).signFile(args),
       )
       .command(
