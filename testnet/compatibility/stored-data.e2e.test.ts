@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { build } from '../testing/daemon.ts';
 import { changedValues, coversTopic, missingNames } from './testing/compare.ts';
-import { type Release, readRecorded, releasedVersions, unpackFixture } from './testing/fixture.ts';
+import { type Release, readRecorded, testnetVersions, unpackFixture } from './testing/fixture.ts';
 import { type Answers, PROBES, type ProbeName } from './testing/probes.ts';
 import { createProgram } from './testing/program.ts';
 
@@ -16,7 +16,7 @@ const DOWNTIME_MS = 600_000;
 
 beforeAll(build);
 
-describe.each(releasedVersions())('the files of release %s', (version) => {
+describe.each(testnetVersions())('the files of release %s', (version) => {
   const { stoppedMs } = readRecorded<Release>(version, 'release');
   const answers = readRecorded<Record<ProbeName, Answers>>(version, 'answers');
   let folder: string;

@@ -16,6 +16,9 @@ export const BACKED_UP = { dir: 'encrypted', member: 'p-0001' };
 export const GENESIS = `${MINER.dir}/genesis.json`;
 export const PASSWORD_FILE = 'password.txt';
 
+/** The fixture of a founded community. */
+export const FOUNDED = 'founded';
+
 export interface Release {
   version: string;
   commit: string;
@@ -28,6 +31,9 @@ export interface Release {
 export function releasedVersions(): string[] {
   return readdirSync(FIXTURES);
 }
+
+/** The releases whose fixture is a testnet. */
+export const testnetVersions = (): string[] => releasedVersions().filter((version) => version !== FOUNDED);
 
 export function readRecorded<T>(version: string, name: 'release' | 'surface' | 'answers'): T {
   return JSON.parse(readFileSync(join(FIXTURES, version, `${name}.json`), 'utf8')) as T;

@@ -1,4 +1,4 @@
-/** Lists the public names of a checkout from its sources: commands, RPC methods, settings, metrics, topics, errors. */
+/** Lists the public names of a checkout from its sources: commands, RPC methods, settings, exports and so on. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -6,7 +6,10 @@ import * as z from 'zod';
 import type { Names } from './compare.ts';
 
 export interface Surface {
-  names: Record<'commands' | 'methods' | 'events' | 'settings' | 'metrics' | 'topics' | 'errors', Names>;
+  names: Record<
+    'commands' | 'methods' | 'events' | 'settings' | 'metrics' | 'topics' | 'errors' | 'exports' | 'plugins',
+    Names
+  >;
   /** Mandatory inputs, by command, method or settings object. */
   required: Names;
 }
@@ -16,6 +19,7 @@ type Schema = z.core.JSONSchema.JSONSchema;
 interface Modules {
   'node/cli/parser.ts': typeof import('../../../node/cli/parser.ts');
   'node/cli/exit-codes.ts': typeof import('../../../node/cli/exit-codes.ts');
+  'node/community/file/schema.ts': typeof import('../../../node/community/file/schema.ts');
   'node/config/node-config.ts': typeof import('../../../node/config/node-config.ts');
   'node/metering/mqtt/home-link.ts': typeof import('../../../node/metering/mqtt/home-link.ts');
   'node/metering/mqtt/reading.ts': typeof import('../../../node/metering/mqtt/reading.ts');
@@ -105,10 +109,49 @@ async function errorNames(checkout: string): Promise<Names> {
   return names;
 }
 
+/** Entry points of the package, and the values and types that the library exports. */
+function exportNames(checkout: string): Names {
+  const { bin, exports } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8'));
+  const index = readFileSync(join(checkout, 'node/library/index.ts'), 'utf8');
+  const lists = [...index.matchAll(/^export (?:type )?\{([^}]*)\}/gm)].map(([, list]) => list!);
+  return {
+    bin: Object.keys(bin),
+    paths: Object.keys(exports),
+    library: lists.flatMap((list) => list.match(/\w+(?=\s*(?:,|$))/g) ?? []),
+  };
+}
+
+/** What plug-in files receive or return, by source file. */
+const PLUGIN_INTERFACES: Names = {
+  'node/agent/negotiation/interface.ts': [
+    'NegotiationStrategy',
+    'NegotiationView',
+    'Partner',
+    'ReceivedOffer',
+    'RankedPartner',
+    'OfferChoice',
+  ],
+  'node/market/clearing/interface.ts': ['Book'],
+  'node/services/policy/interface.ts': ['RegulatorPolicy', 'PolicyStep', 'PolicyMember', 'PolicyDecision'],
+};
+
+function interfaceFields(checkout: string): Names {
+  const fields: Names = {};
+  for (const [path, names] of Object.entries(PLUGIN_INTERFACES)) {
+    const source = readFileSync(join(checkout, path), 'utf8');
+    for (const [, name, body] of source.matchAll(/^export interface (\w+).*\{\n([\s\S]*?)^\}/gm)) {
+      if (!names.includes(name!)) continue;
+      fields[name!] = [...body!.matchAll(/^ {2}(?:readonly )?(\w+)\??[:(]/gm)].map(([, field]) => field!);
+    }
+  }
+  return fields;
+}
+
 export async function readSurface(checkout: string): Promise<Surface> {
   const { METHODS } = await load(checkout, 'node/rpc/schema/methods.ts');
   const { TOPIC_DATA } = await load(checkout, 'node/rpc/schema/rpc.ts');
   const { NodeConfig } = await load(checkout, 'node/config/node-config.ts');
+  const { CommunityFile } = await load(checkout, 'node/community/file/schema.ts');
   const { METRICS } = await load(checkout, 'node/metrics/registry.ts');
   const { readingTopic, storedTopic } = await load(checkout, 'node/metering/mqtt/reading.ts');
   const { homeTopic, batteryTopic } = await load(checkout, 'node/metering/mqtt/home-link.ts');
@@ -123,13 +166,18 @@ export async function readSurface(checkout: string): Promise<Surface> {
       ...outputEntries(result()),
     ]),
     events: namesOf(TOPIC_DATA, (data) => outputEntries(data())),
-    settings: { 'node.json': inputEntries(NodeConfig, 'node.json', required) },
+    settings: {
+      'node.json': inputEntries(NodeConfig, 'node.json', required),
+      'community.json': inputEntries(CommunityFile, 'community.json', required),
+    },
     metrics: namesOf(METRICS, (metric) => [
       metric.kind,
       ...('label' in metric ? [`label=${metric.label}`] : []),
     ]),
     topics: namesOf(topics, (topic) => [topic('ID')]),
     errors: await errorNames(checkout),
+    exports: exportNames(checkout),
+    plugins: interfaceFields(checkout),
   };
   return { names, required };
 }
