@@ -173,7 +173,7 @@ describe('tidy', () => {
 
   it('imports downwards only', () => {
     expect(importsWhere(({ folder }, target) => !mayImport(folder, folderOf(target)))).toEqual([
-      'node/cli/parser.ts -> package.json',
+      'node/util/version.ts -> package.json',
     ]);
   });
 

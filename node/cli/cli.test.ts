@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import packageJson from '../../package.json' with { type: 'json' };
 import { rememberTestnet } from '../../testnet/launcher/state.ts';
 import { dataFolder } from '../config/data-folder.ts';
 import { NodeConfig, NodeKeys } from '../config/node-config.ts';
@@ -114,7 +115,7 @@ describe('wattmesh price cheapest', () => {
 
 describe('the command line', () => {
   it('shows its version, and help with examples', async () => {
-    expect((await run('--version')).out).toBe('0.1.0\n');
+    expect((await run('--version')).out).toBe(`${packageJson.version}\n`);
     const commands = ['', 'init', 'start', 'status', 'peers', 'chain block', 'chain verify', 'chain proof'];
     commands.push('market order', 'market trades', 'community kpis', 'mine start', 'export csv', 'rpc');
     commands.push(...['register', 'status', 'appeal'].map((verb) => `member ${verb}`));

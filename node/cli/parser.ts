@@ -1,8 +1,8 @@
 /** The tree of commands. Each group declares itself here and loads its work only when it is called. */
 
 import yargs, { type Argv } from 'yargs';
-import packageJson from '../../package.json' with { type: 'json' };
 import { WattmeshError } from '../util/errors.ts';
+import { VERSION } from '../util/version.ts';
 import { commandWords, corrected } from './command-words.ts';
 import { auditCommand } from './commands/audit/command.ts';
 import { billingCommand } from './commands/billing/command.ts';
@@ -130,7 +130,7 @@ export function createParser(argv: readonly string[]): Argv {
     .example('$0 testnet up', 'Keep a testnet running until "testnet down"')
     .example('$0 market trades --limit 5', 'List the latest trades from a running node')
     .example('$0 init && $0 start', 'Run a single mining node')
-    .version(packageJson.version)
+    .version(VERSION)
     .alias('h', 'help')
     .option('color', {
       type: 'boolean',

@@ -3,7 +3,8 @@ import { lacksState, unready } from '../api/readiness.ts';
 import { verifyHeaders } from '../services/light/verify.ts';
 import { withMember } from '../services/member/member-services.ts';
 import type { NodeAccess } from '../services/node-access.ts';
-import { isLight, type LiveNode, VERSION } from './assembly.ts';
+import { VERSION } from '../util/version.ts';
+import { isLight, type LiveNode } from './assembly.ts';
 import { createDevControls } from './dev-controls.ts';
 
 export interface Served

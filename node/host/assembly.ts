@@ -11,8 +11,6 @@ import type { LiveMember } from '../services/member/live-member.ts';
 import type { PeerSide } from './peer-handlers.ts';
 import type { Runtime } from './runtime.ts';
 
-export const VERSION = '0.1.0';
-
 export interface StartOptions {
   dataDir: string;
   workerUrl: URL;

@@ -8,8 +8,9 @@ import { connectedPeers } from '../services/chain/ask-peers.ts';
 import { joinFromCheckpoint } from '../services/chain/checkpoint/join.ts';
 import { fromHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
+import { VERSION } from '../util/version.ts';
 import { accessOf, admissionOf } from './admission.ts';
-import { isLight, type LiveNode, VERSION } from './assembly.ts';
+import { isLight, type LiveNode } from './assembly.ts';
 import { limitsOf } from './peer-handlers.ts';
 
 const PEER_POLL_MS = 100;

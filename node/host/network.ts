@@ -12,8 +12,9 @@ import { TIME_PROTOCOL } from '../services/clock/peer-clock.ts';
 import { createIntentCheck } from '../services/member/intent-check.ts';
 import { NEGOTIATION, topicsOf } from '../services/member/live-member.ts';
 import { addressesKey } from '../storage/layout.ts';
+import { VERSION } from '../util/version.ts';
 import { accessOf, admissionOf } from './admission.ts';
-import { type LiveNode, VERSION, wallMs } from './assembly.ts';
+import { type LiveNode, wallMs } from './assembly.ts';
 
 /** The genesis for who wants to join; a community that is too large for it is joined with a copy of the file. */
 function offerOf({ assembly, chain }: LiveNode): Uint8Array | null {

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { VERSION } from '../../util/version.ts';
 import { accountName, hash, ms, text, uint, uint32 } from './common.ts';
 import { method } from './method.ts';
 import { SAMPLE_HASH } from './samples.ts';
@@ -69,7 +70,7 @@ export const netMethods = {
           address: '/ip4/127.0.0.1/tcp/40004',
           direction: 'outbound' as const,
           connectedAtMs: 1_723_712_401_000,
-          agent: 'wattmesh/0.1.0',
+          agent: `wattmesh/${VERSION}`,
           meshTopics: ['block', 'tx'],
           score: 0,
           rttMs: 1,

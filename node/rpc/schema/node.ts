@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { VERSION } from '../../util/version.ts';
 import { accountName, hash, ms, text, uint32 } from './common.ts';
 import { localeFields } from './locale.ts';
 import { method } from './method.ts';
@@ -53,7 +54,7 @@ export const nodeMethods = {
       params: {},
       result: {
         name: 'node-03',
-        version: '0.1.0',
+        version: VERSION,
         protocolVersion: 1,
         chainName: 'demo',
         genesisHash: `000${'0'.repeat(61)}`,
@@ -89,7 +90,7 @@ export const nodeMethods = {
     access: 'read',
     params: () => z.strictObject({}),
     result: () => text(80),
-    example: () => ({ params: {}, result: 'wattmesh/0.1.0' }),
+    example: () => ({ params: {}, result: `wattmesh/${VERSION}` }),
   }),
   eth_chainId: method({
     summary: 'Get the chain id (last 48 bits of the genesis hash), for generic Ethereum clients',

@@ -1,0 +1,30 @@
+/** Files that cannot import the version agree with package.json. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { parse } from 'yaml';
+import packageJson from '../package.json' with { type: 'json' };
+
+const { version } = packageJson;
+const url = (path: string) => new URL(`../${path}`, import.meta.url);
+const read = (path: string) => readFileSync(url(path), 'utf8');
+
+it('is the version of the lock file', () => {
+  const lock = JSON.parse(read('package-lock.json'));
+  expect([lock.version, lock.packages[''].version]).toEqual([version, version]);
+});
+
+it.each(['wattmesh', 'wattmesh-member'])('is the version of the Helm chart %s', (name) => {
+  const chart = parse(read(`testnet/deploy/helm/${name}/Chart.yaml`));
+  expect([chart.version, chart.appVersion ?? version]).toEqual([version, version]);
+});
+
+it('is in every tarball name and image tag of the documentation', () => {
+  const pages = readdirSync(url('docs'), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.md') && name !== 'CHANGELOG.md')
+    .map((name) => `docs/${name}`);
+  const named = ['README.md', ...pages].flatMap((path) =>
+    [...read(path).matchAll(/wattmesh[-:](\d+\.\d+\.\d+)/g)].map(([, found]) => ({ path, found })),
+  );
+  expect(named.length).toBeGreaterThan(0);
+  expect(named.filter(({ found }) => found !== version)).toEqual([]);
+});
