@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { referencePages, stalePages } from './docs/main.ts';
 // @ts-expect-error A script without types.
 import { PROMISED, quickstart } from './newcomer.mjs';
@@ -21,12 +21,16 @@ const documents = ['README.md', ...markdownIn('docs')];
 const written = documents.filter((path) => !path.startsWith('docs/reference/'));
 
 describe('the generated reference', () => {
-  it('is what the code gives: otherwise run node scripts/generate-docs.mjs', async () => {
-    expect(await stalePages(ROOT)).toEqual([]);
+  let pages: Map<string, string>;
+  beforeAll(async () => {
+    pages = await referencePages(ROOT);
   });
 
-  it('holds codes of every kind of source, and every command', async () => {
-    const pages = await referencePages(ROOT);
+  it('is what the code gives: otherwise run node scripts/generate-docs.mjs', async () => {
+    expect(await stalePages(ROOT, pages)).toEqual([]);
+  });
+
+  it('holds codes of every kind of source, and every command', () => {
     const errors = pages.get('docs/reference/errors.md')!;
     for (const code of [
       'TX_WINDOW_CLOSED', // a violation
@@ -47,8 +51,8 @@ describe('the generated reference', () => {
     }
   });
 
-  it('says what every setting means', async () => {
-    const page = (await referencePages(ROOT)).get('docs/reference/config.md')!;
+  it('says what every setting means', () => {
+    const page = pages.get('docs/reference/config.md')!;
     const rows = page.split('\n').filter((line) => line.startsWith('| `'));
     expect(rows.length).toBeGreaterThan(50);
     expect(rows.filter((row) => row.split(' | ').at(-1)!.trim().length < 3)).toEqual([]);

@@ -35,10 +35,10 @@ export async function referencePages(root: string): Promise<Map<string, string>>
   return new Map(pages.map(([path, content]) => [path, formatted(root, path, content)]));
 }
 
-/** The generated pages that are missing or differ from what the code says now. */
-export async function stalePages(root: string): Promise<string[]> {
+/** The generated pages that are missing or differ from what the code says now (`pages`, if already made). */
+export async function stalePages(root: string, pages?: Map<string, string>): Promise<string[]> {
   const stale: string[] = [];
-  const expected = await referencePages(root);
+  const expected = pages ?? (await referencePages(root));
   for (const [path, content] of expected) {
     let is: string | null = null;
     try {

@@ -1,16 +1,21 @@
 import { spawnSync } from 'node:child_process';
-import { describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { cliPage } from './cli.ts';
 import { manPage, roff } from './man.ts';
 
 describe('the man page', () => {
+  let page: string;
+  beforeAll(async () => {
+    page = await manPage();
+  });
+
   it('keeps text from being read as requests', () => {
     expect(roff('≤')).toBe('\\[u2264]');
     expect(roff(".PP\n'x \\n --json")).toBe("\\&.PP\n\\&'x \\en \\-\\-json");
   });
 
   it('has every command of the reference, each with its options', async () => {
-    const [page, cli] = await Promise.all([manPage(), cliPage()]);
+    const cli = await cliPage();
     const commands = [...cli.matchAll(/^#{3,} (wattmesh .*)$/gm)].map(([, command]) => command!);
     expect(commands.length).toBeGreaterThan(60);
     const sections = new Set(
@@ -22,10 +27,8 @@ describe('the man page', () => {
 
   const PROGRAM = 'groff';
   const groff = spawnSync(PROGRAM, ['--version']).status === 0;
-  it.skipIf(!groff)('is understood by groff (skipped where it is not installed)', async () => {
-    const { status, stderr } = spawnSync(PROGRAM, ['-man', '-Tutf8', '-ww', '-z'], {
-      input: await manPage(),
-    });
+  it.skipIf(!groff)('is understood by groff (skipped where it is not installed)', () => {
+    const { status, stderr } = spawnSync(PROGRAM, ['-man', '-Tutf8', '-ww', '-z'], { input: page });
     expect(stderr.toString()).toBe('');
     expect(status).toBe(0);
   });

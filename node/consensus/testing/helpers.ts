@@ -1,5 +1,4 @@
 /** Fixtures of the tests of headers and blocks: signed transactions, mined blocks, branches of headers. */
-import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { createBlockContext } from '../../market/context.ts';
 import {
@@ -17,6 +16,7 @@ import {
 } from '../../market/testing/helpers.ts';
 import { applyTransaction } from '../../market/transactions.ts';
 import type { Violation } from '../../market/violation.ts';
+import { loadBatchHasher } from '../../miner/native-hash.ts';
 import { NETWORK_OPERATOR } from '../../protocol/accounts.ts';
 import { kindOf, payloadOf } from '../../protocol/codec.ts';
 import { headerMessage, type Signer, transactionMessage } from '../../protocol/signing.ts';
@@ -94,13 +94,23 @@ export function signTransaction(
   return { body, signatures: signers.map((signer) => signer.sign(message)) };
 }
 
+const { hashInto } = await loadBatchHasher();
+const NONCES_PER_BATCH = 256;
+
 /** Finds the least nonce whose hash is within the target: SHA-256(root(body) || nonce). */
 export function findNonce(body: HeaderBody, wanted = true): Uint8Array {
   const root = HeaderBody.hashTreeRoot(body);
-  for (let i = 0n; ; i++) {
-    const nonce = bytesFromBigint(i, 32);
-    const hash = createHash('sha256').update(root).update(nonce).digest();
-    if (BigInt(`0x${hash.toString('hex')}`) <= body.target === wanted) return nonce;
+  const target = Buffer.from(bytesFromBigint(body.target, 32));
+  const messages = Buffer.alloc(64 * NONCES_PER_BATCH);
+  const hashes = Buffer.alloc(32 * NONCES_PER_BATCH);
+  for (let i = 0; i < NONCES_PER_BATCH; i++) messages.set(root, 64 * i);
+  for (let first = 0; ; first += NONCES_PER_BATCH) {
+    for (let i = 0; i < NONCES_PER_BATCH; i++) messages.writeUInt32BE(first + i, 64 * i + 60);
+    hashInto(messages, hashes);
+    for (let i = 0; i < NONCES_PER_BATCH; i++) {
+      const isWithin = hashes[32 * i]! <= target[0]! && target.compare(hashes, 32 * i, 32 * i + 32) >= 0;
+      if (isWithin === wanted) return bytesFromBigint(BigInt(first + i), 32);
+    }
   }
 }
 
