@@ -26,6 +26,8 @@ import { licencesText, packageOf } from './licences.mjs';
 export const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 export const DIST = join(ROOT, 'dist');
 const STAMP = join(DIST, 'build.json');
+/** Holds the checkout's package.json while npm packs it. */
+export const KEPT_MANIFEST = join(ROOT, 'node_modules/.package.json.kept');
 
 /** Program in dist/ -> its entry point. What a program loads only when it is needed lies in parts beside it. */
 const PROGRAMS = {
@@ -302,6 +304,8 @@ async function main() {
     process.exitCode = 1;
     return;
   }
+  // `npm pack` runs `prepare` after `prepack`, which has built everything and put the published manifest in place.
+  if (process.env.npm_command === 'pack' && existsSync(KEPT_MANIFEST)) return;
   const startedMs = performance.now();
   try {
     const { built } = await ensureBuilt({ force: process.argv.includes('--force') });

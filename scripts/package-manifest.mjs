@@ -7,10 +7,9 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { buildDeclarations, ensureBuilt, programFiles, ROOT } from './build.mjs';
+import { buildDeclarations, ensureBuilt, KEPT_MANIFEST as KEPT, programFiles, ROOT } from './build.mjs';
 
 const MANIFEST = join(ROOT, 'package.json');
-const KEPT = join(ROOT, 'node_modules/.package.json.kept');
 
 /** The published manifest of the checkout's; `versionOf` tells what is installed. */
 export function publishedManifest(manifest, versionOf) {
