@@ -3,142 +3,153 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** Run in isolation: they replace modules or globals, count the heap, or inspect ports that another test might take. */
 const APART = [
-  'node/services/chain/archive/retention.test.ts',
   'node/forecast/prices/retention.test.ts',
-  'node/simulation/engine/foresight.test.ts',
   'node/protocol/hashers.test.ts',
   'node/rpc/specification.test.ts',
   'testnet/launcher/launcher.test.ts',
   'testnet/launcher/process-lock.test.ts',
 ];
 
-/** In-process suites that take several seconds each; part of `npm run test:long`. */
+/** Suites that take several CPU seconds each. CI runs them at low priority, so they must have no deadlines. */
 const SLOW = [
-  'node/agent/dispatch.prop.test.ts',
+  'node/agent/negotiation/negotiator.prop.test.ts',
   'node/agent/negotiation/welfare.test.ts',
+  'node/analytics/baselines/*.prop.test.ts',
   'node/api/history/ageing.test.ts',
+  'node/cli/commands/genesis/genesis.test.ts',
   'node/cli/commands/key/keys.test.ts',
+  'node/cli/commands/meters/simulate.test.ts',
   'node/cli/commands/simulate/*.test.ts',
+  'node/core/omissions.test.ts',
+  'node/feeds/{clearness,synthetic-year}.test.ts',
+  'node/forecast/generated-files.test.ts',
   'node/forecast/prices/{forecaster,model}.test.ts',
   'node/forecast/pv/backtest.test.ts',
   'node/host/{corruption,crash-boundaries,disk-full}.test.ts',
   'node/household/statistics.test.ts',
-  'node/market/clearing/{auction.prop,mid-market-rate}.test.ts',
-  'node/metering/mqtt/{external,kills}.test.ts',
-  'node/p2p/{link-faults,network,relay}.test.ts',
+  'node/library/simulate.test.ts',
+  'node/market/clearing/{*.prop,mid-market-rate}.test.ts',
+  'node/market/sharing/{collusion,sharing.prop}.test.ts',
+  'node/market/{market.prop,true-up.prop,limits}.test.ts',
   'node/protocol/state-store.prop.test.ts',
-  'node/simulation/reference/model.test.ts',
+  'node/reports/chain/kpis.test.ts',
+  'node/services/chain/archive/archive.test.ts',
+  'node/services/setup/founding/late-founders.test.ts',
+  'node/simulation/engine/{announcements,simulation,upgrade,witness}.test.ts',
+  'node/simulation/reference/{model,*.prop}.test.ts',
   'node/simulation/swarm/swarm.test.ts',
-  'node/storage/level-{damage,process}.test.ts',
+  'node/storage/level-{damage,salvage}.test.ts',
   'node/studies/forecast/{prices,pv}.test.ts',
+  'node/studies/market/run.test.ts',
   'node/studies/mining/cells.test.ts',
   'node/studies/objectives/response.test.ts',
+  'node/studies/optimum/optimum.test.ts',
+  'node/studies/policy.test.ts',
   'scripts/bench/five-years.test.ts',
-  'scripts/fuzz/{fuzz,runner}.test.ts',
+  'scripts/docs/man.test.ts',
+  'scripts/fuzz/fuzz.test.ts',
   'scripts/mutants/mutants.test.ts',
+  'scripts/random-markets/run.test.ts',
+];
+/** Slow, and run in isolation. */
+const SLOW_APART = [
+  'node/services/chain/archive/retention.test.ts',
+  'node/simulation/engine/foresight.test.ts',
 ];
 
-/** Tests that start nodes and other programs; part of `npm run test:long`. */
-const PROCESSES = '**/*.e2e.test.ts';
-const LONG = '**/*.long.test.ts';
-/**
- * Process tests that run one at a time: each testnet takes up to a core, and three of them starve each other on two slow
- * ones. The package test shares the upgrade test's keys.
- */
-const TESTNETS = [
-  'testnet/compatibility/package.long.test.ts',
+/** Tests that start a few nodes or other programs. */
+const PROCESSES = ['**/*.e2e.test.ts', '**/*.long.test.ts'];
+/** Slow suites that wait for timers, sockets or child processes; they run with the process tests. */
+const REAL_TIME = [
+  'node/api/history/history.test.ts',
+  'node/metering/mqtt/{external,gateway,kills,open-readings}.test.ts',
+  'node/p2p/{link-faults,network,relay}.test.ts',
+  'node/services/member/{meter-record,meter-settlement,strategy-file}.test.ts',
+  'node/storage/level-process.test.ts',
+  'scripts/fuzz/runner.test.ts',
+];
+/** These and the upgrade test sign with the release fixtures' keys, which only one process on a machine may hold. */
+const COMPATIBILITY = ['testnet/compatibility/*.e2e.test.ts', 'testnet/compatibility/package.long.test.ts'];
+
+/** Users of `sharedTestnet()`, in the order in which they run. The last one stops the testnet. */
+const SHARED = [
+  'testnet/e2e/kills.long.test.ts',
+  'testnet/e2e/dashboard.e2e.test.ts',
   'testnet/deploy/compose/prometheus.e2e.test.ts',
-  'testnet/e2e/{chaos,dashboard,demo,orphans}.e2e.test.ts',
-  'testnet/e2e/{kills,real-input}.long.test.ts',
+  'testnet/e2e/chaos.e2e.test.ts',
+  'testnet/e2e/shutdown.e2e.test.ts',
 ];
-/** Opens released data folders with real processes; part of `npm test`. */
-const COMPATIBILITY = 'testnet/compatibility/*.e2e.test.ts';
-/** Runs alone: it signs with the release fixture's keys, which only one process on a machine may hold. */
-const UPGRADE = 'testnet/compatibility/upgrade.long.test.ts';
-/** Runs alone: ten nodes must start and report on time. */
-const WALK_THROUGH = 'testnet/operations/walk-through.long.test.ts';
+/** These need a testnet of their own. */
+const OWN_TESTNET = ['testnet/e2e/orphans.e2e.test.ts', 'testnet/e2e/real-input.long.test.ts'];
+const MAIN_JOB = ['testnet/e2e/demo.e2e.test.ts'];
+const OPERATIONS = ['testnet/operations/*.long.test.ts'];
 /** Half an hour of fault injection, for `npm run test:chaos`. */
-const CHAOS = '**/*.chaos.test.ts';
+const CHAOS = ['**/*.chaos.test.ts'];
 
-/** The longest process tests start first. */
-const FIRST = ['join', 'lessons', 'negotiation', 'repair', 'sealed', 'policy'];
+/** Files that start first, in this order: the longest process tests, and the testnets. */
+const ORDER = [
+  ...['upgrade', 'members-only', 'join', 'warnings', 'negotiation', 'lessons', 'repair'].map(
+    (name) => `/${name}.long.test.ts`,
+  ),
+  '/policy.e2e.test.ts',
+  '/sealed.e2e.test.ts',
+  ...SHARED,
+];
 
-class LongestFirst extends BaseSequencer {
+class InOrder extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const placeOf = ({ moduleId }: TestSpecification) => {
-      const place = FIRST.findIndex((name) => moduleId.includes(`/${name}.`));
-      return place < 0 ? FIRST.length : place;
+      const place = ORDER.findIndex((name) => moduleId.endsWith(name));
+      return place < 0 ? ORDER.length : place;
     };
     return (await super.sort(files)).sort((a, b) => placeOf(a) - placeOf(b));
   }
 }
 
-const WITH_PROCESSES = {
-  maxWorkers: 2,
-  sequence: { groupOrder: 1 },
-  // Where others use the machine, programs take long to start.
-  testTimeout: 600_000,
-  hookTimeout: 600_000,
-};
+/** These timeouts only end a test that hangs. */
+const PATIENT = { testTimeout: 600_000, hookTimeout: 600_000 };
+
+/** Projects of different groups never run at the same time. */
+const serial = (groupOrder: number) => ({ ...PATIENT, maxWorkers: 1, sequence: { groupOrder } });
+
+const PROJECTS = [
+  {
+    name: 'unit',
+    include: ['node/**/*.test.ts', 'testnet/**/*.test.ts', 'scripts/**/*.test.ts'],
+    exclude: [configDefaults.exclude, APART, SLOW, SLOW_APART, REAL_TIME, PROCESSES, CHAOS].flat(),
+    // Loading the modules anew for each file took a fifth of the time.
+    isolate: false,
+  },
+  { name: 'unit-apart', include: APART, sequence: { groupOrder: 1 } },
+  { name: 'slow', include: SLOW, isolate: false, ...PATIENT },
+  { name: 'slow-apart', include: SLOW_APART, ...PATIENT },
+  {
+    name: 'processes',
+    include: PROCESSES,
+    exclude: [configDefaults.exclude, COMPATIBILITY, SHARED, OWN_TESTNET, MAIN_JOB, OPERATIONS].flat(),
+    ...PATIENT,
+    // They mostly wait for market steps.
+    maxWorkers: 5,
+    sequence: { groupOrder: 2 },
+  },
+  { name: 'real-time', include: REAL_TIME, ...PATIENT, maxWorkers: 5, sequence: { groupOrder: 2 } },
+  { name: 'compatibility', include: COMPATIBILITY, ...serial(3) },
+  {
+    name: 'testnets',
+    include: [...SHARED, ...OWN_TESTNET],
+    globalSetup: ['testnet/testing/shared-setup.ts'],
+    ...serial(4),
+  },
+  { name: 'main', include: MAIN_JOB, ...serial(5) },
+  { name: 'operations', include: OPERATIONS, ...serial(6) },
+  { name: 'chaos', include: CHAOS },
+];
 
 export default defineConfig({
   test: {
     maxWorkers: 2,
-    sequence: { sequencer: LongestFirst },
-    projects: [
-      {
-        extends: true,
-        test: {
-          name: 'unit',
-          include: ['node/**/*.test.ts', 'testnet/**/*.test.ts', 'scripts/**/*.test.ts'],
-          exclude: [...configDefaults.exclude, ...APART, ...SLOW, PROCESSES, LONG, CHAOS],
-          // Loading the modules anew for each file took a fifth of the time.
-          isolate: false,
-        },
-      },
-      // These share the cores with a testnet; the timeout only ends a test that hangs.
-      { extends: true, test: { name: 'slow', include: SLOW, isolate: false, testTimeout: 600_000 } },
-      { extends: true, test: { name: 'compatibility', include: [COMPATIBILITY] } },
-      // After the others, which start testnets too.
-      { extends: true, test: { name: 'unit-apart', include: APART, sequence: { groupOrder: 2 } } },
-      {
-        extends: true,
-        test: {
-          name: 'processes',
-          include: [PROCESSES],
-          exclude: [...configDefaults.exclude, COMPATIBILITY, ...TESTNETS],
-          ...WITH_PROCESSES,
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: 'long',
-          include: [LONG],
-          exclude: [...configDefaults.exclude, UPGRADE, WALK_THROUGH, ...TESTNETS],
-          ...WITH_PROCESSES,
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: 'testnets',
-          include: TESTNETS,
-          ...WITH_PROCESSES,
-          maxWorkers: 1,
-          sequence: { groupOrder: 4 },
-        },
-      },
-      {
-        extends: true,
-        test: { name: 'upgrade', include: [UPGRADE], ...WITH_PROCESSES, sequence: { groupOrder: 3 } },
-      },
-      {
-        extends: true,
-        test: { name: 'operations', include: [WALK_THROUGH], ...WITH_PROCESSES, sequence: { groupOrder: 5 } },
-      },
-      { extends: true, test: { name: 'chaos', include: [CHAOS] } },
-    ],
+    sequence: { sequencer: InOrder },
+    projects: PROJECTS.map((test) => ({ extends: true, test })),
     coverage: { include: ['node/**/*.ts'], exclude: ['**/testing/**'], reporter: ['text-summary', 'html'] },
     setupFiles: ['scripts/testing/setup.ts'],
     testTimeout: 120_000,

@@ -1,7 +1,7 @@
 /**
- * Runs what package.json names `check:…`, or with another prefix, beside one another, and prints what each says once it ends.
+ * Runs what package.json names `check:…` beside one another, and prints what each says once it ends.
  *
- * Usage: node scripts/check.mjs [--prefix PREFIX]
+ * Usage: node scripts/check.mjs
  */
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -10,9 +10,7 @@ import { text } from 'node:stream/consumers';
 import { readArguments } from './arguments.mjs';
 import { ROOT } from './build.mjs';
 
-const { values } = readArguments(import.meta.url, {
-  options: { prefix: { type: 'string', default: 'check:' } },
-});
+readArguments(import.meta.url, { options: {} });
 
 async function run(name) {
   const child = spawn(`npm run ${name} 2>&1`, {
@@ -28,7 +26,7 @@ async function run(name) {
 const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
 const passed = await Promise.all(
   Object.keys(scripts)
-    .filter((name) => name.startsWith(values.prefix))
+    .filter((name) => name.startsWith('check:'))
     .map(run),
 );
 process.exitCode = passed.every(Boolean) ? 0 : 1;

@@ -1,17 +1,16 @@
 /**
  * Installs the package as users do, each time into an empty folder: from the tarball, from git, and globally from git.
- * Each installation starts `wattmesh dev` until the node has a block and a meter reading, and stops it like Ctrl-C. The
- * tarball, which has the fewest dependencies, also runs a testnet.
+ * Each installation starts `wattmesh dev` until the node has a block and a meter reading, and stops it like Ctrl-C.
  *
- * Usage: node scripts/packed.mjs [--route tarball|git|global] [--full]   (exit code 7 when a check fails)
+ * Usage: node scripts/packed.mjs [--route tarball|git|global] [--full] [--into DIR]   (exit code 7 when a check fails)
  *
- * --full runs the testnet from every installation.
+ * --full also runs a testnet from every installation. --into keeps each installation, in DIR/ROUTE.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { readArguments } from './arguments.mjs';
@@ -134,7 +133,11 @@ const ROUTES = {
 
 async function main() {
   const { values } = readArguments(import.meta.url, {
-    options: { route: { type: 'string', multiple: true }, full: { type: 'boolean' } },
+    options: {
+      route: { type: 'string', multiple: true },
+      full: { type: 'boolean' },
+      into: { type: 'string' },
+    },
   });
   const scratch = mkdtempSync(join(tmpdir(), 'wattmesh-packed-'));
   Object.assign(process.env, {
@@ -147,11 +150,11 @@ async function main() {
   try {
     for (const route of values.route ?? Object.keys(ROUTES)) {
       if (!Object.hasOwn(ROUTES, route)) throw new Error(`unknown route ${route}: see --help`);
-      const folder = join(scratch, route);
-      mkdirSync(folder);
+      const folder = resolve(values.into ?? scratch, route);
+      mkdirSync(folder, { recursive: true });
       const command = ROUTES[route](folder);
       await tryDev(folder, command);
-      if (route === 'tarball' || values.full) run(folder, ...command, 'testnet', 'run', '--steps', '2');
+      if (values.full) run(folder, ...command, 'testnet', 'run', '--steps', '2');
       say(`ok: the ${route} installation runs`);
     }
   } catch (error) {

@@ -1,20 +1,16 @@
-/** Two chaos scenarios, shortened, on one testnet of real processes. The others: `npm run test:chaos`. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+/** Two chaos scenarios, shortened, on the shared testnet. The others: `npm run test:chaos`. */
+import { beforeAll, describe, expect, it } from 'vitest';
 import { EXIT } from '../../node/cli/exit-codes.ts';
 import type { ChaosReport } from '../chaos/report.ts';
 import { wattmesh } from '../testing/daemon.ts';
-import { makeTestnetHome } from '../testing/testnet.ts';
+import { sharedTestnet } from '../testing/testnet.ts';
 
 const LIMIT_MS = 300_000;
 
-const { dir, remove } = makeTestnetHome();
-beforeAll(async () => {
-  const { code, err } = await wattmesh('testnet', 'up', '--dir', dir);
-  expect({ code, err }).toMatchObject({ code: 0 });
-}, LIMIT_MS);
-afterAll(remove, LIMIT_MS);
+const { dir, up } = sharedTestnet();
+beforeAll(up, LIMIT_MS);
 
-/** Bars in seconds are judged by `npm run test:chaos`: here other tests run beside it. */
+/** Time targets are left to `npm run test:chaos`, which has the machine to itself. */
 async function chaos(...argv: string[]): Promise<ChaosReport> {
   const { code, out, err } = await wattmesh('testnet', 'chaos', ...argv, '--dir', dir, '--quick', '--json');
   expect([0, EXIT.checkFailed], err).toContain(code);

@@ -1,4 +1,4 @@
-/** Every page of the dashboard in a real browser, against a live testnet. */
+/** Every page of the dashboard in a real browser, against the shared testnet. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,7 +19,9 @@ import {
   watch,
   zoomIn,
 } from '../testing/browser.ts';
-import { startDaemon, until, wattmesh } from '../testing/daemon.ts';
+import { startDaemon, wattmesh } from '../testing/daemon.ts';
+import { sharedTestnet } from '../testing/testnet.ts';
+import { untilChain } from '../testing/until-chain.ts';
 
 const executable = findBrowser();
 if (executable === null) {
@@ -103,8 +105,8 @@ async function missingInStrip(page: Page): Promise<number[]> {
 }
 
 describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 600_000 }, () => {
+  const { dir, up } = sharedTestnet();
   let home: string;
-  let dir: string;
   let browser: Browser;
   let origin: string;
   let page: Page;
@@ -115,10 +117,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
 
   beforeAll(async () => {
     home = mkdtempSync(join(tmpdir(), 'wattmesh-dashboard-'));
-    dir = join(home, 'net');
-    process.env.XDG_STATE_HOME = join(home, 'state');
-    const up = await wattmesh('testnet', 'up', '--dir', dir, '--json');
-    expect(up.code, up.err).toBe(0);
+    await up();
     origin = running('n01').url;
     browser = await launchBrowser(executable!);
     page = await browser.newPage({ viewport: DESK });
@@ -127,11 +126,9 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
 
   afterAll(async () => {
     await browser?.close();
-    await wattmesh('testnet', 'down', '--dir', dir);
     rmSync(home, { recursive: true, force: true });
   }, 600_000);
 
-  // What needs no settled step comes first: the testnet settles its first ones meanwhile.
   it('serves a page that nobody may frame and that runs only its own files', async () => {
     const headers = (await fetch(`${origin}/live`)).headers;
     expect(headers.get('content-security-policy')).toContain("frame-ancestors 'none'");
@@ -213,13 +210,21 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     await asking.getByRole('button', { name: 'Admit' }).click();
     await asking.getByText(/^Signed: /).waitFor();
     await asking.close();
-    await until('its membership', async () => (await daemon.call('member_status')).status === 'admitted');
+    await untilChain(
+      daemon,
+      'its membership',
+      async () => (await daemon.call('member_status')).status === 'admitted',
+    );
     await daemon.stop();
   });
 
   it('lets the regulator sign only a policy that was simulated', async () => {
     const call = callOf({ url: origin });
-    await until('a settled step', async () => (await call('community_getKpis')).settledSteps > 1);
+    await untilChain(
+      { call },
+      'a settled step',
+      async () => (await call('community_getKpis')).settledSteps > 1,
+    );
     await openPage(page, running('n12').url, 'regulator');
     const propose = page.getByRole('button', { name: 'Sign and propose' });
     await giveToken(page, token('n12'));
@@ -286,7 +291,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
       (await call('prosumer_getStatement', { id: 'p-0002' })).lines.find(({ kind }) =>
         kind.startsWith('netting'),
       );
-    await until('netted energy', async () => (await netted()) !== undefined);
+    await untilChain({ call }, 'netted energy', async () => (await netted()) !== undefined);
     const { step, receiptId } = (await netted())!;
     await openPage(page, origin, `live?step=${step}`);
     await page.locator('.sankey a[aria-label*="p-0002"][aria-label$="Netting"]').dispatchEvent('click');
@@ -298,7 +303,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
   it('checks proofs in the browser, and refuses one with a changed digit', async () => {
     const call = callOf({ url: origin });
     const contracts = async () => (await call('market_listTrades', { kind: 'P2P', limit: 1 })).items;
-    await until('a contract', async () => (await contracts()).length > 0);
+    await untilChain({ call }, 'a contract', async () => (await contracts()).length > 0);
     const { id, step, seller } = (await contracts())[0]!;
     await openPage(page, origin, `map?step=${step}`);
     await page.locator('th:text("Network fee")').waitFor();

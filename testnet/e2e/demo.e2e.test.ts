@@ -1,39 +1,44 @@
-/** The demo as its guide has it: it runs, says what came of it, and ends. */
+/**
+ * The main job, `testnet run`, and the independent verifier on its chain. WATTMESH_INSTALLED names a folder with the
+ * package installed (`node scripts/packed.mjs --route tarball --into DIR` makes DIR/tarball); default: this checkout.
+ */
+import { execFile, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { parse } from 'csv-parse/sync';
 import { afterAll, expect, it } from 'vitest';
 import { loadWholesaleFile } from '../../node/feeds/wholesale/load.ts';
 import { priceSeries } from '../../node/feeds/wholesale/series.ts';
 import type { Summary } from '../../node/reports/chain/summary.ts';
 import { birthOf } from '../launcher/processes.ts';
-import { wattmesh } from '../testing/daemon.ts';
 import { makeTestnetHome, pidsOf } from '../testing/testnet.ts';
 
 /** Real wholesale prices, where they were put beside the checkout. */
 const PRICES = fileURLToPath(new URL('../../../shared/data/pun-hourly-2021-2025.csv.gz', import.meta.url));
+const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const LIMIT_MS = 600_000;
+const STEPS = 6;
+const hasPython = spawnSync('python3', ['--version']).status === 0;
+const exec = promisify(execFile);
+
+/** Rejects, with the command's stderr, unless it exits with 0. */
+function wattmesh(...argv: string[]) {
+  const options = { cwd: process.env.WATTMESH_INSTALLED ?? ROOT, env: { ...process.env, NO_COLOR: '1' } };
+  return exec('npx', ['--no-install', 'wattmesh', ...argv], options);
+}
 
 const { dir, remove } = makeTestnetHome();
 afterAll(remove, LIMIT_MS);
 
 it(
-  'trades three steps, verifies on every node, writes its books and leaves nothing behind',
+  'trades six steps, verifies on every node, writes its books and leaves nothing behind',
   async () => {
     const real = existsSync(PRICES);
     const prices = real ? ['--prices', PRICES, '--date', '2024-08-15'] : [];
-    const { code, out, err } = await wattmesh(
-      'testnet',
-      'run',
-      '--steps',
-      '3',
-      '--dir',
-      dir,
-      '--json',
-      ...prices,
-    );
-    expect({ code, err: code === 0 ? '' : err }).toEqual({ code: 0, err: '' });
+    const options = ['--steps', String(STEPS), '--dir', dir, '--json', ...prices];
+    const { stdout: out, stderr: err } = await wattmesh('testnet', 'run', ...options);
     const summary = JSON.parse(out) as Summary;
     expect(summary).toEqual(JSON.parse(readFileSync(join(dir, 'summary.json'), 'utf8')));
     expect(summary.checks.every((check) => check.ok)).toBe(true);
@@ -52,15 +57,15 @@ it(
     expect(Object.keys(summary.blocksPerMiner).length).toBeGreaterThanOrEqual(7);
     // More than asked for where the first ones began before all nodes were there.
     const steps = Array.from({ length: summary.steps }, (_, step) => step);
-    expect(steps.length).toBeGreaterThanOrEqual(3);
+    expect(steps.length).toBeGreaterThanOrEqual(STEPS);
     expect(summary.priceByStep.map(({ step }) => step)).toEqual(steps);
     if (real) {
       // 09:00 of that day in Turin, summer time. Nobody may have reported the price of a step that began before all
-      // nodes were there; the three that were asked for have it.
+      // nodes were there; those that were asked for have it.
       const series = priceSeries(await loadWholesaleFile(PRICES));
       const expected = steps.map((step) => series.at(Date.UTC(2024, 7, 15, 7 + step)));
       const reported = summary.priceByStep.map((step) => step.wholesaleMicroEurPerKwh);
-      expect(reported.slice(-3)).toEqual(expected.slice(-3));
+      expect(reported.slice(-STEPS)).toEqual(expected.slice(-STEPS));
     }
     const lines = (name: string) => readFileSync(join(dir, name), 'utf8').trimEnd().split('\n');
     const [titles, ...rows] = lines('prosumer_stats.csv');
@@ -86,3 +91,12 @@ it(
   },
   LIMIT_MS,
 );
+
+it.runIf(hasPython)('leaves a chain that the Python verifier accepts', async () => {
+  const chain = join(dir, '..', 'chain.jsonl');
+  await wattmesh('export', 'chain', '--node', 'n01', '--out', chain);
+  const { stdout } = await exec('python3', [join(ROOT, 'scripts/verifier/verify.py'), chain]);
+  expect(stdout).toContain('every rule holds');
+  const { nodes } = JSON.parse(readFileSync(join(dir, 'summary.json'), 'utf8')) as Summary;
+  expect(Number(/^tip +block (\d+)/m.exec(stdout)?.[1]), stdout).toBeGreaterThanOrEqual(nodes[0]!.height);
+});

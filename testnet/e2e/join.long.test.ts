@@ -8,7 +8,8 @@ import { NodeConfig } from '../../node/config/node-config.ts';
 import { readRunningFile } from '../../node/config/running-file.ts';
 import type { Result } from '../../node/rpc/schema/methods.ts';
 import type { Joined } from '../../node/services/setup/join.ts';
-import { build, type Daemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
+import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
+import { untilChain } from '../testing/until-chain.ts';
 
 const LIMIT_MS = 600_000;
 const EVIDENCE = 'e'.repeat(64);
@@ -117,7 +118,7 @@ describe('a household', () => {
     async () => {
       tradeAllOfIt();
       home = await startDaemon(HOME);
-      await until('the same chain on both', async () => {
+      await untilChain(community, 'the same chain on both', async () => {
         const [theirs, ours] = await Promise.all([community, home].map(({ call }) => call('chain_getInfo')));
         return ours!.height > 0 && ours!.height >= theirs!.height - 1;
       });
@@ -128,14 +129,14 @@ describe('a household', () => {
       });
 
       const { registration } = await ask<Result<'member_register'>>(HOME, 'member', 'register');
-      await until('the registration', async () => {
+      await untilChain(community, 'the registration', async () => {
         const { items } = await community.call('regulator_listRegistrations');
         return items.some(({ id }) => id === registration);
       });
       const again = await wattmesh('member', 'register', '--data-dir', HOME);
       expect(again).toMatchObject({ code: 5, err: expect.stringContaining('wattmesh member status') });
       expect(await ask(COMMUNITY, 'regulator', 'admit', registration)).toMatchObject({ status: 'pending' });
-      await until('the node knows who it is', async () => {
+      await untilChain(community, 'the node knows who it is', async () => {
         return (await home.call('member_status')).status === 'admitted';
       });
       expect(await ask(HOME, 'member', 'status')).toMatchObject({ member: 'p-0001', memberStatus: 'active' });
@@ -144,7 +145,11 @@ describe('a household', () => {
       const { items: acts } = await community.call('regulator_listActions', { kind: 'admit' });
       const [admitted] = acts;
       const { fromStep } = admitted!;
-      await until('its first step is settled', async () => (await member()).nextMeteredStep > fromStep);
+      await untilChain(
+        community,
+        'its first step is settled',
+        async () => (await member()).nextMeteredStep > fromStep,
+      );
       expect(await settledSteps(admitted!.blockHeight)).toContain(fromStep);
       const { items: trades } = await community.call('market_listTrades', { member: 'p-0001' });
       expect(trades.length).toBeGreaterThan(0);
@@ -173,7 +178,7 @@ describe('a household', () => {
       const untilStep = (await community.call('regulator_getPolicy')).nextStep + 50;
       const sanction = ['--until-step', String(untilStep), '--evidence', EVIDENCE];
       await ask(COMMUNITY, 'regulator', 'suspend', 'p-0001', ...sanction);
-      await until('the suspension', async () => {
+      await untilChain(community, 'the suspension', async () => {
         return (await home.call('member_status')).memberStatus === 'suspended';
       });
       const order = ['market', 'order', 'buy', '--kwh', '0.01', '--max', '0.2'];
@@ -182,7 +187,7 @@ describe('a household', () => {
         err: expect.stringContaining('TX_SUSPENDED'),
       });
       await ask(COMMUNITY, 'regulator', 'lift', 'p-0001');
-      await until('the end of it', async () => {
+      await untilChain(community, 'the end of it', async () => {
         return (await home.call('member_status')).memberStatus === 'active';
       });
       expect(await ask(HOME, ...order)).toMatchObject({ account: 'p-0001', status: 'pending' });
@@ -200,7 +205,7 @@ describe('a lost account key', () => {
       const { key: old } = await home.call('member_status');
       expect(old).not.toBe(publicKey);
       await ask(COMMUNITY, 'regulator', 'rotate-key', 'p-0001', publicKey);
-      await until('the change is in force', async () => {
+      await untilChain(community, 'the change is in force', async () => {
         return (await home.call('member_status')).status === 'unknown';
       });
       await home.stop();

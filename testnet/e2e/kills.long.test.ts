@@ -1,17 +1,16 @@
 /** A testnet that stays up: what becomes of it when nodes are killed, and what every command says meanwhile. */
 import { availableParallelism } from 'node:os';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
+import { clientOf } from '../../node/rpc/client-pool.ts';
 import { mapPool } from '../../node/rpc/concurrency.ts';
-import { birthOf } from '../launcher/processes.ts';
 import type { TestnetStatus } from '../launcher/status.ts';
-import type { UpNode } from '../launcher/up.ts';
-import { until, wattmesh } from '../testing/daemon.ts';
-import { ask, makeTestnetHome, pidsOf } from '../testing/testnet.ts';
+import { wattmesh } from '../testing/daemon.ts';
+import { ask, sharedTestnet } from '../testing/testnet.ts';
+import { untilChain } from '../testing/until-chain.ts';
 
 const LIMIT_MS = 600_000;
 
-const { dir, remove } = makeTestnetHome();
-afterAll(remove, LIMIT_MS);
+const { dir, up } = sharedTestnet();
 
 const status = (): Promise<TestnetStatus> => ask('testnet', 'status', '--dir', dir);
 
@@ -25,7 +24,8 @@ async function isTogether(): Promise<boolean> {
 it(
   'survives SIGKILL of two nodes and answers every command meanwhile',
   async () => {
-    const { nodes } = await ask<{ nodes: UpNode[] }>('testnet', 'up', '--preset', 'demo', '--dir', dir);
+    const nodes = await up();
+    const first = clientOf({ url: nodes[0]!.rpc, timeoutMs: 60_000 });
     expect(nodes).toHaveLength(12);
     await mapPool(nodes, availableParallelism(), async (node) => {
       expect(Object.keys(node)).toEqual(['name', 'pid', 'rpc', 'p2p', 'roles', 'dataDir']);
@@ -47,13 +47,13 @@ it(
       '--dir',
       dir,
     );
-    await until('the others go on', async () => {
+    await untilChain(first, 'the others go on', async () => {
       return (await ask<{ height: number }>('chain', 'info', '--dir', dir)).height > before.height;
     });
     for (const name of ['n02', 'n07']) {
       expect((await wattmesh('testnet', 'start', name, '--dir', dir)).code).toBe(0);
     }
-    await until('all nodes are within one block', isTogether);
+    await untilChain(first, 'all nodes are within one block', isTogether);
     const again = await ask<{ peerId: string }>('rpc', 'node_info', '--node', 'n02', '--dir', dir);
     expect(nodes[1]!.p2p.endsWith(again.peerId)).toBe(true);
     const kept = await ask<{ hash: string }>(
@@ -68,7 +68,7 @@ it(
     expect(kept.hash).toBe(before.finalHash);
     expect((await ask<{ ok: boolean }>('chain', 'verify', '--node', 'n07', '--dir', dir)).ok).toBe(true);
 
-    await until('a trade', async () => {
+    await untilChain(first, 'a trade', async () => {
       return (await ask<{ items: unknown[] }>('market', 'trades', '--dir', dir)).items.length > 0;
     });
     const { items } = await ask<{ items: { id: string }[] }>(
@@ -82,7 +82,7 @@ it(
     expect((await ask<{ verified: boolean }>('chain', 'proof', items[0]!.id, '--dir', dir)).verified).toBe(
       true,
     );
-    await until('the feeder agrees with the members', async () => {
+    await untilChain(first, 'the feeder agrees with the members', async () => {
       const { step } = await ask<{ step: number }>('market', 'step', '--dir', dir);
       const settled = String(Math.max(0, step - 3));
       const { feederCheck } = await ask<{ feederCheck: { outside: boolean } | null }>(
@@ -95,12 +95,6 @@ it(
     }
     expect((await wattmesh('testnet', 'logs', 'n02', '--dir', dir)).out).toContain(' n02 ');
     expect((await wattmesh('chain', 'block', '99999999', '--dir', dir)).code).toBe(4);
-
-    const pids = pidsOf(dir);
-    const end = await wattmesh('testnet', 'down', '--dir', dir);
-    expect(end).toMatchObject({ code: 0, out: expect.stringContaining('nothing left running') });
-    expect(pids.map(birthOf)).toEqual(pids.map(() => null));
-    expect((await wattmesh('status', '--dir', dir)).code).toBe(3);
   },
   LIMIT_MS,
 );

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { initNode } from '../../node/services/setup/init.ts';
-import { build, type Daemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
+import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
+import { untilChain } from '../testing/until-chain.ts';
 
 const LIMIT_MS = 600_000;
 const home = mkdtempSync(join(tmpdir(), 'wattmesh-lessons-'));
@@ -40,7 +41,7 @@ async function check(lab: string, ...argv: string[]): Promise<Marked> {
 it(
   'double-sell: the second order is refused by the rule that the student names',
   async () => {
-    await until('a step to trade in', async () => (await node.call('chain_getInfo')).height > 2);
+    await untilChain(node, 'a step to trade in', async () => (await node.call('chain_getInfo')).height > 2);
     expect(await check('double-sell')).toMatchObject({ passed: false });
     expect(await check('double-sell', '--answer', 'ORDER_ENERGY')).toMatchObject({ passed: true });
     expect(await check('double-sell', '--answer', 'ORDER_CREDIT')).toMatchObject({ passed: false });
@@ -51,12 +52,16 @@ it(
 it(
   'bill: the proofs lead to blocks of the chain, and the answer is one of them',
   async () => {
-    await until('a settled step', async () => (await node.call('market_getStep', { step: 0 })).settled);
+    await untilChain(
+      node,
+      'a settled step',
+      async () => (await node.call('market_getStep', { step: 0 })).settled,
+    );
     const bill = join(home, 'bill.json');
     const argv = ['prosumer', 'statement', '--data-dir', dataDir, '--proofs', bill, '--json'];
     let lines: { amountNanoEur: string; blockHeight: number }[] = [];
     // On a busy machine the first reading may miss its step, which then has nothing to pay.
-    await until('a line on the bill', async () => {
+    await untilChain(node, 'a line on the bill', async () => {
       ({ lines } = JSON.parse((await wattmesh(...argv)).out) as { lines: typeof lines });
       return lines.length > 0;
     });

@@ -12,6 +12,7 @@ import type { Genesis } from '../../node/protocol/types.ts';
 import { genesisFileText, writeNodeFolder } from '../../node/services/setup/node-folder.ts';
 import { toHex } from '../../node/util/bytes.ts';
 import { build, type Daemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
+import { untilChain } from '../testing/until-chain.ts';
 
 const FOUNDERS = {
   hub: ['regulator'],
@@ -112,11 +113,13 @@ test('a stranger learns only the terms, even with a copy of the genesis', async 
 
 test('two miners without a port agree a contract through the relay', async () => {
   const contracts = async () => (await nodes.hub!.call('market_listTrades', { kind: 'P2P' })).items;
-  await until('a contract', async () => (await contracts()).length > 0);
+  await untilChain(nodes.hub!, 'a contract', async () => (await contracts()).length > 0);
   expect((await contracts())[0]).toMatchObject({ seller: 'p-0001', buyer: 'p-0002' });
   const link = (await nodes.seller!.call('net_peers')).find(({ peerId }) => peerId === nodes.buyer!.peerId);
   expect(link?.address).toContain('/p2p-circuit/');
-  await until('blocks of both', () => [1, 2].every((author) => logOf('hub').includes(`"author":${author}`)));
+  await untilChain(nodes.hub!, 'blocks of both', () =>
+    [1, 2].every((author) => logOf('hub').includes(`"author":${author}`)),
+  );
 });
 
 test('an applicant waits, registers and starts once admitted', async () => {
@@ -124,12 +127,18 @@ test('an applicant waits, registers and starts once admitted', async () => {
   const started = start('joiner', 'metering.port=0');
   await until('a hint', () => logOf('joiner').includes('wattmesh member register'));
   const { registration } = await run('joiner', 'member', 'register');
-  await until('a block', () => logOf('joiner').includes(`wattmesh regulator admit ${registration}`));
+  await untilChain(nodes.hub!, 'a block', () =>
+    logOf('joiner').includes(`wattmesh regulator admit ${registration}`),
+  );
   expect(await run('joiner', 'member', 'status')).toMatchObject({ status: 'registered', registration });
   expect(readdirSync(folderOf('joiner').root)).not.toContain('genesis.json');
   await run('hub', 'regulator', 'admit', registration);
   const joiner = await started;
-  await until('membership', async () => (await joiner.call('member_status')).member === 'p-0005');
+  await untilChain(
+    nodes.hub!,
+    'membership',
+    async () => (await joiner.call('member_status')).member === 'p-0005',
+  );
 });
 
 test('a full and a light node catch up through a member that joined while they were offline', async () => {
@@ -144,13 +153,14 @@ test('a full and a light node catch up through a member that joined while they w
 
 test('an expelled member sends its last reading, sees it settled and is disconnected', async () => {
   await run('hub', 'regulator', 'expel', 'p-0004', '--evidence', 'e'.repeat(64));
-  await until(
+  await untilChain(
+    nodes.hub!,
     'expulsion',
     async () => (await nodes.absent!.call('member_status')).memberStatus === 'expelled',
   );
   await until('a refusal', () => logOf('absent').includes('refused by a peer'));
   const { height: cutHeight, finalHeight } = await nodes.absent!.call('chain_getInfo');
-  await until('more blocks', async () => (await heightOf('light')) > cutHeight + 3);
+  await untilChain(nodes.hub!, 'more blocks', async () => (await heightOf('light')) > cutHeight + 3);
   expect(await heightOf('absent')).toBe(cutHeight);
   for (let height = await heightOf('hub'); ; height--) {
     const { receipts } = await nodes.hub!.call('chain_getBlock', { height });

@@ -10,7 +10,8 @@ import { NodeConfig } from '../../node/config/node-config.ts';
 import type { Result } from '../../node/rpc/schema/methods.ts';
 import { genesisFileText, writeNodeFolder } from '../../node/services/setup/node-folder.ts';
 import { toHex } from '../../node/util/bytes.ts';
-import { build, type Daemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
+import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
+import { untilChain } from '../testing/until-chain.ts';
 
 const LIMIT_MS = 300_000;
 /** The first roof is too small for three homes, so somebody always asks the other one; the first two nodes mine. */
@@ -119,7 +120,11 @@ describe('negotiation between processes', () => {
   it(
     'ends in contracts that both have signed, and that each can explain',
     async () => {
-      await until('a trade under contract', async () => (await contractsFrom(0)).length > 0);
+      await untilChain(
+        daemons[0]!,
+        'a trade under contract',
+        async () => (await contractsFrom(0)).length > 0,
+      );
       const [trade] = await contractsFrom(0);
       const { seller, buyer, step, energyWh, priceMicroEurPerKwh } = trade!;
       expect(SELLERS).toContain(indexOf(seller));
@@ -167,7 +172,7 @@ describe('negotiation between processes', () => {
       };
       let silentFrom = 0;
       let reason: string | null = null;
-      await until('a dialogue with the silent member lapses', async () => {
+      await untilChain(daemons[0]!, 'a dialogue with the silent member lapses', async () => {
         // It has said what it would like, and then no more.
         const { negotiations } = await decisionsOf(SILENT);
         const intent = negotiations.findLast(({ kind }) => kind === 'intent');
@@ -175,7 +180,7 @@ describe('negotiation between processes', () => {
         heardBefore.add(intent.step);
         silentFrom = intent.step;
         daemons[SILENT]!.child.kill('SIGSTOP');
-        await until('an answer is missed, or its step is over', async () => {
+        await untilChain(daemons[0]!, 'an answer is missed, or its step is over', async () => {
           reason = await lapsedWith(silentFrom);
           return reason !== null || (await daemons[0]!.call('regulator_getPolicy')).nextStep > silentFrom;
         });
@@ -183,7 +188,7 @@ describe('negotiation between processes', () => {
         return reason !== null;
       });
       expect(reason).toMatch(/^(?:no response within \d+ ms|the connection failed)$/);
-      await until('others trade', async () => {
+      await untilChain(daemons[0]!, 'others trade', async () => {
         const trades = await contractsFrom(silentFrom);
         return trades.some(({ seller }) => seller === nameOf(0));
       });

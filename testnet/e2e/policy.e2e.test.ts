@@ -4,8 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Result } from '../../node/rpc/schema/methods.ts';
-import { build, type Daemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
+import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
 import { ask } from '../testing/testnet.ts';
+import { untilChain } from '../testing/until-chain.ts';
 
 const LIMIT_MS = 600_000;
 
@@ -40,7 +41,7 @@ it(
     });
     const { fromStep } = await ask<Result<'regulator_propose'>>(...change);
     const seen: { objective: string; nextStep: number }[] = [];
-    await until('the policy is in force', async () => {
+    await untilChain(community, 'the policy is in force', async () => {
       const { objective, nextStep } = await policy();
       seen.push({ objective, nextStep });
       return objective === 'none';
@@ -50,7 +51,7 @@ it(
     }
     const { items } = await community.call('regulator_listActions', { kind: 'policy-in-force' });
     expect(items).toMatchObject([{ fromStep }]);
-    await until('the household knows it too', async () => {
+    await untilChain(community, 'the household knows it too', async () => {
       const { objective, pending } = await home.call('regulator_getPolicy');
       return objective === 'none' && pending.length === 0;
     });

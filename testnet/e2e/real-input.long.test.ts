@@ -9,8 +9,9 @@ import { clientOf } from '../../node/rpc/client-pool.ts';
 import type { Result } from '../../node/rpc/schema/methods.ts';
 import { readGenesis } from '../../node/services/chain/open-chain.ts';
 import type { UpNode } from '../launcher/up.ts';
-import { build, until, wattmesh } from '../testing/daemon.ts';
+import { build, wattmesh } from '../testing/daemon.ts';
 import { ask, makeTestnetHome } from '../testing/testnet.ts';
+import { untilChain } from '../testing/until-chain.ts';
 
 const MEMBER = 'p-0011';
 /** Two days of quarter-hours from local midnight, in EUR/MWh. Step 0 of the demo is the hour from 09:00. */
@@ -71,7 +72,7 @@ it('bills the energy of a used meter at the hourly means of a price file', async
     await replay.finally(() => device.endAsync());
   });
   for (const hour of USED_WH.keys()) {
-    await until(`step ${first + hour} is final`, async () => {
+    await untilChain({ call }, `step ${first + hour} is final`, async () => {
       const { readings } = await call('prosumer_getStatement', { id: MEMBER, fromStep: first + hour });
       return readings[0]?.final === true;
     });

@@ -8,7 +8,8 @@ import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
 import type { Result } from '../../node/rpc/schema/methods.ts';
 import { initNode } from '../../node/services/setup/init.ts';
 import { genesisFileText } from '../../node/services/setup/node-folder.ts';
-import { build, type Daemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
+import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
+import { untilChain } from '../testing/until-chain.ts';
 
 const LIMIT_MS = 300_000;
 
@@ -62,7 +63,7 @@ it(
     const { id, step, sequence } = JSON.parse(out) as Result<'market_submitOrder'>;
     const other = { side: 'buy' as const, energyWh: 10, limitMicroEurPerKwh: 50_000, step };
     await expect(node.call('market_submitOrder', other)).rejects.toThrow('on the other side');
-    await until('the commitment in a block', async () => {
+    await untilChain(node, 'the commitment in a block', async () => {
       const { status } = await node.call('tx_get', { id });
       return status === 'included';
     });
@@ -73,7 +74,7 @@ it(
       (await blocks())
         .flatMap(({ receipts }) => receipts!.clearings)
         .find((cleared) => cleared.step === step);
-    await until('the clearing of its step', async () => (await clearing()) !== undefined);
+    await untilChain(node, 'the clearing of its step', async () => (await clearing()) !== undefined);
     expect(await clearing()).toMatchObject({ orders: 1, unrevealed: 0 });
     const sent = (await blocks()).flatMap(({ transactions }) =>
       transactions.flatMap((transaction) => (typeof transaction === 'string' ? [] : [transaction])),

@@ -3,8 +3,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { connectAsync } from 'mqtt';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { dataFolder } from '../../node/config/data-folder.ts';
-import { build, type Daemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
+import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
 import { ask, makeTestnetHome } from '../testing/testnet.ts';
+import { untilChain } from '../testing/until-chain.ts';
 
 beforeAll(build);
 
@@ -40,7 +41,7 @@ it('follows a home from simulation through a faulty meter to a working one', asy
     await node.stop();
     node = await startDaemon(dir);
   };
-  await until('a settled reading', async () => {
+  await untilChain(node, 'a settled reading', async () => {
     const { readings } = await node.call('prosumer_getStatement', { id: 'p-0000' });
     return readings.some(({ substituted }) => !substituted);
   });
@@ -65,7 +66,8 @@ it('follows a home from simulation through a faulty meter to a working one', asy
   await restart();
   // An unsettled reading of the simulated home would clear READING_SUBSTITUTED without any meter.
   const { step } = await node.call('market_getStep', {});
-  await until(
+  await untilChain(
+    node,
     'the simulated steps settle',
     async () => (await node.call('market_getStep', { step })).settled,
   );
@@ -76,7 +78,7 @@ it('follows a home from simulation through a faulty meter to a working one', asy
   });
 
   let importWh = 1_843_021;
-  await until('the meter warnings clear', async () => {
+  await untilChain(node, 'the meter warnings clear', async () => {
     await publish(JSON.stringify({ meterId: 'p-0000', importWh: importWh++, exportWh: 0 }));
     return (await activeCodes(node)).join() === 'PRICE_DEFAULT';
   });

@@ -2,7 +2,8 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect } from 'vitest';
+import { expect, inject } from 'vitest';
+import type { UpNode } from '../launcher/up.ts';
 import { wattmesh } from './daemon.ts';
 
 export interface TestnetHome {
@@ -12,12 +13,31 @@ export interface TestnetHome {
   remove(): Promise<void>;
 }
 
-/** Commands of this process find no testnet but the one in here. */
-export function makeTestnetHome(): TestnetHome {
-  const home = mkdtempSync(join(tmpdir(), 'wattmesh-testnet-'));
-  const dir = join(home, 'net');
+/** Returns the testnet's folder. Commands of this process find no other testnet. */
+function enterHome(home: string): string {
   process.env.XDG_STATE_HOME = join(home, 'state');
   process.env.XDG_DATA_HOME = join(home, 'data');
+  return join(home, 'net');
+}
+
+export interface SharedTestnet {
+  readonly dir: string;
+  /** Starts the testnet, or those of its nodes that are down, and waits until all are ready. */
+  up(): Promise<UpNode[]>;
+}
+
+/** The demo testnet that the files listed as `SHARED` in vitest.config.ts use, one after another. */
+export function sharedTestnet(): SharedTestnet {
+  const dir = enterHome(inject('sharedTestnetHome'));
+  return {
+    dir,
+    up: async () => (await ask<{ nodes: UpNode[] }>('testnet', 'up', '--preset', 'demo', '--dir', dir)).nodes,
+  };
+}
+
+export function makeTestnetHome(): TestnetHome {
+  const home = mkdtempSync(join(tmpdir(), 'wattmesh-testnet-'));
+  const dir = enterHome(home);
   return {
     dir,
     async remove() {

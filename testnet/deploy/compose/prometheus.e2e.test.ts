@@ -6,8 +6,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { readRunningFile } from '../../../node/config/running-file.ts';
 import { freePort } from '../../../node/util/testing/port.ts';
-import { wattmesh } from '../../testing/daemon.ts';
-import { makeTestnetHome } from '../../testing/testnet.ts';
+import { sharedTestnet } from '../../testing/testnet.ts';
 import { PANELS } from './dashboard.ts';
 import { composeFiles } from './files.ts';
 import { readYaml } from './testing/yaml.ts';
@@ -21,7 +20,7 @@ type Config = {
   scrape_configs: { relabel_configs: Record<string, string | string[]>[] }[];
 };
 
-const { dir, remove } = makeTestnetHome();
+const { dir, up } = sharedTestnet();
 const home = mkdtempSync(join(tmpdir(), 'wattmesh-prometheus-'));
 let prometheus: ChildProcess | null = null;
 afterAll(async () => {
@@ -31,7 +30,6 @@ afterAll(async () => {
     await ended;
   }
   rmSync(home, { recursive: true, force: true });
-  await remove();
 }, LIMIT_MS);
 
 /** The file of the Compose project; names of its services lead to the nodes of the testnet. */
@@ -59,8 +57,7 @@ async function valuesOf(url: string, query: string): Promise<number[]> {
 it.skipIf(!isInstalled)(
   'every panel of the dashboard has an answer (skipped where prometheus is not installed)',
   async () => {
-    const { code, err } = await wattmesh('testnet', 'up', '--dir', dir);
-    expect({ code, err: code === 0 ? '' : err }).toEqual({ code: 0, err: '' });
+    await up();
     const port = await freePort();
     const url = `http://127.0.0.1:${port}`;
     const args = [`--config.file=${writeConfig()}`, `--storage.tsdb.path=${join(home, 'data')}`];
