@@ -215,6 +215,17 @@ function solverBinary() {
   return { files: [{ path: join(DIST, 'highs.wasm'), content }], inputs: [] };
 }
 
+/** What PDF invoices load from beside the bundles: two fonts and Unicode tables. As inputs, they add their licences. */
+function invoiceAssets() {
+  const inputs = [
+    'node_modules/dejavu-fonts-ttf/ttf/DejaVuSans.ttf',
+    'node_modules/dejavu-fonts-ttf/ttf/DejaVuSans-Bold.ttf',
+    'node_modules/unicode-properties/data.trie',
+  ];
+  const copy = (path) => ({ path: join(DIST, basename(path)), content: readFileSync(join(ROOT, path)) });
+  return { files: inputs.map(copy), inputs };
+}
+
 /** Everything that the sources become, but for what starts it. */
 async function bundleAll() {
   const bundles = await Promise.all([
@@ -222,6 +233,7 @@ async function bundleAll() {
     bundleDashboard(),
     bundleReportViewer(),
     solverBinary(),
+    invoiceAssets(),
   ]);
   const packages = bundles.flatMap(({ inputs }) => inputs.map(packageOf)).filter((folder) => folder !== null);
   const licences = licencesText(packages.map((folder) => join(ROOT, folder)));

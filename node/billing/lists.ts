@@ -16,18 +16,22 @@ const PAYMENT_KINDS = ['payment', 'payout', 'deposit'] as const;
 const MAX_CENTS = 100_000_000;
 
 /** Reads a CSV file or workbook. Throws BILLING_FILE. */
-export function readList<T>(path: string, parse: (grid: Grid) => T): T {
+export const readList = <T>(path: string, parse: (grid: Grid) => T): T =>
+  withListErrors(path, (options) => parse(readGrid(path, options)));
+
+/** Runs a reader, and turns its TableError into BILLING_FILE. */
+export function withListErrors<T>(path: string, read: (options: { missing(cause: unknown): Error }) => T): T {
   const missing = (cause: unknown) =>
     new TableError(0, `cannot be read (${(cause as NodeJS.ErrnoException).code})`, 'check the path');
   try {
-    return parse(readGrid(path, { missing }));
+    return read({ missing });
   } catch (error) {
     if (!(error instanceof TableError)) throw error;
-    const { line, message, remedy } = error;
+    const { line, message, remedy, option } = error;
     throw new WattmeshError({
       code: 'BILLING_FILE',
       message: `${path}${line > 0 ? `, line ${line}` : ''}: ${message}`,
-      remedy,
+      remedy: option === 'dateOrder' ? `${remedy} with --date-order` : remedy,
     });
   }
 }
@@ -105,7 +109,7 @@ export function parseRegister(grid: Grid): Register {
 }
 
 /** Either decimal mark is accepted. `1,250` could be either, and is refused. */
-function centsIn(row: Row, text: string): number {
+export function centsIn(row: Row, text: string): number {
   const [amount, other] = new Set(
     [parseNumber(text, 'point'), parseNumber(text, 'comma')].filter(Number.isFinite),
   );

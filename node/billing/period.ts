@@ -2,6 +2,7 @@
 import { minuteText } from '../reports/statement/rows.ts';
 import type { Result } from '../rpc/schema/methods.ts';
 import { WattmeshError } from '../util/errors.ts';
+import { DAY_MS } from '../util/time.ts';
 
 export type Period = Result<'billing_getPeriod'>;
 
@@ -20,6 +21,12 @@ export function addMonths(month: string, count: number): string {
     .toISOString()
     .slice(0, 7);
 }
+
+export const daysBetween = (from: string, until: string): number =>
+  (Date.parse(until) - Date.parse(from)) / DAY_MS;
+export const daysOfMonth = (month: string): number => daysBetween(`${month}-01`, `${addMonths(month, 1)}-01`);
+export const addDays = (date: string, days: number): string =>
+  new Date(Date.parse(date) + days * DAY_MS).toISOString().slice(0, 10);
 
 export function notFinal(period: Period): WattmeshError {
   const { month, finalUntilStep, timeZone } = period;

@@ -2,16 +2,10 @@
 
 import type { LocalTerms } from '../protocol/local-terms.ts';
 import { asciiText, localClock } from '../protocol/locale.ts';
-import {
-  type Genesis,
-  type Policy,
-  SHARING_KEYS,
-  type SharingTerms,
-  type Tariff,
-} from '../protocol/types.ts';
+import { type Policy, SHARING_KEYS, type SharingTerms, type Tariff } from '../protocol/types.ts';
 import { BPS_ONE, clamp, scalePriceUp, valueNanoEur } from '../protocol/units.ts';
 import { DAY_MS, MINUTE_MS } from '../util/time.ts';
-import { calendarMs } from './windows.ts';
+import { calendarMs, type StepCalendar } from './windows.ts';
 
 export interface AggregatorPrices {
   readonly buyMicroEurPerKwh: number;
@@ -62,7 +56,7 @@ function bandPrice(tariff: Tariff, utcMs: number): number {
 
 /** The aggregator's prices of a step: by the bands of the tariff, or around the reference price where there are none. */
 export function stepPrices(
-  genesis: Genesis,
+  genesis: StepCalendar,
   policy: Pick<Policy, 'tariff' | 'aggregatorFeeBps'>,
   given: { step: number; wholesaleMicroEurPerKwh: number },
 ): AggregatorPrices {
@@ -80,7 +74,7 @@ export function stepPrices(
 
 /** The price of a step before charges and VAT, for a tariff with bands. */
 function energyPrice(
-  genesis: Genesis,
+  genesis: StepCalendar,
   tariff: Tariff,
   given: { step: number; wholesaleMicroEurPerKwh: number },
 ): number {

@@ -59,8 +59,13 @@ export function openSteps(genesis: Genesis, clockMs: number): { first: number; e
   return { first, end };
 }
 
+/** The part of a genesis that places steps in the calendar. */
+export interface StepCalendar {
+  readonly params: Pick<Genesis['params'], 'calendarStartMs' | 'stepNominalMs'>;
+}
+
 /** Calendar instant (UTC) at which a step begins: what loads, weather and prices follow. */
-export function calendarMs(genesis: Genesis, step: number): number {
+export function calendarMs(genesis: StepCalendar, step: number): number {
   return genesis.params.calendarStartMs + step * genesis.params.stepNominalMs;
 }
 

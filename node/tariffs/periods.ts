@@ -16,8 +16,8 @@ export function firstStepOfDate(genesis: Timed, date: string, timeZone: string):
   return firstStepFrom(genesis, localDayStartUtcMs(date, timeZone));
 }
 
-/** The steps and UTC instants of `YYYY-MM`, ends exclusive; no steps before the chain began. Throws DATE_INVALID. */
-export function stepsOfMonth(genesis: Timed, month: string, timeZone: string) {
+/** Returns a `YYYY-MM` unchanged. Throws DATE_INVALID. */
+export function checkMonth(month: string): string {
   if (!/^[1-8]\d{3}-(?:0[1-9]|1[0-2])$/.test(month)) {
     throw new WattmeshError({
       code: 'DATE_INVALID',
@@ -25,6 +25,12 @@ export function stepsOfMonth(genesis: Timed, month: string, timeZone: string) {
       remedy: 'write the month as YYYY-MM, for example 2027-03',
     });
   }
+  return month;
+}
+
+/** The steps and UTC instants of `YYYY-MM`, ends exclusive; no steps before the chain began. Throws DATE_INVALID. */
+export function stepsOfMonth(genesis: Timed, month: string, timeZone: string) {
+  checkMonth(month);
   const next = new Date(Date.UTC(Number(month.slice(0, 4)), Number(month.slice(5))));
   const fromMs = localDayStartUtcMs(`${month}-01`, timeZone);
   const untilMs = localDayStartUtcMs(next.toISOString().slice(0, 10), timeZone);

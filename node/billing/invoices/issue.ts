@@ -6,9 +6,8 @@ import type { CommunitySource } from '../../community/file/read.ts';
 import { percentToBps } from '../../tariffs/bands.ts';
 import { localDateAt } from '../../time/local-time.ts';
 import { WattmeshError } from '../../util/errors.ts';
-import { DAY_MS } from '../../util/time.ts';
 import { centsText } from '../cents.ts';
-import { addMonths } from '../period.ts';
+import { addDays, daysBetween, daysOfMonth } from '../period.ts';
 import { type Account, accountsOf, applyPayment, balanceCents, emptyAccount } from './accounts.ts';
 import { grossCents, type Invoice, type Issue, sumOf } from './invoice.ts';
 import { type Books, issuesOf } from './journal.ts';
@@ -24,12 +23,6 @@ export interface IssueRequest {
   /** A revision uses the community file's present terms instead of those of the month's last issue. */
   readonly reprice?: boolean;
 }
-
-export const daysBetween = (from: string, until: string): number =>
-  (Date.parse(until) - Date.parse(from)) / DAY_MS;
-export const daysOfMonth = (month: string): number => daysBetween(`${month}-01`, `${addMonths(month, 1)}-01`);
-export const addDays = (date: string, days: number): string =>
-  new Date(Date.parse(date) + days * DAY_MS).toISOString().slice(0, 10);
 
 export function termsOfMonth({ source, books, reprice }: IssueRequest, month: string): BillingTerms {
   return (reprice ? undefined : issuesOf(books, month).at(-1)?.terms) ?? billingTermsOf(source.file);

@@ -100,3 +100,15 @@ export async function appendEntry({ dir, entries }: Books, entry: Entry): Promis
 
 export const issuesOf = ({ entries }: Books, month?: string): Issue[] =>
   entries.filter((entry): entry is Issue => entry.kind === 'issue' && (month ?? entry.month) === entry.month);
+
+/** Includes the payments that reached the books from a chain, with an invoice. */
+export function bookedPayments({ entries }: Books): BookedPayment[] {
+  const payments = entries.flatMap((entry) =>
+    entry.kind === 'payments'
+      ? entry.payments
+      : entry.invoices.flatMap(({ account, payments: own }) =>
+          own.map((payment) => ({ ...payment, account, number: null })),
+        ),
+  );
+  return [...new Map(payments.toReversed().map((payment) => [payment.id, payment])).values()];
+}

@@ -57,6 +57,7 @@ export function linesOf(totals: MemberTotals, terms: BillingTerms, own: MemberTe
   const feeCents = divideRounded(BigInt(terms.feeCents) * BigInt(own.days), BigInt(own.monthDays));
   return [
     ...totals.items
+      .filter(({ kind }) => terms.model === 'community' || kind !== 'imbalance')
       .filter(({ kind }) => terms.model === 'community' || !SUPPLIER_KINDS.includes(kind))
       .flatMap((item) => repriced(item, terms))
       .map((item) => itemLine(item, item.vatBps ?? usualVatBps(item))),
@@ -81,8 +82,9 @@ export function savingOf(
       (sum, { netNanoEur, vatBps = 0 }) => sum + (netNanoEur * BigInt(BPS_ONE + vatBps)) / BigInt(BPS_ONE),
       0n,
     );
+  const monthCents = grossCents(lines.filter(({ kind }) => kind !== 'earlier'));
   const supplierCents = terms.isVirtual ? standAloneCents : toCents(restNanoEur);
-  return { standAloneCents, supplierCents, cents: standAloneCents - supplierCents - grossCents(lines) };
+  return { standAloneCents, supplierCents, cents: standAloneCents - supplierCents - monthCents };
 }
 
 /** Cancels earlier lines, with one line per VAT rate. */

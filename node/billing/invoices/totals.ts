@@ -5,6 +5,8 @@
  * - `grid-import`, `grid-export`, `sharing-charges`: the rest, at the tariff. Under `own-suppliers` they count towards the
  *   saving but are not invoiced.
  * - `trades`: delivered traded energy x (trade price - pool price).
+ * - `imbalance`: agreed energy that was not delivered. Invoiced under `community` only.
+ * - `earlier`: corrections of months that were closed as statements. Not part of this month's saving.
  */
 export type ItemKind =
   | 'received'
@@ -13,10 +15,11 @@ export type ItemKind =
   | 'grid-export'
   | 'sharing-charges'
   | 'trades'
+  | 'trade-fees'
+  | 'imbalance'
   | 'rewards'
   | 'penalties'
-  | 'relief'
-  | 'refund';
+  | 'earlier';
 
 export interface Item {
   readonly kind: ItemKind;
@@ -79,4 +82,16 @@ export interface PeriodTotals {
   /** Identifies the inputs, in hex. Printed in full on every invoice. */
   readonly root: string;
   readonly members: readonly MemberTotals[];
+}
+
+/** A month's totals, and what stands in the way of closing it. */
+export interface MonthData {
+  readonly totals: PeriodTotals;
+  /** False while the month is running, or is not final on its chain. */
+  readonly isOver: boolean;
+  /** One line per member whose data are incomplete, unless an estimate was accepted. */
+  readonly missing: readonly string[];
+  /** Faults of the data that would make an invoice wrong. */
+  readonly errors: readonly string[];
+  readonly warnings: readonly string[];
 }

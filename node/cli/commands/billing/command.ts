@@ -5,6 +5,7 @@ import { withNodeOptions } from '../../options.ts';
 import { refuseRepeats, withProfileReadOptions } from '../../profile-options.ts';
 import { moneyOption } from '../../quantity-options.ts';
 import { propose, withDecreeOptions } from '../regulator/transactions.ts';
+import { REVISE, sendCommand, withMonthOptions, withPaymentOptions } from './invoice-options.ts';
 
 const MONTH = { type: 'string', describe: 'Local calendar month, as YYYY-MM' } as const;
 const REGISTER = {
@@ -15,41 +16,56 @@ const REGISTER = {
 function previewCommand(y: Argv): Argv {
   return y.command(
     'preview',
-    "Show a month's statements from the final blocks so far",
+    "Show a month's invoices or statements without issuing them",
     (options) =>
-      withNodeOptions(options)
-        .option('month', { ...MONTH, defaultDescription: 'the current one' })
+      withMonthOptions(withNodeOptions(options))
+        .option('month', {
+          ...MONTH,
+          defaultDescription: 'the current one; with --community, the next to close',
+        })
         .option('member', { type: 'string', describe: "Show this member's statement, such as p-0003" })
         .option('register', REGISTER)
         .option('out', { type: 'string', describe: 'Write drafts to MONTH-preview in this directory' })
         .example('$0 billing preview --month 2027-03', 'List what each member owes'),
-    async (args) => (await import('./months.ts')).preview(args),
+    async ({ community, ...args }) =>
+      community === undefined
+        ? (await import('./months.ts')).preview(args)
+        : (await import('./with-community.ts')).preview({ ...args, community }),
   );
 }
 
 function closeCommand(y: Argv): Argv {
   return y.command(
     'close',
-    "Write a month's numbered statements and the bookkeeper's CSV",
+    "Write a month's numbered invoices or statements and the bookkeeper's CSV",
     (options) =>
-      withNodeOptions(options)
+      withMonthOptions(withNodeOptions(options))
         .option('month', { ...MONTH, demandOption: true })
         .option('register', REGISTER)
         .option('out', {
           type: 'string',
-          describe: 'Directory of closed months (default: billing in the data directory)',
+          describe:
+            'Directory of closed months (default: billing in the data directory); with --community, the same as --books',
         })
+        .option('revise', REVISE)
+        .example(
+          '$0 billing close --community community.json5 --month 2027-03 --readings downloads',
+          'Invoices from meter files',
+        )
         .example('$0 billing close --month 2027-03', 'Closing again changes nothing'),
-    async (args) => (await import('./months.ts')).close(args),
+    async ({ community, ...args }) =>
+      community === undefined
+        ? (await import('./months.ts')).close(args)
+        : (await import('./with-community.ts')).close({ ...args, community }),
   );
 }
 
 function payCommand(y: Argv): Argv {
   return y.command(
     'pay',
-    'Record payments, payouts or a fund deposit (regulator)',
+    'Book a bank statement or a payment; on a chain also a fund deposit (regulator)',
     (options) =>
-      withDecreeOptions(options)
+      withPaymentOptions(withDecreeOptions(options))
         .option('member', {
           type: 'string',
           describe: 'Member such as p-0003, aggregator or network-operator',
@@ -62,15 +78,21 @@ function payCommand(y: Argv): Argv {
         })
         .option('file', {
           type: 'string',
-          describe: 'Table with the columns member, amount, reference and optionally kind',
+          describe:
+            'Table with the columns member, amount, reference and optionally kind; with --community also a CAMT.053 or CSV bank statement',
         })
         .conflicts('file', ['member', 'amount', 'reference', 'kind'])
         .example(
           '$0 billing pay --member p-0003 --amount 42.17 --reference 2027-03-0003',
           'Record one payment',
         )
-        .example('$0 billing pay --file payments.csv --out payments.tx', 'Sign many at once'),
-    async (args) => {
+        .example('$0 billing pay --file payments.csv --out payments.tx', 'Sign many at once')
+        .example(
+          '$0 billing pay --community community.json5 --file statement.xml',
+          'Match a bank statement to invoices',
+        ),
+    async ({ community, ...args }) => {
+      if (community !== undefined) return (await import('./payments.ts')).pay({ ...args, community });
       if (args.file !== undefined) {
         const { parsePayments, readList } = await import('../../../billing/lists.ts');
         return propose(args, { kind: 'post', entries: readList(args.file, parsePayments) });
@@ -119,9 +141,10 @@ function reconcileCommand(y: Argv): Argv {
 
 export function billingCommand(y: Argv): Argv {
   return y.command('billing', 'Close months, record payments and reconcile meter data', (group) => {
-    for (const register of [previewCommand, closeCommand, payCommand, reconcileCommand]) register(group);
+    for (const register of [previewCommand, closeCommand, payCommand, sendCommand, reconcileCommand])
+      register(group);
     return group
       .check(refuseRepeats)
-      .demandCommand(1, 'expected a subcommand: preview, close, pay, reconcile');
+      .demandCommand(1, 'expected a subcommand: preview, close, pay, send, reconcile');
   });
 }

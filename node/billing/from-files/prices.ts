@@ -1,0 +1,48 @@
+/** The wholesale prices of a month that is billed from files. Synthetic prices are never used. */
+import { dirname, resolve } from 'node:path';
+import { readAt } from '../../community/file/measurements.ts';
+import { priceOptionsOf } from '../../community/file/prices.ts';
+import type { CommunitySource } from '../../community/file/read.ts';
+import { readPriceFile } from '../../feeds/wholesale/load.ts';
+import { priceSeries } from '../../feeds/wholesale/series.ts';
+import { minuteText } from '../../reports/statement/rows.ts';
+import { needsWholesalePrices } from '../../tariffs/schema.ts';
+import { MINUTE_MS } from '../../util/time.ts';
+import type { BillingTerms } from '../invoices/terms.ts';
+
+/**
+ * MicroEUR/kWh for each step start; zeros if nothing depends on them. Null if only the saving does and there is no price
+ * file. Throws CONFIG_INVALID, PRICE_FILE_*.
+ */
+export function wholesalePrices(
+  source: CommunitySource,
+  terms: BillingTerms,
+  startsMs: readonly number[],
+): number[] | null {
+  const { tariff, model, isVirtual, prices: fixed, incentiveKeptBps } = terms;
+  const isIndexed = needsWholesalePrices({ ...tariff, incentive: undefined });
+  const needsZonal = incentiveKeptBps !== null && tariff.incentive?.zonalPricePerMwh === undefined;
+  if (!isIndexed && !needsZonal) return startsMs.map(() => 0);
+  const { prices } = source.file;
+  if (prices === undefined) {
+    if (!needsZonal && model === 'own-suppliers' && (fixed !== null || isVirtual)) return null;
+    throw source.fail(
+      ['tariff'],
+      'the amounts depend on wholesale prices',
+      'add prices: {file: "prices.csv"}',
+    );
+  }
+  const path = resolve(dirname(source.path), prices.file);
+  const series = priceSeries(
+    readAt(source, ['prices'], () => readPriceFile(path, priceOptionsOf(prices))).prices,
+  );
+  return startsMs.map((startMs) => {
+    const price = series.meanOver(startMs, terms.stepMinutes * MINUTE_MS);
+    if (price !== null) return price;
+    throw source.fail(
+      ['prices'],
+      `${prices.file} has no price for ${minuteText(startMs, terms.timeZone)}`,
+      'download the whole month',
+    );
+  });
+}

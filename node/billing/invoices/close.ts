@@ -1,0 +1,108 @@
+/** Closes or revises a month in the books. Billing from files and from a chain both end here. */
+import { existsSync } from 'node:fs';
+import { localDateAt } from '../../time/local-time.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import { addMonths } from '../period.ts';
+import { issueFolder, removeDrafts, writeDocuments } from './documents.ts';
+import { grossCents, type Issue } from './invoice.ts';
+import { type IssueRequest, latestInvoices } from './issue.ts';
+import { appendEntry, type Books, issuesOf } from './journal.ts';
+import type { MonthData } from './totals.ts';
+
+const refusal = (code: 'BILLING_ORDER' | 'BILLING_MISMATCH', message: string, remedy: string) =>
+  new WattmeshError({ code, message, remedy });
+
+/** Months close in order, and one folder holds one community's books. Throws BILLING_ORDER, BILLING_MISMATCH. */
+export function checkOrder({ books, source, nowMs }: IssueRequest, month: string): void {
+  const issues = issuesOf(books);
+  const last = issues.at(-1);
+  if (last === undefined) return;
+  const { currency, timeZone } = source.file;
+  if (last.terms.currency !== currency)
+    throw refusal(
+      'BILLING_MISMATCH',
+      `the books in ${books.dir} are in ${last.terms.currency}, not ${currency}`,
+      'use another folder',
+    );
+  const today = localDateAt(nowMs, timeZone);
+  if (today < last.issueDate)
+    throw refusal(
+      'BILLING_ORDER',
+      `today is ${today}, but the last invoice is dated ${last.issueDate}`,
+      "check this computer's clock",
+    );
+  const months = issues.map((issue) => issue.month).sort();
+  const next = addMonths(months.at(-1)!, 1);
+  if (month === next || months.includes(month)) return;
+  if (month > next)
+    throw refusal('BILLING_ORDER', `${next} is not closed yet`, `close it first, with --month ${next}`);
+  throw refusal(
+    'BILLING_ORDER',
+    `the books in ${books.dir} begin with ${months[0]}`,
+    'an earlier month cannot be added to them',
+  );
+}
+
+/** Writes the folders of a month that a crash or a deletion left missing. Returns those written. */
+export async function restoreDocuments(books: Books, month: string): Promise<string[]> {
+  const written: string[] = [];
+  for (const issue of issuesOf(books, month))
+    if (await writeDocuments(books.dir, issue)) written.push(issueFolder(books.dir, issue));
+  return written;
+}
+
+/**
+ * Books an issue from `prepareIssue`, then writes its documents. An issue without invoices changes nothing.
+ * Throws BILLING_ORDER, BILLING_MISMATCH, BILLING_PENDING.
+ */
+export async function commitIssue(request: IssueRequest, issue: Issue): Promise<Books> {
+  if (issue.invoices.length === 0) return request.books;
+  checkOrder(request, issue.month);
+  const { dir } = request.books;
+  if (existsSync(issueFolder(dir, issue))) {
+    throw refusal(
+      'BILLING_MISMATCH',
+      `${issueFolder(dir, issue)} exists, but the journal in ${dir} does not list it`,
+      'restore the journal from a backup, or use another folder if these are not the books of this community',
+    );
+  }
+  const books = await appendEntry(request.books, issue);
+  await writeDocuments(dir, issue);
+  removeDrafts(dir, issue);
+  return books;
+}
+
+/** What each member was invoiced for a month, corrections and VAT included, in cents by member id. */
+export function invoicedCents(books: Books, month: string): Map<string, number> {
+  return new Map(
+    [...latestInvoices(books, month).values()].map(({ member, lines }) => [member, grossCents(lines)]),
+  );
+}
+
+const MAX_LISTED = 20;
+
+/** Throws BILLING_NOT_FINAL, BILLING_DATA. */
+export function checkComplete({ totals: { month }, isOver, missing, errors }: MonthData): void {
+  if (!isOver)
+    throw new WattmeshError({
+      code: 'BILLING_NOT_FINAL',
+      message: `${month} is not over`,
+      remedy: 'use "billing preview" until it is',
+    });
+  const [lines, problem, remedy] =
+    errors.length > 0
+      ? [errors, 'are implausible', 'Correct the data or the community file, and repeat the command.']
+      : [
+          missing,
+          'are incomplete',
+          'Add the missing downloads, or set "joined" or "left" for the member. To bill anyway, add --estimate similar-days or --estimate zero; the invoice will say so. A first month can start late with --from DATE.',
+        ];
+  if (lines.length === 0) return;
+  const more =
+    lines.length > MAX_LISTED ? [`and ${lines.length - MAX_LISTED} more; "billing preview" lists all`] : [];
+  throw new WattmeshError({
+    code: 'BILLING_DATA',
+    message: `the meter data of ${month} ${problem}; nothing was written`,
+    remedy: [...[...lines.slice(0, MAX_LISTED), ...more].map((line) => `  ${line}`), remedy].join('\n'),
+  });
+}

@@ -1,0 +1,66 @@
+/** The folder of an issue. It is derived from the journal, so a repeated command completes or restores it. */
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { writeFileAtomic } from '../../files/atomic-write.ts';
+import { sepaFile } from '../bank/sepa.ts';
+import { printable } from '../print/fonts.ts';
+import { invoiceHtml } from '../print/html.ts';
+import { invoicePdf } from '../print/pdf.ts';
+import { viewOf } from '../print/view.ts';
+import type { Issue } from './invoice.ts';
+import { createFolder } from './journal.ts';
+import { summaryCsv } from './summary.ts';
+
+export const SEPA_FILES = { debit: 'direct-debits.xml', payout: 'credit-transfers.xml' } as const;
+
+export const issueFolder = (dir: string, { month, revision }: Issue): string =>
+  join(dir, revision === 1 ? month : `${month}-revision-${revision}`);
+
+async function writeFiles(folder: string, issue: Issue, isDraft: boolean): Promise<void> {
+  const write = (name: string, content: string | Buffer) =>
+    writeFileAtomic(join(folder, name), content, { mode: 0o600 });
+  for (const invoice of issue.invoices) {
+    const view = viewOf(issue, invoice, { isDraft });
+    write(`${invoice.number}.html`, invoiceHtml(view));
+    write(`${invoice.number}.pdf`, await invoicePdf(view, issue.issuedAtMs));
+  }
+  write('invoices.csv', summaryCsv(issue));
+  if (isDraft) return;
+  for (const kind of ['debit', 'payout'] as const) {
+    const text = sepaFile(issue, kind);
+    if (text !== null) write(SEPA_FILES[kind], text);
+  }
+}
+
+/** Does nothing if the folder exists. Returns whether it was written. */
+export async function writeDocuments(dir: string, issue: Issue): Promise<boolean> {
+  const folder = issueFolder(dir, issue);
+  return !existsSync(folder) && createFolder(folder, (staging) => writeFiles(staging, issue, false));
+}
+
+/** Replaces earlier drafts, and returns their folder. */
+export async function writeDraftDocuments(dir: string, issue: Issue): Promise<string> {
+  const folder = removeDrafts(dir, issue);
+  await createFolder(folder, (staging) => writeFiles(staging, issue, true));
+  return folder;
+}
+
+export function removeDrafts(dir: string, { month }: Issue): string {
+  const folder = join(dir, `${month}-preview`);
+  rmSync(folder, { recursive: true, force: true });
+  return folder;
+}
+
+/** Names the texts that a PDF cannot show. */
+export function scriptWarnings({ issuer, note, invoices }: Issue): string[] {
+  const texts = [issuer, ...invoices.map(({ recipient }) => recipient)].flatMap(({ name, address }) => [
+    name,
+    ...address,
+  ]);
+  return [...texts, note]
+    .filter((text) => printable(text).includes('\uFFFD'))
+    .map(
+      (text) =>
+        `the PDF shows "${text}" as "${printable(text)}": its font has European scripts only. The HTML page is complete; for the PDF, spell it in Latin letters`,
+    );
+}

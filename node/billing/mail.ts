@@ -1,0 +1,170 @@
+/** Mails invoices. A file in `DIR/sent/` is created before each mail leaves, so a crash never leads to a second one. */
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { createTransport } from 'nodemailer';
+import * as z from 'zod';
+import { accountKey } from '../community/file/billing-schema.ts';
+import type { CommunitySource } from '../community/file/read.ts';
+import { writeFileAtomic } from '../files/atomic-write.ts';
+import { WattmeshError } from '../util/errors.ts';
+import { issueFolder } from './invoices/documents.ts';
+import type { Invoice, Issue } from './invoices/invoice.ts';
+import { type Books, issuesOf } from './invoices/journal.ts';
+import { viewOf } from './print/view.ts';
+
+export interface Mail {
+  readonly issue: Issue;
+  readonly invoice: Invoice;
+  /** From the community file as it is now. */
+  readonly to: string | null;
+  /** `unknown`: a run ended before the server's answer. */
+  readonly status: 'ready' | 'sent' | 'already-sent' | 'unknown' | 'no-address' | 'bad-address' | 'failed';
+  readonly error?: string;
+}
+
+const isAddress = (text: string): boolean =>
+  z.email({ pattern: z.regexes.html5Email }).safeParse(text).success;
+const markerOf = (dir: string, { number }: Invoice): string => join(dir, 'sent', `${number}.txt`);
+
+function statusOf(marker: string, to: string | null, isRepeat: boolean): Mail['status'] {
+  if (existsSync(marker) && !isRepeat)
+    return readFileSync(marker, 'utf8').startsWith('sent') ? 'already-sent' : 'unknown';
+  if (to === null) return 'no-address';
+  return isAddress(to) ? 'ready' : 'bad-address';
+}
+
+/** Every document of a month, corrections included; with `again`, only that number, whether or not it was sent. */
+export function mailsOf({ file }: CommunitySource, books: Books, month: string, again?: string): Mail[] {
+  const addresses = new Map(file.members.map((member) => [accountKey(member), member.email?.trim()]));
+  return issuesOf(books, month).flatMap((issue) =>
+    issue.invoices
+      .filter(({ number }) => (again ?? number) === number)
+      .map((invoice) => {
+        const to = addresses.get(invoice.account) ?? null;
+        return {
+          issue,
+          invoice,
+          to,
+          status: statusOf(markerOf(books.dir, invoice), to, again !== undefined),
+        };
+      }),
+  );
+}
+
+function messageOf(dir: string, { issue, invoice, to }: Mail, sender: string) {
+  const { title, period, due, notices, speaker } = viewOf(issue, invoice);
+  const { recipient, number } = invoice;
+  const issuer = issue.issuer.name;
+  const details = [due.headline, due.text, ...due.fields.map(({ name, value }) => `${name}: ${value}`)]
+    .filter(Boolean)
+    .join('\n');
+  const filename = `${number}.pdf`;
+  return {
+    from: { name: issuer, address: sender },
+    to: { name: recipient.name, address: to! },
+    subject: speaker.say('mailSubject', { title, issuer }),
+    text: speaker.say('mailBody', {
+      name: recipient.name,
+      period,
+      due: [...notices, details].join('\n\n'),
+      issuer,
+    }),
+    attachments: [{ filename, content: readFileSync(join(issueFolder(dir, issue), filename)) }],
+  };
+}
+
+/** Throws CONFIG_INVALID. */
+export function mailSettings({ file, fail }: CommunitySource) {
+  const { smtp, issuer: { email } = {} } = file.billing ?? {};
+  if (smtp === undefined)
+    throw fail(['billing', 'smtp'], 'is missing', 'add smtp: {host: "smtp.example.org", user: "..."}');
+  if (email === undefined || !isAddress(email))
+    throw fail(
+      ['billing', 'issuer', 'email'],
+      'is missing or not a mail address',
+      "set the community's address",
+    );
+  return { ...smtp, port: smtp.port ?? 587, sender: email };
+}
+
+/** Encryption is required, except on this computer. */
+async function connect({ host, port, user }: ReturnType<typeof mailSettings>, password: string | undefined) {
+  const failure = (message: string, remedy: string, cause?: unknown) =>
+    new WattmeshError({ code: 'BILLING_MAIL', message: `${message}; nothing was sent`, remedy, cause });
+  if (user !== undefined && !password)
+    throw failure(`there is no password for ${user}`, 'set WATTMESH_SMTP_PASSWORD');
+  const isLocal = /^(?:localhost|127(?:\.\d+){3}|::1)$/.test(host);
+  const transport = createTransport({
+    host,
+    port,
+    secure: port === 465,
+    requireTLS: !isLocal,
+    ignoreTLS: isLocal,
+    ...(user !== undefined && { auth: { user, pass: password! } }),
+    connectionTimeout: 30_000,
+    socketTimeout: 120_000,
+  });
+  try {
+    await transport.verify();
+  } catch (cause) {
+    throw failure(
+      `cannot use the mail server ${host}:${port}: ${(cause as Error).message}`,
+      'check billing.smtp and WATTMESH_SMTP_PASSWORD',
+      cause,
+    );
+  }
+  return transport;
+}
+
+/** False if another run holds the marker. */
+function claim(marker: string, isRepeat: boolean): boolean {
+  mkdirSync(dirname(marker), { recursive: true });
+  try {
+    writeFileAtomic(marker, 'pending\n', { mode: 0o600, exclusive: !isRepeat });
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;
+    throw error;
+  }
+}
+
+/** Sends the mails that are ready, and returns all with their new status. Throws CONFIG_INVALID, BILLING_MAIL. */
+export async function sendMails(
+  source: CommunitySource,
+  dir: string,
+  mails: readonly Mail[],
+  { password, isRepeat }: { password: string | undefined; isRepeat: boolean },
+): Promise<Mail[]> {
+  const settings = mailSettings(source);
+  const transport = await connect(settings, password);
+  const results = [...mails];
+  for (const [index, mail] of mails.entries()) {
+    if (mail.status !== 'ready') continue;
+    const [marker, message] = [markerOf(dir, mail.invoice), messageOf(dir, mail, settings.sender)];
+    const before = isRepeat && existsSync(marker) ? readFileSync(marker) : null;
+    if (!claim(marker, isRepeat)) {
+      results[index] = { ...mail, status: statusOf(marker, mail.to, false) };
+      continue;
+    }
+    try {
+      await transport.sendMail(message);
+    } catch (error) {
+      const {
+        responseCode,
+        syscall,
+        message: reason,
+      } = error as NodeJS.ErrnoException & { responseCode?: number };
+      // Only a refusal or a failed connection proves that the server has not taken the mail.
+      const isRefused = responseCode !== undefined || syscall === 'connect';
+      if (isRefused && before !== null) writeFileAtomic(marker, before);
+      else if (isRefused) rmSync(marker);
+      results[index] = { ...mail, status: isRefused ? 'failed' : 'unknown', error: reason };
+      if (responseCode === undefined) break;
+      continue;
+    }
+    writeFileAtomic(marker, `sent ${new Date().toISOString()} to ${mail.to}\n`);
+    results[index] = { ...mail, status: 'sent' };
+  }
+  transport.close();
+  return results;
+}

@@ -1,0 +1,306 @@
+/** The content of an invoice in the member's language. The PDF, the HTML page and the mail only lay it out. */
+import { percentToBps, toMicro } from '../../tariffs/bands.ts';
+import { groupedIban } from '../bank/identifiers.ts';
+import { type Invoice, type InvoiceLine, type Issue, sumOf, supplierEnergy } from '../invoices/invoice.ts';
+import { daysBetween, daysOfMonth } from '../period.ts';
+import { type Drawing, dailyChart, paymentCode } from './drawings.ts';
+import { type Speaker, speakerOf } from './language.ts';
+
+export interface Field {
+  readonly name: string;
+  readonly value: string;
+  readonly isBold?: boolean;
+}
+
+export interface TableRow {
+  /** Item, kWh, unit price, net, VAT rate, VAT, total. */
+  readonly cells: readonly string[];
+  readonly note?: string;
+  readonly isBold?: boolean;
+}
+
+export interface InvoiceView {
+  readonly language: string;
+  readonly speaker: Speaker;
+  readonly title: string;
+  readonly period: string;
+  /** The first line is the name. */
+  readonly issuer: readonly string[];
+  readonly recipient: readonly string[];
+  readonly facts: readonly Field[];
+  readonly notices: readonly string[];
+  readonly head: readonly string[];
+  readonly rows: readonly TableRow[];
+  readonly tableNote: string;
+  readonly due: { headline: string; text: string; fields: readonly Field[]; code: Drawing | null };
+  readonly panels: readonly { title: string; fields: readonly Field[] }[];
+  readonly charts: readonly Drawing[];
+  readonly notes: readonly string[];
+}
+
+interface Context {
+  readonly issue: Issue;
+  readonly invoice: Invoice;
+  readonly speaker: Speaker;
+  readonly isDraft: boolean;
+}
+
+const present = <T>(entries: readonly (T | false | null | '')[]): T[] =>
+  entries.filter((entry): entry is T => Boolean(entry));
+
+function lineRow({ issue, invoice, speaker }: Context, line: InvoiceLine): TableRow {
+  const { say, cents } = speaker;
+  const { kind, energyWh, priceMicroEurPerKwh: price, netCents, vatBps, vatCents } = line;
+  const [days, monthDays] = [daysBetween(invoice.from, invoice.to) + 1, daysOfMonth(issue.month)];
+  const partFee =
+    kind === 'fee' && days < monthDays
+      ? say('partFee', { days, monthDays, fee: speaker.money(issue.terms.feeCents) })
+      : '';
+  const quantity = price === null ? ['', ''] : [speaker.kwh(energyWh), speaker.price(price)];
+  return {
+    cells: [
+      say(kind),
+      ...quantity,
+      cents(netCents),
+      speaker.number(vatBps / 100),
+      cents(vatCents),
+      cents(netCents + vatCents),
+    ],
+    note: line.isMean ? say('meanPrice') : partFee,
+  };
+}
+
+function rowsOf(context: Context): TableRow[] {
+  const { invoice, speaker } = context;
+  const { say, cents } = speaker;
+  const lines = [...invoice.lines, ...invoice.deductions];
+  const [net, vat] = [sumOf(lines, (line) => line.netCents), sumOf(lines, (line) => line.vatCents)];
+  const amountRow = (text: string, amount: number): TableRow => ({
+    cells: [text, '', '', '', '', '', cents(amount)],
+  });
+  const carried = [
+    ...invoice.payments.map((payment) =>
+      amountRow(
+        say(payment.cents > 0 ? 'paymentIn' : 'paymentOut', { date: speaker.date(payment.date) }),
+        -payment.cents,
+      ),
+    ),
+    ...invoice.pending.map((order) =>
+      amountRow(say(order.cents > 0 ? 'pendingDebit' : 'pendingPayout', order), -order.cents),
+    ),
+  ];
+  const hasHistory = carried.length > 0 || invoice.previousCents !== 0;
+  return [
+    ...lines.map((line) => lineRow(context, line)),
+    { cells: [say('total'), '', '', cents(net), '', cents(vat), cents(invoice.totalCents)], isBold: true },
+    ...(hasHistory
+      ? [
+          amountRow(say('previous'), invoice.previousCents),
+          ...carried,
+          { ...amountRow(say('balance'), invoice.dueCents), isBold: true },
+        ]
+      : []),
+  ];
+}
+
+function tableNote({ invoice, speaker }: Context): string {
+  const lines = [...invoice.lines, ...invoice.deductions];
+  const rates = [...new Set(lines.map(({ vatBps }) => vatBps))].filter((vatBps) => vatBps > 0);
+  const summaries = rates.map((rate) => {
+    const sum = (key: 'netCents' | 'vatCents') =>
+      speaker.money(sumOf(lines, (line) => (line.vatBps === rate ? line[key] : 0)));
+    return `${speaker.say('vatSummary', { rate: speaker.number(rate / 100), net: sum('netCents'), vat: sum('vatCents') })}.`;
+  });
+  return [...summaries, speaker.say('signs')].join(' ');
+}
+
+/** Mail is not private, so a member's own account shows only its ends. */
+const maskedIban = (iban: string): string => `${iban.slice(0, 4)} … ${iban.slice(-4)}`;
+
+function bankFields({ issue: { issuer }, invoice, speaker: { say } }: Context): Field[] {
+  const { settledBy, recipient, mandate, number } = invoice;
+  if (settledBy === 'transfer' && issuer.iban !== null) {
+    return present<Field>([
+      { name: say('payee'), value: issuer.name },
+      { name: 'IBAN', value: groupedIban(issuer.iban) },
+      issuer.bic && { name: 'BIC', value: issuer.bic },
+      { name: say('reference'), value: number },
+    ]);
+  }
+  if (settledBy !== 'debit' && settledBy !== 'payout') return [];
+  return present<Field>([
+    { name: say('yourAccount'), value: maskedIban(recipient.iban!) },
+    mandate && { name: say('mandate'), value: mandate.id },
+    mandate && { name: say('creditorId'), value: issuer.creditorId! },
+  ]);
+}
+
+function dueOf(context: Context): InvoiceView['due'] {
+  const { issue, invoice, speaker, isDraft } = context;
+  const { say } = speaker;
+  const { dueCents, settledBy, number, isFinal, previousCents, payments } = invoice;
+  if (settledBy === 'nothing') return { headline: say('nothing'), text: '', fields: [], code: null };
+  const isTransfer = settledBy === 'transfer';
+  const sentences = present<string>([
+    say(settledBy === 'credit' && isFinal ? 'finalCredit' : settledBy, {
+      date: speaker.date(issue.dueDate),
+      number,
+    }),
+    isTransfer && previousCents > sumOf(payments, ({ cents }) => cents) && say('deduct'),
+  ]);
+  const hasCode = isTransfer && !isDraft && issue.issuer.iban !== null && issue.terms.currency === 'EUR';
+  return {
+    headline: say(dueCents > 0 ? 'toPay' : 'toReceive', { amount: speaker.money(Math.abs(dueCents)) }),
+    text: sentences.join(' '),
+    fields: bankFields(context),
+    code: hasCode ? paymentCode(issue.issuer, invoice, say('scan')) : null,
+  };
+}
+
+function energyFields({ issue: { terms }, invoice, speaker }: Context): Field[] {
+  const field = (key: Parameters<Speaker['say']>[0], wh: number, isBold = false): Field => ({
+    name: speaker.say(key),
+    value: `${speaker.kwh(wh)} kWh`,
+    isBold,
+  });
+  const { importWh, exportWh, receivedWh, suppliedWh, lines } = invoice;
+  const supplier = supplierEnergy(terms, invoice);
+  const hasSupplier = terms.model === 'own-suppliers';
+  const gridWh = sumOf(lines, ({ kind, energyWh }) => (kind === 'grid-import' ? energyWh : 0));
+  const cancelledWh = hasSupplier ? 0 : importWh - receivedWh - gridWh;
+  const taken = [
+    field('imported', importWh, true),
+    field('fromCommunity', receivedWh),
+    hasSupplier && field('supplierBills', supplier.importWh),
+  ];
+  const given = [
+    field('exported', exportWh, true),
+    field('toCommunity', suppliedWh),
+    hasSupplier && field('supplierPays', supplier.exportWh),
+  ];
+  return present<Field>([
+    ...(importWh > 0 || exportWh === 0 ? taken : []),
+    ...(exportWh > 0 ? given : []),
+    cancelledWh > 0 && field('cancelled', cancelledWh),
+  ]);
+}
+
+function savingFields({ issue, invoice: { saving }, speaker: { say, money } }: Context): Field[] {
+  if (saving === null) return [];
+  return present<Field>([
+    { name: say('standAlone'), value: money(saving.standAloneCents) },
+    issue.terms.model === 'own-suppliers' && {
+      name: say('supplierCost'),
+      value: money(saving.supplierCents),
+    },
+    {
+      name: say('communityCost'),
+      value: money(saving.standAloneCents - saving.supplierCents - saving.cents),
+    },
+    { name: say(saving.cents < 0 ? 'loss' : 'saving'), value: money(Math.abs(saving.cents)), isBold: true },
+  ]);
+}
+
+function chartsOf({ invoice: { days, from }, speaker }: Context): Drawing[] {
+  const sides = [
+    ['chartImport', days.map(([all, shared]) => [all, shared] as const)],
+    ['chartExport', days.map(([, , all, shared]) => [all, shared] as const)],
+  ] as const;
+  return sides
+    .filter(([, bars]) => bars.some(([wh]) => wh > 0))
+    .map(([title, bars]) => dailyChart(bars, Number(from.slice(8)), speaker.say(title), speaker));
+}
+
+/** With a flat tariff, the prices from which the saving can be recomputed. */
+function savingBasis({ issue: { terms }, speaker }: Context): string {
+  const { bands, wholesale, shared, buyPerKwh, networkPerKwh, leviesPerKwh, vatPercent, feedInPerKwh } =
+    terms.tariff;
+  if (bands ?? wholesale ?? shared) return speaker.say('savingBasisVarying');
+  const net = toMicro(buyPerKwh) + toMicro(networkPerKwh) + toMicro(leviesPerKwh);
+  const perKwh = (price: number) => `${speaker.price(price)} ${terms.currency}/kWh`;
+  const buy = perKwh(Math.ceil((net * (10_000 + percentToBps(vatPercent))) / 10_000));
+  return `${speaker.say('savingBasis')} ${speaker.say('tariff', { buy, sell: perKwh(toMicro(feedInPerKwh)) })}`;
+}
+
+function notesOf(context: Context): string[] {
+  const { issue, invoice, speaker } = context;
+  const { say, number } = speaker;
+  const { terms, incentive } = issue;
+  const producers = terms.tariff.incentive?.producersPercent ?? 50;
+  const hasSupplier = terms.model === 'own-suppliers';
+  return present<string>([
+    present<string>([
+      invoice.isAllocated ? say('byOperator') : say('byKey', { minutes: terms.stepMinutes }),
+      hasSupplier && say(terms.isVirtual ? 'virtual' : 'ownSupplier'),
+    ]).join(' '),
+    incentive &&
+      say('incentiveKey', {
+        amount: speaker.money(incentive.cents),
+        kept: number(terms.incentiveKeptBps! / 100),
+        producers: number(producers),
+        consumers: number(100 - producers),
+      }),
+    invoice.saving !== null && hasSupplier && !terms.isVirtual && savingBasis(context),
+    issue.note,
+    say('root', issue as { root: string }),
+  ]);
+}
+
+function noticesOf({ issue, invoice, speaker, isDraft }: Context): string[] {
+  const { say } = speaker;
+  const { corrects, isFinal, estimate } = invoice;
+  return present<string>([
+    isDraft && say('draftNotice'),
+    corrects && say('corrects', { number: corrects }),
+    isFinal && !corrects && say('final', { date: speaker.date(invoice.to) }),
+    estimate &&
+      say(estimate.method, {
+        hours: speaker.number((estimate.steps * issue.terms.stepMinutes) / 60),
+        kwh: speaker.kwh(estimate.energyWh),
+      }),
+    issue.incentive?.isEstimate === true && say('incentiveEstimate'),
+  ]);
+}
+
+export function viewOf(issue: Issue, invoice: Invoice, { isDraft = false } = {}): InvoiceView {
+  const speaker = speakerOf(invoice.language, issue.terms.currency);
+  const { say, date } = speaker;
+  const context = { issue, invoice, speaker, isDraft };
+  const { issuer } = issue;
+  const { recipient, meters, settledBy } = invoice;
+  const kind = invoice.corrects ? 'correction' : invoice.totalCents < 0 ? 'creditNote' : 'invoice';
+  const period = `${date(invoice.from)} – ${date(invoice.to)}`;
+  const vatIdLine = (id: string | null) => id && `${say('vatId')} ${id}`;
+  return {
+    language: invoice.language,
+    speaker,
+    title: `${isDraft ? `${say('draft')}: ` : ''}${say(kind)} ${invoice.number}`,
+    period,
+    issuer: present<string>([
+      issuer.name,
+      issuer.address.join(', '),
+      present<string>([issuer.email, vatIdLine(issuer.vatId)]).join(' · '),
+    ]),
+    recipient: [recipient.name, ...recipient.address],
+    facts: present<Field>([
+      { name: say('issueDate'), value: date(issue.issueDate) },
+      settledBy !== 'nothing' &&
+        settledBy !== 'credit' && { name: say('dueDate'), value: date(issue.dueDate) },
+      { name: say('period'), value: period },
+      { name: say('member'), value: invoice.member },
+      recipient.vatId && { name: say('vatId'), value: recipient.vatId },
+      meters.length > 0 && { name: say('meter'), value: meters.join('\n') },
+    ]),
+    notices: noticesOf(context),
+    head: [say('item'), 'kWh', say('price'), say('net'), say('vatRate'), say('vat'), say('gross')],
+    rows: rowsOf(context),
+    tableNote: tableNote(context),
+    due: dueOf(context),
+    panels: [
+      { title: say('energy'), fields: energyFields(context) },
+      { title: say('savingTitle'), fields: savingFields(context) },
+    ].filter(({ fields }) => fields.length > 0),
+    charts: chartsOf(context),
+    notes: notesOf(context),
+  };
+}

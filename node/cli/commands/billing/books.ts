@@ -1,0 +1,27 @@
+/** What the commands that take `--community` share: where the books are, and how they print. */
+import { dirname, join } from 'node:path';
+import type { IssueRequest } from '../../../billing/invoices/issue.ts';
+import { readBooks } from '../../../billing/invoices/journal.ts';
+import { readCommunityFile } from '../../../community/file/read.ts';
+import { usageError } from '../../../util/usage-error.ts';
+import { printNote } from '../../output.ts';
+
+export interface BooksOptions {
+  community: string;
+  books?: string | undefined;
+  /** Another name for `books`. */
+  out?: string | undefined;
+  json: boolean;
+}
+
+/** Without `--books`, they are in `billing` beside the community file. Throws CONFIG_INVALID, BILLING_FILE. */
+export function openBooks({ community, out, books = out }: BooksOptions): IssueRequest {
+  if ((out ?? books) !== books)
+    throw usageError('--out and --books both name the folder of the books', 'give one of them');
+  const source = readCommunityFile(community);
+  return { source, books: readBooks(books ?? join(dirname(community), 'billing')), nowMs: Date.now() };
+}
+
+export function printWarnings(warnings: readonly string[]): void {
+  for (const warning of new Set(warnings)) printNote(`warning: ${warning}`);
+}

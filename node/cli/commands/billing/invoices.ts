@@ -1,0 +1,248 @@
+/** `wattmesh billing preview|close --community FILE`. */
+import { join } from 'node:path';
+import { ordersOf } from '../../../billing/bank/sepa.ts';
+import { centsText } from '../../../billing/cents.ts';
+import { accountsOf, balanceCents } from '../../../billing/invoices/accounts.ts';
+import { checkComplete, checkOrder, commitIssue, restoreDocuments } from '../../../billing/invoices/close.ts';
+import {
+  issueFolder,
+  SEPA_FILES,
+  scriptWarnings,
+  writeDraftDocuments,
+} from '../../../billing/invoices/documents.ts';
+import { type Invoice, type Issue, sumOf } from '../../../billing/invoices/invoice.ts';
+import { type IssueRequest, prepareIssue } from '../../../billing/invoices/issue.ts';
+import { type Books, issuesOf } from '../../../billing/invoices/journal.ts';
+import { summaryOf } from '../../../billing/invoices/summary.ts';
+import { termsWarnings } from '../../../billing/invoices/terms.ts';
+import type { MonthData } from '../../../billing/invoices/totals.ts';
+import { addMonths } from '../../../billing/period.ts';
+import { viewOf } from '../../../billing/print/view.ts';
+import { kwhText } from '../../../reports/format.ts';
+import { tableLines } from '../../../reports/terminal/table.ts';
+import { checkMonth } from '../../../tariffs/periods.ts';
+import { usageError } from '../../../util/usage-error.ts';
+import { printResult } from '../../output.ts';
+import { type BooksOptions, openBooks, printWarnings } from './books.ts';
+
+export interface InvoiceOptions extends BooksOptions {
+  month?: string | undefined;
+  member?: string | undefined;
+  revise?: boolean | undefined;
+  reprice?: boolean | undefined;
+}
+
+/** Supplies a month's totals, from files or from a chain. */
+export type MonthReader = (request: IssueRequest, month: string) => MonthData | Promise<MonthData>;
+
+const SETTLED_BY = {
+  transfer: '',
+  debit: 'direct debit',
+  payout: 'paid out',
+  credit: 'carried forward',
+  nothing: '',
+};
+
+function remarks({ settledBy, corrects, isFinal, estimate }: Invoice): string {
+  return [
+    SETTLED_BY[settledBy],
+    corrects && `corrects ${corrects}`,
+    isFinal && 'final bill',
+    estimate && `${estimate.steps} step(s) estimated`,
+  ]
+    .filter(Boolean)
+    .join(', ');
+}
+
+function tableOf({ community, month, terms, invoices }: Issue): string[] {
+  const columns: Record<string, [value: (invoice: Invoice) => number, text: (value: number) => string]> = {
+    '>RECEIVED': [({ receivedWh }) => receivedWh, kwhText],
+    '>SUPPLIED': [({ suppliedWh }) => suppliedWh, kwhText],
+    '>CHARGED': [({ totalCents }) => totalCents, centsText],
+    '>OPEN BEFORE': [({ dueCents, totalCents }) => dueCents - totalCents, centsText],
+    '>DUE': [({ dueCents }) => dueCents, centsText],
+  };
+  const sums = (some: readonly Invoice[]) =>
+    Object.values(columns).map(([value, text]) => text(sumOf(some, value)));
+  const rows = invoices.map((invoice) => [
+    invoice.number,
+    invoice.recipient.name,
+    ...sums([invoice]),
+    remarks(invoice),
+  ]);
+  return [
+    `${community}, ${month}, in kWh and ${terms.currency}`,
+    ...tableLines(
+      ['NUMBER', 'NAME', ...Object.keys(columns), ''],
+      [...rows, ['total', '', ...sums(invoices), '']],
+    ),
+    'A negative amount due is owed to the member.',
+  ];
+}
+
+function invoiceLines(issue: Issue, invoice: Invoice): string[] {
+  const { title, notices, head, rows, due } = viewOf(issue, invoice, { isDraft: true });
+  return [
+    `${title}, ${invoice.recipient.name}`,
+    ...notices,
+    ...tableLines(
+      head.map((name, i) => (i === 0 ? name : `>${name}`)),
+      rows.map(({ cells }) => [...cells]),
+    ),
+    due.headline,
+  ];
+}
+
+/** Money that the new documents neither claim nor pay out, and that could be overlooked. */
+function openItemWarnings(books: Books, { invoices, revision }: Issue): string[] {
+  const unconfirmed = invoices.flatMap(({ pending }) => pending.map(({ number }) => number));
+  const invoiced = new Set(invoices.map(({ account }) => account));
+  const former = [...accountsOf(books).accounts].filter(
+    ([key, account]) => revision === 1 && !invoiced.has(key) && balanceCents(account) !== 0,
+  );
+  return [
+    ...(unconfirmed.length === 0
+      ? []
+      : [
+          `no bank statement confirms the direct debits or payouts of ${unconfirmed.join(', ')}; they are not ordered again. Book the statement with "billing pay"`,
+        ]),
+    ...former.map(
+      ([key, account]) =>
+        `"${key}" gets no invoice but has an open balance of ${centsText(balanceCents(account))}`,
+    ),
+  ];
+}
+
+function prepare(request: IssueRequest, data: MonthData): Issue {
+  const { issue, warnings } = prepareIssue(request, data.totals);
+  printWarnings([
+    ...termsWarnings(request.source.file),
+    ...warnings,
+    ...scriptWarnings(issue),
+    ...openItemWarnings(request.books, issue),
+  ]);
+  return issue;
+}
+
+function monthOf({ month }: InvoiceOptions, books: Books): string {
+  if (month !== undefined) return checkMonth(month);
+  const last = issuesOf(books)
+    .map((issue) => issue.month)
+    .sort()
+    .at(-1);
+  if (last === undefined)
+    throw usageError('no month is closed yet, so there is no next one', 'add --month YYYY-MM');
+  return addMonths(last, 1);
+}
+
+function previewVerdict(
+  { month, revision, invoices }: Issue,
+  { isOver, missing, errors }: MonthData,
+): string {
+  if (!isOver || missing.length + errors.length > 0)
+    return `These amounts will change: ${month} cannot be closed with these data. Missing values count as zero here.`;
+  if (revision === 1) return `${month} can be closed.`;
+  return invoices.length === 0
+    ? `${month} is closed, and these data change no invoice.`
+    : `${month} is closed. "billing close --revise" would issue these corrections.`;
+}
+
+export async function previewInvoices(args: InvoiceOptions, readMonth: MonthReader): Promise<void> {
+  const request = { ...openBooks(args), reprice: args.reprice ?? false };
+  const month = monthOf(args, request.books);
+  const data = await readMonth(request, month);
+  const { missing, errors } = data;
+  printWarnings([...data.warnings, ...errors, ...missing]);
+  const issue = prepare(request, data);
+  const shown = issue.invoices.filter(({ member, recipient }) =>
+    [undefined, member, recipient.name].includes(args.member),
+  );
+  if (shown.length === 0 && issue.revision === 1)
+    throw usageError(
+      `"${args.member}" has no invoice in ${month}`,
+      'give a name from the community file, or an id such as p-0003',
+    );
+  const folder =
+    shown.length === 0 ? null : await writeDraftDocuments(request.books.dir, { ...issue, invoices: shown });
+  const isComplete = data.isOver && missing.length + errors.length === 0;
+  const bills = shown.map((invoice) => summaryOf(issue, invoice));
+  printResult(
+    args.json,
+    { month, revision: issue.revision, root: issue.root, isComplete, missing, errors, folder, bills },
+    () => [
+      ...(shown.length === 0
+        ? []
+        : args.member === undefined
+          ? tableOf(issue)
+          : invoiceLines(issue, shown[0]!)),
+      previewVerdict(issue, data),
+      ...(folder === null ? [] : [`Drafts are in ${folder}`]),
+    ],
+  );
+}
+
+function printClosed(
+  json: boolean,
+  { dir }: Books,
+  issue: Issue,
+  alreadyClosed: boolean,
+  lines: () => string[],
+): void {
+  const { month, revision, root, invoices } = issue;
+  const bills = invoices.map((invoice) => summaryOf(issue, invoice));
+  printResult(json, { month, revision, root, folder: issueFolder(dir, issue), alreadyClosed, bills }, lines);
+}
+
+function closedLines({ dir }: Books, issue: Issue): string[] {
+  const folder = issueFolder(dir, issue);
+  const uploads = (['debit', 'payout'] as const).flatMap((kind) => {
+    const orders = ordersOf(issue, kind);
+    const sum = centsText(Math.abs(sumOf(orders, ({ dueCents }) => dueCents)));
+    return orders.length === 0
+      ? []
+      : `Upload ${join(folder, SEPA_FILES[kind])} to your bank before ${issue.dueDate}: ${orders.length} order(s), ${sum} EUR`;
+  });
+  const [verb, noun] = issue.revision === 1 ? ['Closed', 'invoice(s)'] : ['Revised', 'correction(s)'];
+  return [
+    ...tableOf(issue),
+    `${verb} ${issue.month}: ${issue.invoices.length} ${noun} and invoices.csv are in ${folder}`,
+    ...uploads,
+  ];
+}
+
+/** Returns the books afterwards. */
+export async function closeInvoices(args: InvoiceOptions, readMonth: MonthReader): Promise<Books> {
+  if (args.reprice && !args.revise) throw usageError('--reprice changes a closed month', 'add --revise');
+  const request = { ...openBooks(args), reprice: args.reprice ?? false };
+  const { books } = request;
+  const month = monthOf(args, books);
+  const last = issuesOf(books, month).at(-1);
+  const restored = (await restoreDocuments(books, month)).map(
+    (folder) => `Wrote the missing ${folder} from the journal.`,
+  );
+  if (last === undefined && args.revise)
+    throw usageError(`${month} is not closed, so it cannot be revised`, 'omit --revise');
+  if (last !== undefined && !args.revise) {
+    printClosed(args.json, books, last, true, () => [
+      ...restored,
+      `${month} is already closed; nothing changed. The invoices are in ${issueFolder(books.dir, last)}`,
+      'For revised data, add --revise.',
+    ]);
+    return books;
+  }
+  checkOrder(request, month);
+  const data = await readMonth(request, month);
+  printWarnings(data.warnings);
+  checkComplete(data);
+  const issue = prepare(request, data);
+  const after = await commitIssue(request, issue);
+  if (issue.invoices.length > 0)
+    printClosed(args.json, books, issue, false, () => [...restored, ...closedLines(books, issue)]);
+  else {
+    printClosed(args.json, books, { ...(last ?? issue), invoices: [] }, true, () => [
+      ...restored,
+      `These data change no invoice of ${month}; nothing was issued. Changed prices apply only with --reprice.`,
+    ]);
+  }
+  return after;
+}
