@@ -2,8 +2,8 @@
 
 import { quorumOf } from '../consensus/finality.ts';
 import { ancestorAt, type HeaderNode } from '../consensus/header-chain.ts';
-import { MAX_REORG_DEPTH } from '../core/block-tree.ts';
 import type { Chain } from '../core/chain.ts';
+import { MAX_REORG_DEPTH } from '../core/limits.ts';
 import { transactionId } from '../protocol/codec.ts';
 import { numberToHex, targetToHex } from '../rpc/codec.ts';
 import { invalidParams, limitExceeded, notFound } from '../rpc/errors.ts';

@@ -1,7 +1,7 @@
 /** Connects a policy to the regulator's node, real or simulated. */
 import type { HeaderNode } from '../consensus/header-chain.ts';
-import { MAX_REORG_DEPTH } from '../core/block-tree.ts';
 import type { Chain } from '../core/chain.ts';
+import { MAX_REORG_DEPTH } from '../core/limits.ts';
 import type { RegulatorAction } from '../protocol/receipts.ts';
 import { transactionMessage } from '../protocol/signing.ts';
 import { type NodeAccess, tipState } from '../services/node-access.ts';

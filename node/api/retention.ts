@@ -1,6 +1,7 @@
 /** What a node has of the chain's past, and what it says of the rest. */
-import { MAX_REORG_DEPTH } from '../core/block-tree.ts';
+
 import type { Chain } from '../core/chain.ts';
+import { MAX_REORG_DEPTH } from '../core/limits.ts';
 import { WattmeshError } from '../util/errors.ts';
 
 export const ARCHIVE_REMEDY =

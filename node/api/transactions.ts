@@ -1,13 +1,8 @@
 /** Transactions as the interface shows them, and where they are found. */
 import type { HeaderNode } from '../consensus/header-chain.ts';
-import { isAdministrative } from '../market/rules/admin.ts';
-import { accountName } from '../protocol/accounts.ts';
+import { speakerOf } from '../market/speaker.ts';
 import { encode, kindOf, transactionId } from '../protocol/codec.ts';
-import {
-  Transaction,
-  type TransactionBody,
-  type Transaction as TransactionValue,
-} from '../protocol/types.ts';
+import { Transaction, type Transaction as TransactionValue } from '../protocol/types.ts';
 import { jsonOf } from '../rpc/codec.ts';
 import type { Result } from '../rpc/schema/methods.ts';
 import { TERMS } from '../services/chain/index/terms.ts';
@@ -18,14 +13,6 @@ import { confirmations, isFinal, type Queries } from './queries.ts';
 
 type TransactionRow = Result<'tx_getPending'>['items'][number];
 type Status = Result<'tx_get'>['status'];
-
-/** Who speaks: a member, an oracle, the regulator, or a household that asks to join. */
-export function speakerOf(body: TransactionBody): string {
-  const kind = kindOf(body);
-  if (kind === 'observation') return `oracle-${body.account}`;
-  if (kind === 'register') return 'newcomer';
-  return isAdministrative(kind) ? 'regulator' : accountName(body.account);
-}
 
 export function transactionOf(transaction: TransactionValue): TransactionRow {
   const { body, signatures } = transaction;

@@ -1,4 +1,5 @@
 /** Handlers of `tx_*`. */
+import { speakerOf } from '../market/speaker.ts';
 import { accountFromName, accountName } from '../protocol/accounts.ts';
 import { decode, transactionId } from '../protocol/codec.ts';
 import { Transaction } from '../protocol/types.ts';
@@ -9,7 +10,7 @@ import { WattmeshError } from '../util/errors.ts';
 import { asOf, confirmations, type Queries } from './queries.ts';
 import { requireWholeChain } from './retention.ts';
 import { submitChecked } from './submit.ts';
-import { findIncluded, speakerOf, statusIn, transactionOf } from './transactions.ts';
+import { findIncluded, statusIn, transactionOf } from './transactions.ts';
 
 type TxHandlers = Pick<RpcHandlers, 'tx_submit' | 'tx_get' | 'tx_getPending'>;
 

@@ -29,6 +29,8 @@ export interface DataFolder {
   readonly sealed: string;
   /** JSON lines: why transactions were dropped. */
   readonly dropped: string;
+  /** Reports of branches that a deep fork replaced, one subfolder each. */
+  readonly abandoned: string;
   /** LevelDB of the readings of the node's meters. */
   readonly readings: string;
   /** Answers of the weather service, for an oracle. */
@@ -63,6 +65,7 @@ export function dataFolder(root: string): DataFolder {
     simulated: join(root, 'simulated-steps.json'),
     sealed: join(root, 'sealed-orders.json'),
     dropped: join(root, 'dropped.jsonl'),
+    abandoned: join(root, 'abandoned'),
     readings: join(root, 'readings'),
     weather: join(root, 'weather'),
     checkpoints: join(root, 'checkpoints.json'),

@@ -179,8 +179,12 @@ export const NodeConfig = z.strictObject({
         description:
           'Minimum number of recent blocks and receipts to keep; older ones are pruned in batches. null: keep all.',
       }),
+      reorgDepth: z.int().min(8).max(720).default(720).meta({
+        description:
+          'Deepest reorganisation done in memory. A deeper fork is downloaded to disk, and the node restarts itself on it. Lower it only for tests.',
+      }),
     })
-    .default({ start: 'genesis', keepBlocks: null })
+    .default({ start: 'genesis', keepBlocks: null, reorgDepth: 720 })
     .meta({ description: 'Chain sync and pruning.' }),
   feeds: FeedsConfig,
   household: z

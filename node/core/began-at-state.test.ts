@@ -56,12 +56,13 @@ it('takes no block into memory again that is on its chain', () => {
 
 it.each([
   ['takes one that builds on its state', mineThree(on(at), 1), true],
-  ['waits for its operator where one leaves the chain a block below', mineThree(on(first), 1), false],
+  ['keeps out of memory one that leaves the chain a block below', mineThree(on(first), 1), false],
 ])('%s', (_, other, isTaken) => {
   const core = begin();
-  const effects = other.flatMap((mined) => tell(core, mined));
+  for (const mined of other) tell(core, mined);
   expect(core.chain.tip().idHex).toBe((isTaken ? other.at(-1)! : at).node.idHex);
-  expect(core.chain.safeMode()).toEqual(isTaken ? null : expect.stringContaining('forks at 1'));
-  const told = effects.filter((effect) => effect.type === 'notify' && effect.notice.type === 'safeMode');
-  expect(told).toHaveLength(isTaken ? 0 : 1);
+  expect(core.sizes().sideHeaders).toBe(0);
+  expect(core.chain.addHeader(other[0]!.node.signed, Number.MAX_SAFE_INTEGER).outcome).toBe(
+    isTaken ? 'known' : 'deep',
+  );
 });

@@ -1,15 +1,14 @@
-/** What a node holds of the block tree, and what it lets go of. */
+/** The part of the block tree that a node holds in memory, and its pruning. */
 
 import type { Execution } from '../consensus/apply-block.ts';
 import type { Finality } from '../consensus/finality.ts';
-import { ancestorAt, type HeaderNode, linkHeader } from '../consensus/header-chain.ts';
+import { ancestorAt, commonAncestor, type HeaderNode, linkHeader } from '../consensus/header-chain.ts';
 import type { Block, SignedHeader } from '../protocol/types.ts';
 import { equalBytes } from '../util/bytes.ts';
 import { getOrInsert } from '../util/maps.ts';
 import type { HeaderArchive } from './header-archive.ts';
+import { MAX_REORG_DEPTH } from './limits.ts';
 
-/** Deepest reorganisation that happens by itself; beyond it an operator decides. */
-export const MAX_REORG_DEPTH = 720;
 /** Executed states kept below the tip; older ones are made again from the nearest kept one. */
 const RECENT_STATES = 64;
 const KEPT_STATE_INTERVAL = 64;
@@ -34,6 +33,7 @@ export interface ChainStart {
 export interface BlockTree {
   readonly finality: Finality;
   readonly maxSideHeaders: number;
+  readonly reorgDepth: number;
   readonly nodes: Map<string, HeaderNode>;
   readonly children: Map<HeaderNode, HeaderNode[]>;
   readonly leaves: Set<HeaderNode>;
@@ -51,12 +51,13 @@ export interface BlockTree {
   readonly archive: HeaderArchive | undefined;
   /** Pinned, so that fork choice does not read it from disk while finality is stalled. */
   justified: HeaderNode | null;
-  /** The witness of the fork choice, once executed. */
+  /** The witness of the fork choice, once executed. It stays in the tree however deep it forks. */
   witness: HeaderNode | null;
   final: HeaderNode;
   /** Blocks of the main chain up to here have no body on this node. */
   baseHeight: number;
-  safeMode: string | null;
+  /** Height of the oldest main-chain state in memory; null on a light node, which executes nothing. */
+  oldestState: number | null;
   /** No body at or below this height is kept; -1: there may be one. */
   bodilessHeight: number;
   /** Every leaf builds on this final block. */
@@ -69,8 +70,9 @@ export interface BlockTree {
 
 export function createTree(
   start: ChainStart,
-  options: { finality: Finality; maxSideHeaders: number },
+  options: { finality: Finality; maxSideHeaders: number; reorgDepth?: number; isLight?: boolean },
 ): BlockTree {
+  const { finality, maxSideHeaders, reorgDepth = MAX_REORG_DEPTH, isLight = false } = options;
   let node = start.archive?.top() ?? linkHeader(null, start.genesis.signedHeader);
   const main = [node];
   for (const signed of start.headers) {
@@ -78,7 +80,9 @@ export function createTree(
     main.push(node);
   }
   return {
-    ...options,
+    finality,
+    maxSideHeaders,
+    reorgDepth,
     nodes: new Map(main.map((entry) => [entry.idHex, entry])),
     children: new Map(main.slice(1).map((entry) => [entry.parent!, [entry]])),
     leaves: new Set([node]),
@@ -90,11 +94,11 @@ export function createTree(
     executions: new Map([[node.idHex, start.execution]]),
     main,
     archive: start.archive,
-    justified: main[0]!.source && ancestorAt(node, options.finality.justifiedHeight(node)),
+    justified: main[0]!.source && ancestorAt(node, finality.justifiedHeight(node)),
     witness: null,
     final: ancestorAt(node, Math.min(start.finalHeight, node.height))!,
     baseHeight: start.baseHeight ?? 0,
-    safeMode: null,
+    oldestState: isLight ? null : node.height,
     bodilessHeight: -1,
     trimmedTo: main[0]!,
     version: 0,
@@ -115,6 +119,23 @@ export function mainAt(tree: BlockTree, height: number): HeaderNode | null {
 
 export function isOnMain(tree: BlockTree, node: HeaderNode): boolean {
   return node.source !== null || node.height === 0 || tree.main[node.height - rootOf(tree).height] === node;
+}
+
+/** The lowest main-chain height from which the node can reorganise in memory. */
+export function lowestFork(tree: BlockTree): number {
+  return Math.max(tipOf(tree).height - tree.reorgDepth, rootOf(tree).height, tree.oldestState ?? 0);
+}
+
+/** Whether the branch of `node` leaves the main chain below `lowestFork`. */
+export function forksTooDeep(tree: BlockTree, node: HeaderNode): boolean {
+  return commonAncestor(node, tipOf(tree)).height < lowestFork(tree);
+}
+
+/** The witness, if it justifies more than the tip. It was executed once, so its headers suffice. */
+export function heldWitness(tree: BlockTree): HeaderNode | null {
+  const { witness, finality } = tree;
+  if (witness === null || !tree.nodes.has(witness.idHex)) return null;
+  return finality.justifiedHeight(witness) > finality.justifiedHeight(tipOf(tree)) ? witness : null;
 }
 
 /** A leaf without more work than the tip may still hold a higher justified block, which lies below it. */
@@ -182,7 +203,7 @@ function dropWeakest(tree: BlockTree): boolean {
   const byAuthor = new Map<number, HeaderNode[]>();
   let most: HeaderNode[] = [];
   for (const leaf of tree.leaves) {
-    if (ancestorAt(leaf, tipOf(tree).height) === tipOf(tree)) continue;
+    if (leaf === tree.witness || ancestorAt(leaf, tipOf(tree).height) === tipOf(tree)) continue;
     const own = getOrInsert(byAuthor, leaf.author, () => []);
     own.push(leaf);
     if (own.length > most.length) most = own;
@@ -213,10 +234,21 @@ function removeLeaf(tree: BlockTree, leaf: HeaderNode): void {
   if (parent === tipOf(tree) || !isOnMain(tree, parent)) addLeaf(tree, parent);
 }
 
-/** Removes a side branch from its leaf down to its last fork. */
-function removeBranch(tree: BlockTree, leaf: HeaderNode): void {
+/** Removes a side branch from its leaf down to its last fork, or to `kept`. */
+function removeBranch(tree: BlockTree, leaf: HeaderNode, kept: HeaderNode | null = null): void {
   for (let node = leaf; !isOnMain(tree, node) && !tree.children.has(node); node = node.parent!) {
+    if (node === kept) return;
     removeLeaf(tree, node);
+  }
+}
+
+/** Removes the side branches that fork below `lowestFork`. Only a stall has any: otherwise finality removes them first. */
+function removeDeepBranches(tree: BlockTree): void {
+  if (lowestFork(tree) <= tree.final.height) return;
+  for (const leaf of tree.leaves) {
+    if (!forksTooDeep(tree, leaf)) continue;
+    removeBranch(tree, leaf, tree.witness);
+    tree.version++;
   }
 }
 
@@ -224,7 +256,7 @@ function removeBranch(tree: BlockTree, leaf: HeaderNode): void {
 export function evictBelow(tree: BlockTree, root: HeaderNode): void {
   const tip = tipOf(tree);
   tree.justified = ancestorAt(tip, tree.finality.justifiedHeight(tip));
-  for (const leaf of tree.leaves) if (leaf.height <= root.height) removeBranch(tree, leaf);
+  for (const leaf of tree.leaves) if (leaf.height <= root.height) removeBranch(tree, leaf, tree.witness);
   for (const node of tree.main.splice(0, root.height - rootOf(tree).height)) {
     tree.nodes.delete(node.idHex);
     tree.bodies.delete(node.idHex);
@@ -267,7 +299,7 @@ export function invalidate(tree: BlockTree, bad: HeaderNode): void {
   tree.version++;
 }
 
-/** Lets go of what no allowed reorganisation needs: branches off below the final block, bodies and states far below the tip. */
+/** Prunes what no reorganisation in memory needs: branches that fork too low, and old bodies and states. */
 export function forget(tree: BlockTree): void {
   const { final, bodies, executions, nodes, leaves } = tree;
   const tipHeight = tipOf(tree).height;
@@ -285,6 +317,8 @@ export function forget(tree: BlockTree): void {
     const isOld = height < tipHeight - RECENT_STATES && height % KEPT_STATE_INTERVAL !== 0 && height !== kept;
     if (height < kept || isOld) executions.delete(idHex);
   }
+  if (tree.oldestState !== null) tree.oldestState = Math.max(tree.oldestState, kept);
+  removeDeepBranches(tree);
   if (tree.trimmedTo === final) return;
   tree.trimmedTo = final;
   for (const leaf of leaves) {

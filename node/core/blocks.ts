@@ -7,8 +7,9 @@ import { blockId, decode, transactionIdHex, transactionsRoot } from '../protocol
 import type { Block, SignedHeader } from '../protocol/types.ts';
 import { equalBytes, toHex } from '../util/bytes.ts';
 import { underChecked } from './block-tree.ts';
-import type { HeaderResult } from './chain.ts';
+import { endsBelowDeepFork } from './deep-fork/search.ts';
 import { ifReadable } from './header-archive.ts';
+import type { HeaderResult } from './headers.ts';
 import { advance, emit, type Incomplete, type Machine, penalise, type Verdict } from './machine.ts';
 
 export function onBlockGossip(
@@ -42,6 +43,7 @@ function addBlock(machine: Machine, announcement: BlockAnnouncement, from: strin
       later.push({ announcement, from, dueWallMs: result.dueMs });
       if (later.length > machine.limits.laterBlocks) later.shift();
       return 'ignore';
+    case 'deep':
     case 'stale':
       return 'ignore';
     case 'invalid':
@@ -158,10 +160,12 @@ export function onHeadersAnswer(
     if (result.outcome === 'orphan' && !asked.includes(toHex(signed.header.body.parent))) {
       penalise(machine, peer, 20, violation('PEER_HEADERS', 'the headers do not follow the locator'));
     }
+    if (result.outcome === 'deep') machine.deepForks.examine(peer);
     if (result.outcome !== 'added' && result.outcome !== 'known') break;
     last = result.node;
   }
   if (last !== null) machine.sync.reached(peer, last);
+  if (endsBelowDeepFork(machine.chain, headers, last)) machine.deepForks.examine(peer);
   if (added === 0) machine.sync.unhelpful(peer);
   advance(machine);
 }

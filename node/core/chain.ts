@@ -2,26 +2,27 @@
 
 import { type Execution, executeBody, type KnownSignatures } from '../consensus/apply-block.ts';
 import { finalityOf } from '../consensus/finality.ts';
-import { type ChainRules, checkHeader, latestTimestampMs } from '../consensus/header.ts';
-import { ancestorAt, type HeaderNode, linkHeader } from '../consensus/header-chain.ts';
+import type { ChainRules } from '../consensus/header.ts';
+import type { HeaderNode } from '../consensus/header-chain.ts';
 import type { MinerSchedule } from '../consensus/miner-set.ts';
 import type { Violation } from '../market/violation.ts';
 import { violation } from '../market/violation.ts';
 import { blockId, transactionsRoot } from '../protocol/codec.ts';
-import { type Block, type Miner, PROTOCOL_VERSION, type SignedHeader } from '../protocol/types.ts';
-import { rulesOfVersion } from '../protocol/versions.ts';
-import { equalBytes, toHex } from '../util/bytes.ts';
+import type { StateStore } from '../protocol/state-store.ts';
+import type { Block, Miner, SignedHeader } from '../protocol/types.ts';
+import { equalBytes } from '../util/bytes.ts';
 import { assert } from '../util/errors.ts';
 import {
-  addNode,
   type BlockTree,
   type ChainStart,
   createTree,
   evictBelow,
   forget,
   hasChildBy,
+  heldWitness,
   isOnMain,
   keepBody,
+  lowestFork,
   mainAt,
   rootOf,
   switchTo,
@@ -32,22 +33,15 @@ import { type Checkpoints, createCheckpoints } from './checkpoints.ts';
 import {
   advance,
   type ExecuteBlock,
-  type Executor,
+  executeOn,
   executionOf,
   raiseFinal,
   type TipChange,
 } from './execution.ts';
 import { createHeaderChoice, missingBodies } from './fork-choice.ts';
 import { ifReadable } from './header-archive.ts';
+import { addHeader, checkChild, type HeaderRefusal, type HeaderResult, pinWitness } from './headers.ts';
 import { type CoreLimits, DEFAULT_LIMITS } from './limits.ts';
-
-export type HeaderResult =
-  | { outcome: 'added' | 'known'; node: HeaderNode }
-  | { outcome: 'orphan' }
-  /** Unusable here: it forks below the final block, is the weakest of too many, or is an unaccepted recovery. */
-  | { outcome: 'stale' }
-  | { outcome: 'later'; dueMs: number }
-  | { outcome: 'invalid'; violation: Violation };
 
 export interface Chain {
   readonly rules: ChainRules;
@@ -72,7 +66,11 @@ export interface Chain {
   /** Blocks up to here have no body on this node; 0: it has every block. */
   baseHeight(): number;
   raiseBase(height: number): void;
+  /** Why the node cannot follow the best branch without its operator; null: it can. */
   safeMode(): string | null;
+  enterSafeMode(reason: string): void;
+  /** The lowest height from which a reorganisation happens in memory. */
+  lowestFork(): number;
   node(idHex: string): HeaderNode | undefined;
   isInvalid(idHex: string): boolean;
   block(idHex: string): Block | undefined;
@@ -90,6 +88,15 @@ export interface Chain {
   /** Headers above the executed part of the best branch whose bodies are missing, lowest first. */
   missingBodies(limit: number): HeaderNode[];
   addHeader(signed: SignedHeader, nowMs: number): HeaderResult;
+  /** Checks a header on a parent outside the tree; null: it is valid. */
+  checkChild(parent: HeaderNode, signed: SignedHeader, nowMs: number): HeaderRefusal | null;
+  /** Executes a block outside the tree. */
+  executeOn(
+    parentState: StateStore,
+    child: { node: HeaderNode; block: Block; isKnown: KnownSignatures },
+  ): Execution | Violation;
+  /** Makes an executed side branch the witness, by its headers, if it still forks off the main chain and justifies more. */
+  pinWitness(headers: readonly SignedHeader[]): void;
   /** Adds the body of a known header; a body that is not the header's is refused without harm to the header. */
   addBody(node: HeaderNode, block: Block): Violation | null;
   /** Adds the result of an execution that the caller made itself (its own block). */
@@ -104,7 +111,7 @@ export interface Chain {
   forget(): void;
   /** Whether a block of this author on this parent is known. */
   hasChildBy(parent: HeaderNode, author: number): boolean;
-  /** Main-chain headers up to here are read from the archive; no reorganisation reaches them. */
+  /** Main-chain headers up to here are read from the archive. */
   archivedHeight(): number;
   /** Lowest height from which every header is stored. */
   firstHeader(): number;
@@ -118,22 +125,18 @@ export interface Chain {
 }
 
 interface ChainOptions {
-  limits?: Pick<CoreLimits, 'sideHeaders'>;
+  limits?: CoreLimits;
+  isLight?: boolean;
   execute?: ExecuteBlock | undefined;
 }
-
-interface ChainData extends Executor {
-  readonly checkpoints: Checkpoints;
-}
-
-const PARENT_INVALID = violation('BLOCK_PARENT_INVALID', 'invalid ancestor');
 
 export function createChain(rules: ChainRules, start: ChainStart, options: ChainOptions = {}): Chain {
   const finality = finalityOf(rules.genesis);
   const checkpoints = createCheckpoints();
-  const { sideHeaders } = options.limits ?? DEFAULT_LIMITS;
-  const tree = createTree(start, { finality, maxSideHeaders: sideHeaders });
-  const data: ChainData = { tree, rules, checkpoints, execute: options.execute ?? executeBody };
+  const { limits = DEFAULT_LIMITS, isLight = false, execute = executeBody } = options;
+  const { sideHeaders, reorgDepth } = limits;
+  const tree = createTree(start, { finality, maxSideHeaders: sideHeaders, reorgDepth, isLight });
+  const data = { tree, rules, checkpoints, limits, execute };
   const byHeaders = createHeaderChoice(tree);
 
   return {
@@ -151,13 +154,14 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
     raiseBase(height) {
       tree.baseHeight = Math.max(tree.baseHeight, height);
     },
-    safeMode: () => tree.safeMode,
+    ...createSafeMode(),
+    lowestFork: () => lowestFork(tree),
     node: (idHex) => findNode(tree, idHex),
     isInvalid: (idHex) => tree.invalid.has(idHex),
     block: (idHex) => tree.bodies.get(idHex),
     execution: (node) => executionOf(data, node),
     bestHeader: () => byHeaders().best,
-    witness: () => witnessOf(tree),
+    witness: () => heldWitness(tree) ?? tipOf(tree),
     headerWitness: () => byHeaders().witness ?? byHeaders().best,
     version: () => tree.version,
     setWithheld: (idHex, isWithheld) => setWithheld(tree, idHex, isWithheld),
@@ -169,6 +173,9 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
     sideBlocks: () => [...tree.nodes.values()].filter((node) => !isOnMain(tree, node)),
     sizes: () => sizesOf(tree),
     addHeader: (signed, nowMs) => ifReadable(() => addHeader(data, signed, nowMs)) ?? { outcome: 'stale' },
+    checkChild: (parent, signed, nowMs) => checkChild(data, parent, { signed, nowMs }),
+    executeOn: (parentState, child) => executeOn(data, parentState, child),
+    pinWitness: (headers) => pinWitness(tree, headers),
     addBody: (node, block) => addBody(tree, node, block),
     addExecution(node, execution) {
       tree.executions.set(node.idHex, execution);
@@ -176,14 +183,7 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
       tree.highestBody = Math.max(tree.highestBody, node.height);
       tree.version++;
     },
-
-    adopt(node, execution) {
-      assert(tipOf(tree).height === 0, 'a state is adopted by a chain without blocks');
-      tree.executions.set(node.idHex, execution);
-      switchTo(tree, node, tree.main[0]!);
-      raiseFinal(tree, node.height);
-      tree.baseHeight = node.height;
-    },
+    adopt: (node, execution) => adopt(tree, node, execution),
     advance: (isKnown) => advance(data, isKnown),
     keepFinal(height) {
       raiseFinal(tree, Math.min(height, tipOf(tree).height));
@@ -193,17 +193,22 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
   };
 }
 
+/** The blocks up to `top` that are not on the main chain or lie above `aboveHeight`, oldest first. */
+export function sideBranch(chain: Chain, top: HeaderNode, aboveHeight = top.height): HeaderNode[] {
+  const side: HeaderNode[] = [];
+  for (
+    let node = top;
+    node.height > aboveHeight || chain.mainChainAt(node.height) !== node;
+    node = node.parent!
+  ) {
+    side.push(node);
+  }
+  return side.reverse();
+}
+
 function firstHeader({ archive }: BlockTree): number {
   const floor = archive?.extent.floor ?? 0;
   return floor === 0 ? 0 : floor + 1;
-}
-
-function witnessOf(tree: BlockTree): HeaderNode {
-  const { finality, witness } = tree;
-  const tip = tipOf(tree);
-  return witness !== null && finality.justifiedHeight(witness) > finality.justifiedHeight(tip)
-    ? witness
-    : tip;
 }
 
 function findNode({ nodes, archive }: BlockTree, idHex: string): HeaderNode | undefined {
@@ -221,44 +226,23 @@ function addBody(tree: BlockTree, node: HeaderNode, block: Block): Violation | n
   return null;
 }
 
-function addHeader(
-  { tree, rules, checkpoints }: ChainData,
-  signed: SignedHeader,
-  nowMs: number,
-): HeaderResult {
-  const { params } = rules.genesis;
-  const id = blockId(signed.header);
-  const idHex = toHex(id);
-  const { height, parent: parentId } = signed.header.body;
-  const known = tree.nodes.get(idHex) ?? archivedAt(tree, height, id);
-  if (known !== undefined) return { outcome: 'known', node: known };
-  const parent = tree.nodes.get(toHex(parentId)) ?? archivedAt(tree, height - 1, parentId);
-  if (parent === undefined) return { outcome: 'orphan' };
-  if (ancestorAt(parent, tree.final.height) !== tree.final) return { outcome: 'stale' };
-  if (tree.invalid.has(parent.idHex)) {
-    return { outcome: 'invalid', violation: PARENT_INVALID };
-  }
-  if (mayBeUpgrade(parent, signed)) return { outcome: 'stale' };
-  const refused = checkHeader(rules, parent, signed);
-  if (refused) return { outcome: 'invalid', violation: refused };
-  if (!checkpoints.admit(signed)) return { outcome: 'stale' };
-  const { timestampMs } = signed.header.body;
-  if (timestampMs > latestTimestampMs(nowMs, params.spacingMs)) {
-    return { outcome: 'later', dueMs: timestampMs - latestTimestampMs(0, params.spacingMs) };
-  }
-  const node = linkHeader(parent, signed, id);
-  return addNode(tree, node) ? { outcome: 'added', node } : { outcome: 'stale' };
+function adopt(tree: BlockTree, node: HeaderNode, execution: Execution): void {
+  assert(tipOf(tree).height === 0, 'a state is adopted by a chain without blocks');
+  tree.executions.set(node.idHex, execution);
+  switchTo(tree, node, tree.main[0]!);
+  raiseFinal(tree, node.height);
+  tree.baseHeight = node.height;
+  tree.oldestState = node.height;
 }
 
-function archivedAt(tree: BlockTree, height: number, id: Uint8Array): HeaderNode | undefined {
-  const node = height < rootOf(tree).height ? mainAt(tree, height) : null;
-  return node !== null && equalBytes(node.id, id) ? node : undefined;
-}
-
-/** A header of the next version may be valid: its sender must stay a peer until this node has executed the schedule. */
-function mayBeUpgrade(parent: HeaderNode, { header }: SignedHeader): boolean {
-  const { schedulesUpgrades } = rulesOfVersion(parent.signed.header.body.version);
-  return schedulesUpgrades && header.body.version === PROTOCOL_VERSION + 1;
+function createSafeMode(): Pick<Chain, 'safeMode' | 'enterSafeMode'> {
+  let cause: string | null = null;
+  return {
+    safeMode: () => cause,
+    enterSafeMode(reason) {
+      cause ??= reason;
+    },
+  };
 }
 
 function createDiskFinality(tree: BlockTree): Pick<Chain, 'finalOnDisk' | 'persisting' | 'persisted'> {

@@ -23,7 +23,7 @@ export type CoreEvent =
   | { type: 'peerDown'; peer: string }
   | { type: 'gossip'; topic: Topic; messageId: string; from: string; bytes: Uint8Array }
   | { type: 'request'; requestId: number; from: string; protocol: Protocol; bytes: Uint8Array }
-  /** The answer to a `request` effect; null: none came. */
+  /** The answer to a `request` or `loadState` effect; null: none came. */
   | { type: 'answer'; requestId: number; bytes: Uint8Array | null }
   | { type: 'mined'; jobId: number; timestampMs: number; nonce: Uint8Array }
   | { type: 'persisted'; batch: number }
@@ -40,6 +40,17 @@ export interface StoredBlock {
   node: HeaderNode;
   block: Block;
   receipts: Receipts;
+}
+
+/** The main chain above `forkHeight`, which a deep fork replaces. */
+export interface AbandonedBranch {
+  forkHeight: number;
+  tipHeight: number;
+  tipId: Uint8Array;
+  /** Wall time of the switch. */
+  atMs: number;
+  /** The mempool, which the restart empties. */
+  pending: Transaction[];
 }
 
 /** One atomic, synced batch. */
@@ -64,6 +75,10 @@ export interface PersistBatch {
   authored: OwnBlock | null;
   /** Parents of own blocks that no branch leads to again: their guards may go. */
   forgetAuthored: Uint8Array[];
+  /** The witness's side branch, oldest first, once a restart could not execute it. No `block`: it is on disk. */
+  witness?: { node: HeaderNode; block: Block | undefined }[];
+  /** The commit names the tip of a deep fork. This is the last batch of its core. */
+  abandoned?: AbandonedBranch;
 }
 
 /** What the rest of the node wants to know. */
@@ -82,6 +97,8 @@ export type Notice =
   | { type: 'invalid'; node: HeaderNode; violation: Violation }
   /** The node stands on a block whose state came from peers; it has none of the bodies up to there. */
   | { type: 'adopted'; node: HeaderNode }
+  /** The headers of a peer's deep fork are better than the main chain; its blocks are now downloaded. */
+  | { type: 'deepFork'; peer: string; forkHeight: number }
   | { type: 'safeMode'; reason: string };
 
 export type Effect =
@@ -111,6 +128,10 @@ export type Effect =
     }
   /** Answer with a part of the state after a block, where it is on disk. */
   | { type: 'respondSnapshot'; requestId: number; height: number; id: Uint8Array; offset: number }
+  /** Answer with the serialised state after a main-chain block, executing stored blocks as needed. */
+  | { type: 'loadState'; requestId: number; height: number }
+  /** The store holds another main chain than this core: stop the node and start it again. */
+  | { type: 'restart' }
   | { type: 'publish'; topic: Topic; bytes: Uint8Array }
   | { type: 'verdict'; messageId: string; from: string; verdict: 'accept' | 'ignore' | 'reject' }
   /** A hundred points end in a ban. */

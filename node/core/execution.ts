@@ -9,9 +9,19 @@ import {
 import type { ChainRules } from '../consensus/header.ts';
 import { commonAncestor, type HeaderNode, marketClockMs } from '../consensus/header-chain.ts';
 import type { Violation } from '../market/violation.ts';
-import type { Transaction } from '../protocol/types.ts';
+import type { StateStore } from '../protocol/state-store.ts';
+import type { Block, Transaction } from '../protocol/types.ts';
 import { assert } from '../util/errors.ts';
-import { type BlockTree, branch, invalidate, isOnMain, mainAt, switchTo, tipOf } from './block-tree.ts';
+import {
+  type BlockTree,
+  branch,
+  heldWitness,
+  invalidate,
+  isOnMain,
+  mainAt,
+  switchTo,
+  tipOf,
+} from './block-tree.ts';
 import { chooseBranch } from './fork-choice.ts';
 
 /** Executes a block on the state of its parent. */
@@ -58,25 +68,26 @@ function lastExecuted(tree: BlockTree, node: HeaderNode): HeaderNode | null {
   return at;
 }
 
+/** Executes a block on the state of its parent and checks the result against its header. */
+export function executeOn(
+  data: Executor,
+  parentState: StateStore,
+  { node, block, isKnown }: { node: HeaderNode; block: Block; isKnown: KnownSignatures },
+): Execution | Violation {
+  const { id, height, author, parent } = node;
+  const input = { parentState, clockMs: marketClockMs(parent!), height, author };
+  const result = data.execute(data.rules, input, { id, transactions: block.transactions, isKnown });
+  return isViolation(result) ? result : (checkExecution(block, result) ?? result);
+}
+
 /** Executes a block whose parent has an execution, and keeps the result when the header agrees. */
 function execute(data: Executor, node: HeaderNode, isKnown: KnownSignatures): Execution | Violation {
-  const { tree, rules } = data;
+  const { tree } = data;
   const kept = tree.executions.get(node.idHex);
   if (kept !== undefined) return kept;
   const block = tree.bodies.get(node.idHex)!;
-  const parent = node.parent!;
-  const input = {
-    parentState: executionOf(data, parent).state,
-    clockMs: marketClockMs(parent),
-    height: node.height,
-    author: node.author,
-  };
-  const { transactions } = block;
-  const result = data.execute(rules, input, { id: node.id, transactions, isKnown });
-  if (isViolation(result)) return result;
-  const refused = checkExecution(block, result);
-  if (refused) return refused;
-  tree.executions.set(node.idHex, result);
+  const result = executeOn(data, executionOf(data, node.parent!).state, { node, block, isKnown });
+  if (!isViolation(result)) tree.executions.set(node.idHex, result);
   return result;
 }
 
@@ -99,7 +110,7 @@ function adoptWitness(
 ): InvalidBlock | null {
   const { tree } = data;
   if (witness === tree.witness) return null;
-  tree.witness = null;
+  tree.witness = witness && heldWitness(tree);
   const executed = witness && lastExecuted(tree, witness);
   if (witness === null || executed === null) return null;
   const path = branch(witness, executed).reverse();
@@ -131,11 +142,6 @@ export function advance(data: Executor, isKnown: KnownSignatures): TipChange {
     }
     const fork = commonAncestor(best, tip);
     const path = branch(best, fork).reverse();
-    // It began at a state and lost the blocks above: the branch leaves the chain below.
-    if (lastExecuted(tree, path[0]!) === null) {
-      tree.safeMode = `a branch with more work forks at ${fork.height}, below the oldest stored state`;
-      break;
-    }
     const failure = executePath(data, path, isKnown);
     // An invalid block further up may leave a branch that is no better than where we stand.
     if (failure === null) switchTo(tree, best, fork);

@@ -10,12 +10,13 @@ import {
   addNode,
   type BlockTree,
   createTree,
+  forksTooDeep,
   keepBody,
-  MAX_REORG_DEPTH,
   switchTo,
   tipOf,
 } from './block-tree.ts';
 import { chooseBranch } from './fork-choice.ts';
+import { MAX_REORG_DEPTH } from './limits.ts';
 
 const MINERS = 4;
 const MAX_SIDE_HEADERS = 4;
@@ -108,15 +109,14 @@ describe('a branch that was left long ago', () => {
   }
   const isMissing = () => false;
 
-  it('is no reason to wait for an operator when what it justifies is held here, too', () => {
+  it('is not followed when the main chain holds what it justifies', () => {
     const tree = leftBranch();
     expect([...tree.rivals].map((leaf) => tree.finality.justifiedHeight(leaf))).toEqual([4]);
     expect(tree.finality.justifiedHeight(tipOf(tree))).toBe(0);
     expect(chooseBranch(tree, isMissing).best).toBe(tipOf(tree));
-    expect(tree.safeMode).toBeNull();
   });
 
-  it('is one when it would be better', () => {
+  it('is not followed in memory even when it is better', () => {
     const tree = leftBranch();
     let rival = [...tree.rivals][0]!;
     while (rival.work <= tipOf(tree).work) {
@@ -125,6 +125,6 @@ describe('a branch that was left long ago', () => {
       keepBody(tree, rival, NO_BODY);
     }
     expect(chooseBranch(tree, isMissing).best).toBe(tipOf(tree));
-    expect(tree.safeMode).toMatch(`${MAX_REORG_DEPTH + 1} blocks below the tip`);
+    expect(forksTooDeep(tree, rival)).toBe(true);
   });
 });

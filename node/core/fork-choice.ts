@@ -1,6 +1,6 @@
 /** Which branch a node follows. */
-import { ancestorAt, commonAncestor, type HeaderNode } from '../consensus/header-chain.ts';
-import { type BlockTree, isOnMain, MAX_REORG_DEPTH, rootOf, tipOf } from './block-tree.ts';
+import { ancestorAt, type HeaderNode } from '../consensus/header-chain.ts';
+import { type BlockTree, forksTooDeep, heldWitness, isOnMain, tipOf } from './block-tree.ts';
 
 export interface ForkChoice {
   readonly best: HeaderNode;
@@ -29,7 +29,7 @@ export function chooseBranch(
     if (best !== null && leaf.work <= best.work) continue;
     const node = partOf(leaf);
     if (node === tip || (best !== null && node.work <= best.work)) continue;
-    if (holds(node, anchor) && holds(node, tree.final) && mayReorganise(tree, node)) best = node;
+    if (holds(node, anchor) && holds(node, tree.final) && !forksTooDeep(tree, node)) best = node;
   }
   best ??= tip;
   const isJustifiedByBest = tree.finality.justifiedHeight(best) >= anchor.height;
@@ -39,15 +39,16 @@ export function chooseBranch(
 /** The usable block that justifies the highest block that the tip holds or may leave its branch for. */
 function highestJustifier(tree: BlockTree, partOf: (leaf: HeaderNode) => HeaderNode): HeaderNode {
   const tip = tipOf(tree);
-  let justifier = tip;
-  let anchor = justifiedOf(tree, tip);
+  const { justifiedHeight } = tree.finality;
+  let justifier = heldWitness(tree) ?? tip;
+  let anchor = justifiedOf(tree, justifier);
   for (const leaf of tree.rivals) {
     // A block justifies only what lies below it, and no less than its ancestors do.
-    if (leaf.height <= anchor.height || tree.finality.justifiedHeight(leaf) <= anchor.height) continue;
+    if (leaf.height <= anchor.height || justifiedHeight(leaf) <= anchor.height) continue;
     const node = partOf(leaf);
     const justified = justifiedOf(tree, node);
     if (justified.height <= anchor.height || !holds(node, tree.final)) continue;
-    if (!holds(tip, justified) && !mayReorganise(tree, node)) continue;
+    if (!holds(tip, justified) && forksTooDeep(tree, node)) continue;
     anchor = justified;
     justifier = node;
   }
@@ -55,7 +56,7 @@ function highestJustifier(tree: BlockTree, partOf: (leaf: HeaderNode) => HeaderN
 }
 
 /** The first block of a side branch that justifies as much as its top. */
-function lowestJustifier(tree: BlockTree, top: HeaderNode): HeaderNode {
+export function lowestJustifier(tree: BlockTree, top: HeaderNode): HeaderNode {
   const { justifiedHeight } = tree.finality;
   let node = top;
   while (!isOnMain(tree, node) && justifiedHeight(node.parent!) === justifiedHeight(top)) node = node.parent!;
@@ -97,21 +98,10 @@ function justifiedOf(tree: BlockTree, node: HeaderNode): HeaderNode {
   return ancestorAt(node, tree.finality.justifiedHeight(node))!;
 }
 
-/** Never deeper than the bound: where a better branch is, an operator decides. */
-function mayReorganise(tree: BlockTree, node: HeaderNode): boolean {
-  const tip = tipOf(tree);
-  const depth = tip.height - commonAncestor(node, tip).height;
-  if (depth > MAX_REORG_DEPTH || depth > tip.height - rootOf(tree).height) {
-    tree.safeMode = `a branch with more work forks ${depth} blocks below the tip`;
-    return false;
-  }
-  return true;
-}
-
 /** Blocks whose bodies are needed to follow a choice, each branch lowest first. */
 export function missingBodies(tree: BlockTree, { best, witness }: ForkChoice, limit: number): HeaderNode[] {
   const missing = missingOnBranch(tree, best, limit);
-  if (witness === null) return missing;
+  if (witness === null || witness === tree.witness) return missing;
   return [...new Set([...missing, ...missingOnBranch(tree, witness, limit)])].slice(0, limit);
 }
 

@@ -1,5 +1,10 @@
-/** What bounds a node's memory and pace: policy of this node, not consensus. */
+/** Deepest reorganisation in memory. A deeper one takes a download to disk and a restart (docs/adr/0039-deep-forks.md). */
+export const MAX_REORG_DEPTH = 720;
+
+/** Bounds on a node's memory and request rate: local policy, not consensus. */
 export interface CoreLimits {
+  /** At most `MAX_REORG_DEPTH`. */
+  readonly reorgDepth: number;
   /** Transactions that wait, and their encoded size. */
   readonly mempoolCount: number;
   readonly mempoolBytes: number;
@@ -22,6 +27,7 @@ export interface CoreLimits {
 }
 
 export const DEFAULT_LIMITS: CoreLimits = {
+  reorgDepth: MAX_REORG_DEPTH,
   mempoolCount: 10_000,
   mempoolBytes: 16 * 1024 * 1024,
   knownTransactions: 30_000,

@@ -5,11 +5,13 @@ import { type Violation, violation } from '../market/violation.ts';
 import type { BlockAnnouncement } from '../protocol/announcement.ts';
 import type { Transaction } from '../protocol/types.ts';
 import type { Chain } from './chain.ts';
+import type { DeepForks } from './deep-fork/downloads.ts';
 import type { Effect, Now, PersistBatch } from './events.ts';
 import { createLeftChain } from './left-chain.ts';
 import type { CoreLimits } from './limits.ts';
 import type { Admission, Mempool } from './mempool.ts';
 import type { Omissions } from './omissions.ts';
+import { persist } from './persist.ts';
 import type { Producer } from './producer.ts';
 import type { Transfer } from './snapshot-transfer.ts';
 import type { Snapshots } from './snapshots.ts';
@@ -44,6 +46,7 @@ export interface Machine {
   readonly chain: Chain;
   readonly mempool: Mempool;
   readonly sync: Sync;
+  readonly deepForks: DeepForks;
   readonly producer: Producer | null;
   readonly snapshots: Snapshots;
   /** A state that is to come from peers: until then no bodies are asked for; null: none, or no more. */
@@ -75,6 +78,10 @@ export interface Machine {
   /** Announced blocks that lack transactions, by id: each waits for its body before it is spread. */
   readonly incompletes: Map<string, Incomplete>;
   nextBatch: number;
+  /** The witness that was last written to disk. */
+  storedWitness: HeaderNode | null;
+  /** The batch that switches to a deep fork. Once set, the node neither moves its tip nor mines. */
+  switchBatch: number | null;
   /** Own blocks by the batch that makes them durable. */
   unpublished: Map<number, BlockAnnouncement>;
   sealed: Set<string>;
@@ -119,6 +126,7 @@ export function admit(machine: Machine, transaction: Transaction): Admission {
 /** Moves to the best branch and tells the world what changed; the batch that makes it durable, or null. */
 export function advance(machine: Machine, authored: PersistBatch['authored'] = null): number | null {
   const { chain, mempool, stats, sealed } = machine;
+  if (machine.switchBatch !== null) return null;
   const { connected, disconnected, invalid } = chain.advance(mempool.isKnown);
   for (const { node, violation: broken } of invalid) {
     // Blocks are relayed before they are executed, so whoever sent this one need not have known.
@@ -132,7 +140,7 @@ export function advance(machine: Machine, authored: PersistBatch['authored'] = n
     stats.deepestReorganisation = Math.max(stats.deepestReorganisation, disconnected.length);
     stats.blocksStale += disconnected.filter((node) => sealed.has(node.idHex)).length;
   }
-  const batch = persist(machine, connected, authored);
+  const batch = persist(machine, { connected, authored });
   emit(machine, {
     type: 'notify',
     notice: {
@@ -147,48 +155,6 @@ export function advance(machine: Machine, authored: PersistBatch['authored'] = n
     },
   });
   chain.forget();
-  return batch;
-}
-
-function persist(
-  machine: Machine,
-  connected: readonly HeaderNode[],
-  authored: PersistBatch['authored'],
-): number {
-  const { chain, snapshots } = machine;
-  const { write, drop, restart, baseHeight } = snapshots.plan(chain, connected);
-  chain.raiseBase(baseHeight);
-  for (const [idHex, { height }] of machine.repairs) if (height <= baseHeight) machine.repairs.delete(idHex);
-  const tip = chain.tip();
-  const batch = machine.nextBatch++;
-  chain.persisting(batch);
-  emit(machine, {
-    type: 'persist',
-    batch: {
-      batch,
-      blocks: connected.map((node) => ({
-        node,
-        block: chain.block(node.idHex)!,
-        receipts: chain.execution(node).receipts,
-      })),
-      snapshots: write.map((node) => ({
-        height: node.height,
-        id: node.id,
-        state: chain.execution(node).state.serialize(),
-      })),
-      dropSnapshots: drop.map((node) => ({ height: node.height, id: node.id })),
-      commit: {
-        tipId: tip.id,
-        tipHeight: tip.height,
-        finalHeight: chain.final().height,
-        finalId: chain.final().id,
-        snapshotHeight: restart.height,
-        baseHeight,
-      },
-      authored,
-      forgetAuthored: machine.producer?.forget(Math.max(chain.final().height, chain.archivedHeight())) ?? [],
-    },
-  });
   return batch;
 }
 

@@ -9,8 +9,8 @@ import { announce, BlockAnnouncement } from '../protocol/announcement.ts';
 import { encodeOnce, transactionIdHex } from '../protocol/codec.ts';
 import type { Transaction } from '../protocol/types.ts';
 import { rulesOfState } from '../protocol/versions.ts';
-import { MAX_REORG_DEPTH } from './block-tree.ts';
 import type { Chain } from './chain.ts';
+import { MAX_REORG_DEPTH } from './limits.ts';
 import { advance, emit, type Machine, nextClockMs } from './machine.ts';
 
 /** Its window may open soon, or a step be settled; what is too late is dropped by the clock. */
@@ -28,7 +28,8 @@ export function produce(machine: Machine): void {
   const { chain, upgradeFile } = machine;
   const { state } = chain.execution(chain.tip());
   const before = producer.job();
-  if (checkSupported(chain.rules.genesis, state, nextClockMs(machine)) !== null) {
+  const isOnLosingBranch = machine.switchBatch !== null || chain.safeMode() !== null;
+  if (isOnLosingBranch || checkSupported(chain.rules.genesis, state, nextClockMs(machine)) !== null) {
     producer.cancel();
     if (before !== null) emit(machine, { type: 'stopMining' });
     return;
@@ -158,6 +159,7 @@ function rememberSealed({ sealed }: Machine, idHex: string): void {
 }
 
 export function onPersisted(machine: Machine, batch: number): void {
+  if (batch === machine.switchBatch) return emit(machine, { type: 'restart' });
   machine.chain.persisted(batch);
   const announcement = machine.unpublished.get(batch);
   if (announcement === undefined) return;

@@ -5,13 +5,15 @@
 import type { ChainRules } from '../consensus/header.ts';
 import { violation } from '../market/violation.ts';
 import { decode, transactionIdHex } from '../protocol/codec.ts';
-import type { Block } from '../protocol/types.ts';
+import type { Block, SignedHeader } from '../protocol/types.ts';
 import { Status } from '../protocol/wire.ts';
 import { equalBytes } from '../util/bytes.ts';
 import type { Rng } from '../util/rng.ts';
 import type { ChainStart } from './block-tree.ts';
 import { onBlockGossip, onBlocksAnswer, onDamaged, onHeadersAnswer, retryLater } from './blocks.ts';
 import { type Chain, createChain } from './chain.ts';
+import { createDeepForks } from './deep-fork/downloads.ts';
+import { followDeepFork } from './deep-fork/follow.ts';
 import type { CoreEvent, Effect, Now } from './events.ts';
 import type { ExecuteBlock } from './execution.ts';
 import { type CoreLimits, DEFAULT_LIMITS } from './limits.ts';
@@ -43,6 +45,8 @@ export interface CoreOptions {
   replay: readonly Block[];
   /** The stored branch of the witness, oldest first; it has no more work than the main chain. */
   sideBlocks?: readonly Block[];
+  /** The stored headers of a witness that forked too deep to be executed again. */
+  witness?: readonly SignedHeader[];
   /** Heights of the snapshots on disk, on the main chain. */
   snapshotHeights: readonly number[];
   /** Heights of blocks on the main chain whose body must be fetched again. */
@@ -106,6 +110,7 @@ export function createCore(options: CoreOptions): Core {
       machine.now = now;
       machine.effects = [];
       handle(machine, event);
+      if (machine.switchBatch === null) machine.deepForks.resume(machine);
       retryLater(machine);
       flushOutbox(machine);
       produce(machine);
@@ -125,7 +130,7 @@ function createMachine(options: CoreOptions): Machine {
   const limits = { ...DEFAULT_LIMITS, ...options.limits };
   const chain = createChain(options.rules, options.start, { limits, execute: options.execute });
   replay(chain, options.replay);
-  replay(chain, options.sideBlocks ?? []);
+  restoreWitness(chain, options);
   // A branch that justifies more may have settled less: that takes nothing back.
   chain.keepFinal(options.start.finalHeight);
   chain.persisted(FROM_DISK);
@@ -134,11 +139,12 @@ function createMachine(options: CoreOptions): Machine {
   for (const { transactions } of options.replay) for (const held of transactions) mempool.include(held);
   const { miner } = options;
   const producer = miner === null ? null : createProducer(chain, miner, miner, limits);
-  return {
+  const machine: Machine = {
     limits,
     chain,
     mempool,
     sync: createSync(chain, options.rng, limits),
+    deepForks: createDeepForks(chain, (source) => followDeepFork(machine, source)),
     producer,
     omissions: createOmissions(options.rules),
     snapshots: createSnapshots(
@@ -163,6 +169,8 @@ function createMachine(options: CoreOptions): Machine {
     later: [],
     incompletes: new Map(),
     nextBatch: 1,
+    storedWitness: null,
+    switchBatch: null,
     unpublished: new Map(),
     sealed: new Set(),
     repairs: new Map(
@@ -172,6 +180,14 @@ function createMachine(options: CoreOptions): Machine {
       }),
     ),
   };
+  return machine;
+}
+
+function restoreWitness(chain: Chain, { sideBlocks = [], witness = [] }: CoreOptions): void {
+  const side = sideBlocks.map(({ signedHeader }) => signedHeader);
+  if (side.length > 0 && side[0]!.header.body.height <= chain.lowestFork()) chain.pinWitness(side);
+  else replay(chain, sideBlocks);
+  chain.pinWitness(witness);
 }
 
 function replay(chain: Chain, blocks: readonly Block[]): void {
@@ -194,6 +210,7 @@ function handle(machine: Machine, event: CoreEvent): void {
     case 'peerUp':
       return machine.sync.peerUp(event.peer);
     case 'peerDown':
+      machine.deepForks.peerDown(event.peer);
       return machine.sync.peerDown(event.peer);
     case 'gossip':
       return event.topic === 'block' ? onBlockGossip(machine, event) : onTransactionGossip(machine, event);
@@ -257,6 +274,7 @@ function sizesOf(machine: Machine): Record<string, number> {
 }
 
 function onAnswer(machine: Machine, requestId: number, bytes: Uint8Array | null): void {
+  machine.deepForks.onAnswer(requestId, bytes);
   const answer = machine.sync.onAnswer(requestId, bytes);
   switch (answer.kind) {
     case 'malformed':

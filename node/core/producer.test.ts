@@ -6,8 +6,8 @@ import { type HeaderNode, linkHeader } from '../consensus/header-chain.ts';
 import { createTestChain, fakeBranch, fakeNode } from '../consensus/testing/helpers.ts';
 import { accountSigner } from '../market/testing/helpers.ts';
 import { toHex } from '../util/bytes.ts';
-import { MAX_REORG_DEPTH } from './block-tree.ts';
 import type { Chain } from './chain.ts';
+import { MAX_REORG_DEPTH } from './limits.ts';
 import { createProducer, type OwnBlock } from './producer.ts';
 
 const { rules, genesisNode, genesisState } = createTestChain();
@@ -87,4 +87,10 @@ it('forgets own blocks that no branch leads to again', () => {
   const producer = createProducer(chain, identity, { ownBlocks });
   expect(producer.forget(final).map(toHex)).toEqual(ownBlocks.slice(0, 2).map(({ parent }) => toHex(parent)));
   expect(producer.forget(final)).toEqual([]);
+});
+
+it('keeps guards on disk that only the archive has passed', () => {
+  const own = { parent: new Uint8Array(32).fill(1), id: new Uint8Array(32), height: 100 };
+  const producer = createProducer({ rules } as unknown as Chain, identity, { ownBlocks: [own] });
+  expect(producer.forget(50, 100 + MAX_REORG_DEPTH)).toEqual([]);
 });

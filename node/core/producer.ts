@@ -13,9 +13,9 @@ import { headerMessage, type Signer } from '../protocol/signing.ts';
 import type { Block, HeaderBody, Transaction } from '../protocol/types.ts';
 import { stateVersion } from '../protocol/versions.ts';
 import { equalBytes, toHex } from '../util/bytes.ts';
-import { FORGOTTEN_AT_ONCE, MAX_REORG_DEPTH } from './block-tree.ts';
+import { FORGOTTEN_AT_ONCE } from './block-tree.ts';
 import type { Chain } from './chain.ts';
-import { type CoreLimits, DEFAULT_LIMITS } from './limits.ts';
+import { type CoreLimits, DEFAULT_LIMITS, MAX_REORG_DEPTH } from './limits.ts';
 import { type MinerKeys, type Seat, seatAfter, seatAmong } from './seat.ts';
 
 /** A template of so many transactions is made anew half as often as an empty one: making it takes longer. */
@@ -62,8 +62,11 @@ export interface Producer {
   job(): Job | null;
   /** Forget the present job, as when mining stops. */
   cancel(): void;
-  /** Lets go of own blocks so far below the final height that no branch leads there again; the parents of those. */
-  forget(finalHeight: number): Uint8Array[];
+  /**
+   * Prunes own blocks far below either height from memory. Returns the parents of those below the final one, whose guards
+   * can be deleted. The others stay on disk, for the restart after a deep fork.
+   */
+  forget(finalHeight: number, archivedHeight?: number): Uint8Array[];
 }
 
 export function createProducer(
@@ -129,14 +132,15 @@ export function createProducer(
         return;
       authored.set(parent.idHex, { parent: parent.id, id, height });
     },
-    forget(finalHeight) {
-      if (finalHeight < forgetFrom) return [];
-      forgetFrom = finalHeight + FORGOTTEN_AT_ONCE;
+    forget(finalHeight, archivedHeight = 0) {
+      const height = Math.max(finalHeight, archivedHeight);
+      if (height < forgetFrom) return [];
+      forgetFrom = height + FORGOTTEN_AT_ONCE;
       const parents: Uint8Array[] = [];
       for (const [idHex, own] of authored) {
-        if (own.height + MAX_REORG_DEPTH > finalHeight) continue;
+        if (own.height + MAX_REORG_DEPTH > height) continue;
         authored.delete(idHex);
-        parents.push(own.parent);
+        if (own.height + MAX_REORG_DEPTH <= finalHeight) parents.push(own.parent);
       }
       return parents;
     },
@@ -154,6 +158,8 @@ function conflicts(chain: Chain, ownBlocks: Iterable<OwnBlock>): Uint8Array {
     // Of a branch that is not known here any more, nobody can say where it left.
     const left = chain.node(toHex(parent));
     against.push({ after: left === undefined ? 0 : commonAncestor(tip, left).height, upTo: height });
+    // After a deep fork thousands may follow, and none could add a bit.
+    if (left === undefined && height >= tip.height) break;
   }
   return conflictsAt(tip.height + 1, against);
 }

@@ -1,11 +1,13 @@
 /** Answers to peers' requests. */
 
+import { ancestorAt, type HeaderNode } from '../consensus/header-chain.ts';
 import { decode, encodeShared } from '../protocol/codec.ts';
 import type { SignedHeader } from '../protocol/types.ts';
 import {
   BlocksRequest,
   HeadersAnswer,
   HeadersRequest,
+  LIMIT_ALONG_WITNESS,
   LIMIT_WITH_WITNESS,
   MAX_HEADERS,
   type Protocol,
@@ -13,7 +15,7 @@ import {
   SnapshotRequest,
 } from '../protocol/wire.ts';
 import { toHex } from '../util/bytes.ts';
-import type { Chain } from './chain.ts';
+import { type Chain, sideBranch } from './chain.ts';
 import type { Effect } from './events.ts';
 import { ifReadable } from './header-archive.ts';
 import { ownStatus } from './sync-messages.ts';
@@ -55,30 +57,27 @@ export function answerRequest(
 
 /** Main-chain headers, then on request the witness's side branch, if they reach the tip and all of it fits. */
 function headersFor(chain: Chain, { locator, limit }: HeadersRequest): SignedHeader[] {
-  const from = commonHeight(chain, locator);
-  const headers = headersAfter(chain, from, limit);
-  if (limit !== LIMIT_WITH_WITNESS || from + headers.length < chain.tip().height) return headers;
-  const side: SignedHeader[] = [];
-  let node = chain.witness();
-  for (; chain.mainChainAt(node.height) !== node; node = node.parent!) side.unshift(node.signed);
+  const top = limit === LIMIT_ALONG_WITNESS ? chain.witness() : chain.tip();
+  const from = commonHeight(chain, top, locator);
+  const headers = headersAfter(top, from, limit);
+  if (limit !== LIMIT_WITH_WITNESS || from + headers.length < top.height) return headers;
+  const side = sideBranch(chain, chain.witness()).map(({ signed }) => signed);
   return headers.length + side.length <= MAX_HEADERS ? [...headers, ...side] : headers;
 }
 
-/** Height of the first locator entry that lies on the main chain. */
-function commonHeight(chain: Chain, locator: readonly Uint8Array[]): number {
+/** Height of the first locator entry that lies on the branch of `top`. */
+function commonHeight(chain: Chain, top: HeaderNode, locator: readonly Uint8Array[]): number {
   for (const id of locator) {
     const node = chain.node(toHex(id));
-    if (node !== undefined && chain.mainChainAt(node.height) === node) {
-      return node.height;
-    }
+    if (node !== undefined && ancestorAt(top, node.height) === node) return node.height;
   }
   return 0;
 }
 
-function headersAfter(chain: Chain, from: number, limit: number): SignedHeader[] {
+function headersAfter(top: HeaderNode, from: number, limit: number): SignedHeader[] {
   const headers: SignedHeader[] = [];
   for (let height = from + 1; headers.length < Math.min(limit, MAX_HEADERS); height++) {
-    const node = ifReadable(() => chain.mainChainAt(height));
+    const node = ifReadable(() => ancestorAt(top, height));
     if (!node) break;
     headers.push(node.signed);
   }
@@ -97,8 +96,13 @@ function blocksOf(
     if (node === undefined || node.height <= chain.baseHeight()) break;
     const block = chain.block(idHex);
     if (block !== undefined) blocks.push({ block });
-    else if (chain.mainChainAt(node.height) === node) blocks.push({ height: node.height, id: node.id });
+    else if (isStored(chain, node)) blocks.push({ height: node.height, id: node.id });
     else break;
   }
   return blocks;
+}
+
+/** A block of the main chain or of the witness's branch is on disk once its body has left memory. */
+function isStored(chain: Chain, node: HeaderNode): boolean {
+  return chain.mainChainAt(node.height) === node || ancestorAt(chain.witness(), node.height) === node;
 }

@@ -2,8 +2,8 @@
 import { expect, it } from 'vitest';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { fakeNode } from '../consensus/testing/helpers.ts';
-import { MAX_REORG_DEPTH } from './block-tree.ts';
 import type { Chain } from './chain.ts';
+import { MAX_REORG_DEPTH } from './limits.ts';
 import { createSnapshots, SNAPSHOT_INTERVAL } from './snapshots.ts';
 
 const BASE = 2 * SNAPSHOT_INTERVAL;
@@ -12,12 +12,12 @@ for (let height = 1; height <= BASE + MAX_REORG_DEPTH + 1; height++) {
   main.push(fakeNode(main[height - 1]!, { timestampMs: height * 1000 }));
 }
 
-/** What the plan asks of a chain without a final block. */
-function chainTo(tipHeight: number, baseHeight: number): Chain {
+/** What the plan reads of a chain. */
+function chainTo(tipHeight: number, baseHeight: number, finalHeight = 0): Chain {
   const asked = {
     genesis: main[0]!,
     tip: () => main[tipHeight]!,
-    final: () => main[0]!,
+    final: () => main[finalHeight]!,
     baseHeight: () => baseHeight,
     mainChainAt: (height: number): HeaderNode | null => (height <= tipHeight ? main[height]! : null),
   };
@@ -27,10 +27,17 @@ function chainTo(tipHeight: number, baseHeight: number): Chain {
 it.each([
   ['a block below the bound', BASE + MAX_REORG_DEPTH - 1, BASE - SNAPSHOT_INTERVAL],
   ['at the bound', BASE + MAX_REORG_DEPTH, BASE],
-])('lets blocks go that no reorganisation needs: %s', (_, tipHeight, baseHeight) => {
-  const snapshots = createSnapshots([], 1);
-  const { restart, ...plan } = snapshots.plan(chainTo(tipHeight, 0), main.slice(1, tipHeight + 1));
-  expect([restart.height, plan.baseHeight]).toEqual([baseHeight, baseHeight]);
+])('moves the restart snapshot during a stall, but prunes nothing: %s', (_, tipHeight, restartHeight) => {
+  const plan = createSnapshots([], 1).plan(chainTo(tipHeight, 0), main.slice(1, tipHeight + 1));
+  expect([plan.restart.height, plan.baseHeight]).toEqual([restartHeight, 0]);
+});
+
+it.each([
+  [BASE - 1, BASE - SNAPSHOT_INTERVAL],
+  [BASE, BASE],
+])('prunes up to the last snapshot at or below final block %i', (finalHeight, baseHeight) => {
+  const plan = createSnapshots([], 1).plan(chainTo(main.length - 1, 0, finalHeight), main.slice(1));
+  expect(plan.baseHeight).toBe(baseHeight);
 });
 
 it('begins at the state after the last block that went, also when blocks above were lost', () => {

@@ -1,7 +1,7 @@
 /** Which states are written out, so that a restart replays a bounded number of blocks, and which blocks may go. */
 import type { HeaderNode } from '../consensus/header-chain.ts';
-import { MAX_REORG_DEPTH } from './block-tree.ts';
 import type { Chain } from './chain.ts';
+import { MAX_REORG_DEPTH } from './limits.ts';
 
 /** Heights between snapshots. */
 export const SNAPSHOT_INTERVAL = 64;
@@ -12,7 +12,7 @@ const pruningStep = (keepBlocks: number): number => Math.min(keepBlocks, Math.ma
 export interface SnapshotPlan {
   write: HeaderNode[];
   drop: HeaderNode[];
-  /** Where a restart begins: the highest snapshot that no reorganisation can undo. */
+  /** Where a restart begins: the highest snapshot that no reorganisation in memory can undo. */
   restart: HeaderNode;
   /** Blocks up to here may go: the state after it is kept, from which all later ones can be executed again. */
   baseHeight: number;
@@ -22,6 +22,8 @@ export interface Snapshots {
   plan(chain: Chain, connected: readonly HeaderNode[]): SnapshotPlan;
   /** A state that came from peers is written. */
   adopt(node: HeaderNode): void;
+  /** The snapshots on disk above a height. */
+  above(height: number): HeaderNode[];
 }
 
 /**
@@ -36,6 +38,7 @@ export function createSnapshots(initial: readonly HeaderNode[], keepBlocks: numb
       : Math.max(1, Math.ceil(pruningStep(keepBlocks) / SNAPSHOT_INTERVAL)) * SNAPSHOT_INTERVAL;
   return {
     adopt: (node) => void written.push(node),
+    above: (height) => written.filter((node) => node.height > height),
     plan(chain, connected) {
       const write = connected.filter((node) => node.height % SNAPSHOT_INTERVAL === 0);
       written.push(...write);
@@ -47,7 +50,8 @@ export function createSnapshots(initial: readonly HeaderNode[], keepBlocks: numb
       for (const node of written) {
         if (node.height > floor || chain.mainChainAt(node.height) !== node) continue;
         if (node.height >= restart.height) restart = node;
-        if (keepBlocks !== null && node.height <= tipHeight - keepBlocks) {
+        // A deep fork needs the blocks and a state below it, and may be anywhere above the final block.
+        if (keepBlocks !== null && node.height <= Math.min(tipHeight - keepBlocks, chain.final().height)) {
           baseHeight = Math.max(baseHeight, node.height);
         }
       }

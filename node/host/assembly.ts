@@ -36,6 +36,8 @@ export interface Assembly {
   log: Logger;
   stack: { name: string; stop: () => unknown }[];
   unwind: () => Promise<void>;
+  /** Stops all parts and assembles them again from the data folder, in the same process. */
+  restart: () => void;
 }
 
 export const isLight = ({ roles }: NodeConfig): boolean => roles.includes('light');

@@ -112,7 +112,7 @@ function lightSide({ config, runtime, network, log, lookMs = LOOK_MS }: SidePart
     options: {
       topics: [],
       protocols: [],
-      askedProtocols: [...LIGHT_LIMITS, limitsOf('headers')],
+      askedProtocols: [...LIGHT_LIMITS, limitsOf('headers'), limitsOf('status')],
       exploreMs: 10 * EXPLORE_MS,
     },
     handlers: {

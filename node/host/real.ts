@@ -4,7 +4,6 @@ import { randomBytes } from 'node:crypto';
 import { readHomeModel } from '../community/model-file.ts';
 import { awaitsAdmission, dataFolder } from '../config/data-folder.ts';
 import { readNodeConfig } from '../config/layers.ts';
-import type { Notice } from '../core/events.ts';
 import { loadVerifier, signerFromSeed } from '../crypto/ed25519.ts';
 import { installHasher } from '../crypto/hasher.ts';
 import { createLogger } from '../log/logger.ts';
@@ -12,7 +11,6 @@ import { createMiner, type Miner } from '../miner/miner.ts';
 import { onStandby } from '../miner/standby.ts';
 import { identityFromSeed } from '../p2p/identity.ts';
 import type { Network } from '../p2p/interface.ts';
-import { kindOf, payloadOf, transactionIdHex } from '../protocol/codec.ts';
 import type { Signer, Verifier } from '../protocol/signing.ts';
 import { connectedPeers } from '../services/chain/ask-peers.ts';
 import { openDroppedFile } from '../services/chain/dropped-file.ts';
@@ -34,17 +32,21 @@ import { loadAccepted } from '../services/recovery/files.ts';
 import { openInstalledUpgrade } from '../services/upgrade/installed.ts';
 import { fromHex } from '../util/bytes.ts';
 import { VERSION } from '../util/version.ts';
+import { startReporter } from './abandoned.ts';
 import { createAccess, type Served } from './access.ts';
 import { type Assembly, isLight, type LiveNode, type StartOptions, wallMs } from './assembly.ts';
 import { startFromCheckpoint } from './checkpoint-start.ts';
 import { createPeerNetwork } from './network.ts';
+import { onNotice } from './notices.ts';
 import { createPeerSide } from './peer-handlers.ts';
 import { startPolicy } from './policy.ts';
+import { createRestarts } from './restarts.ts';
 import { createRuntime, type Runtime } from './runtime.ts';
 import { serveRpc } from './serve.ts';
 import { startVersionGuard } from './version-guard.ts';
 
 export interface RunningNode {
+  /** As of the first start: with port 0, a restart after a deep fork changes it. */
   readonly url: string;
   /** Writes into the node's log, with its stack, what ends the process. */
   logFatal(error: unknown): void;
@@ -69,6 +71,8 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
       }
     }
   };
+  const restarts = createRestarts(() => assembly, assemble);
+  const assembly: Assembly = { options, folder, config, keys, log, stack, unwind, restart: restarts.restart };
   try {
     if (awaitsAdmission(folder)) {
       const { awaitAdmission } = await import('../services/admission/applicant.ts');
@@ -77,8 +81,8 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
         options.onWaiting?.(message);
       });
     }
-    const url = await assemble({ options, folder, config, keys, log, stack, unwind });
-    return { url, stop: unwind, logFatal: (err) => log.fatal({ err }, 'fatal process error') };
+    const url = await restarts.start();
+    return { url, stop: restarts.stop, logFatal: (err) => log.fatal({ err }, 'fatal process error') };
   } catch (error) {
     log.fatal({ err: error }, 'the node cannot start');
     await unwind();
@@ -171,6 +175,7 @@ async function assemble(assembly: Assembly): Promise<string> {
     wallMs: () => wallMs(node),
     onNotice: (notice) => onNotice(node, notice),
     onRepaired: node.repair.onRepaired,
+    onRestart: assembly.restart,
     onFatal: (error) => fail(node, error),
   });
   const regulator = signerFromHex(keys.regulator);
@@ -281,47 +286,6 @@ function createWorkerMiner(node: LiveNode, workerUrl: URL): Miner {
   return config.roles.includes('miner') ? miner : onStandby(miner, (error) => fail(node, error));
 }
 
-function onNotice(node: LiveNode, notice: Notice): void {
-  const { log } = node.assembly;
-  const { core } = node.chain;
-  node.history.onNotice(core, notice, Date.now());
-  if (notice.type === 'dropped') {
-    const { transaction, violation: why, receivedMs } = notice;
-    const kind = kindOf(transaction.body);
-    const expiryHeight = kind === 'contract' ? payloadOf(transaction.body, kind).expiryHeight : undefined;
-    const given = { code: why.code, step: transaction.body.step, id: transactionIdHex(transaction) };
-    if (why.code === 'TX_EXPIRED')
-      log.info(
-        { event: 'expired', kind, ...given, receivedMs, expiryHeight },
-        'not included in a block in time',
-      );
-    else log.debug(given, 'transaction dropped');
-    return;
-  }
-  if (notice.type === 'invalid') {
-    const { height, idHex, author } = notice.node;
-    log.warn({ height, hash: idHex, author, violation: notice.violation }, 'block refused');
-    return;
-  }
-  if (notice.type === 'safeMode') {
-    log.error({ reason: notice.reason }, 'entered safe mode: operator action required');
-    return;
-  }
-  if (notice.type === 'adopted') {
-    const { height, idHex } = notice.node;
-    log.info({ height, hash: idHex }, 'synced from a finalised snapshot; older blocks are not stored');
-    return;
-  }
-  const tip = core.chain.tip();
-  log.info(
-    { event: 'tip', height: tip.height, hash: tip.idHex, author: tip.author, final: notice.finalHeight },
-    notice.disconnected.length > 0 ? 'chain reorganised' : 'block connected',
-  );
-  node.side.onTip();
-  node.onTip(notice);
-  node.member.onTip(notice);
-}
-
 async function serve(node: LiveNode, parts: Served): Promise<string> {
   const { folder, log, stack, options } = node.assembly;
   const startedMs = Date.now();
@@ -335,7 +299,9 @@ async function serve(node: LiveNode, parts: Served): Promise<string> {
   const guard = startVersionGuard(access, (error) => fail(node, error));
   stack.push({ name: 'version guard', stop: guard.stop });
   const regulate = startPolicy(node.assembly, access);
+  const reporter = await startReporter(node);
   node.onTip = (notice) => {
+    void reporter.onTip();
     served.onTip(notice);
     guard.onTip();
     regulate?.();

@@ -11,6 +11,7 @@ import { encode, encodeOnce } from '../protocol/codec.ts';
 import { Block, HeaderBody, type Transaction } from '../protocol/types.ts';
 import { BlocksAnswer, MAX_ANSWER_BYTES, type Protocol } from '../protocol/wire.ts';
 import type { ChainStore } from '../services/chain/chain-store.ts';
+import { stateAfter } from '../services/chain/rebuild-state.ts';
 import type { WattmeshError } from '../util/errors.ts';
 
 /** Largest answer that is read from a peer, its framing included. */
@@ -26,6 +27,8 @@ export interface RuntimeParts {
   wallMs?: () => number;
   onNotice(notice: Notice): void;
   onRepaired(height: number): void;
+  /** The store holds another main chain than the core: the node must start again. */
+  onRestart(): void;
   /** A write failed: what the core believes durable is not. */
   onFatal(error: unknown): void;
 }
@@ -123,6 +126,10 @@ function perform(runtime: RuntimeState, effect: Effect): void {
       return void respondBlocks(runtime, effect);
     case 'respondSnapshot':
       return void respondSnapshot(runtime, effect);
+    case 'loadState':
+      return void loadState(runtime, effect);
+    case 'restart':
+      return runtime.parts.onRestart();
     case 'publish':
       return void publish(runtime, effect);
     case 'verdict':
@@ -272,6 +279,19 @@ async function respondSnapshot(
     runtime.parts.log.warn({ err: error }, 'cannot read the snapshot requested by a peer');
     respond(runtime, requestId, null);
   }
+}
+
+async function loadState(
+  runtime: RuntimeState,
+  { requestId, height }: Extract<Effect, { type: 'loadState' }>,
+): Promise<void> {
+  const { core, store, log } = runtime.parts;
+  const bytes = await stateAfter(core.chain, store.raw, height).catch((err: unknown) => {
+    if (!runtime.isStopped)
+      log.error({ height, err }, 'cannot rebuild the state below a deep fork: will retry');
+    return null;
+  });
+  dispatch(runtime, { type: 'answer', requestId, bytes });
 }
 
 async function publish(runtime: RuntimeState, effect: Extract<Effect, { type: 'publish' }>): Promise<void> {

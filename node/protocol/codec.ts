@@ -18,7 +18,7 @@ import {
 
 /** What SSZ types of any shape share; the library's own alias is not generic over the value. */
 // biome-ignore lint/suspicious/noExplicitAny: view types play no part in plain values
-type AnyType<V> = CompositeType<V, any, any>;
+export type AnyType<V> = CompositeType<V, any, any>;
 
 const TransactionIds = new ListCompositeType(Bytes32, MAX_TRANSACTIONS);
 

@@ -36,6 +36,8 @@ export const HeadersRequest = new ContainerType(
 );
 /** A `limit` that also requests the witness's side branch. Release 0.1.0 reads it as `MAX_HEADERS`. */
 export const LIMIT_WITH_WITNESS = MAX_HEADERS + 1;
+/** A `limit` that requests the branch of the witness instead of the main chain. Older releases answer with the latter. */
+export const LIMIT_ALONG_WITNESS = MAX_HEADERS + 2;
 export const HeadersAnswer = new ListCompositeType(SignedHeader, MAX_HEADERS);
 export const BlocksRequest = new ListCompositeType(Bytes32, MAX_BLOCKS);
 export const BlocksAnswer = new ListCompositeType(Block, MAX_BLOCKS);

@@ -34,6 +34,8 @@ export const FAMILIES = {
   authored: { prefix: 0x14, shape: 'id' },
   /** `milestone/<height><block id>`: an old state, kept until its block is pruned. */
   milestone: { prefix: 0x15, shape: 'height-id' },
+  /** `abandoned/<height><block id>`: a main chain up to this block that a deep fork replaced, until it is reported. */
+  abandoned: { prefix: 0x16, shape: 'height-id' },
   /** `segment/<height>`: ids, work and finality of the 64 archived main-chain headers up to that height. */
   segment: { prefix: 0x18, shape: 'opaque' },
   /** `height/<last 8 bytes of a block id>`: the height of an archived header. */
@@ -106,6 +108,10 @@ export function snapshotKey(height: number, id: Uint8Array): Uint8Array {
 
 export function milestoneKey(height: number, id: Uint8Array): Uint8Array {
   return heightKey('milestone', height, id);
+}
+
+export function abandonedKey(height: number, id: Uint8Array): Uint8Array {
+  return heightKey('abandoned', height, id);
 }
 
 /** Key of the running totals up to a block. */

@@ -70,6 +70,7 @@ export async function startPeers(long: LongChain, dir: string): Promise<Peers> {
     log: SILENT,
     onNotice: unused,
     onRepaired: unused,
+    onRestart: unused,
     onFatal: unused,
     // The core has no peers of its own: it answers and asks nobody.
     network: {} as Network,

@@ -23,7 +23,7 @@ const CONFIG: NodeAccess['config'] = {
   p2p: { host: '127.0.0.1', port: 0, seeds: [], announce: [], targetPeers: 8 },
   rpc: { host: '127.0.0.1', port: 0, insecureNonLoopback: false, allowedHosts: [] },
   mining: { enabled: true, hashPower: 1 },
-  chain: { start: 'genesis', keepBlocks: null },
+  chain: { start: 'genesis', keepBlocks: null, reorgDepth: 720 },
   feeds: { prices: null, pricesFromMs: null, seed: '1', weather: 'climate' },
   metering: null,
   household: null,

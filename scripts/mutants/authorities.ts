@@ -53,7 +53,7 @@ const ENTRIES = [
   },
   {
     name: 'recovery-without-consent',
-    file: 'node/core/chain.ts',
+    file: 'node/core/headers.ts',
     find: "if (!checkpoints.admit(signed)) return { outcome: 'stale' };",
     replace: '',
     why: 'a node follows a checkpoint that its operator has not accepted',

@@ -34,9 +34,9 @@ const RULES: readonly Entry[] = [
   },
   {
     name: 'accept-too-new',
-    file: 'node/core/chain.ts',
-    find: 'if (timestampMs > latestTimestampMs(nowMs, params.spacingMs)) {',
-    replace: 'if (timestampMs > latestTimestampMs(2 * nowMs, params.spacingMs)) {',
+    file: 'node/core/headers.ts',
+    find: 'if (timestampMs <= latestTimestampMs(nowMs, spacingMs))',
+    replace: 'if (timestampMs <= latestTimestampMs(2 * nowMs, spacingMs))',
     why: 'a block from the future is taken at once',
   },
   {
@@ -63,8 +63,8 @@ const RULES: readonly Entry[] = [
   {
     name: 'body-executed-on-tip',
     file: 'node/core/execution.ts',
-    find: 'parentState: executionOf(data, parent).state,',
-    replace: 'parentState: executionOf(data, tipOf(tree)).state,',
+    find: 'executionOf(data, node.parent!).state,',
+    replace: 'executionOf(data, tipOf(tree)).state,',
     why: "a side branch's block is executed on the state of the tip",
   },
 ];
@@ -119,8 +119,8 @@ const CHOICE: readonly Entry[] = [
   {
     name: 'roots-not-checked',
     file: 'node/core/execution.ts',
-    find: 'const refused = checkExecution(block, result);',
-    replace: 'const refused = data.tree.invalid.has(node.idHex) ? checkExecution(block, result) : null;',
+    find: '(checkExecution(block, result) ?? result)',
+    replace: '((data.tree.invalid.has(node.idHex) && checkExecution(block, result)) || result)',
     why: 'a block is connected although its execution gives another state',
   },
   {

@@ -42,7 +42,7 @@ const WRITING: readonly Entry[] = [
   },
   {
     name: 'snapshot-of-the-tip',
-    file: 'node/core/machine.ts',
+    file: 'node/core/persist.ts',
     find: 'state: chain.execution(node).state.serialize(),',
     replace: 'state: chain.execution(tip).state.serialize(),',
     why: 'a snapshot holds the state of another block',

@@ -231,7 +231,7 @@ function fakeParts(simulation: Simulation, core: () => Core) {
       p2p: { host: '127.0.0.1', port: 0, seeds: [], announce: [], targetPeers: 8 },
       rpc: { host: '127.0.0.1', port: 0, insecureNonLoopback: false, allowedHosts: [] },
       mining: { enabled: true, hashPower: 1 },
-      chain: { start: 'genesis' as const, keepBlocks: null },
+      chain: { start: 'genesis' as const, keepBlocks: null, reorgDepth: 720 },
       feeds: { prices: null, pricesFromMs: null, seed: '1', weather: 'climate' },
       metering: null,
       household: null,

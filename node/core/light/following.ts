@@ -14,6 +14,7 @@ import {
 import { readState } from '../../protocol/state-parts.ts';
 import type { SignedHeader } from '../../protocol/types.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
+import { endsBelowDeepFork } from '../deep-fork/search.ts';
 import { askFrom, locatorOf } from '../locator.ts';
 import { checkFacts, checkOwn, executionOf } from './check.ts';
 import { type Asked, ask, type FullPeer, type LightBlock, type LightMachine, penalise } from './machine.ts';
@@ -98,6 +99,7 @@ export function onFollowAnswer(machine: LightMachine, asked: Following, bytes: U
   peer.told = answer.tip;
   const last = answer.headers.at(-1);
   if (last !== undefined) peer.reached = machine.chain.node(toHex(blockId(last.header))) ?? null;
+  if (endsBelowDeepFork(machine.chain, answer.headers, peer.reached)) machine.deepForks.examine(peer.peer);
   // It may stand on another branch, or be behind: the others have their turn.
   const isStuck = machine.blocks.size === before && !hasState(machine, machine.chain.bestHeader());
   if (!isStuck) peer.restUntilMs = monoMs;
@@ -117,6 +119,7 @@ function learn(
   }
   const result = chain.addHeader(signed, now.wallMs);
   if (result.outcome === 'known') return true;
+  if (result.outcome === 'deep') machine.deepForks.examine(peer);
   if (result.outcome === 'invalid') penalise(machine, peer, 100, result.violation);
   if (result.outcome === 'orphan') {
     penalise(machine, peer, 20, violation('PEER_HEADERS', 'the headers do not follow the locator'));

@@ -7,6 +7,7 @@ import type { KnownMembers } from '../../protocol/state-parts.ts';
 import type { Block, Transaction } from '../../protocol/types.ts';
 import type { Rng } from '../../util/rng.ts';
 import type { Chain } from '../chain.ts';
+import type { DeepForks } from '../deep-fork/downloads.ts';
 import type { Effect, Now } from '../events.ts';
 import type { CoreStats } from '../machine.ts';
 import type { Mempool } from '../mempool.ts';
@@ -54,6 +55,7 @@ export type Asked =
 export interface LightMachine {
   readonly chain: Chain;
   readonly mempool: Mempool;
+  readonly deepForks: DeepForks;
   readonly rng: Rng;
   readonly stats: CoreStats;
   readonly accountKey: Uint8Array | null;
@@ -74,6 +76,8 @@ export interface LightMachine {
   nextBatch: number;
   /** `nextBatch` when old blocks were last dropped. */
   trimmedAtBatch: number;
+  /** The batch that rewinds the chain to a deep fork. Once set, the tip stays. */
+  switchBatch: number | null;
 }
 
 export function emit(machine: LightMachine, effect: Effect): void {

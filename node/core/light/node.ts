@@ -12,18 +12,19 @@ import type { StateStore } from '../../protocol/state-store.ts';
 import type { Block, SignedHeader } from '../../protocol/types.ts';
 import { equalBytes } from '../../util/bytes.ts';
 import type { Rng } from '../../util/rng.ts';
-import { MAX_REORG_DEPTH } from '../block-tree.ts';
 import { type Chain, createChain } from '../chain.ts';
+import { createDeepForks } from '../deep-fork/downloads.ts';
 import type { CoreEvent } from '../events.ts';
 import type { HeaderArchive } from '../header-archive.ts';
 import { createLeftChain } from '../left-chain.ts';
-import { DEFAULT_LIMITS } from '../limits.ts';
+import { type CoreLimits, DEFAULT_LIMITS, MAX_REORG_DEPTH } from '../limits.ts';
 import { noStats } from '../machine.ts';
 import { createMempool } from '../mempool.ts';
 import type { Core } from '../node.ts';
 import { followNext, hasState, onFollowAnswer } from './following.ts';
 import { clockMs, emit, type LightBlock, type LightMachine } from './machine.ts';
 import { memberState, notHeld } from './proven-state.ts';
+import { rewindToDeepFork } from './rewind.ts';
 import { NO_ACCOUNT } from './scope.ts';
 import { expire, included, onSubmit, onSubmitAnswer, sendAgain, submitDue } from './submissions.ts';
 
@@ -42,6 +43,7 @@ export interface LightCoreOptions {
   /** Public key of the account; null: this node is nobody's. */
   accountKey: Uint8Array | null;
   rng: Rng;
+  limits?: Partial<CoreLimits>;
 }
 
 export interface LightCore extends Core {
@@ -84,8 +86,11 @@ export function createLightCore(options: LightCoreOptions): LightCore {
       machine.effects = [];
       forget(machine);
       handle(machine, event);
-      catchUp(machine);
-      advance(machine);
+      if (machine.switchBatch === null) {
+        catchUp(machine);
+        advance(machine);
+        machine.deepForks.resume(machine);
+      }
       const full = [...peers.values()].sort((a, b) => (a.peer < b.peer ? -1 : 1));
       submitDue(machine, full);
       followNext(machine, full);
@@ -104,7 +109,11 @@ function createMachine(options: LightCoreOptions): LightMachine {
   const execution = { state, receipts: emptyReceipts(), ...roots };
   const { archive, baseHeight = 0 } = options;
   const start = { genesis, archive, headers, execution, finalHeight, baseHeight };
-  const chain = createChain(rules, start, { execute: never });
+  const chain = createChain(rules, start, {
+    limits: { ...DEFAULT_LIMITS, ...options.limits },
+    isLight: true,
+    execute: never,
+  });
   const begin = chain.tip();
   const first = {
     node: begin,
@@ -113,9 +122,10 @@ function createMachine(options: LightCoreOptions): LightMachine {
     execution,
   };
   const index = members.members.findIndex(({ key }) => accountKey !== null && equalBytes(key, accountKey));
-  return {
+  const machine: LightMachine = {
     chain,
     mempool: createMempool(rules, DEFAULT_LIMITS),
+    deepForks: createDeepForks(chain, (source) => rewindToDeepFork(machine, source)),
     rng,
     stats: noStats(),
     accountKey,
@@ -132,7 +142,9 @@ function createMachine(options: LightCoreOptions): LightMachine {
     nextRequestId: 1,
     nextBatch: 1,
     trimmedAtBatch: 1,
+    switchBatch: null,
   };
+  return machine;
 }
 
 /** The chain as queries see it: what was not told is not held, and nothing is executed again. */
@@ -157,15 +169,18 @@ function handle(machine: LightMachine, event: CoreEvent): void {
     }
     case 'peerDown':
       machine.peers.delete(event.peer);
+      machine.deepForks.peerDown(event.peer);
       return;
     case 'answer': {
       const asked = machine.asked.get(event.requestId);
       machine.asked.delete(event.requestId);
+      machine.deepForks.onAnswer(event.requestId, event.bytes);
       if (asked?.kind === 'follow') onFollowAnswer(machine, asked, event.bytes);
       if (asked?.kind === 'submit') onSubmitAnswer(machine, asked, event.bytes);
       return;
     }
     case 'persisted':
+      if (event.batch === machine.switchBatch) return emit(machine, { type: 'restart' });
       return machine.chain.persisted(event.batch);
     case 'submit':
       return onSubmit(machine, event.requestId, event.transaction);

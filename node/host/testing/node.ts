@@ -105,6 +105,7 @@ export function startTestNode(
     log: SILENT,
     onNotice: () => {},
     onRepaired: repair.onRepaired,
+    onRestart: () => void fatal.push(new Error('the node switched to a deep fork')),
     onFatal: (error) => void fatal.push(error),
   });
   runtime.dispatch({ type: 'wake' });

@@ -19,6 +19,7 @@ export const WARNING_CODES = [
   'PROTOCOL_UNSUPPORTED',
   'UPGRADE_FILE',
   'RECOVERY_PENDING',
+  'REGULATOR_TX_DROPPED',
   'MINER_IDLE',
   'ORACLE_KEY',
   'CALENDAR_EXPIRING',
@@ -32,7 +33,7 @@ export const WARNING_CODES = [
 ] as const;
 
 /** Labels of simulated input: normal on a testnet, so they are kept apart from warnings. */
-export const NOTICE_CODES = ['HOME_SIMULATED', 'PRICES_SIMULATED'] as const;
+export const NOTICE_CODES = ['BRANCH_ABANDONED', 'HOME_SIMULATED', 'PRICES_SIMULATED'] as const;
 
 function warning() {
   return z.strictObject({

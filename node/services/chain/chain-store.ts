@@ -21,6 +21,7 @@ import type { Patience } from '../../storage/retrying-store.ts';
 import { nullIfDamaged } from '../../storage/store-errors.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
+import { deepForkOperations } from './deep-fork/records.ts';
 import { type BlockIndex, createBlockIndex, indexEntries } from './index/block-index.ts';
 import { MILESTONE_INTERVAL } from './milestones.ts';
 import { createPruning, deletionsOf, type Pruning } from './pruning.ts';
@@ -183,6 +184,10 @@ function operationsOf(batch: PersistBatch, sequence: bigint): StoreOp[] {
     if (height % MILESTONE_INTERVAL === 0) ops.push(put(milestoneKey(height, id), state));
   }
   for (const { height, id } of batch.dropSnapshots) ops.push({ type: 'del', key: snapshotKey(height, id) });
+  for (const { node, block } of batch.witness ?? []) {
+    if (block !== undefined) ops.push(...blockOperations(node.height, node.id, block));
+  }
+  ops.push(...deepForkOperations(batch));
   if (batch.authored !== null) {
     ops.push(put(authoredKey(batch.authored.parent), encodeAuthored(batch.authored)));
   }

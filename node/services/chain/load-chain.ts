@@ -2,8 +2,8 @@
 
 import type { Finality } from '../../consensus/finality.ts';
 import { ancestorAt, type HeaderNode, linkHeader } from '../../consensus/header-chain.ts';
-import { MAX_REORG_DEPTH } from '../../core/block-tree.ts';
 import { ifReadable } from '../../core/header-archive.ts';
+import { MAX_REORG_DEPTH } from '../../core/limits.ts';
 import type { OwnBlock } from '../../core/producer.ts';
 import { indexOfKey } from '../../protocol/authorities.ts';
 import { blockId, decode } from '../../protocol/codec.ts';
@@ -19,6 +19,7 @@ import { WattmeshError } from '../../util/errors.ts';
 import { changesAt } from './archive/records.ts';
 import { HEADER_WINDOW } from './archive/window.ts';
 import { chooseTip, witnessBranch } from './choose-tip.ts';
+import { readWitness } from './deep-fork/records.ts';
 import type { StoredChain } from './restore.ts';
 import { type Damage, noteMissing, type Records, readBodies, readHeaders } from './stored-records.ts';
 
@@ -96,14 +97,18 @@ export async function loadChain(
   { finality, member, keys = [], hasLosses = false, archived }: LoadOptions,
 ): Promise<LoadedChain> {
   const root = archived?.top ?? linkHeader(null, genesis);
-  const records = await readHeaders(store, root.height);
-  const commit = await readCommit(store, records.damage);
+  const commitDamage: Damage[] = [];
+  const commit = await readCommit(store, commitDamage);
+  // A torn batch may reach a little above the commit. Further up lie only other branches, which may be of any length.
+  const upTo = commit === null ? undefined : commit.tipHeight + HEADER_WINDOW;
+  const records = await readHeaders(store, root.height, upTo);
+  records.damage.push(...commitDamage);
   let nodes = linkAll(root, records.headers);
   const isSound = !hasLosses && records.damage.length === 0 && isLinked(commit, nodes);
   const committedBase = (commit ?? archived)?.baseHeight ?? 0;
   let unreadTo = isSound ? commit.snapshotHeight : Math.max(committedBase, root.height);
   const { size } = records.headers;
-  await readBodies(store, records, { above: unreadTo });
+  await readBodies(store, records, { above: unreadTo, upTo });
   // Blocks that are to go may still be here, and hold the only record of a header; nothing else in them matters.
   const forHeaders = { ...records, bodies: new Map(), damage: [] };
   if (!isSound) await readBodies(store, forHeaders, { above: root.height, upTo: committedBase });
@@ -145,6 +150,7 @@ export async function loadChain(
       headers: between(0, start).map((node) => node.signed),
       blocks,
       sideBlocks: replayable(witnessBranch(reached, justifier, { finality, snapshotHeight: start }), records),
+      witness: await readWitness(store, damage),
       // Nothing below a snapshot is undone; more is only sure of a branch that holds the committed final block.
       finalHeight: finalHeight ?? Math.min(commit?.finalHeight ?? finality.finalHeight(root), start),
       snapshot: snapshots.get(start) ?? null,
@@ -164,7 +170,7 @@ export async function loadChain(
 
 const NOTHING = { stored: null, snapshotHeights: [], damagedHeights: [], unreadTo: 0, baseHeight: 0 };
 
-/** Guards are deleted below the final block and, while finality is stalled, below the window. */
+/** Guards are deleted below the final block. Release 8637beb also deleted them below the window during a stall. */
 const unguardedHeight = ({ finalHeight, tipHeight }: CommitRecord): number =>
   Math.max(finalHeight, tipHeight - HEADER_WINDOW);
 

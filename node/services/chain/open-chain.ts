@@ -5,6 +5,7 @@ import type { NodeConfig } from '../../config/node-config.ts';
 import { finalityOf } from '../../consensus/finality.ts';
 import { genesisRoot, requireGenesis } from '../../consensus/genesis.ts';
 import type { ChainRules } from '../../consensus/header.ts';
+import type { CoreLimits } from '../../core/limits.ts';
 import { type Core, createCore } from '../../core/node.ts';
 import { type MinerKeys, seatAmong } from '../../core/seat.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../files/read-file.ts';
@@ -76,6 +77,7 @@ export interface ReadOptions {
   nowMs?: number;
   keepBlocks?: number | null;
   fromSnapshot?: boolean;
+  limits?: Partial<CoreLimits>;
   log?: StoreLog;
 }
 
@@ -126,6 +128,7 @@ async function readWindow(raw: RawStore, archive: Archive, options: ReadOptions)
     isResyncing: hasJustJoined || needsResync(loaded, start),
     keepBlocks: options.keepBlocks ?? null,
     fromSnapshot: options.fromSnapshot ?? false,
+    limits: options.limits ?? {},
     rng: createRng(options.randomSeed),
   });
   const { damage, unreadTo, sequence } = loaded;
@@ -178,6 +181,7 @@ export async function openChain(given: OpenChainOptions): Promise<OpenChain> {
       nowMs: Date.now(),
       keepBlocks: config.chain.keepBlocks,
       fromSnapshot: config.chain.start === 'snapshot',
+      limits: { reorgDepth: config.chain.reorgDepth },
       log,
     });
     for (const damage of chain.damage) log.warn({ damage }, 'corrupt record');

@@ -18,6 +18,8 @@ export interface StoredChain {
   blocks: readonly Block[];
   /** The side branch that justifies a block of the main chain, oldest first. */
   sideBlocks?: readonly Block[];
+  /** The headers of a witness that forks too deep to be executed again. */
+  witness?: readonly SignedHeader[];
   /** Height at which this branch holds, or leads to, the final block; it may lie above the last of `blocks`. */
   finalHeight: number;
   /** State of the last of `headers`; null: begin at genesis. */
@@ -30,6 +32,7 @@ export interface Restored {
   start: ChainStart;
   replay: readonly Block[];
   sideBlocks: readonly Block[];
+  witness: readonly SignedHeader[];
 }
 
 /** The genesis block and the state it commits to. */
@@ -61,6 +64,7 @@ export function restoreChain(
       },
       replay: stored?.blocks ?? [],
       sideBlocks: stored?.sideBlocks ?? [],
+      witness: stored?.witness ?? [],
     };
   }
   const at = stored.headers.at(-1) ?? archive!.top().signed;
@@ -79,6 +83,7 @@ export function restoreChain(
     },
     replay: stored.blocks,
     sideBlocks: stored.sideBlocks ?? [],
+    witness: stored.witness ?? [],
   };
 }
 

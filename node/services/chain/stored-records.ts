@@ -29,10 +29,10 @@ export interface Records {
 
 const MAX_HEIGHT = 2 ** 32;
 
-/** The headers above a height. Throws only what the store throws for a folder it cannot use. */
-export async function readHeaders(store: Store, above: number): Promise<Records> {
+/** The headers with `above < height <= upTo`. Throws only what the store throws for a folder it cannot use. */
+export async function readHeaders(store: Store, above: number, upTo = MAX_HEIGHT - 1): Promise<Records> {
   const records: Records = { headers: new Map(), headersAlone: new Set(), bodies: new Map(), damage: [] };
-  const range = heightRange('header', above + 1, MAX_HEIGHT);
+  const range = heightRange('header', above + 1, upTo + 1);
   await readAll(store, { what: 'header', range }, records.damage, (id, value) => {
     const header = decodeStoredHeader(value, id);
     if (header === null) return 'decoding failed';
@@ -48,7 +48,7 @@ export async function readHeaders(store: Store, above: number): Promise<Records>
 export async function readBodies(
   store: Store,
   records: Records,
-  { above, upTo = MAX_HEIGHT - 1 }: { above: number; upTo?: number },
+  { above, upTo = MAX_HEIGHT - 1 }: { above: number; upTo?: number | undefined },
 ): Promise<void> {
   const range = heightRange('block', above + 1, upTo + 1);
   await readAll(store, { what: 'block', range }, records.damage, (id, value) => {

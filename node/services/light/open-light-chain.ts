@@ -21,7 +21,7 @@ export interface OpenLightChain extends OpenChain {
   core: LightCore;
 }
 
-type LightOptions = Pick<ReadOptions, 'rules' | 'beginning' | 'randomSeed' | 'log'> & {
+type LightOptions = Pick<ReadOptions, 'rules' | 'beginning' | 'randomSeed' | 'log' | 'limits'> & {
   accountKey: Uint8Array | null;
 };
 
@@ -45,6 +45,7 @@ export function readLightChain(raw: Store, options: LightOptions): Promise<Omit<
       finalHeight: Math.max(finalHeight, baseHeight, archive.finality.finalHeight(archive.top())),
       accountKey,
       rng: createRng(options.randomSeed),
+      limits: options.limits ?? {},
     });
     const store = createLightStore(raw, { sequence, recent: core.facts });
     return {
@@ -70,6 +71,7 @@ export async function openLightChain(given: OpenChainOptions): Promise<OpenLight
       beginning: beginningOf(document),
       accountKey: account?.publicKey ?? null,
       randomSeed,
+      limits: { reorgDepth: config.chain.reorgDepth },
       log,
     });
     await migrateIndex({ store: chain.store, chain: chain.core.chain, losses: raw.losses, log });

@@ -14,6 +14,7 @@ import type { Patience } from '../../storage/retrying-store.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
 import { EMPTY_EXTENT } from '../chain/archive/records.ts';
 import type { ChainStore } from '../chain/chain-store.ts';
+import { deepForkOperations } from '../chain/deep-fork/records.ts';
 import { createBlockIndex } from '../chain/index/block-index.ts';
 
 /** Facts of a block, on disk; null: absent or damaged, and a full node is asked again. */
@@ -61,10 +62,11 @@ export function createLightStore(
 }
 
 function operationsOf(
-  { blocks, commit }: PersistBatch,
+  batch: PersistBatch,
   { sequence, recent }: { sequence: bigint; recent: (idHex: string) => BlockFacts | undefined },
 ): StoreOp[] {
-  const ops: StoreOp[] = [];
+  const { blocks, commit } = batch;
+  const ops = deepForkOperations(batch);
   for (const { node } of blocks) {
     const facts = recent(node.idHex)!;
     ops.push({

@@ -1,5 +1,6 @@
 /** The single source of warnings for RPC, metrics and the log. They are derived from current state, never stored. */
 
+import { dataFolder } from '../../config/data-folder.ts';
 import { isProven } from '../../core/light/proven-state.ts';
 import type { Logger } from '../../log/logger.ts';
 import { authoritiesOf, isKey } from '../../protocol/authorities.ts';
@@ -10,6 +11,7 @@ import { WattmeshError } from '../../util/errors.ts';
 import { calendarNow } from '../member/metering.ts';
 import type { NodeAccess } from '../node-access.ts';
 import { genesisOf, tipState } from '../node-access.ts';
+import { abandonedReport } from './abandoned.ts';
 import { authorityWarnings } from './authorities.ts';
 import { calendarWarnings } from './calendar.ts';
 import { clockWarnings } from './clock.ts';
@@ -65,6 +67,11 @@ function currentReport(access: NodeAccess, periods: Periods, refused: MeterWarni
   const gateway = metering === undefined ? [] : [...meteringWarnings(metering), ...refused];
   const own = gateway.find(({ meterId }) => meterId === metering?.meterId);
   const overseesCredit = config.roles.includes('regulator') && !config.roles.includes('light');
+  const abandoned = abandonedReport(
+    dataFolder(access.dataDir).abandoned,
+    access.nowMs(),
+    config.roles.includes('regulator'),
+  );
   const warnings = [
     ...clockWarnings(access.clockOffset?.() ?? null),
     ...finalityWarnings(access),
@@ -72,6 +79,7 @@ function currentReport(access: NodeAccess, periods: Periods, refused: MeterWarni
     ...(isProven(state) ? upgradeWarnings(access) : []),
     ...(isProven(state) ? calendarWarnings(genesis, state) : []),
     ...authorityWarnings(access),
+    ...abandoned.warnings,
     ...gateway,
     ...(isProven(state) ? memberWarnings(access, state, own) : []),
     ...(overseesCredit ? memberCreditWarnings(state, config.member) : []),
@@ -82,7 +90,7 @@ function currentReport(access: NodeAccess, periods: Periods, refused: MeterWarni
   ];
   return {
     warnings: warnings.map(({ code, message, remedy }) => ({ code, message, remedy })),
-    notices: [...homeNotices(config, periods), ...priceNotices(config, current)],
+    notices: [...abandoned.notices, ...homeNotices(config, periods), ...priceNotices(config, current)],
   };
 }
 

@@ -6,6 +6,7 @@ import { isMoreToWrite } from '../../host/runtime.ts';
 import { encodeOnce, encodeShared, shareDecoded } from '../../protocol/codec.ts';
 import { Block, type Block as BlockValue } from '../../protocol/types.ts';
 import { BlocksAnswer, MAX_ANSWER_BYTES } from '../../protocol/wire.ts';
+import { stateAfter } from '../../services/chain/rebuild-state.ts';
 import { checkRecords, unreadOf } from '../../services/chain/stored-records.ts';
 import { createRetryingStore, isLackOfSpace, type RetryingStore } from '../../storage/retrying-store.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
@@ -130,6 +131,24 @@ export function crash(machine: Machine, mode: 'prefix' | 'subset' | 'torn' = 'pr
   for (const other of world.machines) updatePeers(other);
 }
 
+/** Starts a node that is down, and connects it. */
+export async function start(machine: Machine): Promise<void> {
+  const { world } = machine;
+  if (machine.core !== null) return;
+  try {
+    await boot(machine);
+  } catch (error) {
+    world.observer.onThrow(machine, 'start', error);
+    return;
+  }
+  for (const other of world.machines) updatePeers(other);
+}
+
+function restart(machine: Machine): Promise<void> {
+  crash(machine);
+  return start(machine);
+}
+
 /** Stops the process (SIGSTOP): what arrives waits. */
 export function pause(machine: Machine): void {
   machine.backlog ??= [];
@@ -207,6 +226,10 @@ export function perform(machine: Machine, effect: Effect): void {
       return;
     case 'request':
       return request(machine, effect);
+    case 'loadState':
+      return loadState(machine, effect);
+    case 'restart':
+      return void later(machine, 0, () => world.pending.push(restart(machine)));
     case 'persist':
       return persist(machine, effect);
     case 'repaired':
@@ -311,6 +334,11 @@ function request(machine: Machine, effect: RequestEffect): void {
       world.network.send(peer, index, bytes?.length ?? 0, () => finish(bytes));
     });
   });
+}
+
+function loadState(machine: Machine, { requestId, height }: Extract<Effect, { type: 'loadState' }>): void {
+  const state = stateAfter(machine.core!.chain, machine.store!.raw, height);
+  respondLater(machine, state, (bytes) => deliver(machine, { type: 'answer', requestId, bytes }));
 }
 
 /** What a node answers to a peer's request. */

@@ -13,7 +13,7 @@ import { assert } from '../../util/errors.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
 import { createScheduler } from '../../util/scheduler.ts';
 import { createSharedExecutions } from './executions.ts';
-import { boot, crash, createMachine, pause, resume, updatePeers } from './machine.ts';
+import { boot, crash, createMachine, pause, resume, start, updatePeers } from './machine.ts';
 import { mine, scheduleMining } from './miner.ts';
 import { createSimNetwork, drawLinks, type LinkConditions, type SimNetwork } from './network.ts';
 import { createTrace } from './trace.ts';
@@ -66,14 +66,13 @@ export interface Simulation {
 
 export async function createSimulation(options: SimulationOptions): Promise<Simulation> {
   const world = createWorld(options);
-  const { machines, network, scheduler } = world;
+  const { machines, network, scheduler, pending } = world;
   for (const [index, node] of options.nodes.entries()) {
     machines.push(createMachine(world, index, options.seed, node));
   }
   for (const machine of machines) await boot(machine);
   for (const machine of machines) updatePeers(machine);
   startTicks(world);
-  const pending: Promise<void>[] = [];
 
   return {
     world,
@@ -103,17 +102,7 @@ export async function createSimulation(options: SimulationOptions): Promise<Simu
         if (done !== undefined) pending.push(done);
       }),
     crash: (node, mode) => crash(machines[node]!, mode),
-    async restart(node) {
-      const machine = machines[node]!;
-      if (machine.core !== null) return;
-      try {
-        await boot(machine);
-      } catch (error) {
-        world.observer.onThrow(machine, 'start', error);
-        return;
-      }
-      for (const other of machines) updatePeers(other);
-    },
+    restart: (node) => start(machines[node]!),
     pause: (node) => pause(machines[node]!),
     resume: (node) => resume(machines[node]!),
     setHashRate(node, hashesPerSecond) {
@@ -183,6 +172,7 @@ function createWorld(options: SimulationOptions): World {
     traffic: options.traffic ?? null,
     trace: createTrace(),
     busy: false,
+    pending: [],
   };
 }
 

@@ -81,6 +81,8 @@ export interface World {
   readonly trace: Trace;
   /** Work of promises is under way that must end before the next event. */
   busy: boolean;
+  /** Starts of nodes and other actions that must end before the next event. */
+  readonly pending: Promise<void>[];
 }
 
 /** One simulated computer: a core, a disk, a clock, timers. */

@@ -96,6 +96,7 @@ export function createCheckers(
       onPersisted(machine, batch) {
         const work = machine.core!.chain.node(toHex(batch.commit.tipId))?.work ?? null;
         watch.synced.set(machine.index, { ...batch.commit, work });
+        if (batch.abandoned !== undefined) ledger.coverage['deep-forks']++;
         if (honest(machine)) checkCommit(watch, machine, batch);
       },
       onPenalty(machine, peer, reason) {

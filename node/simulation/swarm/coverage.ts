@@ -19,6 +19,7 @@ export const SITUATIONS = [
   'admissions',
   'departures',
   'restarts-from-archive',
+  'deep-forks',
   ...MINER_SITUATIONS,
 ] as const;
 export type Coverage = Record<(typeof SITUATIONS)[number], number>;

@@ -145,17 +145,16 @@ describe('a community that was in two parts', () => {
   const kept = readFileSync(new URL('long-branch-1.json', REGRESSIONS), 'utf8');
   const plan = Plan.parse(JSON.parse(kept));
 
-  it('for more blocks than a chain may be reorganised stays so, and says it', async () => {
+  it('for more blocks than a reorganisation in memory covers becomes one again', async () => {
     const [cut] = plan.faults as [Extract<Plan['faults'][number], { kind: 'cut' }>];
     const forMs = 800 * plan.spacingMs;
-    const { violations } = await runPlan({
+    const { violations, coverage } = await runPlan({
       ...plan,
       safetyMs: forMs + 2 * cut.atMs,
       faults: [{ ...cut, forMs }],
     });
-    const details = violations.map(({ detail }) => detail).join('\n');
-    expect(details).toMatch(/safe mode: a branch with more work forks \d+ blocks below the tip/);
-    expect(new Set(violations.map(({ checker }) => checker))).toEqual(new Set(['liveness']));
+    expect(violations).toEqual([]);
+    expect(coverage['deep-forks']).toBeGreaterThan(0);
   });
 });
 

@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { decodeCommit, encodeCommit } from '../../../node/storage/commit.ts';
 import {
+  abandonedKey,
   addressesKey,
   archiveKeys,
   authoredKey,
@@ -116,6 +117,8 @@ function rebuilt(parsed: ParsedKey): Uint8Array {
       return addressesKey();
     case 'index':
       return indexKey(parsed.term, parsed.height);
+    case 'abandoned':
+      return abandonedKey(parsed.height, parsed.id);
     case 'totals':
       return totalsKey(parsed.height, parsed.id);
     case 'milestone':

@@ -207,15 +207,44 @@ it('proves the key of an added miner for an archived block', () => {
   expect(proof).toEqual(proveAuthors(rules.genesis, [nodes[120]!]));
 });
 
-it('reorganises within the window during a stall, and enters safe mode for a fork below it', async () => {
-  const node = await openFull(createMemoryStore());
-  await syncTo(node, 1900, makeLongChain(1900, stalling).peerAt(1900));
+describe('a fork during a stall', () => {
   const near = makeLongChain(1950, (height) => (height > 1200 ? 0 : stalling(height)));
-  await syncTo(node, 1950, near.peerAt(1950));
-  expect(node.core.chain.safeMode()).toBeNull();
-  await syncTo(node, TIP, peerAt(TIP));
-  expect(node.core.chain.tip().idHex).toBe(near.nodes[1950]!.idHex);
-  expect(node.core.chain.safeMode()).toMatch(/forks 17\d\d blocks below the tip/);
+  const records = new Map<string, Uint8Array>();
+  let stalled: Opened;
+
+  it('is followed in memory within the window', async () => {
+    stalled = await openFull(createMemoryStore(records));
+    await syncTo(stalled, 1900, makeLongChain(1900, stalling).peerAt(1900));
+    await syncTo(stalled, 1950, near.peerAt(1950));
+    expect(stalled.core.chain.tip().idHex).toBe(near.nodes[1950]!.idHex);
+    expect(stalled.core.chain.archivedHeight()).toBeGreaterThan(200);
+  });
+
+  it.each([
+    ['full', openFull],
+    ['light', openLight],
+  ] as const)('is followed below the archive by a %s node, after one restart', async (kind, open) => {
+    const store = createMemoryStore(new Map(kind === 'full' ? records : []));
+    if (kind === 'light') await syncTo(await open(store), 1950, serving(stalled));
+    const before = await open(store);
+    expect(before.core.chain.archivedHeight()).toBeGreaterThan(200);
+    expect(await syncTo(before, TIP, serving(peer))).toBe(0);
+    const after = await open(store);
+    expect(after.damage).toEqual([]);
+    await syncTo(after, TIP, serving(peer));
+    const { chain } = (await open(store)).core;
+    expect(nodes.filter(({ height, idHex }) => chain.mainChainAt(height)?.idHex !== idHex)).toEqual([]);
+    expect(chain.final().height).toBe(peer.core.chain.final().height);
+  });
+
+  it('leaves the old branch intact if the node stops between truncating the archive and the commit', async () => {
+    const store = createMemoryStore(new Map(records));
+    await (await openFull(store)).archive.truncate(199);
+    const { core, damage } = await openFull(store);
+    expect(damage).toEqual([]);
+    expect(core.chain.tip().idHex).toBe(near.nodes[1950]!.idHex);
+    expect(core.chain.mainChainAt(250)!.idHex).toBe(near.nodes[250]!.idHex);
+  });
 });
 
 describe('the scrub', () => {

@@ -20,6 +20,7 @@ import {
   readHeight,
   readSegment,
   readSignedHeader,
+  roundDown,
   SEGMENT_LENGTH,
   segmentEnd,
 } from './records.ts';
@@ -35,7 +36,7 @@ export interface ArchiveOrigin {
 export const isUnavailable = (error: unknown): boolean =>
   error instanceof WattmeshError && ['STORE_RECORD_DAMAGED', 'HISTORY_NOT_KEPT'].includes(error.code);
 
-/** `append` and `prune` must not overlap. */
+/** `append`, `truncate` and `prune` must not overlap. */
 export class Archive implements HeaderArchive {
   readonly store: Store;
   readonly finality: Finality;
@@ -101,6 +102,14 @@ export class Archive implements HeaderArchive {
       this.#minerSets = minerSetsOf(this.#origin.genesis, changes);
     this.#extent = extent;
     for (const node of nodes) this.#nodes.set(node.height, markArchived(node, this));
+  }
+
+  /** Makes the next start derive the segments above a height anew. This object goes on serving the old ones. */
+  async truncate(height: number): Promise<void> {
+    if (height >= this.#extent.top) return;
+    const top = roundDown(height);
+    const changes = changesAt(this.finality, this.at(top));
+    await this.store.write(putExtent({ ...this.#extent, top, changes }), { sync: true });
   }
 
   /** Deletes the oldest segment and all headers at its heights. */

@@ -1,12 +1,13 @@
 /** Moves the window of headers in memory forward as blocks are committed. */
 import type { Chain } from '../../../core/chain.ts';
+import type { PersistBatch } from '../../../core/events.ts';
 import type { CommitRecord } from '../../../storage/commit.ts';
 import { isLackOfSpace } from '../../../storage/retrying-store.ts';
 import type { ChainStore } from '../chain-store.ts';
 import type { Archive } from './archive.ts';
 import { roundDown, SEGMENT_LENGTH } from './records.ts';
 
-/** Covers the deepest reorganisation (720) and the reach of a vote below it (720). */
+/** Covers the deepest reorganisation in memory (720) and the reach of a vote below it (720). */
 export const HEADER_WINDOW = 1536;
 /** A pruning node keeps at least this many headers, so that it can serve snapshot sync on a young chain. */
 const MIN_KEPT_HEADERS = 65_536;
@@ -44,17 +45,32 @@ export function withWindow<S extends ChainStore>(
     const limit = pruneLimit(commit, store.prunedHeight());
     for (let i = 0; i < PRUNED_AT_ONCE && archive.extent.floor < limit; i++) await archive.prune();
   }
+  async function persist(batch: PersistBatch): Promise<void> {
+    await store.persist(batch);
+    moved = moved
+      .then(() => move(batch.commit))
+      .catch((error: unknown) => {
+        // The store reports a full disk itself, and the next commit moves the window.
+        if (!isLackOfSpace(error)) throw error;
+      });
+    await moved;
+  }
+  /** The archive is truncated first: if the commit does not follow, the next start derives the same segments again. */
+  async function switchBranch(
+    batch: PersistBatch,
+    forkHeight: number,
+    earlier: Promise<void>,
+  ): Promise<void> {
+    await earlier;
+    await archive.truncate(forkHeight);
+    await store.persist(batch);
+  }
+  let latest = Promise.resolve();
   return {
     ...store,
-    async persist(batch) {
-      await store.persist(batch);
-      moved = moved
-        .then(() => move(batch.commit))
-        .catch((error: unknown) => {
-          // The store reports a full disk itself, and the next commit moves the window.
-          if (!isLackOfSpace(error)) throw error;
-        });
-      await moved;
+    persist(batch) {
+      latest = batch.abandoned ? switchBranch(batch, batch.abandoned.forkHeight, latest) : persist(batch);
+      return latest;
     },
   };
 }

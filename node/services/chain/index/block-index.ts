@@ -2,8 +2,9 @@
  * An inverted index from terms to block heights. Entries of abandoned branches stay, so a height is only a candidate:
  * the reader checks the block that its own branch has there.
  */
-import { MAX_REORG_DEPTH } from '../../../core/block-tree.ts';
+
 import type { PersistBatch } from '../../../core/events.ts';
+import { MAX_REORG_DEPTH } from '../../../core/limits.ts';
 import type { Receipts } from '../../../protocol/receipts.ts';
 import type { Block } from '../../../protocol/types.ts';
 import type { Store, StoreOp } from '../../../storage/interface.ts';

@@ -20,7 +20,8 @@ import { createLightServer } from '../../light/light-server.ts';
 import { readLightChain } from '../../light/open-light-chain.ts';
 import type { Ask } from '../ask-peers.ts';
 import { createCheckpointServer } from '../checkpoint/bundle.ts';
-import { type OpenChain, readChain } from '../open-chain.ts';
+import { type OpenChain, type ReadOptions, readChain } from '../open-chain.ts';
+import { stateAfter } from '../rebuild-state.ts';
 
 export type Opened = Omit<OpenChain, 'document'>;
 
@@ -38,10 +39,13 @@ const beginning = {
 };
 const options = { rules, beginning, randomSeed: 1n };
 
-export const openFull = (store: Store, keepBlocks: number | null = null): Promise<Opened> =>
-  readChain(store, { ...options, miner: null, mining: false, keepBlocks });
-export const openLight = (store: Store): Promise<Opened> =>
-  readLightChain(store, { ...options, accountKey: accountSigner(1).publicKey });
+export const openFull = (
+  store: Store,
+  keepBlocks: number | null = null,
+  more: Partial<ReadOptions> = {},
+): Promise<Opened> => readChain(store, { ...options, miner: null, mining: false, keepBlocks, ...more });
+export const openLight = (store: Store, limits: ReadOptions['limits'] = {}): Promise<Opened> =>
+  readLightChain(store, { ...options, limits, accountKey: accountSigner(1).publicKey });
 
 /** Block 1 adds an eleventh miner, which authors from block 100 on. */
 export const inTurn = (height: number): number => height % (height < 100 ? 10 : 11);
@@ -106,7 +110,10 @@ export function serving({ core, store }: Opened): Ask {
   };
 }
 
-/** Syncs until the tip has this height or the node asks for nothing more. Returns the peak of headers ahead of the tip. */
+/**
+ * Syncs until the tip has this height, the node asks for nothing more, or it wants a restart. Returns the peak of
+ * headers beside the main chain.
+ */
 export async function syncTo({ core, store }: Opened, height: number, ask: Ask): Promise<number> {
   const now = { wallMs: Number.MAX_SAFE_INTEGER, monoMs: 0 };
   const events: CoreEvent[] = [{ type: 'peerUp', peer: 'peer' }];
@@ -114,6 +121,11 @@ export async function syncTo({ core, store }: Opened, height: number, ask: Ask):
   for (let event = events.shift(); event !== undefined; event = events.shift()) {
     for (const effect of core.step(event, now)) {
       if (effect.type === 'penalise') throw new Error(effect.reason);
+      if (effect.type === 'restart') return peak;
+      if (effect.type === 'loadState') {
+        const bytes = await stateAfter(core.chain, store.raw, effect.height);
+        events.push({ type: 'answer', requestId: effect.requestId, bytes });
+      }
       if (effect.type === 'persist') {
         await store.persist(effect.batch);
         events.push({ type: 'persisted', batch: effect.batch.batch });

@@ -1,0 +1,117 @@
+/** Examines peers that may be on a deep fork, one at a time (docs/adr/0039-deep-forks.md). */
+import type { Violation } from '../../market/violation.ts';
+import type { Protocol } from '../../protocol/wire.ts';
+import type { Chain } from '../chain.ts';
+import type { Effect, Now } from '../events.ts';
+import { REQUEST_TIMEOUT_MS } from '../sync.ts';
+
+export type Call =
+  | { type: 'request'; protocol: Protocol; bytes: Uint8Array }
+  | { type: 'loadState'; height: number };
+
+/** A coroutine that yields calls and receives their answers; null: none came. */
+export type Task<T> = Generator<Call, T, Uint8Array | null>;
+
+/** The peer under examination. */
+export interface Source {
+  readonly chain: Chain;
+  readonly peer: string;
+  wallMs(): number;
+  penalise(points: number, broken: Violation): void;
+}
+
+/** `failed`: the peer claimed a better branch and did not deliver it. */
+export type Outcome = 'done' | 'failed';
+
+/** The event in progress. */
+interface Step {
+  readonly now: Now;
+  readonly effects: Effect[];
+}
+
+export interface DeepForks {
+  /** Queues a peer, unless it is backing off. */
+  examine(peer: string): void;
+  peerDown(peer: string): void;
+  onAnswer(requestId: number, bytes: Uint8Array | null): void;
+  /** Continues with a new answer or the next peer. Call it after every event. */
+  resume(step: Step): void;
+}
+
+interface Running {
+  readonly peer: string;
+  readonly task: Task<Outcome>;
+  /** Null: `answer` is ready. */
+  requestId: number | null;
+  answer: Uint8Array | null;
+}
+
+/** The backoff after a failure doubles from one block spacing, at most this often. */
+const MAX_DOUBLINGS = 5;
+
+export function createDeepForks(chain: Chain, start: (source: Source) => Task<Outcome>): DeepForks {
+  const queue = new Set<string>();
+  const backoffs = new Map<string, { failures: number; untilMs: number }>();
+  let running: Running | null = null;
+  /** Negative, so that they differ from the core's other request ids. */
+  let lastRequestId = 0;
+
+  function startNext(step: Step): Running | null {
+    for (const peer of queue) {
+      queue.delete(peer);
+      if (step.now.monoMs < (backoffs.get(peer)?.untilMs ?? 0)) continue;
+      return { peer, task: start(sourceOf(chain, peer, step)), requestId: null, answer: null };
+    }
+    return null;
+  }
+
+  function finish(peer: string, outcome: Outcome, monoMs: number): void {
+    if (outcome === 'done') return void backoffs.delete(peer);
+    const failures = backoffs.get(peer)?.failures ?? 0;
+    const waitMs = chain.rules.genesis.params.spacingMs * 2 ** Math.min(failures, MAX_DOUBLINGS);
+    backoffs.set(peer, { failures: failures + 1, untilMs: monoMs + waitMs });
+  }
+
+  return {
+    examine(peer) {
+      if (running?.peer !== peer) queue.add(peer);
+    },
+    peerDown(peer) {
+      queue.delete(peer);
+      backoffs.delete(peer);
+      if (running?.peer === peer) running = null;
+    },
+    onAnswer(requestId, answer) {
+      if (running?.requestId === requestId) Object.assign(running, { requestId: null, answer });
+    },
+    resume(step) {
+      for (running ??= startNext(step); running?.requestId === null; running ??= startNext(step)) {
+        const next = running.task.next(running.answer);
+        if (next.done) {
+          finish(running.peer, next.value, step.now.monoMs);
+          running = null;
+          continue;
+        }
+        running.requestId = --lastRequestId;
+        step.effects.push(effectOf(next.value, running.peer, running.requestId));
+      }
+    },
+  };
+}
+
+/** `step` is read at each use: the core replaces its fields with every event. */
+function sourceOf(chain: Chain, peer: string, step: Step): Source {
+  return {
+    chain,
+    peer,
+    wallMs: () => step.now.wallMs,
+    penalise(points, { code, message }) {
+      step.effects.push({ type: 'penalise', peer, points, reason: `${code}: ${message}` });
+    },
+  };
+}
+
+function effectOf(call: Call, peer: string, requestId: number): Effect {
+  if (call.type === 'loadState') return { ...call, requestId };
+  return { ...call, requestId, peer, timeoutMs: REQUEST_TIMEOUT_MS };
+}

@@ -1,0 +1,67 @@
+/** The batch that makes an executed deep fork the stored main chain. */
+import type { HeaderNode } from '../../consensus/header-chain.ts';
+import type { StateStore } from '../../protocol/state-store.ts';
+import { type Chain, sideBranch } from '../chain.ts';
+import type { AbandonedBranch, Now } from '../events.ts';
+import type { Machine } from '../machine.ts';
+import type { Mempool } from '../mempool.ts';
+import { witnessRecord } from '../persist.ts';
+import { ownJustified } from './rival.ts';
+
+/** A block and the state after it. */
+export interface Executed {
+  readonly node: HeaderNode;
+  readonly state: StateStore;
+}
+
+/** The blocks from `fork` to `tip` must be on their way to the disk. */
+export function switchBranch(
+  machine: Machine,
+  { fork, tip, restart }: { fork: HeaderNode; tip: HeaderNode; restart: Executed },
+): void {
+  const { chain } = machine;
+  const final = chain.final();
+  const { height, id } = restart.node;
+  // A miner must go on holding every justified block that it has signed on (ADR 14).
+  const justifiesLess = chain.justifiedHeight(tip) < ownJustified(chain);
+  machine.switchBatch = machine.nextBatch++;
+  machine.effects.push({
+    type: 'persist',
+    batch: {
+      batch: machine.switchBatch,
+      blocks: [],
+      snapshots: height === 0 ? [] : [{ height, id, state: restart.state.serialize() }],
+      dropSnapshots: machine.snapshots.above(fork.height).map(({ height, id }) => ({ height, id })),
+      commit: {
+        tipId: tip.id,
+        tipHeight: tip.height,
+        finalHeight: final.height,
+        finalId: final.id,
+        snapshotHeight: height,
+        baseHeight: chain.baseHeight(),
+      },
+      authored: null,
+      forgetAuthored: [],
+      abandoned: abandonedAbove(machine, fork),
+      ...witnessRecord(chain, justifiesLess ? sideBranch(chain, lowestJustifier(chain), fork.height) : []),
+    },
+  });
+}
+
+export function abandonedAbove(
+  { chain, mempool, now }: { chain: Chain; mempool: Mempool; now: Now },
+  fork: HeaderNode,
+): AbandonedBranch {
+  const { height, id } = chain.tip();
+  const pending = mempool.list().map(({ transaction }) => transaction);
+  return { forkHeight: fork.height, tipHeight: height, tipId: id, atMs: now.wallMs, pending };
+}
+
+/** The witness, or else the first main-chain block that justifies as much as the tip. */
+function lowestJustifier(chain: Chain): HeaderNode {
+  if (chain.witness() !== chain.tip()) return chain.witness();
+  const justified = ownJustified(chain);
+  let node = chain.mainChainAt(justified)!;
+  while (chain.justifiedHeight(node) < justified) node = chain.mainChainAt(node.height + 1)!;
+  return node;
+}

@@ -1,0 +1,34 @@
+/** A light node leaves its branch for a deep fork by rewinding to the common block; following does the rest. */
+import { MAX_HEADERS } from '../../protocol/wire.ts';
+import type { Outcome, Source, Task } from '../deep-fork/downloads.ts';
+import { mayWin } from '../deep-fork/rival.ts';
+import { askStatus, search } from '../deep-fork/search.ts';
+import { abandonedAbove } from '../deep-fork/switch.ts';
+import { emit, type LightMachine } from './machine.ts';
+
+export function* rewindToDeepFork(machine: LightMachine, source: Source): Task<Outcome> {
+  const { chain, peer } = source;
+  const claim = yield* askStatus(source);
+  if (claim === null) return 'failed';
+  if (!mayWin(chain, claim)) return 'done';
+  const finding = yield* search(source, { claim, limit: MAX_HEADERS }, ['better']);
+  if (finding === null) return 'failed';
+  const { fork } = finding;
+  const commit = {
+    tipId: fork.id,
+    tipHeight: fork.height,
+    finalHeight: chain.final().height,
+    snapshotHeight: 0,
+  };
+  machine.switchBatch = machine.nextBatch++;
+  emit(machine, { type: 'notify', notice: { type: 'deepFork', peer, forkHeight: fork.height } });
+  emit(machine, {
+    type: 'persist',
+    batch: {
+      batch: machine.switchBatch,
+      ...{ blocks: [], snapshots: [], dropSnapshots: [], commit, authored: null, forgetAuthored: [] },
+      abandoned: abandonedAbove(machine, fork),
+    },
+  });
+  return 'done';
+}

@@ -1,0 +1,73 @@
+/** The batches that a full node writes. */
+import type { HeaderNode } from '../consensus/header-chain.ts';
+import { type Chain, sideBranch } from './chain.ts';
+import type { PersistBatch } from './events.ts';
+import type { Machine } from './machine.ts';
+
+type Snapshot = PersistBatch['snapshots'][number];
+
+interface Content {
+  connected?: readonly HeaderNode[];
+  authored?: PersistBatch['authored'];
+  /** Executed blocks of a deep fork, and their states at snapshot heights. */
+  staged?: Pick<PersistBatch, 'blocks' | 'snapshots'>;
+}
+
+/** Emits a batch that commits the current tip, and returns its number. */
+export function persist(machine: Machine, { connected = [], authored = null, staged }: Content): number {
+  const { chain, snapshots } = machine;
+  const { write, drop, restart, baseHeight } = snapshots.plan(chain, connected);
+  chain.raiseBase(baseHeight);
+  for (const [idHex, { height }] of machine.repairs) if (height <= baseHeight) machine.repairs.delete(idHex);
+  const [tip, final] = [chain.tip(), chain.final()];
+  const batch = machine.nextBatch++;
+  chain.persisting(batch);
+  const blocks = connected.map((node) => ({
+    node,
+    block: chain.block(node.idHex)!,
+    receipts: chain.execution(node).receipts,
+  }));
+  const stateOf = (node: HeaderNode): Snapshot => ({
+    height: node.height,
+    id: node.id,
+    state: chain.execution(node).state.serialize(),
+  });
+  // A staged state is written and deleted at once: only its milestone, if it has one, stays.
+  const transient = staged?.snapshots ?? [];
+  machine.effects.push({
+    type: 'persist',
+    batch: {
+      batch,
+      blocks: staged?.blocks ?? blocks,
+      snapshots: [...write.map(stateOf), ...transient],
+      dropSnapshots: [...drop, ...transient].map(({ height, id }) => ({ height, id })),
+      commit: {
+        tipId: tip.id,
+        tipHeight: tip.height,
+        finalHeight: final.height,
+        finalId: final.id,
+        snapshotHeight: restart.height,
+        baseHeight,
+      },
+      authored,
+      forgetAuthored: machine.producer?.forget(final.height, chain.archivedHeight()) ?? [],
+      ...newDeepWitness(machine),
+    },
+  });
+  return batch;
+}
+
+/** The witness's branch, in the first batch after which a restart could no longer execute it. */
+function newDeepWitness(machine: Machine): Pick<PersistBatch, 'witness'> {
+  const { chain } = machine;
+  const witness = chain.witness();
+  if (witness === chain.tip() || witness === machine.storedWitness) return {};
+  const side = sideBranch(chain, witness);
+  if (side[0]!.height > chain.lowestFork()) return {};
+  machine.storedWitness = witness;
+  return witnessRecord(chain, side);
+}
+
+export function witnessRecord(chain: Chain, side: readonly HeaderNode[]): Pick<PersistBatch, 'witness'> {
+  return side.length === 0 ? {} : { witness: side.map((node) => ({ node, block: chain.block(node.idHex) })) };
+}

@@ -1,0 +1,47 @@
+/** Runs the start, the restarts and the stop of a node one after the other. */
+import type { Assembly } from './assembly.ts';
+
+export interface Restarts {
+  /** Returns the RPC URL. */
+  start(): Promise<string>;
+  restart(): void;
+  stop(): Promise<void>;
+}
+
+export function createRestarts(
+  assembly: () => Assembly,
+  assemble: (parts: Assembly) => Promise<string>,
+): Restarts {
+  let isStopped = false;
+  let latest: Promise<unknown> = Promise.resolve();
+  async function startAgain(): Promise<void> {
+    const { log, unwind, options } = assembly();
+    log.warn({ event: 'switch' }, 'switched to the better branch: restarting on it');
+    await unwind();
+    try {
+      if (!isStopped) await assemble(assembly());
+    } catch (error) {
+      log.fatal({ err: error }, 'the node cannot start');
+      await unwind();
+      options.onFatal(error);
+    }
+  }
+  return {
+    start(): Promise<string> {
+      const started = assemble(assembly());
+      // The caller handles a failure.
+      latest = started.catch(() => {
+        isStopped = true;
+      });
+      return started;
+    },
+    restart(): void {
+      latest = latest.then(startAgain);
+    },
+    async stop(): Promise<void> {
+      isStopped = true;
+      await latest;
+      await assembly().unwind();
+    },
+  };
+}
