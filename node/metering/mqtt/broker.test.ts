@@ -157,19 +157,23 @@ describe('the embedded broker', () => {
     });
   });
 
-  it('lets a meter hear what concerns it, a reader everything', async () => {
+  it('grants every subscription, but delivers to a meter only its own topics and to a reader all', async () => {
     await withBroker(async ({ join, broker }) => {
-      const meter = await join('m1');
-      const granted = async (client: MqttClient, topic: string) =>
-        (await client.subscribeAsync(topic, { qos: 1 }).catch(() => [{ qos: 128 }]))[0]?.qos;
-      expect(await granted(meter, 'energy/meters/m1/stored')).toBeLessThan(128);
-      for (const topic of ['#', 'energy/meters/m2', 'energy/meters/+', 'energy/meters/m11/stored']) {
-        expect(await granted(meter, topic), topic).toBe(128);
-      }
       broker.publish('wattmesh/p-0001/figures', '{"power":5}', { retain: true });
+      const meter = await join('m1');
+      const delivered: string[] = [];
+      meter.on('message', (topic) => delivered.push(topic));
+      for (const topic of ['#', 'energy/meters/m2', 'energy/meters/+', 'energy/meters/m11/stored']) {
+        expect(await meter.subscribeAsync(topic, { qos: 1 })).toMatchObject([{ qos: 1 }]);
+      }
+      await (await join('m2')).publishAsync('energy/meters/m2', payloadOf(1, 'm2'), { qos: 1 });
+      broker.publish('energy/meters/m11/stored', '{}');
+      broker.publish('energy/meters/m1/stored', '{}');
+      await until(() => delivered.length > 0);
+      expect(delivered).toEqual(['energy/meters/m1/stored']);
       const reader = await join('reader');
       const heard = new Promise((resolve) => reader.once('message', (topic) => resolve(topic)));
-      expect(await granted(reader, '#')).toBeLessThan(128);
+      await reader.subscribeAsync('#');
       expect(await heard).toBe('wattmesh/p-0001/figures');
     });
   });

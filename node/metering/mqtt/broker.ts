@@ -53,6 +53,8 @@ export interface BrokerOptions {
 const MAX_CLIENTS = 256;
 /** Bytes of a packet that has not arrived whole. */
 const MAX_PACKET_BYTES = 16_384;
+/** The same for a device that has logged in: Zigbee2MQTT publishes its whole device list in one message. */
+const MAX_DEVICE_PACKET_BYTES = 16 * 1024 * 1024;
 /** The library gives whatever it acknowledges to those who subscribed: here nobody does. */
 const UNREAD = '$wattmesh/unread';
 const NO_MQTT_5 =
@@ -64,12 +66,12 @@ function refusal(message: string, returnCode: number): AuthenticateError {
   return Object.assign(new Error(message), { returnCode }) as AuthenticateError;
 }
 
-/** Ends connections whose packets are larger than any that we read: the parser would collect them in memory. */
-function limitPackets(socket: Socket, client: Client, onOversized: () => void): void {
+/** Ends a connection whose packet exceeds the limit, because the parser would collect it in memory. */
+function limitPackets(socket: Socket, client: Client, maxBytes: () => number, onOversized: () => void): void {
   const read = socket.read.bind(socket);
   const { _parser } = client as unknown as { _parser: { _list: { length: number } } };
   socket.read = (size?: number) => {
-    if (_parser._list.length > MAX_PACKET_BYTES) {
+    if (_parser._list.length > maxBytes()) {
       if (!socket.destroyed) onOversized();
       socket.destroy();
       return null;
@@ -97,6 +99,8 @@ function listen(server: Server, { host, port }: BrokerOptions): Promise<number> 
 interface Users {
   authenticate: Aedes['authenticate'];
   userOf(client: Client): string | null;
+  /** Whether the client is logged in as a meter with a third-party payload. */
+  isDevice(client: Client): boolean;
 }
 
 function createUsers(options: BrokerOptions, stats: BrokerStats): Users {
@@ -106,6 +110,8 @@ function createUsers(options: BrokerOptions, stats: BrokerStats): Users {
   const users = new WeakMap<Client, string>();
   return {
     userOf: (client) => users.get(client) ?? null,
+    isDevice: (client) =>
+      options.meters.some(({ map, meterId }) => map !== 'wattmesh' && meterId === users.get(client)),
     authenticate(client, username, password, done) {
       const isKnown = username !== undefined && (names.has(username) || isAlias(username));
       if (!isKnown || !isPassword(password ?? new Uint8Array(0), brokerPassword(options.secret, username))) {
@@ -119,10 +125,17 @@ function createUsers(options: BrokerOptions, stats: BrokerStats): Users {
   };
 }
 
-/** Topics below a meter's own: what it is told by the gateway. */
-function isOwnBranch(user: string, filter: string): boolean {
+/** A meter receives only its own topic and those below it. */
+function mayReceive(user: string | null, topic: string): boolean {
+  if (user === null) return false;
   const own = readingTopic(user);
-  return filter === own || filter.startsWith(`${own}/`);
+  return user === READER || topic === own || topic.startsWith(`${own}/`);
+}
+
+/** Zigbee2MQTT has one connection for all its devices, and logs in as the first of them. */
+function mayPublish(user: string | null, owner: MeterSource, meters: readonly MeterSource[]): boolean {
+  const isBridged = ({ map, isFeeder }: MeterSource) => map === 'zigbee2mqtt' && !isFeeder;
+  return owner.meterId === user || (isBridged(owner) && meters.find(isBridged)?.meterId === user);
 }
 
 /** A reading on the wrong topic must not be acknowledged, or the meter would drop it from its queue. */
@@ -130,12 +143,9 @@ function isReading(payload: string | Buffer): boolean {
   return payload.includes('"meterId"') && payload.includes('"importWh"');
 }
 
-function createAedes(options: BrokerOptions, stats: BrokerStats): Aedes {
+function createAedes(options: BrokerOptions, stats: BrokerStats, users: Users): Aedes {
   const { receive, log, meterOf, maxClients = MAX_CLIENTS } = options;
-  const { authenticate, userOf } = createUsers(options, stats);
-  const devices = new Set(
-    options.meters.flatMap(({ map, meterId }) => (map === 'wattmesh' ? [] : [meterId])),
-  );
+  const { authenticate, userOf, isDevice } = users;
   return new Aedes({
     heartbeatInterval: 60_000,
     connectTimeout: 10_000,
@@ -148,12 +158,8 @@ function createAedes(options: BrokerOptions, stats: BrokerStats): Aedes {
       done(null, true);
     },
     authenticate,
-    authorizeSubscribe(client, subscription, done) {
-      const user = userOf(client);
-      const allowed = user === READER || (user !== null && isOwnBranch(user, subscription.topic));
-      // Null: the broker answers that it refuses this subscription (MQTT 3.1.1, 3.9.3).
-      done(null, allowed ? subscription : null);
-    },
+    // Every subscription is granted and deliveries are filtered: AMS readers and Zigbee2MQTT give up after a refusal.
+    authorizeForward: (client, packet) => (mayReceive(userOf(client), packet.topic) ? packet : null),
     authorizePublish(client, packet, done) {
       if (client === null) return done(null);
       const user = userOf(client);
@@ -162,14 +168,14 @@ function createAedes(options: BrokerOptions, stats: BrokerStats): Aedes {
         options.onHome?.(user, Buffer.from(packet.payload));
         return done(null);
       }
-      const owner = meterOf(packet.topic)?.meterId;
-      if (owner === undefined && user !== null && (devices.has(user) || !isReading(packet.payload))) {
+      const owner = meterOf(packet.topic);
+      if (owner === null && user !== null && (isDevice(client) || !isReading(packet.payload))) {
         // Birth, status and discovery messages are discarded: MQTT 3.1.1 can refuse one only by disconnecting.
         packet.topic = UNREAD;
         packet.retain = false;
         return done(null);
       }
-      if (user === null || owner !== user) {
+      if (owner === null || !mayPublish(user, owner, options.meters)) {
         stats.forbidden += 1;
         log.warn({ client: client.id, topic: packet.topic.slice(0, 100) }, 'topic belongs to another client');
         return done(refusal('not authorised for this topic', NOT_AUTHORISED));
@@ -187,7 +193,8 @@ function createAedes(options: BrokerOptions, stats: BrokerStats): Aedes {
 /** Fails with METER_BROKER_PORT. */
 export async function startBroker(options: BrokerOptions): Promise<Broker> {
   const stats: BrokerStats = { connected: 0, refusedLogins: 0, forbidden: 0, oversized: 0 };
-  const aedes = createAedes(options, stats);
+  const users = createUsers(options, stats);
+  const aedes = createAedes(options, stats, users);
   await aedes.listen();
   const onClientError = (client: Client, error: Error) =>
     options.log.info({ client: client.id, err: error.message }, 'MQTT client disconnected');
@@ -200,8 +207,11 @@ export async function startBroker(options: BrokerOptions): Promise<Broker> {
       sockets.delete(socket);
       stats.connected = sockets.size;
     });
-    limitPackets(socket, aedes.handle(socket), () => {
+    const client = aedes.handle(socket);
+    const maxBytes = () => (users.isDevice(client) ? MAX_DEVICE_PACKET_BYTES : MAX_PACKET_BYTES);
+    limitPackets(socket, client, maxBytes, () => {
       stats.oversized += 1;
+      options.log.warn({ client: client.id, maxBytes: maxBytes() }, 'MQTT packet too large: disconnecting');
     });
   });
   let port: number;
