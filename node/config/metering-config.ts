@@ -56,6 +56,8 @@ const Mapping = z
     { message: 'each topic and path may be mapped only once' },
   );
 
+const WITH_INPUTS = ['tasmota', 'shelly-gen1', 'shelly-gen2', 'zigbee2mqtt'];
+
 /** A meter that the node reads by MQTT. */
 export const MeterConfig = z
   .strictObject({
@@ -82,6 +84,19 @@ export const MeterConfig = z
     }),
     mapping: Mapping.nullable().default(null).meta({
       description: 'Topic, JSON path and unit of each value; replaces the built-in mapping of payload.',
+    }),
+    inputs: z
+      .array(z.int().min(0).max(7))
+      .min(1)
+      .refine((inputs) => new Set(inputs).size === inputs.length, { message: 'list each input once' })
+      .optional()
+      .meta({
+        description:
+          'Inputs (clamps) that measure the grid connection, from 0; absent: all phases of a three-phase meter, otherwise input 0.',
+      }),
+    netPhases: z.boolean().optional().meta({
+      description:
+        'Whether import on one phase cancels export on another; false if the utility meter counts each phase separately. Absent: true for devices that count per phase.',
     }),
     timeZone: z
       .string()
@@ -115,6 +130,18 @@ export const MeterConfig = z
   .refine(({ payload, mapping }) => payload !== 'custom' || mapping !== null, {
     path: ['mapping'],
     message: 'the custom payload needs a mapping',
+  })
+  .refine(
+    ({ payload, mapping, inputs }) =>
+      inputs === undefined || (mapping === null && WITH_INPUTS.includes(payload)),
+    {
+      path: ['inputs'],
+      message: `only these payloads have inputs, and no mapping: ${WITH_INPUTS.join(', ')}`,
+    },
+  )
+  .refine(({ payload, mapping, netPhases }) => !netPhases || payload !== 'wattmesh' || mapping !== null, {
+    path: ['netPhases'],
+    message: 'the native payload must carry netted registers; remove netPhases',
   });
 export type MeterConfig = z.infer<typeof MeterConfig>;
 

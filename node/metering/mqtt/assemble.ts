@@ -1,8 +1,10 @@
 /** Builds a reading from a message and from what is stored of its meter. */
 import { crc32 } from 'node:zlib';
 import type { Limits } from './counter.ts';
+import { hasThirdInput, isCounted, sumsPhases, withoutParts } from './inputs.ts';
 import { isPower, type Sample, type Telemetry } from './mappings.ts';
 import type { MeterSource } from './meter-source.ts';
+import { netMessage, nettedRegisters, openNetting, passMessage } from './phase-netting.ts';
 import {
   isSameReading,
   MAX_POWER_W,
@@ -15,8 +17,10 @@ import type { ReadingStore } from './reading-store.ts';
 import type { Tracking } from './records.ts';
 import {
   type CounterEvent,
+  type Observation,
   openRegisters,
   type RegisterState,
+  type RegisterUpdate,
   shownRegisters,
   updateRegisters,
 } from './registers.ts';
@@ -99,18 +103,23 @@ function translate(
   return { importWh: register('import'), exportWh: register('export') };
 }
 
+/** The samples of one message that count, before the meter's stored state is known. */
+function countedOf(meter: MeterSource, samples: readonly Sample[]): Sample[] {
+  const choice = { inputs: meter.inputs ?? undefined, isThreePhase: hasThirdInput(samples) };
+  return samples.filter((sample) => isCounted(sample, choice));
+}
+
 /** Remembers each power, because some devices send them in separate messages; returns the net sum, W. */
 function createPowers() {
   const meters = new Map<string, Map<string, Sample>>();
-  return (meterId: string, samples: readonly Sample[]): number => {
-    const powers = meters.get(meterId) ?? new Map<string, Sample>();
-    meters.set(meterId, powers);
+  return (meter: MeterSource, samples: readonly Sample[], isKnown: (channel: string) => boolean): number => {
+    const powers = meters.get(meter.meterId) ?? new Map<string, Sample>();
+    meters.set(meter.meterId, powers);
     for (const sample of samples.filter(isPower)) powers.set(sample.channel, sample);
-    const known = [...powers.values()];
-    const isThreePhase = known.some(({ input }) => input === 2);
-    const sumW = known
-      .filter(({ input }) => input === 0 || isThreePhase)
-      .reduce((sum, { quantity, value }) => sum + (quantity === 'power' ? value : -value), 0);
+    const sumW = countedOf(meter, withoutParts([...powers.values()], isKnown)).reduce(
+      (sum, { quantity, value }) => sum + (quantity === 'power' ? value : -value),
+      0,
+    );
     return Math.max(-MAX_POWER_W, Math.min(MAX_POWER_W, sumW));
   };
 }
@@ -118,16 +127,71 @@ function createPowers() {
 const isInRange = ({ importWh, exportWh }: Registers) =>
   [importWh, exportWh].every((wh) => Number.isSafeInteger(wh) && wh >= 0);
 
+/** Counts a message; `registers` are those of its reading, with the phases netted where that applies. */
+function countMessage(
+  meter: MeterSource,
+  { before, head }: { before: RegisterState; head: StoredReading | null },
+  observation: Observation,
+  limits: Limits,
+): RegisterUpdate & { registers: Registers } {
+  const inputs = meter.inputs ?? undefined;
+  const update = updateRegisters(
+    inputs === before.inputs ? before : { ...before, inputs },
+    observation,
+    limits,
+  );
+  const { state, skipped, event } = update;
+  const isNetted = meter.netPhases ?? sumsPhases(observation.samples, state);
+  if (skipped !== null || (!isNetted && state.netting === undefined)) {
+    // Import derived from a gross register dips while only the export register is up to date.
+    const leastImportWh = state.hasGross && event !== 'corrected' ? (head?.importWh ?? 0) : 0;
+    const registers = { importWh: Math.max(state.importWh, leastImportWh), exportWh: state.exportWh };
+    return { state, skipped, event, registers };
+  }
+  const channelsOf = (samples: readonly (Sample | null)[]) =>
+    samples.flatMap((sample) => (sample && isCounted(sample, state) ? [sample.channel] : []));
+  const { receivedMs, clockMs } = observation;
+  const { importWh, exportWh } = state;
+  const message = { importWh, exportWh, receivedMs, clockMs, channels: channelsOf(observation.samples) };
+  // Netting begins at the newest stored reading, so the registers of a running meter do not jump.
+  const start = head === null ? message : { ...head, clockMs: null };
+  const known = state.netting ?? openNetting(start, channelsOf(Object.values(state.newest ?? {})));
+  const netting = isNetted ? netMessage(known, message, limits) : passMessage(known, message);
+  return { state: { ...state, netting }, skipped, event, registers: nettedRegisters(netting) };
+}
+
+/** Below this, negative power is export rather than a sensor's noise. */
+const EXPORTING_W = -50;
+
+function unmeteredExportOf(
+  known: Tracking | null,
+  state: RegisterState,
+  powerW: number,
+  receivedMs: number,
+): Pick<Tracking, 'unmeteredExport'> {
+  const before = known?.unmeteredExport;
+  if (before === undefined && powerW > EXPORTING_W) return {};
+  const newest = Object.values(state.newest ?? {});
+  if (newest.some((sample) => sample?.quantity === 'export')) return {};
+  // Null is a counter whose newest value is in doubt; it may be the export register.
+  if (powerW > EXPORTING_W || newest.includes(null)) return before ? { unmeteredExport: before } : {};
+  return { unmeteredExport: { readings: (before?.readings ?? 0) + 1, lastMs: receivedMs } };
+}
+
 export function createAssembler(store: Pick<ReadingStore, 'head' | 'tracking'>) {
   const netPowerW = createPowers();
   return (meter: MeterSource, telemetry: Telemetry, delivery: Delivery): Assembled => {
     const { meterId } = meter;
     const { sequence, atMs, pvW } = telemetry.figures;
     const { receivedMs, isSigned } = delivery;
-    const powerW = netPowerW(meterId, telemetry.samples);
-    const samples = telemetry.samples.filter((sample) => !isPower(sample));
+    const known = store.tracking(meterId);
+    const { format, offsets } = settingsOf(meter);
+    const hasCounter = (channel: string) => known?.format === format && channel in known.state.counters;
+    const used = withoutParts(telemetry.samples, hasCounter);
+    const powerW = netPowerW(meter, used, hasCounter);
+    const samples = used.filter((sample) => !isPower(sample));
     if (samples.length === 0) return { result: 'ignored' };
-    const shown = shownRegisters(samples);
+    const shown = shownRegisters(countedOf(meter, samples));
     const opening = {
       importWh: shown.importWh + meter.importOffsetWh,
       exportWh: shown.exportWh + meter.exportOffsetWh,
@@ -148,8 +212,7 @@ export function createAssembler(store: Pick<ReadingStore, 'head' | 'tracking'>) 
       return sequence === null ? inArrivalOrder(reading, head, receivedMs) : reading;
     };
     if (isSigned) return { result: build(translate(meter, telemetry, head, null)) };
-    const known = store.tracking(meterId);
-    // Before the first reading, only a second input can have a counter.
+    // Before the first reading, only an input that does not count can have a counter.
     const before =
       head === null
         ? { ...openRegisters(opening), counters: known?.state.counters ?? {} }
@@ -159,13 +222,12 @@ export function createAssembler(store: Pick<ReadingStore, 'head' | 'tracking'>) 
     }
     const isRedelivery = delivery.isRedelivery && sequence === null;
     const observation = { samples, receivedMs, clockMs: telemetry.clockMs, isRedelivery };
-    const { state, skipped, event } = updateRegisters(before, observation, delivery.limits);
-    // Import derived from a gross register dips while only the export register is up to date.
-    const leastImportWh = state.hasGross && event !== 'corrected' ? (head?.importWh ?? 0) : 0;
-    const result =
-      skipped ?? build({ importWh: Math.max(state.importWh, leastImportWh), exportWh: state.exportWh });
+    const counted = countMessage(meter, { before, head }, observation, delivery.limits);
+    const { state, event } = counted;
+    const result = counted.skipped ?? build(counted.registers);
     const newest = typeof result === 'string' ? head : result;
-    const { format, offsets } = settingsOf(meter);
-    return { result, event, tracking: { format, offsets, sequence: newest?.sequence ?? -1, state } };
+    const unmetered = unmeteredExportOf(known, state, powerW, receivedMs);
+    const tracking = { format, offsets, sequence: newest?.sequence ?? -1, state, ...unmetered };
+    return { result, event, tracking };
   };
 }

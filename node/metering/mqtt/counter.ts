@@ -59,7 +59,9 @@ const RETURN_WITHIN_RISES = 10;
 /** A 0 often means "not read yet", so a rise from 0 gets a fraction of the power limit, for a bounded time. */
 const FROM_ZERO = { powerShare: 1 / 4, maxMs: 4 * HOUR_MS };
 
-function elapsedMs(from: Point, to: Point): number {
+export type Instant = Omit<Point, 'valueWh'>;
+
+export function elapsedMs(from: Instant, to: Instant): number {
   const byDevice = from.clockMs === null || to.clockMs === null ? 0 : to.clockMs - from.clockMs;
   return Math.max(0, to.receivedMs - from.receivedMs, byDevice > MAX_CLOCK_STEP_MS ? 0 : byDevice);
 }

@@ -28,9 +28,17 @@ export interface Field {
   readonly otherPaths?: readonly JsonPath[];
   /** Names the counter when several topics carry the same one; default: topic and path. */
   readonly channel?: string;
-  /** Inputs 1 and 2 count once input 2 is seen. On a two-input device, input 1 is another circuit, not a phase. */
+  /** The device's measuring input, from 0; see `isCounted`. */
   readonly input?: number;
+  readonly wiring?: Wiring;
+  /** Paths of totals on the same topic that include this value; it is unused once the device has sent one. */
+  readonly partOf?: readonly string[];
+  /** An unsigned power is negative while this path has this value. */
+  readonly negativeIf?: readonly [path: string, value: string];
 }
+
+/** `circuit`: the inputs are independent. `phases`: each phase counts its own import and export. */
+export type Wiring = 'circuit' | 'phases';
 
 export interface Mapping {
   readonly fields: readonly Field[];
@@ -40,6 +48,10 @@ export interface Mapping {
   readonly filters?: readonly string[];
   /** Default device name; otherwise the meter id. */
   readonly device?: string;
+  /** Any of these paths marks a device that counts three phases separately. */
+  readonly phasePaths?: readonly string[];
+  /** Lists hold one value per input: three are phases, any other number are circuits. */
+  readonly listsInputs?: boolean;
 }
 
 type Row = readonly [Field['quantity'], Field['unit'], path: string, ...otherPaths: string[]];
@@ -60,10 +72,10 @@ function shellyEmeter(input: number): Field[] {
 }
 
 /** A component appears both on its status topic and in RPC notifications. */
-function shellyComponent(type: string, input: number, rows: readonly Row[]): Field[] {
+function shellyComponent(type: string, input: number, rows: readonly Row[], wiring?: Wiring): Field[] {
   const name = `${type}:${input}`;
   return rows.flatMap(([quantity, unit, path]) => {
-    const common = { quantity, unit, input, channel: `${name}.${path}` };
+    const common = { quantity, unit, input, channel: `${name}.${path}`, ...(wiring && { wiring }) };
     return [
       { ...common, topic: `{device}/status/${name}`, path },
       { ...common, topic: '{device}/events/rpc', path: `params.${name}.${path}` },
@@ -77,9 +89,37 @@ const SHELLY_RELAY: readonly Row[] = [
   ['power', 'W', 'apower'],
 ];
 
+const ZIGBEE = 'zigbee2mqtt/{device}';
+
+/** Clamps A to C of a meter without totals, such as the PJ-1203A. */
+function zigbeeClamp(letter: string, input: number): Field[] {
+  const common = { topic: ZIGBEE, input, wiring: 'circuit', partOf: ['energy'] } as const;
+  return [
+    { ...common, quantity: 'import', unit: 'kWh', path: `energy_${letter}` },
+    { ...common, quantity: 'export', unit: 'kWh', path: `energy_produced_${letter}` },
+    {
+      ...common,
+      quantity: 'power',
+      unit: 'W',
+      path: `power_${letter}`,
+      partOf: ['energy', 'power'],
+      negativeIf: [`energy_flow_${letter}`, 'producing'],
+    },
+  ];
+}
+
+function zigbeePhase(letter: string): Field[] {
+  const common = { topic: ZIGBEE, unit: 'kWh', wiring: 'phases' } as const;
+  return [
+    { ...common, quantity: 'import', path: `energy_phase_${letter}`, partOf: ['energy'] },
+    { ...common, quantity: 'export', path: `produced_energy_phase_${letter}`, partOf: ['produced_energy'] },
+  ];
+}
+
 export const DEVICES: Readonly<Record<Exclude<PayloadMap, 'wattmesh' | 'custom'>, Mapping>> = {
   tasmota: {
     timePath: 'Time',
+    listsInputs: true,
     // The script of an SML reading head chooses the name of its object. Beside `ImportActive`, `Total` may include export.
     fields: onTopic('tele/{device}/SENSOR', [
       ['import', 'kWh', '*.ImportActive', 'ENERGY.Total', '*.Total_in', '*.total_in', '*.E_in'],
@@ -93,16 +133,26 @@ export const DEVICES: Readonly<Record<Exclude<PayloadMap, 'wattmesh' | 'custom'>
     filters: ['{device}/events/rpc', '{device}/status/+'],
     fields: [
       ...shellyComponent('em', 0, [['power', 'W', 'total_act_power']]),
-      ...shellyComponent('emdata', 0, [
-        ['import', 'Wh', 'total_act'],
-        ['export', 'Wh', 'total_act_ret'],
-      ]),
+      ...shellyComponent(
+        'emdata',
+        0,
+        [
+          ['import', 'Wh', 'total_act'],
+          ['export', 'Wh', 'total_act_ret'],
+        ],
+        'phases',
+      ),
       ...INPUTS.flatMap((input) => [
-        ...shellyComponent('em1', input, [['power', 'W', 'act_power']]),
-        ...shellyComponent('em1data', input, [
-          ['import', 'Wh', 'total_act_energy'],
-          ['export', 'Wh', 'total_act_ret_energy'],
-        ]),
+        ...shellyComponent('em1', input, [['power', 'W', 'act_power']], 'circuit'),
+        ...shellyComponent(
+          'em1data',
+          input,
+          [
+            ['import', 'Wh', 'total_act_energy'],
+            ['export', 'Wh', 'total_act_ret_energy'],
+          ],
+          'circuit',
+        ),
       ]),
       ...shellyComponent('pm1', 0, SHELLY_RELAY),
       ...shellyComponent('switch', 0, SHELLY_RELAY),
@@ -121,15 +171,21 @@ export const DEVICES: Readonly<Record<Exclude<PayloadMap, 'wattmesh' | 'custom'>
     ]),
   },
   zigbee2mqtt: {
-    fields: onTopic('zigbee2mqtt/{device}', [
-      ['import', 'kWh', 'energy'],
-      ['export', 'kWh', 'produced_energy', 'energy_produced'],
-      ['power', 'W', 'power'],
-    ]),
+    phasePaths: ['energy_c', 'power_c', 'energy_phase_c', 'power_phase_c'],
+    fields: [
+      ...onTopic(ZIGBEE, [
+        ['import', 'kWh', 'energy', 'current_summ_delivered'],
+        ['export', 'kWh', 'produced_energy', 'energy_produced', 'reverse_energy', 'current_summ_received'],
+        ['power', 'W', 'power'],
+      ]),
+      ...['a', 'b', 'c'].flatMap(zigbeeClamp),
+      ...['a', 'b', 'c'].flatMap(zigbeePhase),
+    ],
   },
   esphome: {
     fields: [
       { quantity: 'import', topic: '{device}/sensor/total_energy/state', path: '', unit: 'kWh' },
+      { quantity: 'export', topic: '{device}/sensor/total_exported_energy/state', path: '', unit: 'kWh' },
       { quantity: 'power', topic: '{device}/sensor/power/state', path: '', unit: 'W' },
     ],
   },

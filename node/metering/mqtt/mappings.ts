@@ -1,7 +1,7 @@
 /** Applies a mapping to an MQTT message. */
 import { scaledFloor, scaledRound } from './decimal.ts';
 import { NO_TIME, readDeviceTime } from './device-time.ts';
-import { DEVICES, type Field, type JsonPath, type Mapping, type PayloadMap } from './devices.ts';
+import { DEVICES, type Field, type JsonPath, type Mapping, type PayloadMap, type Wiring } from './devices.ts';
 import { type Figures, NO_FIGURES, parseJson, readPayload } from './payload.ts';
 import { MAX_POWER_W, type Refusal, readingTopic } from './reading.ts';
 
@@ -15,6 +15,8 @@ export interface MeterFormat {
   readonly mapping?: readonly Field[] | null;
   /** IANA zone of timestamps without an offset; otherwise the time of arrival counts. */
   readonly timeZone?: string | null;
+  /** The inputs that measure the connection; null: see `isCounted`. */
+  readonly inputs?: readonly number[] | null | undefined;
 }
 
 /** The value of one counter (Wh) or power (W) in a message. */
@@ -23,6 +25,9 @@ export interface Sample {
   readonly quantity: Field['quantity'];
   readonly input: number;
   readonly value: number;
+  readonly wiring?: Wiring;
+  /** Channels of totals that include this value. */
+  readonly partOf?: readonly string[];
 }
 
 export interface Telemetry {
@@ -69,22 +74,59 @@ function readNumber(given: unknown, field: Field): number | Refusal {
   const value = (isPower(field) ? scaledRound : scaledFloor)(given, DECIMAL_SHIFT[field.unit]);
   if (value === null) return Number(given) ? 'out-of-range' : 'malformed';
   if (isPower(field)) return Math.abs(value) > MAX_POWER_W ? 'out-of-range' : value;
-  return value < 0 ? 'negative' : value;
+  // An import register below 0 may be a net total, which `readMessage` decides.
+  return value < 0 && field.quantity !== 'import' ? 'negative' : value;
 }
 
-function readField(json: unknown, field: Field): Sample[] | Refusal {
-  const { quantity, topic, path, otherPaths = [], input = 0, channel = `${topic} ${path}` } = field;
+function findValue(json: unknown, { path, otherPaths = [] }: Field): unknown {
+  return [path, ...otherPaths].map((at) => valueAt(json, keysOf(at))).find((at) => at !== undefined);
+}
+
+/** What one message reveals about the device's inputs; a field's own `wiring` takes precedence. */
+function wiringOf(json: unknown, mapping: Mapping, format: MeterFormat): Wiring | undefined {
+  if (mapping.phasePaths?.some((path) => valueAt(json, keysOf(path)) !== undefined)) return 'phases';
+  if (!mapping.listsInputs) return undefined;
+  const lists = mapping.fields.flatMap((field) => {
+    const found = findValue(json, field);
+    return Array.isArray(found) ? [{ quantity: field.quantity, values: found }] : [];
+  });
+  // Inputs can be told apart only if import is listed, too.
+  const imports = lists.find(({ quantity }) => quantity === 'import');
+  if (imports !== undefined && (imports.values.length !== 3 || format.inputs)) return 'circuit';
+  const isPolyphase = lists.some(({ values }) => values.length === 3 && values.filter(Number).length > 1);
+  return isPolyphase ? 'phases' : undefined;
+}
+
+function readField(json: unknown, field: Field, deviceWiring: Wiring | undefined): Sample[] | Refusal {
+  const { quantity, topic, path, input = 0, channel = `${topic} ${path}`, negativeIf } = field;
   if (path.length > 0 && (typeof json !== 'object' || json === null)) return 'malformed';
   if (Array.isArray(json) && !/^(?:\d+|\*)$/.test(keysOf(path)[0] ?? '*')) return 'malformed';
-  const found = [path, ...otherPaths].map((at) => valueAt(json, keysOf(at))).find((at) => at !== undefined);
+  const found = findValue(json, field);
+  const wiring = field.wiring ?? deviceWiring;
   const samples: Sample[] = [];
-  for (const [phase, given] of (Array.isArray(found) ? found : [found]).entries()) {
+  for (const [index, given] of (Array.isArray(found) ? found : [found]).entries()) {
     if (given === undefined || given === null) continue;
     const value = readNumber(given, field);
+    // A part may be unused, so it must not cost the message its totals.
+    if (field.partOf && (typeof value === 'string' || (value < 0 && !isPower(field)))) continue;
     if (typeof value === 'string') return value;
-    samples.push({ channel: `${channel} ${phase}`, quantity, input, value });
+    const isNegated = negativeIf !== undefined && valueAt(json, keysOf(negativeIf[0])) === negativeIf[1];
+    samples.push({
+      channel: `${channel} ${index}`,
+      quantity,
+      input: deviceWiring === 'circuit' ? index : input,
+      value: isNegated ? 0 - Math.abs(value) : value,
+      ...(wiring && { wiring }),
+      ...(field.partOf && { partOf: field.partOf.map((total) => `${topic} ${total} 0`) }),
+    });
   }
   return samples;
+}
+
+/** Import below 0 can be a net total only on devices that have one, and only beside an export register. */
+function hasNegativeRegister({ map }: MeterFormat, samples: readonly Sample[]): boolean {
+  if (!samples.some(({ quantity, value }) => quantity === 'import' && value < 0)) return false;
+  return !(['tasmota', 'custom'].includes(map) && samples.some(({ quantity }) => quantity === 'export'));
 }
 
 function readNative(json: unknown): Telemetry | Refusal {
@@ -112,13 +154,16 @@ export function readMessage(
   const parsed = parseJson(message.payload);
   if ('refused' in parsed) return parsed.refused;
   if (format.map === 'wattmesh') return readNative(parsed.json);
-  const { fields, timePath } = mappingOf(format);
+  const mapping = mappingOf(format);
+  const { fields, timePath } = mapping;
+  const wiring = wiringOf(parsed.json, mapping, format);
   const samples: Sample[] = [];
   for (const field of fields.filter(({ topic }) => topic === message.topic)) {
-    const read = readField(parsed.json, field);
+    const read = readField(parsed.json, field, wiring);
     if (typeof read === 'string') return read;
     samples.push(...read);
   }
+  if (hasNegativeRegister(format, samples)) return 'negative';
   const { atMs, clockMs } =
     timePath === undefined
       ? NO_TIME

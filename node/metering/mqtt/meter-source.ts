@@ -11,6 +11,8 @@ export interface MeterSource extends MeterFormat {
   readonly isFeeder?: boolean;
   /** Faster rises of a register are faults, W; null: see `Gateway.limitsOf`. */
   readonly maxPowerW: number | null;
+  /** Whether simultaneous import and export cancel; null: if the device counts its phases separately. */
+  readonly netPhases?: boolean | null | undefined;
   /** Added to the registers: what the meter before this one had counted, Wh. */
   readonly importOffsetWh: number;
   readonly exportOffsetWh: number;

@@ -46,7 +46,15 @@ function continued(watch: NetWatch, samples: readonly Sample[], shown: NetWatch[
   return rises.every(({ value }) => value <= 2 * ROUNDING_WH) ? watch : null;
 }
 
-/** Once the falls are confirmed, replaces the import counters with one that starts before them. */
+/** No import register is negative. One such message may be a fault, so the message before must lead up to it. */
+function isBelowZero(watch: NetWatch, samples: readonly Sample[], next: NetWatch | null): boolean {
+  return samples.some(
+    (sample) =>
+      isImport(sample) && sample.value < 0 && (next !== null || (watch.shown[sample.channel] ?? 0) < 0),
+  );
+}
+
+/** Once a net total is confirmed, replaces the import counters with one that starts before them. */
 export function watchNetTotal(
   state: NetState,
   samples: readonly Sample[],
@@ -56,12 +64,13 @@ export function watchNetTotal(
     return state;
   const shown = Object.fromEntries(samples.map(({ channel, value }) => [channel, value]));
   const point = { valueWh: sumWh(samples), receivedMs, clockMs };
-  const netWatch = (state.netWatch && continued(state.netWatch, samples, shown)) ?? {
-    shown,
-    falls: 0,
-    start: { point, importWh: state.importWh },
-  };
-  if (netWatch.falls < CONFIRMING_FALLS) return { ...state, netWatch };
+  const watch = state.netWatch;
+  const next = watch === undefined ? null : continued(watch, samples, shown);
+  const isNegative = watch !== undefined && isBelowZero(watch, samples, next);
+  const netWatch = isNegative
+    ? watch
+    : (next ?? { shown, falls: 0, start: { point, importWh: state.importWh } });
+  if (!isNegative && netWatch.falls < CONFIRMING_FALLS) return { ...state, netWatch };
   const counters: Record<string, Counter> = {
     ...state.counters,
     [NET_CHANNEL]: openCounter(netWatch.start.point),

@@ -19,6 +19,8 @@ export interface Tracking {
   readonly offsets: string;
   readonly sequence: number;
   readonly state: RegisterState;
+  /** Readings with negative power while the meter had no export register, and the arrival of the last. */
+  readonly unmeteredExport?: { readonly readings: number; readonly lastMs: number };
 }
 
 /** Registers of a step as they were reported, and the telemetry they stand on. */

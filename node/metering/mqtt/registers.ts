@@ -1,14 +1,17 @@
 /** Combines a meter's counters (phases, tariffs, directions) into one continuous import and export register. Pure. */
 import { isRunning, type Limits, MAX_CLOCK_STEP_MS, observe, openCounter, type Point } from './counter.ts';
+import { hasThirdInput, type InputChoice, isCounted } from './inputs.ts';
 import type { Sample } from './mappings.ts';
 import { countedSamples, type NetState, watchNetTotal } from './net-total.ts';
+import type { Netting } from './phase-netting.ts';
 import type { Registers } from './reading.ts';
 
-/** Plain JSON, stored atomically with each reading. */
-export interface RegisterState extends Registers, NetState {
+/** Plain JSON, stored atomically with each reading. The registers are sums, before phases are netted. */
+export interface RegisterState extends Registers, NetState, InputChoice {
   /** What the device last showed, for readings that were stored without counters; each is used once. */
   readonly inherited: Partial<Record<keyof Registers, Point>>;
-  readonly isThreePhase: boolean;
+  /** Absent: the meter's phases have never been netted. */
+  readonly netting?: Netting;
   readonly hasGross: boolean;
   /** The newest value by channel; null: a jump that no later message has confirmed. */
   readonly newest?: Readonly<Record<string, Sample | null>>;
@@ -46,10 +49,11 @@ export function shownRegisters(samples: readonly Sample[]): Registers {
 }
 
 /** The registers that the device itself shows now; null if that is uncertain. */
-export function displayedRegisters({ newest = {}, counters, isThreePhase }: RegisterState): Registers | null {
+export function displayedRegisters(state: RegisterState): Registers | null {
+  const { newest = {}, counters } = state;
   const samples = Object.keys(counters).flatMap((channel) => newest[channel] ?? []);
   if (samples.length < Object.keys(counters).length) return null;
-  return shownRegisters(samples.filter(({ input }) => input === 0 || isThreePhase));
+  return shownRegisters(samples.filter((sample) => isCounted(sample, state)));
 }
 
 export function openRegisters(
@@ -72,7 +76,7 @@ function isReplay(state: RegisterState, { samples, clockMs, isRedelivery }: Obse
 /** A new counter starts at its first value, so its lifetime total never counts. */
 function withCounters(state: RegisterState, { samples, receivedMs, clockMs }: Observation): RegisterState {
   const added = samples.filter(({ channel }) => state.counters[channel] === undefined);
-  const isThreePhase = state.isThreePhase || samples.some(({ input }) => input === 2);
+  const isThreePhase = state.isThreePhase || hasThirdInput(samples);
   const hasGross = state.hasGross || samples.some(({ quantity }) => quantity === 'gross');
   if (added.length === 0 && isThreePhase === state.isThreePhase && hasGross === state.hasGross) return state;
   const counters = { ...state.counters };
@@ -93,12 +97,14 @@ function withCounters(state: RegisterState, { samples, receivedMs, clockMs }: Ob
 
 function count(before: RegisterState, shown: Observation, limits: Limits): RegisterUpdate {
   const { receivedMs, clockMs, isRedelivery } = shown;
-  const samples = countedSamples(before, shown.samples);
+  const isOther = (sample: Sample) => sample.input > 0 && sample.wiring === 'circuit';
+  const own = shown.samples.filter((sample) => !isOther(sample));
+  const samples = [...countedSamples(before, own), ...shown.samples.filter(isOther)];
   const observation = { samples, receivedMs, clockMs, isRedelivery };
   if (isReplay(before, observation)) return { state: before, skipped: 'duplicate', event: null };
   const opened = withCounters(before, observation);
   const state = { ...opened, counters: { ...opened.counters }, newest: { ...opened.newest } };
-  let skipped: RegisterUpdate['skipped'] = samples.some(({ input }) => input === 0 || state.isThreePhase)
+  let skipped: RegisterUpdate['skipped'] = samples.some((sample) => isCounted(sample, state))
     ? null
     : 'ignored';
   let stuck: RegisterUpdate['skipped'] = null;
@@ -112,7 +118,7 @@ function count(before: RegisterState, shown: Observation, limits: Limits): Regis
     state.counters[sample.channel] = counter;
     const isSteady = counter.suspects.length === 0 || old.suspects.at(-1)?.valueWh === sample.value;
     state.newest[sample.channel] = isSteady ? sample : null;
-    if (sample.input > 0 && !state.isThreePhase) continue;
+    if (!isCounted(sample, state)) continue;
     const energyWh = counter.series.totalWh - old.series.totalWh;
     state[registerOf(sample)] += energyWh;
     if (state.hasGross && sample.quantity === 'export') state.importWh -= energyWh;
@@ -142,7 +148,8 @@ export function updateRegisters(
 ): RegisterUpdate {
   const update = count(before, observation, limits);
   if (update.skipped === 'duplicate') return update;
-  const state = { ...update.state, ...watchNetTotal(update.state, observation.samples, observation) };
+  const counted = observation.samples.filter((sample) => isCounted(sample, update.state));
+  const state = { ...update.state, ...watchNetTotal(update.state, counted, observation) };
   // The message that reveals a net total is counted again, by the counter that replaces the import counters.
   return state.counters === update.state.counters ? { ...update, state } : count(state, observation, limits);
 }

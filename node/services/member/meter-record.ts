@@ -30,7 +30,16 @@ function storeOffset({ store, meter }: StepContext, end: Boundary): Registers | 
   if (end.before.attested) return { importWh: meter.importOffsetWh, exportWh: meter.exportOffsetWh };
   const state = store.tracking(meter.meterId)?.state;
   const displayed = state && displayedRegisters(state);
-  return displayed ? eachRegister((name) => state[name] - displayed[name]) : null;
+  if (!displayed) return null;
+  const cancelledWh = state.netting?.mark.cancelledWh ?? 0;
+  return eachRegister((name) => state[name] - cancelledWh - displayed[name]);
+}
+
+/** A device that counts per phase runs ahead of the chain by the energy netted so far, in both registers alike. */
+function nettedShift({ store, meter }: StepContext, shift: Registers): Registers {
+  if (meter.netPhases === false || store.tracking(meter.meterId)?.state.netting === undefined) return shift;
+  const cancelledWh = Math.max(0, Math.min(shift.importWh, shift.exportWh));
+  return eachRegister((name) => shift[name] - cancelledWh);
 }
 
 /** The anchor without a record: only energy that the gateway has seen flow. */
@@ -71,8 +80,11 @@ export async function recordedAnchor(
   if (followsRecord(counted, record) || end.before.receivedMs < calendarMs(genesis, record.fromStep))
     return counted;
   const offset = offsetOf(record);
-  const tied = eachRegister((name) => offset[name] - stored[name]);
-  const shift = eachRegister((name) => tied[name] - counted[name]);
+  const shift = nettedShift(
+    context,
+    eachRegister((name) => offset[name] - stored[name] - counted[name]),
+  );
+  const tied = eachRegister((name) => counted[name] + shift[name]);
   const stepWh = connectionLimitWh(genesis, settled.connectionW);
   // Without a previous anchor the record may describe an earlier device, so only the unmetered steps give room.
   const slackWh = current === null ? 0 : stepWh * stepsPerDay(genesis);

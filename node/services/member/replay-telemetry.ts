@@ -9,6 +9,7 @@ import type { MeterSource } from '../../metering/mqtt/meter-source.ts';
 import type { MeteringLog } from '../../metering/mqtt/open-readings.ts';
 import { eachRegister, type Registers, type StoredReading } from '../../metering/mqtt/reading.ts';
 import { openReadingStore, type ReadingStore } from '../../metering/mqtt/reading-store.ts';
+import { type SetupProblem, setupProblems } from '../../metering/mqtt/setup-problems.ts';
 import { verifySignature } from '../../protocol/signing.ts';
 
 /** The registers are the energy counted since the first reading. */
@@ -16,6 +17,9 @@ export interface Replay extends Registers {
   readonly readings: readonly StoredReading[];
   /** One per message, with the energy counted up to it. */
   readonly receipts: readonly (Receipt & Registers)[];
+  readonly problems: readonly SetupProblem[];
+  /** Energy that one phase imported while another exported; null: the phases are not netted. */
+  readonly nettedWh: number | null;
 }
 
 /** Messages per disk sync. */
@@ -49,7 +53,14 @@ async function replayInto(
   const counted = (head: StoredReading | null) =>
     eachRegister((name) => (head === null ? 0 : head[name] - readings[0]![name]));
   const receipts = results.map(({ receipt, head }) => ({ ...receipt, ...counted(head) }));
-  return { ...counted(store.latest(meter.meterId)), readings, receipts };
+  const tracking = store.tracking(meter.meterId);
+  return {
+    ...counted(store.latest(meter.meterId)),
+    readings,
+    receipts,
+    problems: setupProblems(meter, tracking, nowMs),
+    nettedWh: tracking?.state.netting?.mark.cancelledWh ?? null,
+  };
 }
 
 export async function replayTelemetry(

@@ -70,6 +70,12 @@ function telemetryCommand(y: Argv): Argv {
           type: 'number',
           describe: 'Maximum plausible power in W; faster register increases are faults',
         })
+        .option('inputs', { type: 'string', describe: 'Inputs that measure the connection, such as 0,1,2' })
+        .option('net-phases', {
+          type: 'boolean',
+          describe:
+            'Let import on one phase cancel export on another (default: if the device counts per phase)',
+        })
         .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
         .example(
           '$0 inspect telemetry plug.jsonl --payload tasmota --device plug',

@@ -21,12 +21,20 @@ export interface TelemetryOptions {
   /** Path of a JSON file. */
   readonly mapping?: string | undefined;
   readonly maxPowerW?: number | undefined;
+  /** Numbers separated by commas. */
+  readonly inputs?: string | undefined;
+  readonly netPhases?: boolean | undefined;
 }
 
 const MAX_CAPTURE_BYTES = 32 * MIB;
 /** A pause is a gap when it lasts this many times the usual period. */
 const GAP_PERIODS = 1.5;
-const FLAGS: Record<string, string> = { id: 'device', timeZone: 'time-zone', maxPowerW: 'max-power-w' };
+const FLAGS: Record<string, string> = {
+  id: 'device',
+  timeZone: 'time-zone',
+  maxPowerW: 'max-power-w',
+  netPhases: 'net-phases',
+};
 const EVENTS = {
   corrected: 'the previous value was a spike and is discarded',
   restarted: 'the counter continues from a new value; the jump is not counted',
@@ -46,7 +54,8 @@ function readMapping(path: string): unknown {
   }
 }
 
-function meterOf({ payload, device, timeZone, maxPowerW, mapping }: TelemetryOptions): MeterSource {
+function meterOf(options: TelemetryOptions): MeterSource {
+  const { payload, device, timeZone, maxPowerW, mapping, inputs, netPhases } = options;
   const isNative = payload === 'wattmesh' && mapping === undefined;
   const parsed = MeterConfig.safeParse({
     id: isNative && device !== undefined ? device : 'meter',
@@ -54,6 +63,8 @@ function meterOf({ payload, device, timeZone, maxPowerW, mapping }: TelemetryOpt
     device,
     timeZone,
     maxPowerW,
+    inputs: inputs?.split(',').map((input) => (/^\s*\d+\s*$/.test(input) ? Number(input) : input)),
+    netPhases,
     mapping: mapping === undefined ? null : readMapping(mapping),
   });
   if (!parsed.success) {
@@ -92,7 +103,7 @@ export async function telemetryReport(path: string, options: TelemetryOptions) {
   const timeZone = meter.timeZone ?? null;
   const captured = parseCapture(readCapture(path), timeZone);
   const log = { info() {}, warn: (_: object, message: string) => printNote(`warning: ${message}`) };
-  const { readings, receipts, ...energy } = await replayTelemetry(meter, captured, log);
+  const { readings, receipts, problems, ...energy } = await replayTelemetry(meter, captured, log);
   const { fields, filters } = mappingOf(meter);
   const units = new Set(fields.filter((field) => !isPower(field)).map(({ unit }) => unit));
   const outcomes: Partial<Record<Outcome, number>> = {};
@@ -106,6 +117,7 @@ export async function telemetryReport(path: string, options: TelemetryOptions) {
     readings: readings.length,
     ...timingOf(readings),
     outcomes,
+    warnings: problems,
     messages: receipts.map(({ outcome, event, importWh, exportWh }, i) => {
       const { line, atMs, topic } = captured[i]!;
       const usual = outcome === 'stored' ? null : OUTCOME_CAUSES[outcome];
@@ -150,8 +162,10 @@ export async function inspectTelemetry(
       ],
       ['import', `${report.importWh} Wh`],
       ['export', `${report.exportWh} Wh`],
+      ['phases', report.nettedWh === null ? null : `netted: ${report.nettedWh} Wh count in neither register`],
     ]),
   ]);
+  for (const { message, remedy } of report.warnings) printNote(`warning: ${message}; ${remedy}`);
   if (report.readings === 0) {
     const first = JSON.stringify(report.messages[0]!.topic);
     printNote(
