@@ -37,9 +37,8 @@ export const PRICE_READ_FIELDS = {
     .meta({ description: 'Workbook sheet with the prices; absent: detected.' }),
 };
 
-const DayAheadConfig = z.strictObject({
+const PriceServiceConfig = z.strictObject({
   service: z.enum(['energy-charts', 'entsoe']).meta({ description: 'Provider of the prices.' }),
-  zone: z.string().min(1).meta({ description: 'Bidding zone, such as `DE-LU` or `IT-North`.' }),
   tokenFile: z.string().min(1).optional().meta({
     description: 'File with the ENTSO-E token, relative to the data folder; absent: `entsoe-token`.',
   }),
@@ -52,6 +51,18 @@ const DayAheadConfig = z.strictObject({
     .check(withoutUser('use feeds.dayAhead.tokenFile instead'))
     .optional()
     .meta({ description: "Endpoint of a mirror, including its path; absent: the provider's." }),
+  // Node's HTTP client gives up by itself after 300 s.
+  timeoutSeconds: z.int().min(1).max(290).optional().meta({
+    description: 'Time allowed for one reply; absent: 120.',
+  }),
+});
+
+const DayAheadConfig = PriceServiceConfig.extend({
+  zone: z.string().min(1).meta({ description: 'Bidding zone, such as `DE-LU` or `IT-North`.' }),
+  fallback: PriceServiceConfig.optional().meta({
+    description:
+      'Second service for the same zone, used while the first fails or lacks prices; absent: none.',
+  }),
 });
 
 export const FeedsConfig = z

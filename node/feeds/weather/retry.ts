@@ -119,13 +119,17 @@ async function attempt(
 ): Promise<string> {
   let response: Response;
   let text: string;
+  // Node 20 may garbage-collect an AbortSignal.timeout that only AbortSignal.any refers to, and it then never fires.
+  const timeout = new AbortController();
+  const expire = () => timeout.abort(new Error(`timeout after ${limits.timeoutMs / 1000} s`));
+  const timer = setTimeout(expire, limits.timeoutMs).unref();
   try {
-    response = await ports.fetch(url, {
-      signal: AbortSignal.any([signal, AbortSignal.timeout(limits.timeoutMs)]),
-    });
+    response = await ports.fetch(url, { signal: AbortSignal.any([signal, timeout.signal]) });
     text = await textOf(response, limits.maxBytes);
   } catch (cause) {
     throw new FailedAttempt(unreachable(url, cause), true, null);
+  } finally {
+    clearTimeout(timer);
   }
   if (response.ok) return text;
   const { status, headers } = response;

@@ -8,7 +8,7 @@ import { openPriceStore } from './price-store.ts';
 import type { PriceService } from './services.ts';
 
 /** The next day is published about 11 hours before it begins. */
-const LOOK_AHEAD_MS = 9 * HOUR_MS;
+export const LOOK_AHEAD_MS = 9 * HOUR_MS;
 const FIRST_BACKOFF_MS = 5 * MINUTE_MS;
 const MAX_BACKOFF_MS = 2 * QUARTER_MS;
 
@@ -28,6 +28,8 @@ export interface PriceClient {
   refresh(startMs: number, lengthMs: number): Promise<void>;
   /** Why the last request left prices missing; free of credentials. */
   failure(): string | null;
+  /** Whether the last reply announced the end of the endpoint. */
+  isDeprecated(): boolean;
 }
 
 interface Failure {
@@ -59,6 +61,7 @@ export function createPriceClient(options: PriceClientOptions): PriceClient {
   let failed: { reason: string; count: number; atMs: number; waitMs: number } | null = null;
   let pending: Promise<void> | null = null;
   let licence: string | null = null;
+  let isDeprecated = false;
 
   const backOff = ({ reason, notBeforeMs }: Failure): void => {
     const atMs = ports.nowMs();
@@ -77,6 +80,7 @@ export function createPriceClient(options: PriceClientOptions): PriceClient {
       warn(`the licence of these prices may forbid sharing them: ${reply.licence.slice(0, 300)}`);
     }
     licence = reply.licence;
+    isDeprecated = reply.isDeprecated ?? false;
     store.merge(reply.prices, dayMs, ports.nowMs());
     if (store.meanOver(startMs, spanMs) === null) backOff({ reason: 'not published yet' });
     else failed = null;
@@ -85,6 +89,7 @@ export function createPriceClient(options: PriceClientOptions): PriceClient {
   return {
     meanOver: store.meanOver,
     failure: () => failed?.reason ?? null,
+    isDeprecated: () => isDeprecated,
     async refresh(startMs, lengthMs) {
       const spanMs = Math.max(lengthMs, LOOK_AHEAD_MS);
       // The absolute value limits the wait after the clock is set back.

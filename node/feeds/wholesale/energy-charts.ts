@@ -8,7 +8,8 @@ const Reply = z.object({
   license_info: z.string().nullish(),
   unix_seconds: z.array(z.uint32()).nullable(),
   price: z.array(z.number().nullable()).nullable(),
-  unit: z.string(),
+  unit: z.string().nullish(),
+  deprecated: z.unknown().optional(),
 });
 
 export interface PriceReply {
@@ -16,6 +17,8 @@ export interface PriceReply {
   readonly prices: readonly WholesalePrice[];
   /** The licence that the reply states. */
   readonly licence: string | null;
+  /** The provider has announced the end of this endpoint. */
+  readonly isDeprecated?: boolean;
 }
 
 const invalid = (problem: string): TableError => new TableError(0, problem, 'check the service address');
@@ -24,7 +27,7 @@ function parseReply(text: string): z.infer<typeof Reply> {
   try {
     return Reply.parse(JSON.parse(text));
   } catch {
-    throw invalid('expected JSON with unix_seconds, price and unit');
+    throw invalid('expected JSON with unix_seconds and price');
   }
 }
 
@@ -34,7 +37,9 @@ export function energyChartsPrices(text: string): PriceReply {
   const startsMs = (reply.unix_seconds ?? []).map((seconds) => seconds * 1000);
   const values = reply.price ?? [];
   if (values.length !== startsMs.length) throw invalid('unix_seconds and price differ in length');
-  if (!/^EUR ?\/ ?(?:MWh|megawatt_hour)$/i.test(reply.unit)) throw invalid('the unit is not EUR/MWh');
+  // The endpoint is specified in EUR/MWh, and some replies name no unit.
+  if (!/^(?:EUR ?\/ ?(?:MWh|megawatt_hour)|No Unit|)$/i.test(reply.unit ?? ''))
+    throw invalid('the unit is not EUR/MWh');
   const prices = values.flatMap((value, i) => {
     if (value === null) return [];
     const startUtcMs = startsMs[i]!;
@@ -45,5 +50,9 @@ export function energyChartsPrices(text: string): PriceReply {
     const lengthMs = [HOUR_MS, HOUR_MS / 2].includes(spacingMs) ? spacingMs : QUARTER_MS;
     return [{ startUtcMs, lengthMs, priceMicroEurPerKwh: priceOf(value, 0) }];
   });
-  return { prices: prices.length === 0 ? [] : ordered(prices), licence: reply.license_info ?? null };
+  return {
+    prices: prices.length === 0 ? [] : ordered(prices),
+    licence: reply.license_info ?? null,
+    isDeprecated: Boolean(reply.deprecated),
+  };
 }

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { FeedsConfig } from '../../config/feeds-config.ts';
 import { ASK_LIMITS } from '../../feeds/weather/retry.ts';
 import { createTestGenesis } from '../../market/testing/helpers.ts';
@@ -31,15 +31,25 @@ const a44 = (sequence: number) => `<Publication_MarketDocument><TimeSeries>
   </TimeSeries></Publication_MarketDocument>`;
 
 async function setUp(service: 'energy-charts' | 'entsoe', body: string) {
-  const mock = { body, status: 200, headers: {}, nowMs: DAY, urls: [] as unknown[] };
-  const server = createServer((request, response) => {
+  const mock = {
+    body,
+    status: 200,
+    headers: {},
+    nowMs: DAY,
+    urls: [] as unknown[],
+    delay: Promise.resolve(),
+  };
+  const server = createServer(async (request, response) => {
     mock.urls.push(request.url);
+    await mock.delay;
     response.writeHead(mock.status, mock.headers).end(mock.body);
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const dataDir = mkdtempSync(join(tmpdir(), 'wattmesh-day-ahead-'));
   onTestFinished(() => {
+    vi.useRealTimers();
     server.close();
+    server.closeAllConnections();
     rmSync(dataDir, { recursive: true });
   });
   writeFileSync(join(dataDir, 'entsoe-token'), `\uFEFF${TOKEN}\r\n`);
@@ -63,6 +73,7 @@ async function setUp(service: 'energy-charts' | 'entsoe', body: string) {
     return feed.at(DAY + hour * HOUR_MS, HOUR_MS);
   };
   return {
+    server,
     mock,
     settings,
     options,
@@ -160,4 +171,77 @@ it('gives the oracle no synthetic price while the reply is pending', async () =>
   const price = () => source!.wholesaleMicroEurPerKwhAt(DAY + HOUR_MS);
   expect(price()).toBeNull();
   await expect.poll(price, { timeout: 20_000 }).toBe(88_500);
+});
+
+it.each([{ unit: 'No Unit' }, { unit: undefined }])('reads a reply with %j as EUR/MWh', async (unit) => {
+  const { priceAt } = await setUp('energy-charts', charts([80, 80, 80, 80], unit));
+  expect(await priceAt(0)).toBe(80_000);
+});
+
+it('warns of a deprecated endpoint, and uses its prices', async () => {
+  const { priceAt, feed } = await setUp('energy-charts', charts(Array(96).fill(80), { deprecated: true }));
+  expect(await priceAt(0)).toBe(80_000);
+  expect(feed.problems()).toMatchObject([{ code: 'PRICE_FEED_DEPRECATED' }]);
+});
+
+describe('with the limits of a real node', () => {
+  /** ENTSO-E at 88.5 EUR/MWh, then Energy-Charts at 80. */
+  async function twoServices(settings: object = {}) {
+    const first = await setUp('entsoe', a44(1));
+    const second = await setUp('energy-charts', charts(Array(96).fill(80)));
+    const { zone: _, ...fallback } = second.settings;
+    const { dayAhead } = FeedsConfig.parse({ dayAhead: { ...first.settings, fallback, ...settings } });
+    const feed = openDayAheadPrices(dayAhead!, { ...first.options, limits: undefined });
+    const price = async () => {
+      feed.at(DAY, HOUR_MS);
+      await feed.settled();
+      return feed.at(DAY, HOUR_MS);
+    };
+    return { first, second, feed, price };
+  }
+
+  it.each([
+    [{ fallback: undefined }, 90, 88_500],
+    [{}, 119, 88_500],
+    [{}, 121, 80_000],
+    [{ timeoutSeconds: 200 }, 190, 88_500],
+    [{ timeoutSeconds: 20 }, 21, 80_000],
+  ])('and %j, a reply after %i s leads to %i', async (settings, seconds, expected) => {
+    const { first, price } = await twoServices(settings);
+    let answer = () => {};
+    first.mock.delay = new Promise((resolve) => {
+      answer = resolve;
+    });
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    const pending = price();
+    await once(first.server, 'request');
+    vi.advanceTimersByTime(seconds * 1000);
+    vi.useRealTimers();
+    answer();
+    expect(await pending).toBe(expected);
+    expect(first.mock.urls).toHaveLength(1);
+  });
+
+  it('leaves the fallback alone while the first service works', async () => {
+    const { second, price } = await twoServices();
+    expect([await price(), second.mock.urls]).toEqual([88_500, []]);
+  });
+
+  it.each([{ status: 503 }, { body: a44(2) }])('falls back after %j, and returns later', async (fault) => {
+    const { first, feed, price } = await twoServices();
+    Object.assign(first.mock, fault);
+    expect([await price(), feed.problems()]).toEqual([80_000, []]);
+    Object.assign(first.mock, { status: 200, body: a44(1), nowMs: DAY + 5 * MINUTE_MS });
+    expect(await price()).toBe(88_500);
+  });
+
+  it('names both failures', async () => {
+    const { first, second, feed, price } = await twoServices();
+    first.mock.status = 401;
+    second.mock.status = 404;
+    expect(await price()).toBeNull();
+    expect(feed.problems()).toMatchObject([
+      { code: 'PRICE_FEED_MISSING', message: expect.stringMatching(/401; fallback: HTTP status 404/) },
+    ]);
+  });
 });

@@ -18,7 +18,8 @@ export interface PriceProblem {
     | 'PRICE_FILE_ENDS_SOON'
     | 'PRICE_FILE_UNREADABLE'
     | 'PRICE_FEED_MISSING'
-    | 'PRICE_FEED_LATE';
+    | 'PRICE_FEED_LATE'
+    | 'PRICE_FEED_DEPRECATED';
   readonly message: string;
   readonly remedy: string;
 }
