@@ -38,6 +38,7 @@ const PROGRAMS = {
   'strategy-worker': 'node/services/member/strategy-worker.ts',
   'price-worker': 'node/services/member/price-worker.ts',
   'exogenous-worker': 'node/studies/market/exogenous-worker.ts',
+  'holiday-program': 'node/tariffs/holiday-program.ts',
 };
 /** In dist/: the licences of the packages that are in the bundles. */
 export const LICENCES = 'THIRD-PARTY-LICENSES.txt';

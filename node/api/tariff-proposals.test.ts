@@ -4,8 +4,8 @@ import { statementHtml } from '../reports/statement/html.ts';
 import { statementLines } from '../reports/statement/text.ts';
 import { genesisOf, tipState } from '../services/node-access.ts';
 import { calendarWarnings } from '../services/warnings/calendar.ts';
-import { dateOfDay } from '../tariffs/calendar.ts';
 import { toChainTariff } from '../tariffs/convert.ts';
+import { dateOfDay } from '../tariffs/holidays.ts';
 import { tariffPayload } from './tariff-proposals.ts';
 import { plannedChain } from './testing/planned-chain.ts';
 

@@ -1,11 +1,12 @@
 /** Builds the chain's calendar from the system's time-zone database, which consensus itself never reads. */
-import type { LocalCalendar } from '../protocol/local-terms.ts';
+import { type LocalCalendar, LocalTerms } from '../protocol/local-terms.ts';
 import { asciiBytes } from '../protocol/locale.ts';
 import { offsetMsAt } from '../time/time-zone.ts';
 import { daysFromCivil, utcTime } from '../util/calendar.ts';
-import { assert } from '../util/errors.ts';
+import { assert, WattmeshError } from '../util/errors.ts';
 import { DAY_MS, MINUTE_MS } from '../util/time.ts';
-import { parseHolidayRule } from './holidays.ts';
+import { parseHolidayRule, placeOfRule } from './holidays.ts';
+import { publicHolidays } from './public-holidays.ts';
 
 const YEARS_AHEAD = 10;
 /** Shorter than the time between any two clock changes. */
@@ -28,24 +29,37 @@ function offsetsOf(timeZone: string, fromMs: number, untilMs: number): LocalCale
   return offsets;
 }
 
-/** Covers the year of `startMs`, the one before and the ten after. The rules must be valid. */
+/**
+ * Covers the year of `startMs`, the one before and the ten after. The rules must have passed
+ * `holidaysSchema`. Throws CONFIG_INVALID for an unknown place or too many holidays.
+ */
 export function buildCalendar(timeZone: string, startMs: number, rules: readonly string[]): LocalCalendar {
   const { year } = utcTime(startMs);
   const fromDay = Math.max(0, daysFromCivil(year - 1, 1, 1));
   const untilDay = daysFromCivil(year + YEARS_AHEAD + 1, 1, 1);
-  const tests = rules.map((rule) => {
-    const test = parseHolidayRule(rule);
-    assert(test !== null, `${rule} is not a holiday rule`);
-    return test;
-  });
+  const places = rules.flatMap((rule) => placeOfRule(rule) ?? []);
+  const listed = publicHolidays({ places, fromYear: year - 1, untilYear: year + YEARS_AHEAD + 1 });
+  const tests = rules
+    .filter((rule) => placeOfRule(rule) === null)
+    .map((rule) => {
+      const test = parseHolidayRule(rule);
+      assert(test !== null, `${rule} is not a holiday rule`);
+      return test;
+    });
   const days = Array.from({ length: untilDay - fromDay }, (_, i) => fromDay + i);
+  const holidays = days.filter((day) => listed.has(day) || tests.some((test) => test(day)));
+  const { limit } = LocalTerms.fields.calendar.fields.holidays;
+  if (holidays.length > limit) {
+    throw new WattmeshError({
+      code: 'CONFIG_INVALID',
+      message: `holidays: the rules give ${holidays.length} days in ${YEARS_AHEAD + 2} years, and the chain holds ${limit}`,
+      remedy: 'list fewer countries or days',
+    });
+  }
   return {
     timeZone: asciiBytes(timeZone),
     offsets: offsetsOf(timeZone, fromDay * DAY_MS, untilDay * DAY_MS),
-    holidays: days.filter((day) => tests.some((test) => test(day))),
+    holidays,
     untilDay,
   };
 }
-
-/** `YYYY-MM-DD` of a day since 1970-01-01. */
-export const dateOfDay = (day: number): string => new Date(day * DAY_MS).toISOString().slice(0, 10);

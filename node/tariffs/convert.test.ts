@@ -4,8 +4,10 @@ import { createTestGenesis } from '../market/testing/helpers.ts';
 import { offsetMsOf } from '../protocol/locale.ts';
 import { Tariff } from '../protocol/types.ts';
 import { createRng } from '../util/rng.ts';
-import { buildCalendar, dateOfDay } from './calendar.ts';
+import { unalignedBands } from './alignment.ts';
+import { buildCalendar } from './calendar.ts';
 import { toChainTariff } from './convert.ts';
+import { dateOfDay } from './holidays.ts';
 import { localRow, localRowSchema, localTermsOf } from './local-row.ts';
 import { firstStepOfDate, stepsOfMonth } from './periods.ts';
 import { currencyProblemOf, type TariffSpec, tariffSchema } from './schema.ts';
@@ -140,6 +142,31 @@ describe('the calendar', () => {
     ]);
   });
 
+  const datesOf = (rules: string[], year: string) =>
+    buildCalendar('UTC', startMs, rules)
+      .holidays.map(dateOfDay)
+      .flatMap((date) => (date.startsWith(year) ? date.slice(5) : []))
+      .join(' ');
+
+  it("takes a region's public holidays from its code", () => {
+    // Bavaria's holiday law, with Easter on 28 March 2027; 15 August holds only in some municipalities.
+    expect(datesOf(['de-by', '12-24'], '2027')).toBe(
+      '01-01 01-06 03-26 03-29 05-01 05-06 05-17 05-27 10-03 11-01 12-24 12-25 12-26',
+    );
+  });
+
+  it('refuses an unknown region and lists the known ones', () => {
+    expect(() => buildCalendar('UTC', startMs, ['GB-EN'])).toThrow(
+      expect.objectContaining({ code: 'CONFIG_INVALID', remedy: expect.stringContaining('GB-ENG') }),
+    );
+  });
+
+  it('keeps the built-in days for IT, which existing genesis blocks contain', () => {
+    expect(datesOf(['IT'], '2027')).toBe(
+      '01-01 01-06 03-28 03-29 04-25 05-01 06-02 08-15 11-01 12-08 12-25 12-26',
+    );
+  });
+
   it('survives SSZ and the RPC', () => {
     expect(Tariff.deserialize(Tariff.serialize(italian))).toEqual(italian);
     expect(localTermsOf(localRowSchema().parse(localRow(italian.local!)))).toEqual(italian.local);
@@ -165,4 +192,14 @@ describe('the calendar', () => {
     expect(() => month('2027-13')).toThrow('not a month');
     expect(firstStepOfDate(genesis, '2027-01-02', 'Asia/Kolkata')).toBe(96 - 22);
   });
+});
+
+it.each([
+  [{ from: '02:30', until: '06:00', buyPerKwh: 0.1 }, 60, /changes at 02:30, within a step of 60 minutes/],
+  [{ from: '22:15', until: '06:45', days: 'sun', buyPerKwh: 0.1 }, 30, /at 06:45, 22:15,/],
+  [{ from: '02:30', until: '06:00', buyPerKwh: 0.1 }, 30, /^aligned$/],
+  [{ from: '02:30', until: '06:00', buyPerKwh: 0.3 }, 60, /^aligned$/],
+])('checks the band %j against steps of %i minutes', (band, minutes, expected) => {
+  const { bands } = convert({ bands: [band], buyPerKwh: 0.3 });
+  expect(unalignedBands(bands, minutes * 60_000)?.message ?? 'aligned').toMatch(expected);
 });

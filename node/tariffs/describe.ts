@@ -4,7 +4,7 @@ import { asciiText, localeOf } from '../protocol/locale.ts';
 import type { Tariff } from '../protocol/types.ts';
 import { BPS_ONE, scalePriceUp } from '../protocol/units.ts';
 import { timeOfDay } from './bands.ts';
-import { dateOfDay } from './calendar.ts';
+import { dateOfDay } from './holidays.ts';
 
 type Charges = Pick<Tariff, 'networkMicroEurPerKwh' | 'leviesMicroEurPerKwh' | 'vatBps'>;
 type Line = [label: string, text: string];

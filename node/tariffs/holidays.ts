@@ -1,4 +1,4 @@
-/** Holiday rules of a tariff: `IT`, `12-24`, `2027-03-17`, `easter+1` or `05-last-mon`. */
+/** Holiday rules of a tariff: `IT`, `DE-BY`, `12-24`, `2027-03-17`, `easter+1` or `05-last-mon`. */
 import { easterDay, holidaysOf } from '../forecast/prices/holidays.ts';
 import { daysFromCivil, utcTime } from '../util/calendar.ts';
 import { DAY_MS } from '../util/time.ts';
@@ -39,7 +39,16 @@ function weekdayRule(rule: string): DayTest | null {
   };
 }
 
-/** Null for text that is no rule. */
+/** `YYYY-MM-DD` of a day since 1970-01-01. */
+export const dateOfDay = (day: number): string => new Date(day * DAY_MS).toISOString().slice(0, 10);
+
+/** The code of a country, state or region, such as `DE-BY`; null for other text. `IT` is a built-in rule. */
+export function placeOfRule(text: string): string | null {
+  const code = text.trim().toUpperCase();
+  return code !== 'IT' && /^[A-Z]{2}(?:-[A-Z0-9]{1,8}){0,2}$/.test(code) ? code : null;
+}
+
+/** Null for a place, and for text that is no rule. */
 export function parseHolidayRule(text: string): DayTest | null {
   const rule = text.trim().toLowerCase();
   return rule === 'it' ? holidaysOf('italy') : (dateRule(rule) ?? easterRule(rule) ?? weekdayRule(rule));

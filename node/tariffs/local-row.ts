@@ -3,7 +3,7 @@ import * as z from 'zod';
 import type { LocalTerms } from '../protocol/local-terms.ts';
 import { asciiBytes, asciiText } from '../protocol/locale.ts';
 import { DAY_MS } from '../util/time.ts';
-import { dateOfDay } from './calendar.ts';
+import { dateOfDay } from './holidays.ts';
 import { currencySchema } from './schema.ts';
 
 const dayOfDate = (date: string): number => Date.parse(date) / DAY_MS;

@@ -4,7 +4,7 @@ import { Tariff } from '../protocol/types.ts';
 import { BPS_ONE, scalePriceUp } from '../protocol/units.ts';
 import { isTimeZone } from '../time/time-zone.ts';
 import { coverageOf, parseDays, percentToBps, toMicro, weekOfBands } from './bands.ts';
-import { parseHolidayRule } from './holidays.ts';
+import { parseHolidayRule, placeOfRule } from './holidays.ts';
 
 export const currencySchema = z
   .string()
@@ -47,12 +47,12 @@ export const holidaysSchema = z
     z
       .string()
       .refine(
-        (rule) => parseHolidayRule(rule) !== null,
-        'expected "IT", or a day such as "12-25", "2027-03-17", "easter+1" or "05-last-mon"',
+        (rule) => placeOfRule(rule) !== null || parseHolidayRule(rule) !== null,
+        'expected a country or region such as "IT" or "DE-BY", or a day such as "12-25", "2027-03-17", "easter+1" or "05-last-mon"',
       ),
   )
   .max(64)
-  .describe('days priced as Sundays: "IT", "12-25", "2027-03-17", "easter+1", "05-last-mon"');
+  .describe('days priced as Sundays: "IT", "DE-BY", "12-25", "2027-03-17", "easter+1", "05-last-mon"');
 
 const perMwh = z.number().min(0).max(10_000);
 

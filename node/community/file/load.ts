@@ -6,6 +6,8 @@ import { findingText } from '../../profiles/plausibility.ts';
 import { FILL_RULE, resample } from '../../profiles/resample.ts';
 import { periodOf } from '../../profiles/series.ts';
 import { listOf } from '../../tables/table.ts';
+import { unalignedBands } from '../../tariffs/alignment.ts';
+import { weekOfBands } from '../../tariffs/bands.ts';
 import { needsWholesalePrices } from '../../tariffs/schema.ts';
 import { usageError } from '../../util/usage-error.ts';
 import type { Home } from '../community.ts';
@@ -88,6 +90,8 @@ export function loadCommunity(path: string, run: RunOptions = {}): LoadedCommuni
   if (needsWholesalePrices(file.tariff) && (run.prices ?? file.prices) === undefined) {
     warn('the tariff depends on wholesale prices, so synthetic Italian ones are used; add prices: {file}');
   }
+  const unaligned = unalignedBands(weekOfBands(file.tariff.bands, file.tariff.buyPerKwh), stepMs);
+  if (unaligned !== null) warn(`${unaligned.message}; ${unaligned.remedy}`);
   const site: HomeModel = {
     climateShiftMs: climateShiftMs(placeOf(file)),
     series: { startMs, stepMs, ...(hours && weatherSeries(source, hours, grid, warn)) },

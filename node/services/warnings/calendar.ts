@@ -4,7 +4,7 @@ import { asciiText, offsetMsOf } from '../../protocol/locale.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
-import { dateOfDay } from '../../tariffs/calendar.ts';
+import { dateOfDay } from '../../tariffs/holidays.ts';
 import { isTimeZone, offsetMsAt } from '../../time/time-zone.ts';
 import { DAY_MS } from '../../util/time.ts';
 

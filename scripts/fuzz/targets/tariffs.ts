@@ -2,6 +2,7 @@
 import { JsonTextError, readJsonText } from '../../../node/config/json-text.ts';
 import { isSoundTariff } from '../../../node/market/tariff.ts';
 import { toChainTariff } from '../../../node/tariffs/convert.ts';
+import { placeOfRule } from '../../../node/tariffs/holidays.ts';
 import { tariffSchema } from '../../../node/tariffs/schema.ts';
 import { bytesOfTexts, promise, type Target } from '../interface.ts';
 
@@ -15,6 +16,8 @@ function run(input: Uint8Array): string {
   try {
     const { data } = tariffSchema.safeParse(readJsonText(new TextDecoder().decode(input)).value);
     if (data === undefined) return 'refused';
+    // Each new place would start a process.
+    if (data.holidays?.some(placeOfRule)) return 'place';
     const tariff = toChainTariff(data, { timeZone: 'UTC', currency: 'EUR', startMs: Date.UTC(2027, 0) });
     promise(isSoundTariff(tariff), 'the chain rejects a tariff that the schema accepts');
     return 'read';

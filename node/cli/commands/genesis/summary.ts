@@ -1,4 +1,5 @@
 /** The terms of a founding, for founders to read before they start. */
+
 import type { HomeConfig } from '../../../config/node-config.ts';
 import { quorumOf } from '../../../consensus/finality.ts';
 import { MIN_REPORTS } from '../../../market/observations.ts';
@@ -10,6 +11,7 @@ import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import { founderRoles } from '../../../services/setup/founding/accept.ts';
 import type { Founding } from '../../../services/setup/founding/genesis.ts';
 import { localTimeText } from '../../../services/setup/founding/schedule.ts';
+import { unalignedBands } from '../../../tariffs/alignment.ts';
 import { describeTariff } from '../../../tariffs/describe.ts';
 
 export const homeText = ({ connectionW, pvWp, batteryWh }: HomeConfig): string =>
@@ -23,6 +25,7 @@ function warningsOf({ genesis, requests }: Founding, nowMs: number): string[] {
   const { regulatorThreshold, regulators, policy, params } = genesis;
   const { currency, location } = requests[0]!.terms;
   const fallback = `${priceText(params.defaultWholesaleMicroEurPerKwh)} ${currency}/kWh`;
+  const unaligned = unalignedBands(policy.tariff.bands, params.stepNominalMs);
   const candidates: [applies: boolean, text: string][] = [
     [regulatorThreshold === 1, 'one regulator key alone can change tariffs, members and balances'],
     [
@@ -37,6 +40,7 @@ function warningsOf({ genesis, requests }: Founding, nowMs: number): string[] {
       followsWholesale(policy.tariff),
       `the tariff follows wholesale prices. Every oracle needs a price source (docs/guides/prices.md); without ${MIN_REPORTS} reports, bills use the last price for ${params.observationMaxAgeSteps} steps, then ${fallback}`,
     ],
+    [unaligned !== null, `${unaligned?.message}; ${unaligned?.remedy}`],
     [location === undefined, 'the community file has no location, so PV forecasts may use an estimate'],
     [
       nowMs > deliveryStartMs(genesis, 0),
