@@ -204,6 +204,13 @@ export const NodeConfig = z.strictObject({
       batteryReserveWh: z.int().min(0).default(0).meta({
         description: 'Stored energy that is never sold; the home itself may use it.',
       }),
+      batteryPowerW: uint32.min(1).optional().meta({
+        description:
+          "Power of the battery's inverter, W; limits plans and set-points. Absent: half the capacity per hour.",
+      }),
+      setPointIntervalSeconds: z.int().min(1).max(300).optional().meta({
+        description: "Least time between two changes of the battery's set-point or bounds; absent: 60.",
+      }),
       priceWeights: z.enum(['shipped', 'daily']).default('shipped').meta({
         description:
           'Wholesale forecast weights: built in, or refitted daily to the history in `feeds.prices` and later on-chain prices.',

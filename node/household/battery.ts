@@ -55,7 +55,7 @@ export interface BatteryGuide extends BatteryBounds {
 export interface BatteryCommand extends BatteryBounds {
   /** Power at which the battery holds the meter, positive for import; default 0. */
   readonly gridW?: number | undefined;
-  /** `gridW` returns to 0 at this instant, UTC ms, so that a node failure cannot drain the battery. */
+  /** The command expires at this instant, UTC ms, so that a node failure can neither drain nor block the battery. */
   readonly untilMs?: number | undefined;
 }
 

@@ -4,6 +4,7 @@
  * no absent subscriber can fill the memory (github.com/moscajs/aedes/issues/1087).
  */
 import { createServer, type Server, type Socket } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
 import { Aedes, type AuthenticateError, type Client } from 'aedes';
 import { WattmeshError } from '../../util/errors.ts';
 import { bindHost, hostAndPort, listenerUrl } from '../../util/hosts.ts';
@@ -14,11 +15,17 @@ import type { MeterSource } from './meter-source.ts';
 import type { MeteringLog } from './open-readings.ts';
 import { readingTopic } from './reading.ts';
 
+export interface PublishOptions {
+  readonly retain?: boolean;
+  /** An external MQTT 5 broker deletes the retained message after this long. The embedded one ends with the node. */
+  readonly expiresInMs?: number | undefined;
+}
+
 export interface Broker {
   readonly port: number;
   readonly url: string;
   /** Sends to whoever subscribed; retained messages are given to later subscribers too. */
-  publish(topic: string, payload: string, options?: { retain?: boolean }): void;
+  publish(topic: string, payload: string, options?: PublishOptions): void;
   stats(): BrokerStats;
   close(): Promise<void>;
 }
@@ -51,6 +58,7 @@ export interface BrokerOptions {
 }
 
 const MAX_CLIENTS = 256;
+const CLOSE_GRACE_MS = 1000;
 /** Bytes of a packet that has not arrived whole. */
 const MAX_PACKET_BYTES = 16_384;
 /** The same for a device that has logged in: Zigbee2MQTT publishes its whole device list in one message. */
@@ -221,17 +229,20 @@ export async function startBroker(options: BrokerOptions): Promise<Broker> {
     aedes.close();
     throw error;
   }
+  let published = Promise.resolve();
   return {
     port,
     url: listenerUrl('mqtt', options.host, port),
     publish(topic, payload, { retain = false } = {}) {
-      aedes.publish(
-        { cmd: 'publish', topic, payload: Buffer.from(payload), qos: 0, retain, dup: false },
-        () => {},
+      const packet = { topic, payload: Buffer.from(payload), retain, dup: false };
+      published = new Promise((resolve) =>
+        aedes.publish({ cmd: 'publish', qos: 0, ...packet }, () => resolve()),
       );
     },
     stats: () => ({ ...stats }),
     async close() {
+      // The last message releases the battery, but a stalled subscriber must not hold up the node.
+      await Promise.race([published, delay(CLOSE_GRACE_MS, null, { ref: false })]);
       const closed = new Promise<void>((resolve) => server.close(() => resolve()));
       await new Promise<void>((resolve) => aedes.close(resolve));
       for (const socket of sockets) socket.destroy();

@@ -1,5 +1,6 @@
 /** The gateway at a broker of others: a persistent session, each message acknowledged when it is on disk. */
 import type { IPublishPacket, MqttClient } from 'mqtt';
+import type { PublishOptions } from './broker.ts';
 import { type Connection, connect } from './connection.ts';
 import type { Gateway } from './gateway.ts';
 import { homeTopic } from './home-link.ts';
@@ -29,7 +30,7 @@ export interface External {
   isUp(): boolean;
   /** Subscribes to the topics of an alias that the gateway has gained. */
   addAlias(alias: string): void;
-  publish(topic: string, payload: string, options?: { retain?: boolean }): void;
+  publish(topic: string, payload: string, options?: PublishOptions): void;
   close(): Promise<void>;
 }
 
@@ -90,13 +91,41 @@ function acknowledgeLater(client: MqttClient, store: (packet: IPublishPacket) =>
   };
 }
 
+/** Publishes at QoS 0. While the broker is down, the newest retained message of each topic waits for `flush`. */
+function createOutbox(client: () => MqttClient | null, protocolVersion: 4 | 5) {
+  const waiting = new Map<string, { payload: string; untilMs: number | undefined }>();
+  function publish(
+    topic: string,
+    payload: string,
+    { retain = false, expiresInMs }: PublishOptions = {},
+  ): void {
+    const up = client();
+    if (up === null) {
+      const untilMs = expiresInMs === undefined ? undefined : performance.now() + expiresInMs;
+      if (retain) waiting.set(topic, { payload, untilMs });
+      return;
+    }
+    const expiry =
+      expiresInMs === undefined || protocolVersion !== 5
+        ? {}
+        : { properties: { messageExpiryInterval: Math.max(1, Math.ceil(expiresInMs / 1000)) } };
+    up.publish(topic, payload, { qos: 0, retain, ...expiry });
+  }
+  function flush(): void {
+    for (const [topic, { payload, untilMs }] of waiting) {
+      const expiresInMs = untilMs === undefined ? undefined : untilMs - performance.now();
+      publish(topic, payload, { retain: true, expiresInMs });
+    }
+    waiting.clear();
+  }
+  return { publish, flush };
+}
+
 /** Connects, and stays so; a broker that is down at the start is tried until it is there. */
 export async function connectGateway(options: ExternalOptions): Promise<External> {
   const { gateway, url, protocolVersion, availabilityTopic, log } = options;
   let up: MqttClient | null = null;
-  const publish = (topic: string, payload: string, { retain = false } = {}): void => {
-    up?.publish(topic, payload, { qos: 0, retain });
-  };
+  const { publish, flush } = createOutbox(() => up, protocolVersion);
   const confirm = createConfirmations(publish);
   const homes = new Map(gateway.meters.map(({ meterId }) => [homeTopic(meterId), meterId]));
 
@@ -144,6 +173,7 @@ export async function connectGateway(options: ExternalOptions): Promise<External
       up = client;
       log.info({ url }, 'connected to the broker');
       subscribe();
+      flush();
       publish(availabilityTopic, 'online', { retain: true });
     },
     onDown() {

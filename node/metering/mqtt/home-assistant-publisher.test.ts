@@ -3,7 +3,7 @@ import { startHomeAssistant } from './home-assistant-publisher.ts';
 
 afterEach(() => vi.useRealTimers());
 
-it('announces the set-point, zeroes it when its step ends, and lets a stale plan expire', () => {
+it('announces the set-point, releases the battery when its step ends, and lets a stale plan expire', () => {
   vi.useFakeTimers({ now: 0 });
   const publish = vi.fn();
   const sensors = startHomeAssistant({
@@ -28,7 +28,10 @@ it('announces the set-point, zeroes it when its step ends, and lets a stale plan
   ];
   publish.mockClear();
   vi.advanceTimersByTime(60_000);
-  expect(publish.mock.calls).toEqual([-800, -800, -800, -800, -800, 0].map(message));
+  expect(publish.mock.calls).toEqual([
+    ...Array(5).fill(message(-800)),
+    [message(0)[0], '{"grid_setpoint":0,"battery_floor":null,"battery_cap":null}', { retain: false }],
+  ]);
 
   vi.advanceTimersByTime(3_600_000);
   expect(publish).toHaveBeenCalledTimes(60);

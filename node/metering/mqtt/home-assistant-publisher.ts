@@ -36,12 +36,9 @@ export function startHomeAssistant(options: PublisherOptions) {
   };
   const publishSetPoint = (): void => {
     if (command === undefined) return;
-    const { gridW = 0, untilMs = 0, floorWh = null, capWh = null } = command ?? {};
-    const values = {
-      grid_setpoint: nowMs() < untilMs ? gridW : 0,
-      battery_floor: floorWh,
-      battery_cap: capWh,
-    };
+    const isExpired = command?.untilMs !== undefined && nowMs() >= command.untilMs;
+    const { gridW = 0, floorWh = null, capWh = null } = (isExpired ? null : command) ?? {};
+    const values = { grid_setpoint: gridW, battery_floor: floorWh, battery_cap: capWh };
     // A retained message would revive an expired set-point when Home Assistant restarts.
     publish(setPointTopic(member), JSON.stringify(values), { retain: false });
   };

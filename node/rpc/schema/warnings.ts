@@ -30,6 +30,11 @@ export const WARNING_CODES = [
   'CREDIT_LOW',
   'CREDIT_EXHAUSTED',
   'COMPACTION_SKIPPED',
+  'METER_EXPORT_MISSING',
+  'METER_INPUTS',
+  'HOME_REPORT_REFUSED',
+  'PRICE_FEED_DEPRECATED',
+  'TARIFF_BAND_UNALIGNED',
 ] as const;
 
 /** Labels of simulated input: normal on a testnet, so they are kept apart from warnings. */

@@ -6,6 +6,7 @@ import { calendarMs } from '../../market/windows.ts';
 import { readBatteryBounds } from '../../metering/mqtt/home-link.ts';
 import { centralEuropeanTime } from '../../util/calendar.ts';
 import { createBatteryGuidance } from './battery-guidance.ts';
+import { runInverter, type Scenario } from './testing/inverter.ts';
 
 const genesis = createTestGenesis();
 const at = (step: number, minute = 0) => calendarMs(genesis, step) + minute * 60_000;
@@ -46,7 +47,8 @@ describe('battery set-points', () => {
     let minute = 0;
     const guidance = createBatteryGuidance({
       genesis,
-      connectionW: 6000,
+      maxPowerW: 6000,
+      nowMs: () => at(1, minute),
       agent: { guide: (step) => (step === 1 && minute >= knownAt ? { ...BOUNDS, gridWh } : null) },
       publish: (command) => meter.bound(overWire(command)!),
     });
@@ -71,5 +73,45 @@ describe('battery set-points', () => {
 
   it('are refused without an expiry', () => {
     expect(overWire({ ...BOUNDS, gridW: -1000 })).toBeUndefined();
+  });
+});
+
+describe('a modelled 3 kW inverter', () => {
+  /** 300 W, and an oven of 2.5 kW that heats for 70 of every 190 seconds: more than the inverter has left. */
+  const cycling = (second: number) => 300 + (second % 190 < 70 ? 2500 : 0);
+  const sale: Scenario = { tradeW: -800, meterSeconds: 10, netLoadW: cycling };
+
+  it.each<[string, Partial<Scenario>]>([
+    ['a meter every second', { meterSeconds: 1 }],
+    ['a meter every 10 s', {}],
+    ['a meter every minute', { meterSeconds: 60 }],
+    ['a meter every 5 minutes', { meterSeconds: 300 }],
+    ['a steady load', { netLoadW: () => 300 }],
+    ['a contract known in advance', { knownAt: -900 }],
+    ['a result that arrives after 5 minutes', { knownAt: 300 }],
+    ['a purchase', { tradeW: 800 }],
+    ['a sale of PV beyond its power', { tradeW: -5000, netLoadW: () => -5200, knownAt: -900 }],
+  ])('delivers a trade within its limits, with %s', (_, change) => {
+    const { delivered, excess, peakW, changesPerHour, leastPauseSeconds } = runInverter({
+      ...sale,
+      ...change,
+    });
+    expect(delivered).toBeGreaterThanOrEqual(0.85);
+    expect(excess).toBeLessThan(0.1);
+    expect(peakW).toBeLessThanOrEqual(3000);
+    expect(leastPauseSeconds).toBeGreaterThanOrEqual(60);
+    expect(changesPerHour).toBeLessThanOrEqual(60);
+  });
+
+  it('is asked for no more than its power when a load makes delivery impossible', () => {
+    expect(runInverter({ ...sale, netLoadW: () => 4000 }).peakW).toBe(3000);
+  });
+
+  it('keeps a longer interval', () => {
+    expect(runInverter({ ...sale, intervalMs: 300_000 }).leastPauseSeconds).toBeGreaterThanOrEqual(300);
+  });
+
+  it('is free of set-point and bounds from the end of the step in which the node crashes', () => {
+    expect(runInverter({ ...sale, crashAt: 1000 })).toMatchObject({ lastChangeSecond: 1800, inForce: null });
   });
 });

@@ -1,78 +1,112 @@
 /** Turns the agent's energy target for a step into the power set-point that a home's battery receives by MQTT. */
 
 import type { Agent } from '../../agent/interface.ts';
-import type { BatteryCommand } from '../../household/battery.ts';
+import type { BatteryCommand, BatteryGuide } from '../../household/battery.ts';
 import { calendarMs } from '../../market/windows.ts';
 import type { Reading } from '../../metering/mqtt/reading.ts';
 import type { Genesis } from '../../protocol/types.ts';
-import { HOUR_MS } from '../../util/time.ts';
+import { HOUR_MS, MINUTE_MS } from '../../util/time.ts';
+import { createTradeProgress, type Progress } from './trade-progress.ts';
 
 /** A smaller change of the set-point is not published. */
-const DEADBAND_W = 25;
-/** A shortfall is spread over at least this share of a step, which bounds the power at its end. */
-const MIN_SHARE_LEFT = 0.02;
+const DEADBAND = { watts: 25, share: 0.05 };
+/** The next step's command is sent this early, so that it replaces the current one before that expires. */
+const LEAD_MS = 2000;
+/** The set-point anticipates a recurring error of up to this share of the power still due. */
+const MAX_ERROR_SHARE = 0.5;
 
 export interface BatteryGuidance {
   onReading(reading: Pick<Reading, 'atMs' | 'importWh' | 'exportWh'>): void;
-  /** The agent's target may have changed; `step` is the market clock's, which lags the meter's. */
-  onTip(step: number): void;
+  /** Call every second, and when the agent's target may have changed. */
+  update(): void;
+}
+
+export interface GuidanceOptions {
+  readonly genesis: Genesis;
+  readonly agent: Pick<Agent, 'guide'>;
+  /** Limit of the set-point in both directions, W. */
+  readonly maxPowerW: number;
+  /** Least time between two changes, expiry included; default: a minute. */
+  readonly intervalMs?: number | undefined;
+  /** The community's calendar. */
+  readonly nowMs: () => number;
+  readonly publish: (command: BatteryCommand | null) => void;
+}
+
+type Command = BatteryCommand & { readonly gridW: number; readonly untilMs: number };
+
+/** Spreads the energy still due over the time left. While the meter is silent, only bounds are sent. */
+function setPointOf(
+  { floorWh, capWh, gridWh = 0 }: BatteryGuide,
+  { progress, leftMs }: { progress: Progress | null; leftMs: number },
+  { genesis, maxPowerW }: GuidanceOptions,
+): Omit<Command, 'untilMs'> {
+  if (gridWh === 0 || progress === null) return { floorWh, capWh, gridW: 0 };
+  const dueW = ((gridWh - progress.deliveredWh) * HOUR_MS) / leftMs;
+  const mostErrorW = MAX_ERROR_SHARE * Math.abs(dueW);
+  const watts = Math.round(dueW - Math.max(-mostErrorW, Math.min(mostErrorW, progress.errorW)));
+  const [least, most] = gridWh < 0 ? [-maxPowerW, 0] : [0, maxPowerW];
+  const gridW = Math.max(least, Math.min(most, watts)) || 0;
+  if (Math.abs(gridWh) * HOUR_MS <= maxPowerW * genesis.params.stepNominalMs)
+    return { floorWh, capWh, gridW };
+  // PV or load makes the trade larger than the limit. The battery must not absorb the part beyond it.
+  return gridWh < 0 ? { floorWh, capWh: floorWh, gridW } : { floorWh: capWh, capWh, gridW };
+}
+
+function isAlike(sent: Command | null, next: Command | null): boolean {
+  if (sent === null || next === null) return sent === next;
+  const deadbandW = next.gridW === 0 ? 1 : Math.max(DEADBAND.watts, DEADBAND.share * Math.abs(sent.gridW));
+  return (
+    sent.floorWh === next.floorWh &&
+    sent.capWh === next.capWh &&
+    Math.abs(next.gridW - sent.gridW) < deadbandW
+  );
 }
 
 /**
- * The auction's result arrives some blocks into the step, and loads can exceed the battery's power. So every reading
- * spreads the energy still due over the time left. Without a reading in the step only bounds are sent.
+ * The auction's result arrives some blocks into the step, and loads can exceed the battery's power, so the set-point is
+ * corrected during the step. Every command expires at the end of its step.
  */
-export function createBatteryGuidance(given: {
-  genesis: Genesis;
-  agent: Pick<Agent, 'guide'>;
-  connectionW: number;
-  publish: (command: BatteryCommand | null) => void;
-}): BatteryGuidance {
-  const { genesis, agent, connectionW, publish } = given;
-  const { calendarStartMs, stepNominalMs } = genesis.params;
-  /** Registers are import less export; `startWh` is at the start of the step. */
-  let meter: { step: number; atMs: number; netWh: number; startWh: number } | null = null;
-  let chainStep = -1;
-  let sent = { key: '', gridW: 0 };
+export function createBatteryGuidance(options: GuidanceOptions): BatteryGuidance {
+  const { genesis, agent, nowMs, publish, intervalMs = MINUTE_MS } = options;
+  const progress = createTradeProgress(genesis);
+  /** Undefined at first, so that a command retained from before a crash is replaced. */
+  let sent: Command | null | undefined;
+  let changedMs = Number.NEGATIVE_INFINITY;
 
-  const commandOf = (step: number): BatteryCommand | null => {
-    const guide = step < 0 ? null : agent.guide(step);
-    if (guide === null) return null;
-    const { floorWh, capWh, gridWh } = guide;
-    if (gridWh === undefined || meter?.step !== step) return { floorWh, capWh };
-    const untilMs = calendarMs(genesis, step + 1);
-    const dueWh = gridWh - (meter.netWh - meter.startWh);
-    const watts = Math.round(
-      (dueWh * HOUR_MS) / Math.max(untilMs - meter.atMs, MIN_SHARE_LEFT * stepNominalMs),
-    );
-    const [least, most] = gridWh < 0 ? [-connectionW, 0] : [0, connectionW];
-    return { floorWh, capWh, gridW: Math.max(least, Math.min(most, watts)), untilMs };
+  const send = (command: Command | null, atMs: number): void => {
+    sent = command;
+    progress.request(atMs, command?.gridW ?? 0);
+    publish(command);
   };
   const update = (): void => {
-    const command = commandOf(Math.max(chainStep, meter?.step ?? -1));
-    const { gridW = 0, ...rest } = command ?? {};
-    const key = JSON.stringify(rest);
-    if (key === sent.key && Math.abs(gridW - sent.gridW) < DEADBAND_W) return;
-    sent = { key, gridW };
-    publish(command);
+    const atMs = nowMs();
+    if (sent && sent.untilMs < atMs) {
+      changedMs = sent.untilMs;
+      send(null, changedMs);
+    }
+    // After the clock is set back, the interval counts from now.
+    changedMs = Math.min(changedMs, atMs);
+    const step = progress.stepOf(atMs + LEAD_MS);
+    const untilMs = calendarMs(genesis, step + 1);
+    const guide = step < 0 ? null : agent.guide(step);
+    const due = { progress: progress.at(step, atMs), leftMs: untilMs - atMs };
+    const next = guide && { ...setPointOf(guide, due, options), untilMs };
+    // The end of the step is a change too, so none may come in the interval before it.
+    const mayChange = atMs - changedMs >= intervalMs && atMs + intervalMs <= untilMs - LEAD_MS;
+    const isChange = !isAlike(sent ?? null, next);
+    if (isChange && mayChange) {
+      changedMs = atMs;
+      send(next, atMs);
+    } else if (sent === undefined) send(null, atMs);
+    else if (!isChange && sent !== null && sent.untilMs !== untilMs) send({ ...sent, untilMs }, atMs);
   };
 
   return {
     onReading({ atMs, importWh, exportWh }) {
-      if (meter !== null && atMs <= meter.atMs) return;
-      const step = Math.floor((atMs - calendarStartMs) / stepNominalMs);
-      const netWh = importWh - exportWh;
-      let startWh = meter?.startWh ?? netWh;
-      if (meter !== null && meter.step !== step) {
-        const share = (calendarMs(genesis, step) - meter.atMs) / (atMs - meter.atMs);
-        startWh = meter.netWh + share * (netWh - meter.netWh);
-      }
-      meter = { step, atMs, netWh, startWh };
+      progress.read(Math.min(atMs, nowMs()), importWh - exportWh);
       update();
     },
-    onTip(step) {
-      chainStep = step;
-      update();
-    },
+    update,
   };
 }

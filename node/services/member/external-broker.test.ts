@@ -46,6 +46,20 @@ async function startNode(settings: object) {
   return { metering, stop, warnings: () => warnings.join('\n') };
 }
 
+it('releases the battery through the embedded broker when the node stops', async () => {
+  const { metering, stop } = await startNode({ port: 0 });
+  const login = { username: 'p-0003', password: metering.passwordOf('p-0003'), reconnectPeriod: 0 };
+  const client = await mqtt.connectAsync(metering.url, login);
+  onTestFinished(() => client.endAsync(true));
+  const commands: unknown[] = [];
+  client.on('message', (_, payload) => commands.push(JSON.parse(String(payload))));
+  await client.subscribeAsync('energy/meters/p-0003/battery');
+  const command = { floorWh: 5000, capWh: 9000, gridW: 0, untilMs: Date.now() + 900_000 };
+  metering.guideBattery(command);
+  await stop();
+  await eventually(() => commands).toEqual([command, null]);
+});
+
 describe('Home Assistant', () => {
   it('is refused by the embedded broker, whose log names the remedy', async () => {
     const { metering, warnings } = await startNode({ port: 0 });

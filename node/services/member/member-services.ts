@@ -20,10 +20,11 @@ import { createRng, deriveSeed } from '../../util/rng.ts';
 import { createOracle } from '../oracle/oracle.ts';
 import { requireRealMeter } from '../setup/real-home.ts';
 import { guardAgent } from './agent-guard.ts';
+import { configuredHome } from './configured-home.ts';
 import { type ExpulsionTracker, trackExpulsion } from './expulsion.ts';
 import { createFeederMeter } from './feeder-meter.ts';
 import { pastOf } from './household-history.ts';
-import { createMeter, homeOf, type Meter } from './household-meter.ts';
+import { createMeter, type Meter } from './household-meter.ts';
 import { homesOf, newsOf, type TipNotice, viewOf } from './market-events.ts';
 import { createMqttMeter } from './mqtt-meter.ts';
 import {
@@ -227,8 +228,20 @@ function openMeter(
   const report = (body: TransactionBody): void => {
     if (acceptsReading(body.step)) opening.onReading(body);
   };
-  const home = homeOf(member, options.model);
-  return createMqttMeter({ genesis, account, home, agent, metering, core, firstStep, report, onError });
+  const home = configuredHome(member, options);
+  const seconds = options.config.household?.setPointIntervalSeconds;
+  return createMqttMeter({
+    genesis,
+    account,
+    home,
+    agent,
+    metering,
+    core,
+    firstStep,
+    setPointIntervalMs: seconds === undefined ? undefined : seconds * 1000,
+    report,
+    onError,
+  });
 }
 
 function openHousehold(options: MemberServicesOptions, opening: Opening): Household | null {
@@ -242,7 +255,7 @@ function openHousehold(options: MemberServicesOptions, opening: Opening): Househ
     genesis,
     account,
     neighbourhood: member.neighbourhood,
-    home: homeOf(member, options.model),
+    home: configuredHome(member, options),
     pricing: PRICING[household.pricing],
     dispatcher: household.battery,
     trading: household.batteryTrading

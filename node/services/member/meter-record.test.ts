@@ -75,6 +75,25 @@ describe('an opening register', () => {
       },
       V6,
     ));
+
+  it('does not bill netted energy again after lost readings', () =>
+    withMeteredMember(
+      { map: 'shelly-gen2' },
+      async (member) => {
+        // One phase exports 10 Wh a minute while the others import 30.
+        const publish = async (from: number, to: number) => {
+          for (let minute = from; minute <= to; minute += 5) {
+            const sums = { total_act: USED_WH + 30 * minute, total_act_ret: 9000 + 10 * minute };
+            await member.send(minute, JSON.stringify(sums), 'meter/status/emdata:0');
+          }
+        };
+        await publish(0, 50);
+        await member.restart({ losesReadings: true });
+        await publish(100, 150);
+        expect(member.settled()).toMatchObject({ importWh: 135 * 20, exportWh: 0 });
+      },
+      V6,
+    ));
 });
 
 describe('a meter that falls silent at minute 40 and is replaced at minute 52', () => {

@@ -9,13 +9,7 @@ import { brokerPassword, brokerSecret } from '../../metering/mqtt/credentials.ts
 import { connectGateway, type External } from '../../metering/mqtt/external.ts';
 import { createGateway, type Gateway } from '../../metering/mqtt/gateway.ts';
 import { availabilityTopic, type MemberFigures } from '../../metering/mqtt/home-assistant.ts';
-import { startHomeAssistant } from '../../metering/mqtt/home-assistant-publisher.ts';
-import {
-  type BatteryBounds,
-  batteryTopic,
-  type HomeFigures,
-  readHomeFigures,
-} from '../../metering/mqtt/home-link.ts';
+import type { BatteryBounds, HomeFigures } from '../../metering/mqtt/home-link.ts';
 import type { MeterSource } from '../../metering/mqtt/meter-source.ts';
 import type { MeteringLog } from '../../metering/mqtt/open-readings.ts';
 import type { StoredReading } from '../../metering/mqtt/reading.ts';
@@ -28,6 +22,7 @@ import { fromHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { DAY_MS } from '../../util/time.ts';
 import { gatewayClock, type MeterClock } from '../clock/meter-clock.ts';
+import { createHomeReports, startOutputs } from './home-devices.ts';
 
 export interface Metering {
   readonly store: ReadingStore;
@@ -37,6 +32,10 @@ export interface Metering {
   /** Where meters connect to; of another broker, where this node does. */
   readonly url: string;
   isConnected(): boolean;
+  /** The community's calendar, UTC ms. */
+  nowMs(): number;
+  /** Why the home's newest report was refused; null: it was not. */
+  homeProblem(): string | null;
   /** By meter: why its latest step got no reading. */
   readonly stepProblems: Map<string, WattmeshError>;
   /** Called once the chain knows the member. A joiner's default meter then also answers to the member's name. */
@@ -185,40 +184,6 @@ async function startInside(
   return broker;
 }
 
-/** What the node publishes to the home: battery commands, and sensors if Home Assistant is configured. */
-function startOutputs(
-  { config, version, nowMs }: MeteringOptions,
-  ownNames: ReadonlySet<string>,
-  publish: Broker['publish'],
-) {
-  const prefix = config.metering?.homeAssistant ?? null;
-  const member = [...ownNames][0]!;
-  const sensors = prefix === null ? null : startHomeAssistant({ member, prefix, version, nowMs, publish });
-  return {
-    guideBattery(bounds: BatteryBounds | null): void {
-      for (const name of ownNames) publish(batteryTopic(name), JSON.stringify(bounds), { retain: true });
-      sensors?.guideBattery(bounds);
-    },
-    show: (figures: MemberFigures) => sensors?.show(figures),
-    stop: () => sensors?.stop(),
-  };
-}
-
-/** Figures of the member's own home; what is malformed or of another is dropped. */
-function createHomes(names: ReadonlySet<string>) {
-  const listeners = new Set<(figures: HomeFigures) => void>();
-  return {
-    take(from: string, payload: Uint8Array): void {
-      const figures = names.has(from) ? readHomeFigures(payload) : undefined;
-      if (figures !== undefined) for (const listener of listeners) listener(figures);
-    },
-    listen(listener: (figures: HomeFigures) => void): () => void {
-      listeners.add(listener);
-      return () => listeners.delete(listener);
-    },
-  };
-}
-
 /**
  * Starts to take readings; null: the configuration has no metering. A broker elsewhere may be down, it is tried until it
  * answers. Fails with METER_STORE_LOCKED, METER_STORE_FAILED, METER_BROKER_PORT, METER_PASSWORD_FILE.
@@ -249,7 +214,7 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
   });
   gateway.setConnection(FEEDER_METER, FEEDER_CONNECTION_W);
   const ownNames = new Set([ids[0]!]);
-  const homes = createHomes(ownNames);
+  const homes = createHomeReports(ownNames, options);
   let transport: Broker | External;
   try {
     const given = { gateway, tls, onHome: homes.take };
@@ -284,6 +249,8 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
     passwordOf: (meterId) => brokerPassword(secret, meterId),
     onReading: gateway.onReading,
     onHome: homes.listen,
+    homeProblem: homes.problem,
+    nowMs,
     stepProblems: new Map(),
     admit(account, connectionW) {
       gateway.setConnection(ids[0]!, connectionW);

@@ -3,8 +3,9 @@ import type { Agent, AgentEvent, Home, MeteredStep } from '../../agent/interface
 import type { HomeFigures } from '../../metering/mqtt/home-link.ts';
 import type { Reading, StoredReading } from '../../metering/mqtt/reading.ts';
 import type { Genesis } from '../../protocol/types.ts';
+import { createLessons, createMeterLessons } from './lessons.ts';
 import type { Metering } from './metering.ts';
-import { createLessons, createMeterLessons, createMqttMeter } from './mqtt-meter.ts';
+import { createMqttMeter } from './mqtt-meter.ts';
 
 const STEP_MS = 3_600_000;
 const START_MS = 1_755_241_200_000;
@@ -33,7 +34,7 @@ describe('lessons of a metered home', () => {
     ]);
   });
 
-  it('take figures a tenth of a step late, and none that are later', () => {
+  it('take figures a tenth of a step late, and do not interpolate over an outage', () => {
     const onTime = learner();
     onTime.at(0, 0, 0);
     onTime.at(1.1, 250, 90);
@@ -43,6 +44,22 @@ describe('lessons of a metered home', () => {
     late.at(1.11, 250, 90);
     expect(late.delivered).toEqual([]);
   });
+
+  it.each([0, 50, 100, 200, 299])(
+    'cover a whole day of five-minute reports %i s off the quarter-hour',
+    (seconds) => {
+      const delivered: MeteredStep[] = [];
+      const quarterly = { params: { ...params, stepNominalMs: 900_000 } } as Genesis;
+      const take = createLessons(quarterly, (lesson) => delivered.push(lesson));
+      // 1200 W of load and 600 W of PV.
+      for (let n = 0; n <= 289; n++) {
+        const atMs = START_MS + ((n - 1) * 300 + seconds) * 1000;
+        take({ atMs, loadWh: 100 * n, pvWh: 50 * n, storedWh: 700 });
+      }
+      const day = Array.from({ length: 96 }, (_, step) => ({ step, loadWh: 300, pvWh: 150, storedWh: 700 }));
+      expect(delivered).toEqual(day);
+    },
+  );
 
   it('leave out steps at whose begin or end nothing was heard', () => {
     const { delivered, at } = learner();
@@ -143,6 +160,7 @@ describe('the meter of a member', () => {
         return () => ended.push('home');
       },
       admit: () => {},
+      nowMs: () => START_MS,
       guideBattery: () => {},
     } as unknown as Metering;
     const meter = createMqttMeter({
@@ -179,6 +197,9 @@ describe('the meter of a member', () => {
     }
     speaking.read(readingAt(2, { importWh: 900 }));
     expect(speaking.lessons()).toEqual([{ step: 0, loadWh: 500, pvWh: 0, storedWh: 70 }]);
+    // The reports have stopped for more than an hour.
+    speaking.read(readingAt(3, { importWh: 1300 }));
+    expect(speaking.lessons().at(-1)).toEqual({ step: 2, loadWh: 400, pvWh: 0, storedWh: null });
     speaking.meter.stop!();
     expect(speaking.ended.sort()).toEqual(['home', 'readings']);
   });

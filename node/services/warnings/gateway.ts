@@ -16,6 +16,8 @@ const REMEDIES: Partial<Record<Refusal, string>> = {
     'a single reset needs no action; if this persists, check that only one device uses the topic, or set importOffsetWh and exportOffsetWh',
   implausible:
     'a single spike needs no action; if this persists, check the unit and maxPowerW in metering.meters',
+  negative:
+    'if the register is import less export, enable the export register on the device, or add it to the mapping',
   'bad-signature': "set key in metering.meters to the meter's public key",
   'wrong-meter': 'use the same meter id in the payload and the topic',
   conflict: 'give every reading a new sequence number',

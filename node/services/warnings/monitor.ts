@@ -13,9 +13,11 @@ import type { NodeAccess } from '../node-access.ts';
 import { genesisOf, tipState } from '../node-access.ts';
 import { abandonedReport } from './abandoned.ts';
 import { authorityWarnings } from './authorities.ts';
+import { bandWarnings } from './bands.ts';
 import { calendarWarnings } from './calendar.ts';
 import { clockWarnings } from './clock.ts';
 import { memberCreditWarnings, ownCreditWarnings } from './credit.ts';
+import { deviceWarnings } from './devices.ts';
 import { finalityWarnings } from './finality.ts';
 import { type MeterWarning, meteringWarnings, trackRefusals } from './gateway.ts';
 import { priceNotices, priceWarnings } from './prices.ts';
@@ -78,9 +80,11 @@ function currentReport(access: NodeAccess, periods: Periods, refused: MeterWarni
     ...storageWarnings(access.store.raw.skippedCompaction?.() ?? null),
     ...(isProven(state) ? upgradeWarnings(access) : []),
     ...(isProven(state) ? calendarWarnings(genesis, state) : []),
+    ...(isProven(state) ? bandWarnings(genesis, state) : []),
     ...authorityWarnings(access),
     ...abandoned.warnings,
     ...gateway,
+    ...deviceWarnings(metering),
     ...(isProven(state) ? memberWarnings(access, state, own) : []),
     ...(overseesCredit ? memberCreditWarnings(state, config.member) : []),
     ...(access.priceProblems?.() ?? []),

@@ -116,6 +116,7 @@ function createMeteredHome({ isOpen }: { isOpen: boolean }) {
     meterId: 'm1',
     ...parts,
     admit() {},
+    nowMs: () => nextMs,
     onReading: parts.store.onStored,
     guideBattery: meter.bound,
     onHome(listener: typeof onHome) {

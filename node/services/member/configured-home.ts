@@ -1,0 +1,14 @@
+/** The member's own home: its registry entry, and what only its node's settings know. */
+import type { Home } from '../../agent/interface.ts';
+import type { NodeConfig } from '../../config/node-config.ts';
+import { homeOf } from './household-meter.ts';
+
+type Registered = Parameters<typeof homeOf>;
+
+export function configuredHome(
+  member: Registered[0],
+  { config, model }: { readonly config: Pick<NodeConfig, 'household'>; readonly model?: Registered[1] },
+): Home {
+  const home = homeOf(member, model);
+  return { ...home, batteryPowerW: config.household?.batteryPowerW ?? home.batteryPowerW };
+}

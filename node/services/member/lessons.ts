@@ -1,0 +1,111 @@
+/** What the agent learns of each step, from the home's reports or else from its meter. */
+import type { MeteredStep } from '../../agent/interface.ts';
+import { USUAL_CLEARNESS } from '../../forecast/pv/clearness.ts';
+import { clearSkyPvW, type PvSystem } from '../../forecast/solar.ts';
+import type { HomeFigures } from '../../metering/mqtt/home-link.ts';
+import { eachRegister, type Reading } from '../../metering/mqtt/reading.ts';
+import type { Genesis } from '../../protocol/types.ts';
+import { HOUR_MS } from '../../util/time.ts';
+
+/** Figures may come so long after a step's end and still count for it, in hundredths of the step. */
+const MOST_LATE_PERCENT = 10;
+/** Covers meters that report hourly; a longer gap is an outage and says nothing about single steps. */
+export const MAX_INTERPOLATED_MS = HOUR_MS + 300_000;
+
+/** Calls back with the figures from the begin and from the end of every step that has both. */
+function createSteps<Figures extends { readonly atMs: number }>(
+  genesis: Pick<Genesis, 'params'>,
+  onStep: (step: number, before: Figures, after: Figures) => void,
+): (figures: Figures) => void {
+  const { calendarStartMs, stepNominalMs } = genesis.params;
+  /** The first figures at or after the begin of a step, of the last two that had some. */
+  const marks = new Map<number, Figures>();
+  return (figures) => {
+    const step = Math.floor((figures.atMs - calendarStartMs) / stepNominalMs);
+    const lateMs = figures.atMs - calendarStartMs - step * stepNominalMs;
+    if (step < 0 || marks.has(step) || lateMs * 100 > stepNominalMs * MOST_LATE_PERCENT) return;
+    const before = marks.get(step - 1);
+    marks.clear();
+    if (before !== undefined) marks.set(step - 1, before);
+    marks.set(step, figures);
+    if (before !== undefined) onStep(step - 1, before, figures);
+  };
+}
+
+const between = (from: number, to: number, share: number): number => from + Math.round((to - from) * share);
+
+/** The step boundaries between two reports and how far into the gap each lies, unless the later report stands in. */
+function* missedBoundaries(
+  genesis: Pick<Genesis, 'params'>,
+  beforeMs: number,
+  afterMs: number,
+): Generator<{ atMs: number; share: number }> {
+  const { calendarStartMs, stepNominalMs } = genesis.params;
+  const gapMs = afterMs - beforeMs;
+  if (gapMs > MAX_INTERPOLATED_MS) return;
+  const firstMs =
+    calendarStartMs + (Math.floor((beforeMs - calendarStartMs) / stepNominalMs) + 1) * stepNominalMs;
+  const untilMs = afterMs - (stepNominalMs * MOST_LATE_PERCENT) / 100;
+  for (let atMs = firstMs; atMs < untilMs; atMs += stepNominalMs)
+    yield { atMs, share: (atMs - beforeMs) / gapMs };
+}
+
+/** Turns cumulative figures into what each step used, made and left in the battery. */
+export function createLessons(
+  genesis: Pick<Genesis, 'params'>,
+  onDelivered: (delivered: MeteredStep) => void,
+): (figures: HomeFigures) => void {
+  const take = createSteps(genesis, (step, before: HomeFigures, after) => {
+    const loadWh = after.loadWh - before.loadWh;
+    const pvWh = after.pvWh - before.pvWh;
+    // A counter that was reset says nothing about this step.
+    if (loadWh >= 0 && pvWh >= 0) onDelivered({ step, loadWh, pvWh, storedWh: after.storedWh });
+  });
+  let last: HomeFigures | null = null;
+  return (figures) => {
+    const before = last;
+    last = figures;
+    if (before !== null && figures.loadWh >= before.loadWh && figures.pvWh >= before.pvWh) {
+      for (const { atMs, share } of missedBoundaries(genesis, before.atMs, figures.atMs)) {
+        const at = (name: 'loadWh' | 'pvWh' | 'storedWh') => between(before[name], figures[name], share);
+        take({ atMs, loadWh: at('loadWh'), pvWh: at('pvWh'), storedWh: at('storedWh') });
+      }
+    }
+    take(figures);
+  };
+}
+
+/**
+ * Turns readings of a home that shows nothing but its meter into what each step used and made. Where the meter does not
+ * measure the roof, its panels are taken to give what they usually do.
+ */
+export function createMeterLessons(
+  genesis: Pick<Genesis, 'params'>,
+  roof: PvSystem,
+  onDelivered: (delivered: MeteredStep) => void,
+): (reading: Reading) => void {
+  let last: Reading | null = null;
+  let madeWattMs = 0;
+  const take = createSteps(genesis, (step, before: Reading & { madeWattMs: number }, after) => {
+    const usedWh = after.importWh - before.importWh - (after.exportWh - before.exportWh);
+    // What was fed in beyond the estimate was made as well.
+    const pvWh = Math.max(0, -usedWh, Math.round((after.madeWattMs - before.madeWattMs) / HOUR_MS));
+    onDelivered({ step, loadWh: usedWh + pvWh, pvWh, storedWh: null });
+  });
+  return (reading) => {
+    const { atMs, sequence } = reading;
+    if (last !== null && (atMs <= last.atMs || sequence <= last.sequence)) return;
+    const pvW = reading.pvW ?? USUAL_CLEARNESS * clearSkyPvW({ ...roof, utcMs: atMs });
+    if (last !== null) {
+      const before = last;
+      for (const { atMs: boundaryMs, share } of missedBoundaries(genesis, before.atMs, atMs)) {
+        const registers = eachRegister((name) => between(before[name], reading[name], share));
+        const made = madeWattMs + pvW * (boundaryMs - before.atMs);
+        take({ ...reading, ...registers, atMs: boundaryMs, madeWattMs: made });
+      }
+      madeWattMs += pvW * (atMs - last.atMs);
+    }
+    last = reading;
+    take({ ...reading, madeWattMs });
+  };
+}

@@ -1,0 +1,24 @@
+/** Warnings about devices whose messages arrive, but are not used in full. */
+import { homeTopic } from '../../metering/mqtt/home-link.ts';
+import { setupProblems } from '../../metering/mqtt/setup-problems.ts';
+import type { Warning } from '../../rpc/schema/warnings.ts';
+import type { Metering } from '../member/metering.ts';
+
+export function deviceWarnings(metering: Metering | undefined): Warning[] {
+  if (metering === undefined) return [];
+  const { gateway, store, meterId } = metering;
+  const warnings: Warning[] = gateway.meters.flatMap((meter) =>
+    setupProblems(meter, store.tracking(meter.meterId), metering.nowMs()),
+  );
+  const problem = metering.homeProblem();
+  if (problem === null) return warnings;
+  return [
+    ...warnings,
+    {
+      code: 'HOME_REPORT_REFUSED',
+      message: `the newest report on ${homeTopic(meterId)} was refused, and the battery does not trade without reports: ${problem}`,
+      remedy:
+        'publish JSON with atMs (UTC milliseconds, now), loadWh, pvWh and storedWh, all whole numbers from 0',
+    },
+  ];
+}
