@@ -88,6 +88,14 @@ describe('the measurement', () => {
     expect(clock.offset()).toMatchObject({ state: 'ok', offsetMs: 0, peers: 2 });
   });
 
+  it('forgets a dispute with a peer that has left', async () => {
+    const { time, clock, connect } = world(0);
+    clock.onPeerDown(await connect(4 * MINUTE));
+    expect(clock.offset()?.state).toBe('disputed');
+    time.trueMs += 16 * MINUTE;
+    expect(clock.offset()).toBeNull();
+  });
+
   it.each([
     [0, undefined],
     [4 * MINUTE, 'wrong'],

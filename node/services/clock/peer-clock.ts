@@ -124,7 +124,7 @@ export function startPeerClock(options: PeerClockOptions): PeerClock {
     epoch: () => checkForStep(state),
     offset() {
       checkForStep(state);
-      const isOutdated = state.verdict?.state === 'ok' && monotonicMs() - state.newestMs > SAMPLE_LIFE_MS;
+      const isOutdated = state.verdict?.state !== 'wrong' && monotonicMs() - state.newestMs > SAMPLE_LIFE_MS;
       return isOutdated ? null : state.verdict;
     },
     offsetsMs() {

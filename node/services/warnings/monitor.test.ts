@@ -6,7 +6,10 @@ import { loadVerifier } from '../../crypto/ed25519.ts';
 import type { Logger } from '../../log/logger.ts';
 import { createTestGenesis, createTestMarket } from '../../market/testing/helpers.ts';
 import { withFolder } from '../../metering/mqtt/testing/helpers.ts';
+import { createMemoryStore } from '../../storage/memory-store.ts';
+import { createRetryingStore } from '../../storage/retrying-store.ts';
 import { HOUR_MS } from '../../util/time.ts';
+import { createChainStore } from '../chain/chain-store.ts';
 import { type Metering, startMetering } from '../member/metering.ts';
 import type { NodeAccess } from '../node-access.ts';
 import { openPriceFile } from '../oracle/prices.ts';
@@ -64,6 +67,23 @@ it('warns about a gap in the price file until it is past, and then about the end
     ]);
     expect(logged()).toEqual(['PRICE_FILE_GAP', 'PRICE_FILE_ENDED']);
   }));
+
+it('warns about a skipped compaction until it has run', async () => {
+  let hasSpace = false;
+  const store = { ...createMemoryStore(), compact: async () => null };
+  const raw = createRetryingStore(store, { reopen: async () => store, hasSpace: async () => hasSpace });
+  onTestFinished(raw.close);
+  const { warnings, logged } = await monitorOf({ store: createChainStore(raw, 0n) }, 'COMPACTION');
+  const compact = () => raw.compact!(Uint8Array.of(1), Uint8Array.of(2));
+  await compact();
+  expect(warnings()).toMatchObject([
+    { code: 'COMPACTION_SKIPPED', remedy: expect.stringContaining('100 MB') },
+  ]);
+  hasSpace = true;
+  await compact();
+  expect(warnings()).toEqual([]);
+  expect(logged()).toEqual(['COMPACTION_SKIPPED']);
+});
 
 it('warns while the broker is down', () =>
   withFolder(async (dataDir) => {
