@@ -108,6 +108,24 @@ describe('light nodes in one process', () => {
   );
 
   it(
+    'notice a wrong clock, and that it was corrected',
+    async () => {
+      const call = callOf(LIGHT[0]!);
+      const clockWarnings = async () =>
+        (await call('node_health', {})).warnings!.filter(({ code }) => code.startsWith('CLOCK_'));
+      const state = async (name: string) => (await callOf(name)('node_health', {})).clock?.state;
+      await until('the full node has measured its clock', async () => (await state(FULL)) === 'ok');
+      await call('dev_setClockSkew', { skewMs: 3_630_000 });
+      await until('the warning appears', async () => (await clockWarnings()).length > 0);
+      expect((await clockWarnings())[0]!.message).toContain('1 h ahead');
+      await call('dev_setClockSkew', { skewMs: 0 });
+      await until('the clock is right', async () => (await state(LIGHT[0]!)) === 'ok');
+      expect(await clockWarnings()).toEqual([]);
+    },
+    LIMIT_MS,
+  );
+
+  it(
     'end and start one by one; a pause, which would stop both, is refused',
     async () => {
       const [first, second] = LIGHT as [string, string];
