@@ -35,7 +35,7 @@ const SLOW = [
   'node/reports/chain/kpis.test.ts',
   'node/services/chain/archive/archive.test.ts',
   'node/services/setup/founding/late-founders.test.ts',
-  'node/simulation/engine/{announcements,simulation,upgrade,witness}.test.ts',
+  'node/simulation/engine/{announcements,outages,simulation,upgrade,witness}.test.ts',
   'node/simulation/reference/{model,*.prop}.test.ts',
   'node/simulation/swarm/swarm.test.ts',
   'node/storage/level-{damage,salvage}.test.ts',
@@ -44,7 +44,6 @@ const SLOW = [
   'node/studies/mining/cells.test.ts',
   'node/studies/objectives/response.test.ts',
   'node/studies/optimum/optimum.test.ts',
-  'node/studies/policy.test.ts',
   'scripts/bench/five-years.test.ts',
   'scripts/docs/man.test.ts',
   'scripts/fuzz/fuzz.test.ts',
@@ -53,6 +52,7 @@ const SLOW = [
 ];
 /** Slow, and run in isolation. */
 const SLOW_APART = [
+  'node/studies/policy.test.ts',
   'node/services/chain/archive/retention.test.ts',
   'node/simulation/engine/foresight.test.ts',
 ];
