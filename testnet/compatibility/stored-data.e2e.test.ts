@@ -6,9 +6,10 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { build } from '../testing/daemon.ts';
 import { changedValues, coversTopic, missingNames } from './testing/compare.ts';
-import { type Release, readRecorded, testnetVersions, unpackFixture } from './testing/fixture.ts';
+import { FOUNDED, type Release, readRecorded, testnetVersions, unpackFixture } from './testing/fixture.ts';
+import { FOUNDED_PROBES } from './testing/founded-probes.ts';
 import { type Answers, PROBES, type ProbeName } from './testing/probes.ts';
-import { createProgram } from './testing/program.ts';
+import { createProgram, type Program } from './testing/program.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 /** Two days of the community's calendar: well within the retention of readings. */
@@ -16,9 +17,13 @@ const DOWNTIME_MS = 600_000;
 
 beforeAll(build);
 
-describe.each(testnetVersions())('the files of release %s', (version) => {
+/** Unpacks the fixture for each test of the enclosing suite. */
+function useFixture<Name extends string>(
+  version: string,
+  probes: Record<Name, (program: Program) => Promise<Answers>>,
+) {
   const { stoppedMs } = readRecorded<Release>(version, 'release');
-  const answers = readRecorded<Record<ProbeName, Answers>>(version, 'answers');
+  const answers = readRecorded<Record<Name, Answers>>(version, 'answers');
   let folder: string;
 
   beforeEach(() => {
@@ -27,15 +32,39 @@ describe.each(testnetVersions())('the files of release %s', (version) => {
   });
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-  async function differences(name: ProbeName, nowMs = stoppedMs): Promise<string[]> {
+  async function differences(name: Name, nowMs = stoppedMs): Promise<string[]> {
     const released = answers[name];
-    const current = await PROBES[name](createProgram(ROOT, folder, nowMs));
+    const current = await probes[name](createProgram(ROOT, folder, nowMs));
     return [
       ...changedValues(released.values, current.values ?? {}, name),
       ...missingNames(released.names ?? {}, current.names ?? {}),
       ...missingNames(released.filters ?? {}, current.filters ?? {}, coversTopic),
     ];
   }
+
+  return { stoppedMs, answers, differences };
+}
+
+describe('the files of a founded community', () => {
+  const { differences } = useFixture(FOUNDED, FOUNDED_PROBES);
+
+  it.each<[string, keyof typeof FOUNDED_PROBES]>([
+    [
+      "starts the bookkeeper's node, with the same chain, closed month, CSV columns and JSON fields",
+      'bookkeeper',
+    ],
+    ['accepts the founding file and the signed requests', 'founding'],
+    ["restores the backup and starts the newcomer's node", 'backup'],
+    ['verifies the proofs', 'proofs'],
+    ['studies the community file, with the same CSV columns and JSON fields', 'study'],
+    ['keeps the CSV columns and JSON fields of simulations', 'presetOutputs'],
+  ])('%s', async (_, name) => {
+    expect(await differences(name)).toEqual([]);
+  });
+});
+
+describe.each(testnetVersions())('the files of release %s', (version) => {
+  const { stoppedMs, answers, differences } = useFixture(version, PROBES);
 
   it('starts the miner and the light node twice, with the same chain, statements and readings', async () => {
     for (const nowMs of [stoppedMs, stoppedMs + DOWNTIME_MS]) {

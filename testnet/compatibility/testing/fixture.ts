@@ -18,11 +18,16 @@ export const PASSWORD_FILE = 'password.txt';
 
 /** The fixture of a founded community. */
 export const FOUNDED = 'founded';
+/** A miner and regulator, with the register and the closed month in `billing/`. */
+export const BOOKKEEPER = { dir: 'home0', member: 'p-0000' };
+/** Admitted after the founding. */
+export const NEWCOMER = { dir: 'home10', member: 'p-0010' };
+export const CLOSED_MONTH = '2027-10';
 
 export interface Release {
   version: string;
   commit: string;
-  /** The command that produced the testnet. */
+  /** The command or guide that produced the network. */
   command: string;
   /** Wall clock shortly after the testnet stopped, UTC ms. */
   stoppedMs: number;

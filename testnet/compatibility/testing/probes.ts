@@ -26,7 +26,7 @@ async function tipOf({ call }: Daemon) {
 }
 
 /** What both a full and a light node hold. */
-async function memberValues(node: Daemon, id: string) {
+export async function memberValues(node: Daemon, id: string) {
   const { finalHeight, finalHash, safeMode } = await node.call('chain_getInfo');
   const { durationMs, ...verified } = await node.call('chain_verify');
   return {
@@ -204,7 +204,7 @@ async function backup(program: Program): Promise<Answers> {
 }
 
 /** Columns with their positions, of every CSV file in a folder. */
-function csvColumns(program: Program, folder: string): Names {
+export function csvColumns(program: Program, folder: string): Names {
   const files = readdirSync(join(program.folder, folder)).filter((name) => name.endsWith('.csv'));
   return Object.fromEntries(
     files.map((name) => {
@@ -228,20 +228,33 @@ function nodeOutputs(program: Program): Promise<Answers> {
   });
 }
 
-async function studyOutputs(program: Program): Promise<Answers> {
-  const studies = {
-    full: 'simulate run --seed 1',
-    market: 'simulate run --seed 1 --market-only',
-    compare: 'simulate compare --seeds 1 --rules kda --rule rule-pay-as-bid.mjs',
+async function studyNames(program: Program, folder: string, command: string): Promise<Names> {
+  const paths = fieldPaths(await program.json(`${command} --preset demo --steps 2 --out ${folder}`));
+  // `emptyKpis` explains KPIs without a value in this run, so an entry may go as long as its KPI stays.
+  const kpis = paths.filter((path) => path.startsWith('.kpis.'));
+  return {
+    [folder]: [...paths, ...kpis.map((path) => path.replace('.kpis.', '.emptyKpis.'))],
+    ...csvColumns(program, folder),
   };
-  const names: Names = {};
-  for (const [folder, command] of Object.entries(studies)) {
-    const paths = fieldPaths(await program.json(`${command} --preset demo --steps 2 --out ${folder}`));
-    // `emptyKpis` explains KPIs without a value in this run, so an entry may go as long as its KPI stays.
-    const kpis = paths.filter((path) => path.startsWith('.kpis.'));
-    names[folder] = [...paths, ...kpis.map((path) => path.replace('.kpis.', '.emptyKpis.'))];
-    Object.assign(names, csvColumns(program, folder));
-  }
+}
+
+let presetNames: Promise<Names> | undefined;
+
+/** These runs read nothing from a fixture, so a process makes them once for all releases. */
+export async function presetOutputs(program: Program): Promise<Answers> {
+  presetNames ??= (async () => ({
+    ...(await studyNames(program, 'full', 'simulate run --seed 1')),
+    ...(await studyNames(program, 'market', 'simulate run --seed 1 --market-only')),
+  }))();
+  return { names: await presetNames };
+}
+
+async function studyOutputs(program: Program): Promise<Answers> {
+  const compare = 'simulate compare --seeds 1 --rules kda --rule rule-pay-as-bid.mjs';
+  const names = {
+    ...(await presetOutputs(program)).names,
+    ...(await studyNames(program, 'compare', compare)),
+  };
   await program.run('report net');
   return { names };
 }

@@ -3,6 +3,7 @@
  *
  * Usage: npx tsx testnet/compatibility/testing/record.ts BUILT_CHECKOUT [--name FOLDER] [--testnet FINISHED_RUN]
  *
+ * With `--name founded` it records a founded community, and FINISHED_RUN is the folder of a rehearsal.
  * An existing files.zip is kept; only the release's answers and names are recorded again.
  */
 import '../../../node/util/polyfill.ts';
@@ -27,28 +28,35 @@ import { zipSync } from 'fflate';
 import { withoutProse } from './compare.ts';
 import {
   BACKED_UP,
+  BOOKKEEPER,
   FIXTURES,
+  FOUNDED,
   JOINED,
   LIGHT,
   MINER,
+  NEWCOMER,
   PASSWORD_FILE,
   type Release,
   readRecorded,
   unpackFixture,
 } from './fixture.ts';
+import { FOUNDED_PROBES } from './founded-probes.ts';
 import { type Answers, copyAsNewPeer, PROBES, withFollower } from './probes.ts';
 import { createProgram, type Program } from './program.ts';
+import { GUIDE, rehearse, writeFoundedFiles } from './record-rehearsal.ts';
 import { readSurface } from './surface.ts';
 
 /** Long enough to finalise block 128, the first checkpoint that contains an archive segment. */
 const TESTNET_COMMAND = 'testnet run --preset demo --seed 42 --prosumers 2 --steps 12';
 /** Logs and process state. LevelDB's numbered `.log` files are data. */
-const TRANSIENT = /(^|\/)([a-z]+\.log|LOG(\.old)?|LOCK|token|(running|process)\.json)$|^(state|data)\//;
-const DATABASE = /^(net\/nodes\/[^/]+)\/(chain|headers|readings)\//;
+const TRANSIENT =
+  /(^|\/)([a-z]+\d*\.log|LOG(\.old)?|LOCK|token|(running|process)\.json)$|^(state|data|bin)\/|\.out$/;
+const DATABASE = /^(net\/nodes\/[^/]+|home\d+)\/(chain|headers|readings)\//;
+const KEPT_DATABASES = [`${MINER.dir}/`, `${LIGHT.dir}/`, `${BOOKKEEPER.dir}/`, `${NEWCOMER.dir}/readings/`];
 
 function isKept(path: string): boolean {
-  const owner = DATABASE.exec(path)?.[1];
-  return !TRANSIENT.test(path) && (owner === undefined || owner === MINER.dir || owner === LIGHT.dir);
+  if (TRANSIENT.test(path)) return false;
+  return !DATABASE.test(path) || KEPT_DATABASES.some((prefix) => path.startsWith(prefix));
 }
 
 /** This restart also moves the miner's data into LevelDB tables; the light node's stays in write-ahead logs. */
@@ -142,18 +150,32 @@ async function recordFiles(folder: string): Promise<void> {
   for (const name of ['rule-pay-as-bid.mjs', 'strategy-patient.mjs']) {
     cpSync(join(checkout, 'docs/examples', name), join(folder, name));
   }
-  const commit = execFileSync('git', ['rev-parse', 'HEAD'], { cwd: checkout, encoding: 'utf8' }).trim();
-  mkdirSync(out, { recursive: true });
-  save('release', { version, commit, command: `wattmesh ${TESTNET_COMMAND}`, stoppedMs } satisfies Release);
-  writeFileSync(join(out, 'files.zip'), archive(folder, testnetDir, checkout));
+  saveFiles(folder, testnetDir, { command: `wattmesh ${TESTNET_COMMAND}`, stoppedMs });
 }
 
+async function recordFoundedFiles(folder: string): Promise<void> {
+  const rehearsal = resolve(values.testnet ?? folder);
+  if (values.testnet === undefined) await rehearse(checkout, folder);
+  else cpSync(rehearsal, folder, { recursive: true });
+  const stoppedMs = Math.ceil(statSync(join(rehearsal, BOOKKEEPER.dir, 'node.log')).mtimeMs);
+  await writeFoundedFiles(createProgram(checkout, folder, stoppedMs), checkout);
+  saveFiles(folder, rehearsal, { command: GUIDE, stoppedMs });
+}
+
+function saveFiles(folder: string, runDir: string, run: Pick<Release, 'command' | 'stoppedMs'>): void {
+  const commit = execFileSync('git', ['rev-parse', 'HEAD'], { cwd: checkout, encoding: 'utf8' }).trim();
+  mkdirSync(out, { recursive: true });
+  save('release', { version, commit, ...run } satisfies Release);
+  writeFileSync(join(out, 'files.zip'), archive(folder, runDir, checkout));
+}
+
+const [record, probes] = fixture === FOUNDED ? [recordFoundedFiles, FOUNDED_PROBES] : [recordFiles, PROBES];
 const scratch = mkdtempSync(join(tmpdir(), 'wattmesh-record-'));
 try {
-  if (!existsSync(join(out, 'files.zip'))) await recordFiles(mkdtempSync(join(scratch, 'files-')));
+  if (!existsSync(join(out, 'files.zip'))) await record(mkdtempSync(join(scratch, 'files-')));
   const { stoppedMs } = readRecorded<Release>(fixture, 'release');
   const answers: Record<string, Answers> = {};
-  for (const [name, probe] of Object.entries(PROBES)) {
+  for (const [name, probe] of Object.entries(probes)) {
     process.stderr.write(`recording ${name}\n`);
     const folder = join(scratch, name);
     unpackFixture(fixture, folder);
