@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import { transform } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 import type { MutantResult } from './interface.ts';
+import { LEAK } from './leak.ts';
 import { exitCode } from './main.ts';
 import { MUTANTS } from './mutants.ts';
 import { mutate, occurrences } from './plant.ts';
@@ -38,7 +39,7 @@ describe('planted bugs', () => {
   });
 
   it('replace text that occurs exactly once in their file', () => {
-    const wrong = MUTANTS.filter((mutant) => occurrences(ROOT, mutant) !== 1);
+    const wrong = [...MUTANTS, LEAK].filter((mutant) => occurrences(ROOT, mutant) !== 1);
     expect(wrong.map(({ name, file }) => `${name}: ${file}`)).toEqual([]);
   });
 

@@ -1,4 +1,4 @@
-/** Guards memory against the chain's age by counting the objects that survive a garbage collection. */
+/** Guards memory against the chain's age by counting the objects and bytes that survive a garbage collection. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -30,11 +30,13 @@ async function newStore() {
   return store;
 }
 
-/** Weak references are swept in batches, so they are left out. */
-async function countObjects() {
+/** Each query collects garbage first. Weak references are swept in batches, so they are not counted as objects. */
+async function measure() {
   await nextTurn();
   const weak = queryObjects(WeakRef, { format: 'count' });
-  return queryObjects(Object, { format: 'count' }) - weak;
+  const objects = queryObjects(Object, { format: 'count' }) - weak;
+  const { heapUsed, arrayBuffers } = process.memoryUsage();
+  return { objects, bytes: heapUsed + arrayBuffers };
 }
 
 it.each([
@@ -44,15 +46,17 @@ it.each([
   const { nodes, peerAt } = makeLongChain(OLD, authorAt);
   const full = await openFull(await newStore());
   const light = await openLight(await newStore());
-  const countAt = async (height: number) => {
+  const measureAt = async (height: number) => {
     await syncTo(full, height, peerAt(height));
     await syncTo(light, height, serving(full));
-    return countObjects();
+    return measure();
   };
-  const young = await countAt(YOUNG);
-  const old = await countAt(OLD);
-  // Any leak per block gives at least 1. Warm-up adds a few hundred objects in total.
-  expect((old - young) / (OLD - YOUNG)).toBeLessThan(0.5);
+  const young = await measureAt(YOUNG);
+  const old = await measureAt(OLD);
+  // An object retained per block gives at least 1. Warm-up adds a few hundred objects in total.
+  expect((old.objects - young.objects) / (OLD - YOUNG), 'objects per block').toBeLessThan(0.5);
+  // Strings and growing arrays add no objects. Compiled code and caches add up to 2 MB in total.
+  expect((old.bytes - young.bytes) / (OLD - YOUNG), 'bytes per block').toBeLessThan(1500);
 
   const late = await openLight(await newStore());
   expect(await syncTo(late, OLD, serving(full))).toBeLessThanOrEqual(4096);

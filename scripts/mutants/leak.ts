@@ -1,0 +1,13 @@
+import type { Mutant } from './interface.ts';
+
+/** The simulation's checkers do not watch memory; `retention.ts` runs the retention test against this one. */
+export const LEAK: Mutant = {
+  name: 'string-retained-per-block',
+  class: 'storage',
+  file: 'node/core/machine.ts',
+  find: '  updatePool(machine, connected, disconnected);\n',
+  replace: `  updatePool(machine, connected, disconnected);
+  for (const { idHex } of connected) (globalThis.leaked ??= []).push(Buffer.alloc(10_000, idHex).toString());
+`,
+  why: 'memory grows by 10 kB per block, in strings, which no count of objects sees',
+};
