@@ -16,10 +16,11 @@ try {
   const { items } = await client.call('market_listTrades', { member, limit: 1 });
   for (const trade of items) {
     const proof = await client.call('chain_getProof', { tradeId: trade.id });
-    const { facts } = verifyProof(proof, { genesis: readFileSync(genesisFile) });
+    const { facts, final } = verifyProof(proof, { genesis: readFileSync(genesisFile) });
     for (const fact of facts) {
       if (fact.subject === 'trade') console.log(`verified: ${fact.value.energyWh} Wh in trade ${fact.root}`);
     }
+    if (!final) console.error('not shown to be final: one miner vouches for this trade');
   }
 } catch (error) {
   if (!(error instanceof WattmeshError)) throw error;

@@ -100,7 +100,7 @@ async function exported(
   const wanted = { issuedStep: issue.step, member: account };
   const { text, predictions } = exportPredictions(
     { genesis, genesisRoot },
-    { node: issue.node, receipts },
+    { node: issue.node, receipts, tip: access.core.chain.tip() },
     wanted,
   )!;
   return { issuedStep: issue.step, predictions, bundle: text, asOf: asOf(access) };

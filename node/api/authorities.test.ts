@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { proofRulesWith } from '../consensus/finality-proof.ts';
 import { signerFromSeed } from '../crypto/ed25519.ts';
 import { checkProofText } from '../protocol/proof-check.ts';
 import { proofTextOf } from '../rpc/proof-text.ts';
@@ -123,12 +124,23 @@ it('restores finality only on nodes that accept the checkpoint', async () => {
 
 it('proves headers signed by later keys, but not without their changes', async () => {
   const row = await fixture.call('chain_getProof', { transactionId: lastDecree, headers: 64 });
-  const rules = { verifier: fixture.core.chain.rules.verifier, hasWork: () => true };
+  const rules = { ...proofRulesWith(fixture.core.chain.rules.verifier), hasWork: () => true };
   const check = (minerChanges: string[]) => checkProofText(proofTextOf([{ ...row, minerChanges }]), rules);
   expect(check(row.minerChanges!)).toMatchObject({ ok: true });
   expect(check([])).toMatchObject({ ok: false, check: 'signature' });
   const altered = row.minerChanges!.map((hex) => hex.replace(key(13), key(9)));
   expect(check(altered)).toMatchObject({ ok: false, where: 'minerChanges[0].signature' });
+});
+
+it('shows a block after the recovery to be final only to a reader who trusts the checkpoint', async () => {
+  const text = proofTextOf([await fixture.call('chain_getProof', { policy: {} })]);
+  const check = (checkpoints: string[]) =>
+    checkProofText(text, {
+      ...proofRulesWith(coreOf(0).chain.rules.verifier, checkpoints),
+      hasWork: () => true,
+    });
+  expect(check([])).toMatchObject({ ok: true, final: false });
+  expect(check([file.blockHash])).toMatchObject({ ok: true, final: true });
 });
 
 it('signs no checkpoint for a change that a quorum has voted for', async () => {

@@ -11,6 +11,7 @@ import type { StateStore } from '../protocol/state-store.ts';
 import { Policy, STEP_RING } from '../protocol/types.ts';
 import { invalidParams, notFound } from '../rpc/errors.ts';
 import type { Result } from '../rpc/schema/methods.ts';
+import { MAX_FINALITY_HEADERS } from '../services/chain/finality-proofs.ts';
 import { tipState } from '../services/node-access.ts';
 import { blocksOfStep } from './history/step-blocks.ts';
 import { type Proven, proofRow } from './proofs.ts';
@@ -40,10 +41,18 @@ export async function getCertificate(
   const { trades } = receipts;
   const { orders, ...certificate } = certifyStep({ clearing, trades, ...parts });
   const proofs = [...ofReceipts(cleared), ...ofState(after, parts, step)];
+  // Two blocks share one answer.
+  const maxFinalityHeaders = MAX_FINALITY_HEADERS / 2;
   return {
     ...certificate,
     orders: orders.map(({ account, ...order }) => ({ member: accountName(account), ...order })),
-    proofs: proofs.map((proven) => proofRow(queries, proven)),
+    proofs: proofs.map((proven, i) =>
+      proofRow(queries, proven, {
+        headers: 0,
+        finality: proven.node !== proofs[i - 1]?.node,
+        maxFinalityHeaders,
+      }),
+    ),
     asOf: asOf(access),
   };
 }

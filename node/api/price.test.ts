@@ -1,5 +1,6 @@
 /** Predictions, their accuracy and their audit over a chain of the simulation. */
 import { beforeAll, describe, expect, it } from 'vitest';
+import { proofRulesWith } from '../consensus/finality-proof.ts';
 import { loadVerifier } from '../crypto/ed25519.ts';
 import { errorBps } from '../market/prediction/accuracy.ts';
 import { checkBundle } from '../market/prediction/bundle.ts';
@@ -137,7 +138,7 @@ describe('prices by RPC', () => {
 });
 
 describe('the audit by RPC', () => {
-  const rules = { verifier: loadVerifier().verifier, hasWork: () => true };
+  const rules = { ...proofRulesWith(loadVerifier().verifier), hasWork: () => true };
 
   it('lists what stands on the chain', async () => {
     const { items } = await fixture.call('audit_list', { limit: 500 });

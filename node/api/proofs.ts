@@ -16,6 +16,7 @@ import { Policy, Transaction } from '../protocol/types.ts';
 import { invalidParams, notFound } from '../rpc/errors.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
 import { proveAuthors } from '../services/chain/author-proofs.ts';
+import { proveFinality } from '../services/chain/finality-proofs.ts';
 import { TERMS } from '../services/chain/index/terms.ts';
 import { genesisOf } from '../services/node-access.ts';
 import { equalBytes, fromHex, toHex } from '../util/bytes.ts';
@@ -40,11 +41,19 @@ export interface Proven {
 
 /** Throws TRADE_NOT_FOUND, TX_NOT_FOUND, SETTLEMENT_NOT_FOUND, ACTION_NOT_FOUND, PROSUMER_NOT_FOUND. */
 export async function getProof(queries: Queries, asked: Asked): Promise<Result<'chain_getProof'>> {
-  return proofRow(queries, await prove(queries, asked), asked.headers);
+  return proofRow(queries, await prove(queries, asked), asked);
 }
 
 /** A proof as clients get it, with the header that it leads to and up to `headers` above. */
-export function proofRow(queries: Queries, proven: Proven, headers = 0): Result<'chain_getProof'> {
+export function proofRow(
+  queries: Queries,
+  proven: Proven,
+  {
+    headers,
+    finality,
+    maxFinalityHeaders,
+  }: Pick<Asked, 'headers' | 'finality'> & { maxFinalityHeaders?: number },
+): Result<'chain_getProof'> {
   const { access } = queries;
   const { subject, node, encoded, proof } = proven;
   const following = headersAbove(queries, node, headers);
@@ -60,6 +69,7 @@ export function proofRow(queries: Queries, proven: Proven, headers = 0): Result<
     following: following.map(headerOf),
     genesisRoot: toHex(access.core.chain.rules.genesisRoot),
     ...authorsOf(queries, [node, ...following]),
+    ...(finality ? finalityOf(queries, node, maxFinalityHeaders) : {}),
     confirmations: confirmations(access, node),
     final: isFinal(access, node),
     asOf: asOf(access),
@@ -93,6 +103,20 @@ function authorsOf({ access }: Queries, nodes: readonly HeaderNode[]) {
       branch: branch.map(toHex),
     })),
     ...(minerChanges.length === 0 ? {} : { minerChanges: minerChanges.map(toHex) }),
+  };
+}
+
+function finalityOf({ access }: Queries, node: HeaderNode, maxHeaders?: number) {
+  const proof = proveFinality(genesisOf(access), node, access.core.chain.tip(), maxHeaders);
+  if (typeof proof === 'string') return { finalityMissing: proof };
+  return {
+    finality: {
+      miners: toHex(proof.miners),
+      minersBranch: proof.minersBranch.map(toHex),
+      depth: proof.depth,
+      depthBranch: proof.depthBranch.map(toHex),
+      headers: proof.headers.map(toHex),
+    },
   };
 }
 

@@ -68,7 +68,7 @@ export function fixedFinality({ depth, minerCount }: { depth: number; minerCount
   );
 }
 
-function createFinality(given: { depth: number; miners: readonly Miner[] }): Finality {
+export function createFinality(given: { depth: number; miners: readonly Miner[] }): Finality {
   const standings = new WeakMap<HeaderNode, Standing>();
   const finalAt = (tip: HeaderNode, settled: number) =>
     Math.max(0, Math.min(settled, tip.height - given.depth));

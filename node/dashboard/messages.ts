@@ -281,6 +281,8 @@ export const messages = {
     stateHint: 'State at the latest block, verified against its state root.',
     verifying: 'Verifying …',
     proven: 'Proof verified.',
+    provenFinal: 'The block is final: more than two thirds of the miners have confirmed it twice.',
+    notProvenFinal: (miner: string) => `Not shown to be final: only one miner, ${miner}, vouches for this.`,
     community: 'Verified against this genesis root. Compare it with a copy from a trusted source:',
     provenBy: (headers: string, ms: string) =>
       `Checked proof of work and signatures of ${many(headers, 'header')}, and the Merkle branch (${ms} ms); block`,

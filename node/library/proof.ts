@@ -2,7 +2,7 @@
 
 import { genesisRoot } from '../consensus/genesis.ts';
 import { requireCertificate } from '../proofs/certificate-file.ts';
-import { invalidProof, requireProof } from '../proofs/verify.ts';
+import { invalidProof, proofRules, requireFinal, requireProof } from '../proofs/verify.ts';
 import { genesisFromJson } from '../protocol/genesis-file.ts';
 import { jsonOf } from '../rpc/codec.ts';
 import { proofTextOf } from '../rpc/proof-text.ts';
@@ -17,6 +17,10 @@ export interface VerifyOptions {
    * any community passes, and you must compare `genesisRoot` yourself.
    */
   genesis?: string | Uint8Array;
+  /** Throw unless the proof shows every fact to be final. Default: false; then read `final` in the result. */
+  requireFinal?: boolean;
+  /** Block hashes, in hex, of the recovery checkpoints that you trust. */
+  checkpoints?: readonly string[];
 }
 
 /** Accounts are numbers (3 is p-0003); amounts of money are decimal strings. */
@@ -65,6 +69,10 @@ export type ProvenFact = {
     index: number;
     /** Merkle root of the value: the id of a trade or transaction. */
     root: string;
+    /** The proof shows the block to be final. */
+    final: boolean;
+    /** Unless `final`: the miner on whose signature alone the fact rests. */
+    vouchedBy?: number;
     value: S extends keyof FactValues ? FactValues[S] : unknown;
   };
 }[ProofResponse['subject']];
@@ -72,13 +80,19 @@ export type ProvenFact = {
 /** Hashes are lower-case hex. */
 export interface VerifiedProof {
   ok: true;
+  /** Every fact is shown to be final. If false, one miner vouches for some fact, and could have invented it. */
+  final: boolean;
+  /** Those miners; empty if `final`. */
+  vouchedBy: number[];
+  /** Recovery checkpoints that the proof cites and that are not in `checkpoints`. */
+  untrustedCheckpoints: string[];
   genesisRoot: string;
   headers: {
     height: number;
     id: string;
     author: number;
     timestampMs: number;
-    /** Present if the signing key is not in the genesis: the founding miner on whose signature alone it rests. */
+    /** Present if the block is not shown final and its key is not in the genesis: the founding miner on whose signature alone it rests. */
     vouchedBy?: number;
   }[];
   /** The last header, if the proof has an unbroken chain of headers above its block. */
@@ -88,7 +102,7 @@ export interface VerifiedProof {
 
 /** A misspelt or undefined option must not silently disable the genesis check. */
 function trustedRoot(options: VerifyOptions): Uint8Array | null {
-  if (Object.keys(options).length === 0) return null;
+  if (Object.keys(options).every((key) => key === 'requireFinal' || key === 'checkpoints')) return null;
   const { genesis } = options;
   const text = (genesis instanceof Uint8Array ? new TextDecoder().decode(genesis) : String(genesis)).trim();
   if (text.startsWith('{')) return genesisRoot(genesisFromJson(text).genesis);
@@ -114,7 +128,7 @@ function textOf(proof: string | Uint8Array | ProofResponse): string {
 }
 
 /**
- * Verifies the content of a proof file, or a result of `chain_getProof`. Rely only on the returned facts.
+ * Verifies the content of a proof file, or a result of `chain_getProof`. Rely only on returned facts that are `final`.
  * Throws a WattmeshError with code `PROOF_INVALID` and `details.check` and `details.where`.
  */
 export function verifyProof(
@@ -122,7 +136,13 @@ export function verifyProof(
   options: VerifyOptions = {},
 ): VerifiedProof {
   const trusted = trustedRoot(options);
+  const { checkpoints = [] } = options;
+  if (!Array.isArray(checkpoints)) {
+    throw usageError('invalid options: checkpoints is not an array', 'pass { checkpoints: [blockHash] }');
+  }
+  const rules = proofRules(checkpoints);
   const text = textOf(proof);
-  const proven = requireCertificate(text, trusted)?.proven ?? requireProof(text, trusted);
+  const proven = requireCertificate(text, trusted, rules)?.proven ?? requireProof(text, trusted, rules);
+  if (options.requireFinal) requireFinal(proven);
   return jsonOf(proven) as unknown as VerifiedProof;
 }

@@ -1,16 +1,35 @@
 /** Offline verification of proof files, for the command line and the library. */
-import { FLOOR_TARGET, isBelowTarget } from '../consensus/target.ts';
+import { proofRulesWith } from '../consensus/finality-proof.ts';
 import { loadVerifier } from '../crypto/ed25519.ts';
 import { checkProofText, type ProofRules, type ProvenFile } from '../protocol/proof-check.ts';
 import { toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
+import { usageError } from '../util/usage-error.ts';
+import { finalityLines } from './finality-notes.ts';
 
-/** What a light client holds a header to: work at its own target, which no rule lets rise above the floor. */
-export function proofRules(): ProofRules {
-  return {
-    verifier: loadVerifier().verifier,
-    hasWork: ({ body }, id) => body.target <= FLOOR_TARGET && isBelowTarget(id, body.target),
-  };
+/** `checkpoints`: block hashes of the recovery checkpoints that the reader trusts. Throws USAGE. */
+export function proofRules(checkpoints: readonly string[] = []): ProofRules {
+  const ids = checkpoints.map((given) => {
+    const id = /^(?:0x)?([0-9a-f]{64})$/i.exec(given)?.[1];
+    if (id !== undefined) return id.toLowerCase();
+    throw usageError(
+      `"${given}" is not the hash of a recovery checkpoint`,
+      'pass the 64 hex digits of blockHash in the checkpoint file that the regulators signed',
+    );
+  });
+  return proofRulesWith(loadVerifier().verifier, ids);
+}
+
+/** Throws PROOF_INVALID unless every fact is shown to be final. */
+export function requireFinal(proven: ProvenFile): void {
+  if (proven.final) return;
+  const where = `proofs[${proven.facts.findIndex(({ final }) => !final)}]`;
+  throw new WattmeshError({
+    code: 'PROOF_INVALID',
+    message: `${where} is not shown to be final: one miner vouches for it (check: finality)`,
+    remedy: finalityLines(proven).slice(1).join('; '),
+    details: { check: 'finality', where },
+  });
 }
 
 export function invalidProof(check: string, where: string, message: string): WattmeshError {

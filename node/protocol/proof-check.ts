@@ -1,10 +1,11 @@
 /** Checks a file of proofs from its headers alone: who signed, with which work, and whether every branch leads there. */
-import { concatBytes, equalBytes } from '../util/bytes.ts';
+import { concatBytes, equalBytes, toHex } from '../util/bytes.ts';
 import { accountName, SYSTEM_ACCOUNT_BASE } from './accounts.ts';
 import { blockId, decode } from './codec.ts';
 import { signalOf } from './miner-signal.ts';
 import { minerGindex, type ProofSubject, placeAt, verifyBranch } from './proof.ts';
 import {
+  type FinalityProof,
   failure,
   type ProofEntry,
   type ProofFailure,
@@ -38,6 +39,27 @@ export interface ProofRules {
   verifier: Verifier;
   /** Whether a header's id meets the header's own target, and that target the floor. */
   hasWork(header: Header, id: Uint8Array): boolean;
+  /** Supplied by `consensus`, which owns the rules of finality. */
+  checkFinality(
+    proof: FinalityProof,
+    genesisRoot: Uint8Array,
+    rules: ProofRules,
+  ): CheckedFinality | ProofFailure;
+}
+
+export interface CheckedFinality {
+  /** Hex ids of the blocks that are shown to be final. */
+  finalIds: ReadonlySet<string>;
+  untrustedCheckpoints: Uint8Array[];
+}
+
+export interface ProofFinality {
+  /** Every fact is in a block that the file shows to be final. */
+  final: boolean;
+  /** The miners of whom each alone vouches for some fact; empty if `final`. */
+  vouchedBy: number[];
+  /** Recovery checkpoints that the file cites and the reader does not trust. No later header counts. */
+  untrustedCheckpoints: Uint8Array[];
 }
 
 const TYPES = {
@@ -70,6 +92,10 @@ export type ProvenFact = {
     value: ValueBySubject[S];
     /** Root of the value: the id of a trade or a transaction. */
     root: Uint8Array;
+    /** The file shows the block to be final. */
+    final: boolean;
+    /** Unless `final`: the founding miner on whose signature alone the fact rests. */
+    vouchedBy?: number;
   };
 }[ProofSubject];
 
@@ -78,7 +104,7 @@ export interface ProvenHeader {
   id: Uint8Array;
   author: number;
   timestampMs: number;
-  /** Present if the signing key is not in the genesis: the founding miner on whose signature alone it rests. */
+  /** Present if the block is not shown final and its key is not in the genesis: the founding miner on whose signature alone it rests. */
   vouchedBy?: number;
 }
 
@@ -88,7 +114,7 @@ interface ProvenKey {
   later?: { height: number; vouchedBy: number };
 }
 
-export interface ProvenFile {
+export interface ProvenFile extends ProofFinality {
   ok: true;
   genesisRoot: Uint8Array;
   headers: ProvenHeader[];
@@ -100,10 +126,12 @@ interface CheckedHeader extends ProvenHeader {
   parent: Uint8Array;
 }
 
+const NO_FINALITY: CheckedFinality = { finalIds: new Set(), untrustedCheckpoints: [] };
+
 /**
  * Checks a file of proofs; never throws on foreign input. What holds afterwards holds in the community of the file's
- * genesis root, which the reader compares with one that it trusts. That a header's block is on the main chain follows
- * from nothing in the header itself, but from the work and the authors of the headers above it.
+ * genesis root, which the reader compares with one that it trusts. One miner can sign any header, so only a fact
+ * marked `final` is known to be on the chain.
  */
 export function checkProofText(text: string, rules: ProofRules): ProvenFile | ProofFailure {
   const file = proofFileFromText(text);
@@ -117,9 +145,17 @@ export function checkProofText(text: string, rules: ProofRules): ProvenFile | Pr
   if ('ok' in headers) return headers;
   const broken = checkLinks(file, headers);
   if (broken !== null) return broken;
+  const finality = file.finality ? rules.checkFinality(file.finality, file.genesisRoot, rules) : NO_FINALITY;
+  if ('ok' in finality) return finality;
+  const isFinal = ({ id }: ProvenHeader) => finality.finalIds.has(toHex(id));
+  const byHeight = new Map(headers.map((header) => [header.height, header]));
   const facts: ProvenFact[] = [];
   for (const [i, proof] of file.proofs.entries()) {
-    const fact = checkProof(proof, `proofs[${i}]`, headers);
+    const header = byHeight.get(proof.height);
+    if (header === undefined) {
+      return failure('header', `proofs[${i}].height`, `the file has no header of height ${proof.height}`);
+    }
+    const fact = checkProof(proof, `proofs[${i}]`, { header, final: isFinal(header) });
     if ('ok' in fact) return fact;
     facts.push(fact);
   }
@@ -129,8 +165,19 @@ export function checkProofText(text: string, rules: ProofRules): ProvenFile | Pr
     while (at < text.length && text[at] === canonical[at]) at++;
     return failure('text', `character ${at}`, 'differs from the canonical text');
   }
-  const shown = headers.map(({ parent, ...header }) => header);
-  return { ok: true, genesisRoot: file.genesisRoot, headers: shown, tip: file.tip, facts };
+  const vouchedBy = [...new Set(facts.flatMap((fact) => fact.vouchedBy ?? []))];
+  return {
+    ok: true,
+    genesisRoot: file.genesisRoot,
+    headers: headers.map(({ parent, vouchedBy, ...header }) =>
+      vouchedBy === undefined || isFinal(header) ? header : { ...header, vouchedBy },
+    ),
+    tip: file.tip,
+    facts,
+    final: vouchedBy.length === 0,
+    vouchedBy,
+    untrustedCheckpoints: finality.untrustedCheckpoints,
+  };
 }
 
 function checkMiners(file: ProofFile): Map<number, ProvenKey[]> | ProofFailure {
@@ -171,7 +218,7 @@ function checkAuthor(
   return key ?? failure('signature', `${where}.signature`, `${name} did not sign this header`);
 }
 
-/** Like any fact in the file, a later key rests on the signature of one miner. */
+/** Here a later key rests on the signature of one miner. */
 function addLaterKeys(
   file: ProofFile,
   keys: Map<number, ProvenKey[]>,
@@ -244,13 +291,9 @@ function checkLinks(file: ProofFile, headers: readonly CheckedHeader[]): ProofFa
 function checkProof(
   proof: ProofEntry,
   where: string,
-  headers: readonly CheckedHeader[],
+  { header, final }: { header: CheckedHeader; final: boolean },
 ): ProvenFact | ProofFailure {
   const { subject, height, gindex, encoded, branch } = proof;
-  const header = headers.find((candidate) => candidate.height === height);
-  if (header === undefined) {
-    return failure('header', `${where}.height`, `the file has no header of height ${height}`);
-  }
   const place = placeAt(gindex);
   if (place === null || place.subject !== subject) {
     return failure('subject', `${where}.gindex`, `is not a valid index for a ${subject}`);
@@ -263,7 +306,17 @@ function checkProof(
     return failure('branch', where, `does not match the hash of block ${height}`);
   }
   const index = subject === 'system-balance' ? SYSTEM_ACCOUNT_BASE + place.index : place.index;
-  return { subject, height, blockId: header.id, index, value, root } as unknown as ProvenFact;
+  const witness = final ? {} : { vouchedBy: header.vouchedBy ?? header.author };
+  return {
+    subject,
+    height,
+    blockId: header.id,
+    index,
+    value,
+    root,
+    final,
+    ...witness,
+  } as unknown as ProvenFact;
 }
 
 /** Bytes of a proof besides the headers and the keys of their authors. */

@@ -18,6 +18,20 @@ export interface ProofFile {
   /** Id of the last header, when the headers are one unbroken chain; null: each stands for itself. */
   tip: Uint8Array | null;
   proofs: ProofEntry[];
+  /** Without it, each proof rests on the signature of one miner. */
+  finality?: FinalityProof;
+}
+
+/** What shows blocks to be final (docs/protocol/finality-proofs.md). Branches lead to the genesis root. */
+export interface FinalityProof {
+  /** SSZ bytes of all founding miners. */
+  miners: Uint8Array;
+  minersBranch: Uint8Array[];
+  /** The genesis parameter `finalityDepth`. */
+  depth: number;
+  depthBranch: Uint8Array[];
+  /** SSZ bytes of signed headers, by ascending height. */
+  headers: Uint8Array[];
 }
 
 export interface ProofEntry {
@@ -42,6 +56,7 @@ export const PROOF_CHECKS = [
   'chain',
   'subject',
   'branch',
+  'finality',
   'text',
 ] as const;
 export type ProofCheck = (typeof PROOF_CHECKS)[number];
@@ -80,6 +95,13 @@ export function proofFileToText(file: ProofFile): string {
       encoded: toHex(encoded),
       branch: branchText(branch),
     })),
+    finality: file.finality && {
+      miners: toHex(file.finality.miners),
+      minersBranch: branchText(file.finality.minersBranch),
+      depth: file.finality.depth,
+      depthBranch: branchText(file.finality.depthBranch),
+      headers: file.finality.headers.map(toHex),
+    },
   };
   return `${JSON.stringify(json, null, 2)}\n`;
 }
@@ -149,6 +171,19 @@ function subjectAtField(value: unknown, where: string): ProofSubject {
   return subject;
 }
 
+function finalityAt(value: unknown, where: string): FinalityProof {
+  const fields = objectAt(value, where, ['miners', 'minersBranch', 'depth', 'depthBranch', 'headers']);
+  return {
+    miners: bytesAt(fields.miners, `${where}.miners`),
+    minersBranch: branchAt(fields.minersBranch, `${where}.minersBranch`),
+    depth: numberAt(fields.depth, `${where}.depth`),
+    depthBranch: branchAt(fields.depthBranch, `${where}.depthBranch`),
+    headers: listAt(fields.headers, `${where}.headers`).map((entry, i) =>
+      bytesAt(entry, `${where}.headers[${i}]`),
+    ),
+  };
+}
+
 function read(text: string): ProofFile {
   let value: unknown;
   try {
@@ -157,7 +192,7 @@ function read(text: string): ProofFile {
     throw new Misread('file', `is not JSON: ${(error as Error).message}`);
   }
   const keys = ['format', 'genesisRoot', 'miners', 'headers', 'tip', 'proofs'];
-  const fields = objectAt(value, 'file', keys, ['minerChanges']);
+  const fields = objectAt(value, 'file', keys, ['minerChanges', 'finality']);
   if (fields.format !== PROOF_FORMAT) throw new Misread('format', `is not "${PROOF_FORMAT}"`);
   return {
     genesisRoot: bytesAt(fields.genesisRoot, 'genesisRoot', 32),
@@ -190,6 +225,7 @@ function read(text: string): ProofFile {
         branch: branchAt(proof.branch, `${where}.branch`),
       };
     }),
+    ...(fields.finality === undefined ? {} : { finality: finalityAt(fields.finality, 'finality') }),
   };
 }
 

@@ -213,7 +213,14 @@ const genesisTrees = new WeakMap<GenesisValue, Tree>();
 
 /** Proof of the miner at `index` of the genesis under the genesis root: whose key may sign headers. */
 export function proveMiner(genesis: GenesisValue, index: number): BranchProof {
-  const gindex = minerGindex(index)!;
+  return proveGenesis(genesis, minerGindex(index)!);
+}
+
+export const MINERS_GINDEX = Genesis.getPathInfo(['miners']).gindex;
+export const FINALITY_DEPTH_GINDEX = Genesis.getPathInfo(['params', 'finalityDepth']).gindex;
+
+/** Proof of a part of the genesis under the genesis root. */
+export function proveGenesis(genesis: GenesisValue, gindex: bigint): BranchProof {
   const tree = genesisTrees.get(genesis) ?? new Tree(Genesis.value_toTree(genesis));
   genesisTrees.set(genesis, tree);
   return { leaf: tree.getRoot(gindex), gindex, branch: tree.getSingleProof(gindex) };

@@ -1,7 +1,7 @@
 /** The file of proofs out of a node's answers to `chain_getProof`; the same for the command line and the browser. */
 import { accountFromName, NOBODY } from '../protocol/accounts.ts';
 import { decode, encode } from '../protocol/codec.ts';
-import { type ProofFile, proofFileToText } from '../protocol/proof-file.ts';
+import { type FinalityProof, type ProofFile, proofFileToText } from '../protocol/proof-file.ts';
 import { SignedHeader } from '../protocol/types.ts';
 import { fromHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
@@ -15,6 +15,31 @@ function bytesOf(hex: string): Uint8Array {
 
 /** A malformed header sorts first; the check of the file refuses it. */
 const heightOf = (bytes: Uint8Array): number => decode(SignedHeader, bytes)?.header.body.height ?? 0;
+
+/** The distinct headers among these, lowest first. */
+function ascendingHeaders(hex: readonly string[]): Uint8Array[] {
+  return [...new Set(hex)]
+    .map(bytesOf)
+    .map((bytes) => ({ bytes, height: heightOf(bytes) }))
+    .sort((a, b) => a.height - b.height)
+    .map(({ bytes }) => bytes);
+}
+
+/** The headers of several proofs of finality on one chain together prove all their blocks. */
+function mergedFinality(rows: readonly ProofRow[]): { finality?: FinalityProof } {
+  const proofs = rows.flatMap((row) => row.finality ?? []);
+  const [first] = proofs;
+  if (first === undefined) return {};
+  return {
+    finality: {
+      miners: bytesOf(first.miners),
+      minersBranch: first.minersBranch.map(bytesOf),
+      depth: first.depth,
+      depthBranch: first.depthBranch.map(bytesOf),
+      headers: ascendingHeaders(proofs.flatMap(({ headers }) => headers)),
+    },
+  };
+}
 
 function signedHeaderBytes(row: ProofRow['header']): Uint8Array {
   const { nonce, signature } = row;
@@ -66,9 +91,7 @@ export function proofTextOf(rows: readonly ProofRow[]): string {
         encoded: bytesOf(encoded),
         branch: branch.map(bytesOf),
       })),
-    minerChanges: [...new Set(rows.flatMap((row) => row.minerChanges ?? []))]
-      .map(bytesOf)
-      .sort((a, b) => heightOf(a) - heightOf(b)),
+    minerChanges: ascendingHeaders(rows.flatMap((row) => row.minerChanges ?? [])),
     headers: ascending.map(signedHeaderBytes),
     tip: isChain ? bytesOf(ascending.at(-1)!.hash) : null,
     proofs: rows.map(({ subject, blockHeight, gindex, encoded, branch }) => ({
@@ -78,6 +101,7 @@ export function proofTextOf(rows: readonly ProofRow[]): string {
       encoded: bytesOf(encoded),
       branch: branch.map(bytesOf),
     })),
+    ...mergedFinality(rows),
   };
   return proofFileToText(file);
 }

@@ -12,6 +12,7 @@ import { foundingTargets } from './targets/founding.ts';
 import { p2pTargets } from './targets/p2p.ts';
 import { priceFeedTargets } from './targets/price-feed.ts';
 import { proofTargets } from './targets/proof.ts';
+import { proofFileTarget } from './targets/proof-file.ts';
 import { rpcTargets } from './targets/rpc.ts';
 import { sszTargets } from './targets/ssz.ts';
 import { storageTargets } from './targets/storage.ts';
@@ -25,6 +26,7 @@ export const TARGETS: readonly Target[] = [
   ...storageTargets,
   ...p2pTargets,
   ...proofTargets,
+  proofFileTarget,
   ...fileTargets,
   ...foundingTargets,
   communityTarget,

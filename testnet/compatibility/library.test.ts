@@ -28,6 +28,18 @@ it.each(['trade', 'balance'] as const)('verifies a %s proof as text, bytes and p
   expect(verifyProof(JSON.parse(text))).toMatchObject(expected);
 });
 
+it.each(['trade', 'balance', 'clearing'])(
+  'says that one miner vouches for a released %s proof',
+  (subject) => {
+    const text = read(`proof-${subject}.json`);
+    const { final, vouchedBy, facts, headers } = verifyProof(text, { checkpoints: [] });
+    expect(final).toBe(false);
+    expect(vouchedBy).toContain(headers[0]!.author);
+    expect(facts[0]).toMatchObject({ final: false, vouchedBy: headers[0]!.author });
+    expect(() => verifyProof(text, { requireFinal: true })).toThrow(invalid('finality'));
+  },
+);
+
 it('verifies an auction certificate and rejects an altered one', () => {
   const file = JSON.parse(read('proof-clearing.json'));
   expect(verifyProof(file).facts.map(({ subject }) => subject)).toContain('clearing');
@@ -46,12 +58,15 @@ it.each(['', 'trade.json', '{}', {}, null, undefined, 7])('rejects %j as a proof
   expect(() => verifyProof(proof as never)).toThrow(invalid('format'));
 });
 
-it.each([{ genesis: 'genesis.json' }, { genesis: undefined }, { root: '00' }, '00'])(
-  'does not skip the genesis check for the options %j',
-  (options) => {
-    expect(() => verifyProof(read('proof-trade.json'), options as never)).toThrow(usage);
-  },
-);
+it.each([
+  { genesis: 'genesis.json' },
+  { genesis: undefined },
+  { root: '00' },
+  '00',
+  { requireFinal: true, root: '00' },
+])('does not skip the genesis check for the options %j', (options) => {
+  expect(() => verifyProof(read('proof-trade.json'), options as never)).toThrow(usage);
+});
 
 it.each([undefined, {}, 'localhost:8645', { url: 'http://127.0.0.1', timeoutMs: 0 }])(
   'rejects the client options %j',

@@ -4,7 +4,12 @@
  */
 import { decode, encode } from '../../protocol/codec.ts';
 import { placeAt } from '../../protocol/proof.ts';
-import { checkProofText, type ProofRules, type ProvenFact } from '../../protocol/proof-check.ts';
+import {
+  checkProofText,
+  type ProofFinality,
+  type ProofRules,
+  type ProvenFact,
+} from '../../protocol/proof-check.ts';
 import { type ProofFile, proofFileFromText } from '../../protocol/proof-file.ts';
 import {
   FACTOR_NAMES,
@@ -42,6 +47,8 @@ export interface CheckedBundle {
   readonly heights: readonly number[];
   /** Proven and made again. */
   readonly predictions: number;
+  /** Null if the proofs fail. */
+  readonly finality: ProofFinality | null;
   readonly failures: readonly BundleFailure[];
 }
 
@@ -58,7 +65,7 @@ export function bundleText(genesis: GenesisValue, proofText: string): string {
 const nothing = { receipt: null, member: null, field: null, byte: null, expected: null, found: null };
 
 function failed(failures: BundleFailure[]): CheckedBundle {
-  return { ok: false, genesisRoot: null, steps: [], heights: [], predictions: 0, failures };
+  return { ok: false, genesisRoot: null, steps: [], heights: [], predictions: 0, finality: null, failures };
 }
 
 function readBundle(text: string): { genesis: GenesisValue; proofText: string } | BundleFailure {
@@ -219,12 +226,14 @@ export function checkBundle(text: string, rules: ProofRules): CheckedBundle {
     const message = 'differs from the canonical text';
     return failed([{ check: 'text', where: `character ${at}`, message, ...nothing }]);
   }
+  const { final, vouchedBy, untrustedCheckpoints } = proven;
   return {
     ok: changed.length === 0,
     genesisRoot,
     steps: claims.inputs.map(({ issuedStep }) => issuedStep),
     heights: proven.headers.map(({ height }) => height),
     predictions: proven.facts.filter((fact: ProvenFact) => fact.subject === 'prediction').length,
+    finality: { final, vouchedBy, untrustedCheckpoints },
     failures: changed,
   };
 }

@@ -1,9 +1,8 @@
 /** Proofs of a finished chain, checked with nothing but their own text, whole and damaged. */
 
 import type { AuditOutcome } from '../../analytics/kpi/quality-kpis.ts';
-import { FLOOR_TARGET, isBelowTarget } from '../../consensus/target.ts';
-import { loadVerifier } from '../../crypto/ed25519.ts';
 import { installHasher } from '../../crypto/hasher.ts';
+import { proofRules } from '../../proofs/verify.ts';
 import { checkProofText, type ProofRules, proofBytes } from '../../protocol/proof-check.ts';
 import { type ProofFile, proofFileFromText } from '../../protocol/proof-file.ts';
 import type { RpcCall } from '../../rpc/client-pool.ts';
@@ -68,10 +67,7 @@ export async function auditProofs(
   nowMs: (() => number) | null,
 ): Promise<ProofAudit | null> {
   await installHasher();
-  const rules: ProofRules = {
-    verifier: loadVerifier().verifier,
-    hasWork: ({ body }, id) => body.target <= FLOOR_TARGET && isBelowTarget(id, body.target),
-  };
+  const rules = proofRules();
   const [trade, member] = [trades.at(-1), prosumers[0]];
   const asked: ParamsInput<'chain_getProof'>[] = [
     ...(trade === undefined ? [] : [{ tradeId: trade.id }]),
@@ -79,7 +75,9 @@ export async function auditProofs(
   ];
   const audits: ProofAudit[] = [];
   for (const subject of asked) {
-    audits.push(auditProofText(proofTextOf([await call('chain_getProof', subject)]), rules, nowMs));
+    // The KPIs measure the proof of inclusion; the size of a proof of finality depends on who mined when.
+    const row = await call('chain_getProof', { ...subject, finality: false });
+    audits.push(auditProofText(proofTextOf([row]), rules, nowMs));
   }
   if (audits.length === 0) return null;
   const sum = (of: (audit: ProofAudit) => number) => audits.reduce((total, audit) => total + of(audit), 0);

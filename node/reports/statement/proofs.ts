@@ -1,12 +1,17 @@
 /** The proofs that go with a statement: of every receipt that it names, in one file. */
 
+import { finalityLines, missingFinalityLines } from '../../proofs/finality-notes.ts';
 import { requireProof } from '../../proofs/verify.ts';
 import type { RpcClient } from '../../rpc/client.ts';
 import { proofTextOf } from '../../rpc/proof-text.ts';
 import type { ParamsInput, Result } from '../../rpc/schema/methods.ts';
 import { isPostedKind, isSharingKind } from '../../rpc/statement-kinds.ts';
 import { WattmeshError } from '../../util/errors.ts';
+import { usageError } from '../../util/usage-error.ts';
 import type { Statement } from './rows.ts';
+
+/** About 240 MB of text, three months of 30-second blocks. `proof verify` reads at most 500 MiB. */
+const MAX_FINALITY_HEADERS = 300_000;
 
 /** What is to be proven: each trade and posting, each sealed order that cost its deposit, each settlement line; once. */
 function subjectsOf({ member, lines, readings }: Statement): ParamsInput<'chain_getProof'>[] {
@@ -19,11 +24,11 @@ function subjectsOf({ member, lines, readings }: Statement): ParamsInput<'chain_
   return [...receipts.values(), ...readings.map(({ step }) => ({ settlement: { step, member } }))];
 }
 
-/** Gathers the proofs of a statement and checks them as a stranger would. Throws PROOF_INVALID, USAGE for no lines. */
+/** Gathers the proofs of a statement and checks them as a stranger would. Throws PROOF_INVALID, USAGE. */
 export async function statementProofs(
   client: Pick<RpcClient, 'call'>,
   statement: Statement,
-): Promise<{ text: string; count: number }> {
+): Promise<{ text: string; count: number; notes: string[] }> {
   const subjects = subjectsOf(statement);
   if (subjects.length === 0) {
     throw new WattmeshError({
@@ -33,8 +38,23 @@ export async function statementProofs(
     });
   }
   const rows: Result<'chain_getProof'>[] = [];
-  for (const subject of subjects) rows.push(await client.call('chain_getProof', subject));
+  const headers = new Set<string>();
+  for (const subject of subjects) {
+    const row = await client.call('chain_getProof', subject);
+    if (row.finality !== undefined) {
+      // Neighbouring blocks share most of these headers.
+      row.finality.headers = row.finality.headers.filter((header) => !headers.has(header));
+      for (const header of row.finality.headers) headers.add(header);
+    }
+    if (headers.size > MAX_FINALITY_HEADERS) {
+      throw usageError(
+        'the proofs of this period are too large for one file',
+        'export one --month at a time',
+      );
+    }
+    rows.push(row);
+  }
   const text = proofTextOf(rows);
-  requireProof(text);
-  return { text, count: rows.length };
+  const notes = [...finalityLines(requireProof(text)), ...missingFinalityLines(rows)];
+  return { text, count: rows.length, notes };
 }

@@ -53,6 +53,7 @@ export function proofParams() {
         .describe('selects the latest matching action'),
       policy: z.strictObject({ height: height() }).optional(),
       headers: uint(MAX_PROOF_HEADERS).default(0).describe('number of confirming headers'),
+      finality: z.boolean().default(true).describe('include the headers that show the block to be final'),
     })
     .refine((given) => PROOF_OF.filter((subject) => given[subject] !== undefined).length === 1, {
       message: `specify exactly one of ${PROOF_OF.join(', ')}`,
@@ -87,6 +88,20 @@ export function proof() {
       .array(hexBytes())
       .optional()
       .describe('SSZ bytes of the signed headers that added later authors'),
+    finality: z
+      .strictObject({
+        miners: hexBytes().describe('SSZ bytes of the founding miners'),
+        minersBranch: z.array(hash()),
+        depth: uint32().describe('finalityDepth of the genesis'),
+        depthBranch: z.array(hash()),
+        headers: z.array(hexBytes()).describe('SSZ bytes of signed headers, lowest first'),
+      })
+      .optional()
+      .describe('shows the block to be final; of several proofs of one block, only the first has it'),
+    finalityMissing: z
+      .enum(['not-final', 'headers-not-kept', 'too-long'])
+      .optional()
+      .describe('why this node cannot show the block to be final'),
     confirmations: uint32(),
     final: z.boolean(),
     asOf: asOf(),

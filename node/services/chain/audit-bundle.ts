@@ -8,17 +8,18 @@ import { type ProofFile, proofFileToText } from '../../protocol/proof-file.ts';
 import { Prediction, PredictionInputs, type Receipts, SettlementLine } from '../../protocol/receipts.ts';
 import { type Genesis, SignedHeader } from '../../protocol/types.ts';
 import { proveAuthors } from './author-proofs.ts';
+import { proveFinality } from './finality-proofs.ts';
 
 /**
  * Text of the bundle of the predictions after a settled step, and how many they are; with a member only the community's
- * and its own. Null: the block has not settled that step.
+ * and its own. Null: the block has not settled that step. With the main chain's `tip`, a final block is proven final.
  */
 export function exportPredictions(
   chain: { genesis: Genesis; genesisRoot: Uint8Array },
-  block: { node: HeaderNode; receipts: Receipts },
+  block: { node: HeaderNode; receipts: Receipts; tip?: HeaderNode },
   wanted: { issuedStep: number; member: number | null },
 ): { text: string; predictions: number } | null {
-  const { node, receipts } = block;
+  const { node, receipts, tip = node } = block;
   const { issuedStep, member } = wanted;
   const inputsIndex = receipts.predictionInputs.findIndex((inputs) => inputs.issuedStep === issuedStep);
   if (inputsIndex < 0) return null;
@@ -40,6 +41,7 @@ export function exportPredictions(
     places.push({ subject: 'settlement', index, encoded: encode(SettlementLine, line) });
   }
   const proofs = proveReceipts(node.signed.header, receipts, places);
+  const finality = proveFinality(chain.genesis, node, tip);
   const file: ProofFile = {
     genesisRoot: chain.genesisRoot,
     ...proveAuthors(chain.genesis, [node]),
@@ -52,6 +54,7 @@ export function exportPredictions(
       encoded: places[i]!.encoded,
       branch,
     })),
+    ...(typeof finality === 'string' ? {} : { finality }),
   };
   return { text: bundleText(chain.genesis, proofFileToText(file)), predictions };
 }

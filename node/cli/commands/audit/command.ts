@@ -6,6 +6,7 @@ import { WattmeshError } from '../../../util/errors.ts';
 import { connectToNode, nodeLocale } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printLine, printNote, printResult } from '../../output.ts';
+import { CHECKPOINT_OPTION } from '../proof/options.ts';
 
 function listCommand(y: Argv): Argv {
   return y.command(
@@ -53,6 +54,7 @@ function verifyCommand(y: Argv): Argv {
           type: 'string',
           describe: 'Trusted genesis.json or genesis root to verify the file against',
         })
+        .option('checkpoint', CHECKPOINT_OPTION)
         .option('from', { type: 'number', describe: 'First settled step' })
         .option('to', { type: 'number', describe: 'Last settled step' })
         .option('steps', {
@@ -65,7 +67,7 @@ function verifyCommand(y: Argv): Argv {
     async (args) => {
       const { failureLines, verifyBundleFile } = await import('./verify.ts');
       if (args.file !== undefined) {
-        await verifyBundleFile(args.file, args.genesis, args.json);
+        await verifyBundleFile(args.file, args.genesis, args.json, args.checkpoint);
         return;
       }
       const { client } = await connectToNode(args);

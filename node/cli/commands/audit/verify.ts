@@ -1,6 +1,7 @@
 /** What `wattmesh audit verify` does with a file, and how failures are shown. */
 import { installHasher } from '../../../crypto/hasher.ts';
 import { type BundleFailure, type CheckedBundle, checkBundle } from '../../../market/prediction/bundle.ts';
+import { finalityLines } from '../../../proofs/finality-notes.ts';
 import { proofRules } from '../../../proofs/verify.ts';
 import { accountName, NOBODY } from '../../../protocol/accounts.ts';
 import { fieldLines } from '../../../reports/terminal/table.ts';
@@ -41,10 +42,13 @@ function shown({ member, ...failure }: BundleFailure): ShownFailure {
 
 /** The check of a bundle as a value that JSON holds. */
 export function bundleJson(checked: CheckedBundle) {
-  const { genesisRoot, failures, ...rest } = checked;
+  const { genesisRoot, failures, finality, ...rest } = checked;
   return {
     ...rest,
     genesisRoot: genesisRoot === null ? null : toHex(genesisRoot),
+    final: finality?.final ?? false,
+    vouchedBy: finality?.vouchedBy ?? [],
+    untrustedCheckpoints: finality?.untrustedCheckpoints.map(toHex) ?? [],
     failures: failures.map(shown),
   };
 }
@@ -58,6 +62,7 @@ export function bundleLines(checked: CheckedBundle): string[] {
       ['genesis root', checked.genesisRoot === null ? '-' : toHex(checked.genesisRoot)],
       ['result', checked.ok ? 'valid' : 'INVALID: does not match the chain'],
     ]),
+    ...(checked.ok && checked.finality !== null ? finalityLines(checked.finality) : []),
     ...checked.failures.flatMap((failure) => failureLines(shown(failure))),
   ];
 }
@@ -67,10 +72,11 @@ export async function verifyBundleFile(
   path: string,
   genesis: string | undefined,
   json: boolean,
+  checkpoints?: readonly string[],
 ): Promise<void> {
   await installHasher();
   const trusted = genesis === undefined ? null : genesisRootFrom(genesis);
-  const checked = checkBundle(readText(path), proofRules());
+  const checked = checkBundle(readText(path), proofRules(checkpoints));
   printResult(json, bundleJson(checked), () => bundleLines(checked));
   const [first] = checked.failures;
   const invalid = (message: string) =>

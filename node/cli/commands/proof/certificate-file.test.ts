@@ -1,5 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { createFixture, type Fixture } from '../../../api/testing/access.ts';
+import { proofRulesWith } from '../../../consensus/finality-proof.ts';
 import { loadVerifier } from '../../../crypto/ed25519.ts';
 import { checkStepCertificate } from '../../../market/certified-step.ts';
 import { certificateText, evidenceOf, requireCertificate } from '../../../proofs/certificate-file.ts';
@@ -8,7 +9,7 @@ import { WattmeshError } from '../../../util/errors.ts';
 import { certificateLines } from './verify.ts';
 
 /** The simulation's blocks are found by its clock, not by hashing. */
-const rules = { verifier: loadVerifier().verifier, hasWork: () => true };
+const rules = { ...proofRulesWith(loadVerifier().verifier), hasWork: () => true };
 
 let fixture: Fixture;
 let answer: Result<'market_getCertificate'>;

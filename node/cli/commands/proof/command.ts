@@ -1,14 +1,16 @@
 /** `wattmesh proof trade|transaction|settlement|balance|action|policy|clearing|verify`. */
 import type { Argv } from 'yargs';
-import type { ParamsInput } from '../../../rpc/schema/methods.ts';
+import type { ParamsInput, Result } from '../../../rpc/schema/methods.ts';
 import { ACTION_NAMES } from '../../../rpc/schema/regulator.ts';
 import { nodeLocale } from '../../connect.ts';
 import { type NodeOptions, withNodeOptions } from '../../options.ts';
-import { printNote, printResult } from '../../output.ts';
+import { printNote } from '../../output.ts';
+import { CHECKPOINT_OPTION } from './options.ts';
 
 interface ExportOptions extends NodeOptions {
   out: string | undefined;
   headers: number;
+  finality: boolean;
 }
 
 function withExportOptions<T>(y: Argv<T>): Argv<T & ExportOptions> {
@@ -18,7 +20,19 @@ function withExportOptions<T>(y: Argv<T>): Argv<T & ExportOptions> {
       type: 'number',
       default: 0,
       describe: 'Number of subsequent headers to include (up to 500)',
+    })
+    .option('finality', {
+      type: 'boolean',
+      default: true,
+      describe: 'Show the block to be final; version 0.1.0 reads only files made with --no-finality',
     }) as unknown as Argv<T & ExportOptions>;
+}
+
+/** Says what an exported file proves, and why the node could not show it to be final. */
+async function reportExport(lines: string[], rows: Result<'chain_getProof'>[], out?: string): Promise<void> {
+  const { missingFinalityLines } = await import('../../../proofs/finality-notes.ts');
+  for (const line of [...lines, ...missingFinalityLines(rows)]) printNote(line);
+  if (out !== undefined) printNote(`written to ${out}; check it with: wattmesh proof verify ${out}`);
 }
 
 /** Asks for a proof, checks it as a stranger would, and writes the file. */
@@ -33,13 +47,14 @@ async function exportProof(args: ExportOptions, asked: ParamsInput<'chain_getPro
     ],
   );
   const { client } = await findNode(args);
-  const text = proofTextOf([await client.call('chain_getProof', { ...asked, headers: args.headers })]);
+  // Older nodes reject the parameter, so the default is not sent.
+  const finality = args.finality ? {} : { finality: false };
+  const row = await client.call('chain_getProof', { ...asked, headers: args.headers, ...finality });
+  const text = proofTextOf([row]);
   const proven = requireProof(text);
   writeText(args.out, text);
   const { currency } = await nodeLocale(client);
-  for (const line of provenLines(proven, currency)) printNote(line);
-  if (args.out !== undefined)
-    printNote(`written to ${args.out}; check it with: wattmesh proof verify ${args.out}`);
+  await reportExport(provenLines(proven, currency), [row], args.out);
 }
 
 function tradeCommand(y: Argv): Argv {
@@ -169,13 +184,12 @@ function clearingCommand(y: Argv): Argv {
         ]);
       const { client } = await findNode(args);
       const asked = args.step === undefined ? {} : { step: args.step };
-      const text = certificateText(await client.call('market_getCertificate', asked));
+      const answer = await client.call('market_getCertificate', asked);
+      const text = certificateText(answer);
       const checked = requireCertificate(text)!;
       writeText(args.out, text);
       const { currency } = await nodeLocale(client);
-      for (const line of certificateLines(checked, currency)) printNote(line);
-      if (args.out !== undefined)
-        printNote(`written to ${args.out}; check it with: wattmesh proof verify ${args.out}`);
+      await reportExport(certificateLines(checked, currency), answer.proofs, args.out);
     },
   );
 }
@@ -183,7 +197,7 @@ function clearingCommand(y: Argv): Argv {
 function verifyCommand(y: Argv): Argv {
   return y.command(
     'verify <file>',
-    'Verify a proof file offline: work, signatures, header links and Merkle branches',
+    'Verify a proof file offline: signatures, Merkle branches and finality',
     (options) =>
       options
         .positional('file', { type: 'string', demandOption: true, describe: 'Proof file' })
@@ -191,6 +205,12 @@ function verifyCommand(y: Argv): Argv {
           type: 'string',
           describe: 'Trusted genesis.json, or genesis root in hex',
         })
+        .option('require-final', {
+          type: 'boolean',
+          default: false,
+          describe: 'Fail unless the file shows every fact to be final',
+        })
+        .option('checkpoint', CHECKPOINT_OPTION)
         .option('currency', {
           type: 'string',
           default: 'EUR',
@@ -202,41 +222,7 @@ function verifyCommand(y: Argv): Argv {
           '$0 proof verify trade.json --genesis genesis.json',
           'Also check which community it belongs to',
         ),
-    async (args) => {
-      const [
-        { certificateLines, provenLines },
-        { proofRules, requireProof },
-        { requireCertificate },
-        { genesisRootFrom, readText },
-        { jsonOf },
-        { installHasher },
-      ] = await Promise.all([
-        import('./verify.ts'),
-        import('../../../proofs/verify.ts'),
-        import('../../../proofs/certificate-file.ts'),
-        import('../../document-files.ts'),
-        import('../../../rpc/codec.ts'),
-        import('../../../crypto/hasher.ts'),
-      ]);
-      await installHasher();
-      const trusted = args.genesis === undefined ? null : genesisRootFrom(args.genesis);
-      const text = readText(args.file);
-      // The signature library is loaded like the hasher: part of the start, not of the check.
-      const rules = proofRules();
-      const startedMs = performance.now();
-      const certified = requireCertificate(text, trusted, rules);
-      const proven = certified?.proven ?? requireProof(text, trusted, rules);
-      const tookMs = performance.now() - startedMs;
-      printResult(args.json, jsonOf({ ...proven, ...certified }), () => [
-        ...(certified === null
-          ? provenLines(proven, args.currency)
-          : certificateLines(certified, args.currency)),
-        `checked in ${tookMs.toFixed(1)} ms`,
-        trusted === null
-          ? 'valid for the genesis root shown; compare it with yours, or pass --genesis'
-          : 'valid',
-      ]);
-    },
+    async (args) => (await import('./verify-file.ts')).verifyFile(args),
   );
 }
 

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { ACTION_KINDS } from '../../../market/actions.ts';
 import type { CheckedCertificate } from '../../../proofs/certificate-file.ts';
+import { finalityLines } from '../../../proofs/finality-notes.ts';
 import { accountName, NOBODY } from '../../../protocol/accounts.ts';
 import { kindOf } from '../../../protocol/codec.ts';
 import type { ProvenFact, ProvenFile } from '../../../protocol/proof-check.ts';
@@ -107,14 +108,13 @@ export function factText(fact: ProvenFact, currency: string): string {
 }
 
 /** What a checked file proves, in lines for people; of a long file the first facts. */
-export function provenLines(
-  { headers, facts, genesisRoot, tip }: ProvenFile,
-  currency: string,
-  limit = 20,
-): string[] {
-  const shown = facts
-    .slice(0, limit)
-    .map((fact) => `proven: ${factText(fact, currency)}, block ${fact.height}`);
+export function provenLines(proven: ProvenFile, currency: string, limit = 20): string[] {
+  const { headers, facts, genesisRoot, tip } = proven;
+  const shown = facts.slice(0, limit).map((fact) => {
+    const status = fact.vouchedBy === undefined ? 'proven' : `claimed by ${accountName(fact.vouchedBy)}`;
+    return `${status}: ${factText(fact, currency)}, block ${fact.height}`;
+  });
+  const notFinal = facts.filter(({ final }) => !final).length;
   const [first] = headers;
   const vouching = new Set(headers.flatMap(({ vouchedBy }) => vouchedBy ?? []));
   return [
@@ -131,6 +131,10 @@ export function provenLines(
     ),
     ...(tip === null ? [] : [`unbroken chain up to ${toHex(tip)}`]),
     `genesis root ${toHex(genesisRoot)}`,
+    ...(notFinal > 0 && notFinal < facts.length
+      ? [`${facts.length - notFinal} of ${facts.length} facts are final; the other ${notFinal}:`]
+      : []),
+    ...finalityLines(proven),
   ];
 }
 

@@ -78,9 +78,10 @@ function statementCommand(y: Argv): Argv {
           : await monthStatement(client, id, month);
       if (args.proofs !== undefined) {
         const { statementProofs } = await import('../../../reports/statement/proofs.ts');
-        const { text, count } = await statementProofs(client, statement);
+        const { text, count, notes } = await statementProofs(client, statement);
         writeText(args.proofs, text);
         printNote(`${count} proofs written to ${args.proofs}; check: wattmesh proof verify ${args.proofs}`);
+        for (const note of notes) printNote(note);
       }
       writeText(args.out, await textOf(statement, args.json ? 'json' : args.format));
       if (statement.residualNanoEur === '0') return;

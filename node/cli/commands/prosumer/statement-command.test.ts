@@ -46,7 +46,8 @@ describe('wattmesh proof', () => {
       const out = file(`proof-${i}.json`);
       const { code, err } = await ask('proof', ...argv, '--out', out);
       expect([argv, code]).toEqual([argv, 0]);
-      expect(err).toContain('proven: ');
+      // A block that is not final yet is exported with its reason.
+      expect(err).toMatch(/^proven: .*\nfinal: |^claimed by p-.*NOT SHOWN TO BE FINAL.*is not final yet/ms);
       const verified = await run('proof', 'verify', out);
       expect([verified.code, verified.out.includes('\nvalid')]).toEqual([0, true]);
     }
@@ -54,6 +55,37 @@ describe('wattmesh proof', () => {
     expect(out).toBe(readFileSync(file('proof-5.json'), 'utf8'));
     const { out: json } = await run('proof', 'verify', file('proof-3.json'), '--json');
     expect(JSON.parse(json)).toMatchObject({ ok: true, facts: [{ subject: 'balance', index: 2 }] });
+  });
+
+  it('shows final blocks to be final, and says when one miner vouches', async () => {
+    const out = file('finality.json');
+    const verify = async (...argv: string[]) => {
+      expect((await ask(...argv, out)).code).toBe(0);
+      const command = argv[0] === 'audit' ? 'audit' : 'proof';
+      return JSON.parse((await run(command, 'verify', out, '--json')).out);
+    };
+    const { chain } = fixture.core;
+    const finalStep = chain.execution(chain.final()).state.market().nextToClear - 1;
+    for (const argv of [
+      ['proof', 'policy', '--out'],
+      ['proof', 'settlement', '--step', '1', '--member', 'p-0002', '--out'],
+      ['proof', 'clearing', String(finalStep), '--out'],
+      ['audit', 'export', '--step', '1', '--out'],
+      ['prosumer', 'statement', '--member', 'p-0002', '--to-step', '2', '--proofs'],
+    ]) {
+      expect([argv, await verify(...argv)]).toMatchObject([argv, { final: true, vouchedBy: [] }]);
+    }
+    expect((await run('proof', 'verify', out, '--require-final')).code).toBe(0);
+    const tip = chain.tip();
+    expect(await verify('proof', 'policy', '--height', String(tip.height), '--out')).toMatchObject({
+      final: false,
+      vouchedBy: [tip.author],
+    });
+    expect(await verify('proof', 'policy', '--no-finality', '--out')).toMatchObject({ final: false });
+    expect(readFileSync(out, 'utf8')).not.toContain('finality');
+    expect((await run('proof', 'verify', out)).out).toContain("valid only as one miner's word");
+    expect((await run('proof', 'verify', out, '--require-final')).code).toBe(7);
+    expect((await run('proof', 'verify', '--checkpoint', '12', out)).code).toBe(2);
   });
 
   it('says with exit code 7 where a file was changed, and of another community', async () => {

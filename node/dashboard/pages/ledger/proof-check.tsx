@@ -88,6 +88,13 @@ function VerdictView({ verdict }: { verdict: Verdict }) {
         <strong>{text.proven}</strong> {text.provenBy(count(verdict.headers), verdict.ms.toFixed(1))}{' '}
         <HashLink what="block" hash={verdict.blockHash} />
       </p>
+      <p>
+        {verdict.vouchedBy === null ? (
+          text.provenFinal
+        ) : (
+          <strong>{text.notProvenFinal(verdict.vouchedBy)}</strong>
+        )}
+      </p>
       <Values of={verdict.facts} />
       <p>
         {text.community} <code>{verdict.genesisRoot}</code>

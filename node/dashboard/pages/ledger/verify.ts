@@ -1,7 +1,8 @@
 /** Proofs checked without trust in the node: the same code as `wattmesh proof verify`, with the browser's arithmetic. */
 import './ssz-runtime.ts';
-import { FLOOR_TARGET, isBelowTarget } from '../../../consensus/target.ts';
-import { checkProofText, type ProofRules } from '../../../protocol/proof-check.ts';
+import { proofRulesWith } from '../../../consensus/finality-proof.ts';
+import { accountName } from '../../../protocol/accounts.ts';
+import { checkProofText } from '../../../protocol/proof-check.ts';
 import { proofTextOf } from '../../../rpc/proof-text.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { toHex } from '../../../util/bytes.ts';
@@ -9,13 +10,19 @@ import { type Facts, factsOf } from './facts.ts';
 import { browserVerifier } from './signature.ts';
 
 export type Verdict =
-  | { ok: true; ms: number; headers: number; blockHash: string; genesisRoot: string; facts: Facts }
+  | {
+      ok: true;
+      ms: number;
+      headers: number;
+      blockHash: string;
+      genesisRoot: string;
+      facts: Facts;
+      /** Null if the block is shown to be final. */
+      vouchedBy: string | null;
+    }
   | { ok: false; where: string; message: string; changed: number | null };
 
-const RULES: ProofRules = {
-  verifier: browserVerifier,
-  hasWork: ({ body }, id) => body.target <= FLOOR_TARGET && isBelowTarget(id, body.target),
-};
+const RULES = proofRulesWith(browserVerifier);
 
 /** Turns one hex digit in the middle of what is proven into another. */
 function tampered(text: string): { text: string; at: number } {
@@ -40,6 +47,7 @@ export function verifyProof(row: Result<'chain_getProof'>, { tamper }: { tamper:
     headers: checked.headers.length,
     blockHash: row.blockHash,
     genesisRoot: toHex(checked.genesisRoot),
+    vouchedBy: checked.final ? null : accountName(checked.vouchedBy[0]!),
     facts: factsOf(checked.facts[0]!),
   };
 }

@@ -26,6 +26,7 @@ import type { Ask } from '../ask-peers.ts';
 import { proveAuthors } from '../author-proofs.ts';
 import { checkpointOf } from '../checkpoint/bundle.ts';
 import { joinFromCheckpoint } from '../checkpoint/join.ts';
+import { proveFinality } from '../finality-proofs.ts';
 import { TERMS } from '../index/terms.ts';
 import type { Damage } from '../stored-records.ts';
 import {
@@ -205,6 +206,13 @@ it('proves the key of an added miner for an archived block', () => {
   const proof = proveAuthors(rules.genesis, [peer.core.chain.mainChainAt(120)!]);
   expect(proof.minerChanges).toHaveLength(1);
   expect(proof).toEqual(proveAuthors(rules.genesis, [nodes[120]!]));
+});
+
+it('proves the finality of an archived block across the miner change', () => {
+  const { chain } = peer.core;
+  const proof = proveFinality(rules.genesis, chain.mainChainAt(120)!, chain.tip());
+  expect(proof).toHaveProperty('headers');
+  expect(proof).toEqual(proveFinality(rules.genesis, nodes[120]!, nodes[TIP]!));
 });
 
 describe('a fork during a stall', () => {

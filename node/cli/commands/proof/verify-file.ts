@@ -1,0 +1,38 @@
+/** `wattmesh proof verify`. */
+import { installHasher } from '../../../crypto/hasher.ts';
+import { requireCertificate } from '../../../proofs/certificate-file.ts';
+import { proofRules, requireFinal, requireProof } from '../../../proofs/verify.ts';
+import { jsonOf } from '../../../rpc/codec.ts';
+import { genesisRootFrom, readText } from '../../document-files.ts';
+import { printResult } from '../../output.ts';
+import { certificateLines, provenLines } from './verify.ts';
+
+interface Options {
+  file: string;
+  genesis: string | undefined;
+  checkpoint: string[] | undefined;
+  requireFinal: boolean;
+  currency: string;
+  json: boolean;
+}
+
+export async function verifyFile(args: Options): Promise<void> {
+  await installHasher();
+  const trusted = args.genesis === undefined ? null : genesisRootFrom(args.genesis);
+  const text = readText(args.file);
+  // The signature library is loaded like the hasher: part of the start, not of the check.
+  const rules = proofRules(args.checkpoint);
+  const startedMs = performance.now();
+  const certified = requireCertificate(text, trusted, rules);
+  const proven = certified?.proven ?? requireProof(text, trusted, rules);
+  const tookMs = performance.now() - startedMs;
+  if (args.requireFinal) requireFinal(proven);
+  const verdict = proven.final ? 'valid' : "valid only as one miner's word";
+  printResult(args.json, jsonOf({ ...proven, ...certified }), () => [
+    ...(certified === null ? provenLines(proven, args.currency) : certificateLines(certified, args.currency)),
+    `checked in ${tookMs.toFixed(1)} ms`,
+    trusted === null
+      ? `${verdict} for the genesis root shown; compare it with yours, or pass --genesis`
+      : verdict,
+  ]);
+}

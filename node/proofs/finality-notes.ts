@@ -1,0 +1,37 @@
+/** What the commands say about the finality of a proof. */
+import { accountName } from '../protocol/accounts.ts';
+import type { ProofFinality } from '../protocol/proof-check.ts';
+import type { Result } from '../rpc/schema/methods.ts';
+import { toHex } from '../util/bytes.ts';
+
+type Row = Pick<Result<'chain_getProof'>, 'blockHeight' | 'finalityMissing'>;
+
+export function finalityLines({ final, vouchedBy, untrustedCheckpoints }: ProofFinality): string[] {
+  if (final) return ['final: confirmed twice by more than two thirds of the miners'];
+  const who = vouchedBy.map(accountName).join(', ');
+  return [
+    `NOT SHOWN TO BE FINAL: one miner vouches for ${vouchedBy.length === 1 ? 'it' : 'each block'} (${who}), and could have invented it`,
+    ...(untrustedCheckpoints.length === 0
+      ? ['ask for a new proof of the final block, or compare the block hash with a node that you trust']
+      : untrustedCheckpoints.map(
+          (id) =>
+            `the file cites recovery checkpoint ${toHex(id)}; only if your regulators signed that hash, verify again with --checkpoint`,
+        )),
+  ];
+}
+
+const REASONS = {
+  'not-final': 'is not final yet; export the proof again once "wattmesh status" shows that height as final',
+  'headers-not-kept':
+    'needs older headers than this node can read; export the proof from a node that has the chain from its genesis',
+  'too-long':
+    'needs more headers than a proof can hold, after a long stall of finality; check it with "wattmesh export chain" and the independent verifier',
+} as const;
+
+/** Why a node's answers have no proof of finality: one line per reason, naming the highest block. */
+export function missingFinalityLines(rows: readonly Row[]): string[] {
+  return Object.entries(REASONS).flatMap(([reason, text]) => {
+    const heights = rows.filter((row) => row.finalityMissing === reason).map((row) => row.blockHeight);
+    return heights.length === 0 ? [] : [`block ${heights.reduce((a, b) => Math.max(a, b))} ${text}`];
+  });
+}
