@@ -179,6 +179,13 @@ export const NodeConfig = z.strictObject({
         description:
           'Minimum number of recent blocks and receipts to keep; older ones are pruned in batches. null: keep all.',
       }),
+      billing: z.boolean().optional().meta({
+        description:
+          'Whether this node closes or co-signs months, so that pruning must keep them. Default: if it has a regulator key or a `billing` folder.',
+      }),
+      keepClosedMonths: z.int().min(0).max(1200).optional().meta({
+        description: 'Closed months whose blocks a pruning billing node keeps for corrections. Default: 24.',
+      }),
       reorgDepth: z.int().min(8).max(720).default(720).meta({
         description:
           'Deepest reorganisation done in memory. A deeper fork is downloaded to disk, and the node restarts itself on it. Lower it only for tests.',

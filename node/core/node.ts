@@ -74,6 +74,8 @@ export interface Core {
   step(event: CoreEvent, now: Now): Effect[];
   /** Market clock of the next block. */
   clockMs(): number;
+  /** Blocks with a timestamp from `fromMs` on are not pruned; null: `keepBlocks` alone decides. Light nodes lack it. */
+  holdBlocks?(fromMs: number | null): void;
   mining(): boolean;
   /** The member as which this node may author the next block, if any. */
   author(): number | null;
@@ -97,6 +99,7 @@ export function createCore(options: CoreOptions): Core {
     mempool: machine.mempool,
     sync: machine.sync,
     clockMs: () => nextClockMs(machine),
+    holdBlocks: machine.snapshots.hold,
     mining: () => machine.mining,
     author: () => machine.producer?.author() ?? null,
     repairsLeft: () => machine.repairs.size,

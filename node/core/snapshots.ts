@@ -5,6 +5,8 @@ import { MAX_REORG_DEPTH } from './limits.ts';
 
 /** Heights between snapshots. */
 export const SNAPSHOT_INTERVAL = 64;
+/** Heights between the states kept in held history, which can span years. */
+const HELD_INTERVAL = 4096;
 
 /** Blocks by which the base advances: what a node holds beyond `keepBlocks`. */
 const pruningStep = (keepBlocks: number): number => Math.min(keepBlocks, Math.max(4096, keepBlocks / 16));
@@ -19,6 +21,8 @@ export interface SnapshotPlan {
 }
 
 export interface Snapshots {
+  /** Blocks with a timestamp from `fromMs` on are not pruned; null: `keepBlocks` alone decides. */
+  hold(fromMs: number | null): void;
   plan(chain: Chain, connected: readonly HeaderNode[]): SnapshotPlan;
   /** A state that came from peers is written. */
   adopt(node: HeaderNode): void;
@@ -32,6 +36,7 @@ export interface Snapshots {
  */
 export function createSnapshots(initial: readonly HeaderNode[], keepBlocks: number | null): Snapshots {
   let written: HeaderNode[] = [...initial];
+  let holdFromMs = Number.POSITIVE_INFINITY;
   const stride =
     keepBlocks === null
       ? null
@@ -55,14 +60,28 @@ export function createSnapshots(initial: readonly HeaderNode[], keepBlocks: numb
           baseHeight = Math.max(baseHeight, node.height);
         }
       }
+      const unheldHeight = baseHeight;
+      const prunable = written.filter(
+        (node) =>
+          node.height <= unheldHeight &&
+          node.timestampMs < holdFromMs &&
+          chain.mainChainAt(node.height) === node,
+      );
+      baseHeight = Math.max(chain.baseHeight(), ...prunable.map(({ height }) => height));
       const isKept = (node: HeaderNode): boolean => {
         if (node.height >= restart.height) return true;
         if (chain.mainChainAt(node.height) !== node || node.height < baseHeight) return false;
-        return node.height === baseHeight || (stride !== null && node.height % stride === 0);
+        if (node.height === baseHeight) return true;
+        if (stride === null) return false;
+        const strides = node.height < unheldHeight ? Math.ceil(HELD_INTERVAL / stride) : 1;
+        return node.height % (strides * stride) === 0;
       };
       const drop = written.filter((node) => !isKept(node));
       written = written.filter(isKept);
       return { write, drop, restart, baseHeight };
+    },
+    hold(fromMs) {
+      holdFromMs = fromMs ?? Number.POSITIVE_INFINITY;
     },
   };
 }

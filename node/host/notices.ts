@@ -2,6 +2,7 @@
 import type { Notice } from '../core/events.ts';
 import { kindOf, payloadOf, transactionIdHex } from '../protocol/codec.ts';
 import type { LiveNode } from './assembly.ts';
+import { holdBilledMonths } from './billing-hold.ts';
 
 export function onNotice(node: LiveNode, notice: Notice): void {
   const { log } = node.assembly;
@@ -47,6 +48,7 @@ export function onNotice(node: LiveNode, notice: Notice): void {
     { event: 'tip', height: tip.height, hash: tip.idHex, author: tip.author, final: notice.finalHeight },
     notice.disconnected.length > 0 ? 'chain reorganised' : 'block connected',
   );
+  holdBilledMonths(node.assembly, node.chain);
   node.side.onTip();
   node.onTip(notice);
   node.member.onTip(notice);

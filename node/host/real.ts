@@ -35,6 +35,7 @@ import { VERSION } from '../util/version.ts';
 import { startReporter } from './abandoned.ts';
 import { createAccess, type Served } from './access.ts';
 import { type Assembly, isLight, type LiveNode, type StartOptions, wallMs } from './assembly.ts';
+import { holdBilledMonths } from './billing-hold.ts';
 import { startFromCheckpoint } from './checkpoint-start.ts';
 import { createPeerNetwork } from './network.ts';
 import { onNotice } from './notices.ts';
@@ -116,6 +117,7 @@ async function openChainAndAccount(assembly: Assembly) {
     chain = await open(given);
     loadAccepted(folder.checkpoints, chain.core.chain);
   }
+  holdBilledMonths(assembly, chain);
   const account = await takeAccount(assembly, chain.core);
   log.info({ hasher, verifier: verifierName, height: chain.core.chain.tip().height }, 'chain opened');
   return { chain, account, verifier };

@@ -46,7 +46,7 @@ export const METRICS = {
     help: '1 while the warning with this code is active',
     label: 'code',
   },
-  wattmesh_notice: { kind: 'gauge', help: '1 while the input with this code is simulated', label: 'code' },
+  wattmesh_notice: { kind: 'gauge', help: '1 while the notice with this code applies', label: 'code' },
   wattmesh_clock_offset_seconds: {
     kind: 'gauge',
     help: "System clock minus the peers'; NaN while not measured",

@@ -37,8 +37,13 @@ export const WARNING_CODES = [
   'TARIFF_BAND_UNALIGNED',
 ] as const;
 
-/** Labels of simulated input: normal on a testnet, so they are kept apart from warnings. */
-export const NOTICE_CODES = ['BRANCH_ABANDONED', 'HOME_SIMULATED', 'PRICES_SIMULATED'] as const;
+/** Conditions that may be intended, such as simulated input, so they are kept apart from warnings. */
+export const NOTICE_CODES = [
+  'BRANCH_ABANDONED',
+  'HOME_SIMULATED',
+  'PRICES_SIMULATED',
+  'PRUNING_HELD',
+] as const;
 
 function warning() {
   return z.strictObject({
@@ -58,6 +63,6 @@ export interface WarningReport {
 export function warningFields() {
   return {
     warnings: z.array(warning()).optional().describe('current problems, each with its remedy'),
-    notices: z.array(warning()).optional().describe('inputs that are simulated'),
+    notices: z.array(warning()).optional().describe('simulated inputs, and blocks kept for billing'),
   };
 }

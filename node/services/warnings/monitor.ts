@@ -8,6 +8,7 @@ import type { StateStore } from '../../protocol/state-store.ts';
 import type { RpcHandlers } from '../../rpc/schema/methods.ts';
 import type { Warning, WarningReport } from '../../rpc/schema/warnings.ts';
 import { WattmeshError } from '../../util/errors.ts';
+import { pruningNotices } from '../chain/billing-hold.ts';
 import { calendarNow } from '../member/metering.ts';
 import type { NodeAccess } from '../node-access.ts';
 import { genesisOf, tipState } from '../node-access.ts';
@@ -94,7 +95,12 @@ function currentReport(access: NodeAccess, periods: Periods, refused: MeterWarni
   ];
   return {
     warnings: warnings.map(({ code, message, remedy }) => ({ code, message, remedy })),
-    notices: [...abandoned.notices, ...homeNotices(config, periods), ...priceNotices(config, current)],
+    notices: [
+      ...abandoned.notices,
+      ...homeNotices(config, periods),
+      ...priceNotices(config, current),
+      ...pruningNotices(access),
+    ],
   };
 }
 

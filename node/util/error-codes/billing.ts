@@ -10,4 +10,5 @@ export const BILLING_ERRORS = {
   BILLING_NOT_FINAL: ['refused', 'The period is not settled in final blocks.'],
   BILLING_ORDER: ['refused', 'An earlier month must be closed first.'],
   BILLING_PENDING: ['refused', 'Earlier postings are still waiting for a block.'],
+  PRUNING_HELD: ['failure', 'A billing node keeps more blocks than `chain.keepBlocks`.'],
 } as const satisfies ErrorTable;

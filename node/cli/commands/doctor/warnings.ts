@@ -26,6 +26,7 @@ const NAMES: Partial<Record<Warning['code'], string>> = {
   CREDIT_LOW: 'credit',
   CREDIT_EXHAUSTED: 'credit',
   COMPACTION_SKIPPED: 'storage',
+  PRUNING_HELD: 'storage',
 };
 
 const findingOf = ({ code, message, remedy }: Warning): Finding => ({
