@@ -4,6 +4,7 @@ import { currencyOf } from '../protocol/locale.ts';
 import { bandOfRow } from '../tariffs/bands.ts';
 import { describeTariff, perKwhText } from '../tariffs/describe.ts';
 import { localTermsOf } from '../tariffs/local-row.ts';
+import { getOrInsert } from '../util/maps.ts';
 import type { Result } from './schema/methods.ts';
 
 type Policy = Result<'regulator_getPolicy'>['pending'][number]['policy'];
@@ -61,11 +62,10 @@ export function policyTextFields(policy: Policy): Field[] {
 export const startText = (fromMs: number, timeZone: string): string =>
   `${new Date(fromMs).toLocaleString('sv', { timeZone }).replace(/:00$/, '')} ${timeZone}`;
 
-function textsByLabel(policy: Policy): Map<string, string> {
-  const texts = new Map<string, string>();
-  for (const [label, text] of policyTextFields(policy)) {
-    texts.set(label, texts.has(label) ? `${texts.get(label)}; ${text}` : text);
-  }
+/** A tariff has one text per band. */
+function textsByLabel(policy: Policy): Map<string, string[]> {
+  const texts = new Map<string, string[]>();
+  for (const [label, text] of policyTextFields(policy)) getOrInsert(texts, label, () => []).push(text);
   return texts;
 }
 
@@ -89,9 +89,12 @@ function holidayLines({ local: before }: Tariff, { local: after }: Tariff): stri
 /** `label: old -> new` for everything that differs. */
 export function policyChangeLines(before: Policy, after: Policy): string[] {
   const [old, next] = [textsByLabel(before), textsByLabel(after)];
-  const lines = [...new Set([...next.keys(), ...old.keys()])]
-    .filter((label) => old.get(label) !== next.get(label))
-    .map((label) => `${label}: ${old.get(label) ?? '-'} -> ${next.get(label) ?? '-'}`);
+  const lines = [...new Set([...next.keys(), ...old.keys()])].flatMap((label) => {
+    const [from, to] = [old.get(label) ?? ['-'], next.get(label) ?? ['-']];
+    if (from.join() === to.join()) return [];
+    if (from.length === 1 && to.length === 1) return [`${label}: ${from[0]} -> ${to[0]}`];
+    return [...from.map((text) => `old ${label}: ${text}`), ...to.map((text) => `new ${label}: ${text}`)];
+  });
   return [...lines, ...holidayLines(before.tariff, after.tariff)];
 }
 
@@ -100,7 +103,8 @@ const ALWAYS_SHOWN = ['tariff', 'feed-in', 'network fee', 'objective'];
 /** Each period with its main prices, and whatever else differs between the periods. */
 export function scheduleLines(periods: readonly { heading: string; policy: Policy }[]): string[] {
   const texts = periods.map(({ policy }) => textsByLabel(policy));
-  const varies = (label: string) => texts.some((other) => other.get(label) !== texts[0]!.get(label));
+  const varies = (label: string) =>
+    texts.some((other) => other.get(label)?.join() !== texts[0]!.get(label)?.join());
   return periods.flatMap(({ heading, policy }) => [
     `${heading}:`,
     ...policyTextFields(policy)

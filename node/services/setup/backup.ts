@@ -141,6 +141,13 @@ function unpackBilling(folder: DataFolder, backupPath: string, billing: Record<s
 
 /** JSON5 is too slow for years of statements, so it only reads edited files and explains invalid ones. */
 function readBackup(path: string): z.infer<typeof Backup> {
+  if (!existsSync(path)) {
+    throw new WattmeshError({
+      code: 'CONFIG_MISSING',
+      message: `file not found: ${path}`,
+      remedy: 'specify the file that "wattmesh data backup" wrote',
+    });
+  }
   try {
     return Backup.parse(JSON.parse(readTextFile(path, MAX_BYTES.records)));
   } catch {
