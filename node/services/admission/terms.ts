@@ -4,6 +4,7 @@ import type { Chain } from '../../core/chain.ts';
 import { checkPolicy } from '../../market/regulator.ts';
 import { localeOf } from '../../protocol/locale.ts';
 import { type Genesis, Policy } from '../../protocol/types.ts';
+import { BPS_ONE } from '../../protocol/units.ts';
 import { stateVersion } from '../../protocol/versions.ts';
 import { isTimeZone } from '../../time/time-zone.ts';
 import { toHex } from '../../util/bytes.ts';
@@ -42,7 +43,9 @@ function publicPolicy(given: Policy): PublicTerms['policy'] {
 export function policyOfTerms(json: PublicTerms['policy']): Policy {
   try {
     const policy = Policy.fromJson(json);
-    const refused = checkPolicy(policy);
+    // The terms omit the members' shares, which the check requires of a static key.
+    const sharing = policy.tariff.sharing && { ...policy.tariff.sharing, sharesBps: [BPS_ONE] };
+    const refused = checkPolicy({ ...policy, tariff: { ...policy.tariff, ...(sharing && { sharing }) } });
     if (refused !== null) throw new Error(refused.message);
     if (!isTimeZone(localeOf(policy).timeZone)) throw new Error('its time zone is unknown');
     return policy;
