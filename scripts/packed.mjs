@@ -34,6 +34,14 @@ function run(cwd, command, ...words) {
   return stdout;
 }
 
+/** PDFs need the fonts and tables that lie beside the bundles. */
+function tryInvoices(folder, command) {
+  const meters = join(ROOT, 'docs/examples/meters');
+  run(folder, ...command, 'community', 'init', '--from', meters, '--time-zone', 'Europe/Rome');
+  const month = ['--month', '2025-04', '--from', '2025-04-28'];
+  run(folder, ...command, 'billing', 'close', '--community', 'community.json5', ...month);
+}
+
 async function ask(url, method) {
   const body = JSON.stringify({ jsonrpc: '2.0', id: 1, method });
   const response = await fetch(url, {
@@ -154,6 +162,7 @@ async function main() {
       mkdirSync(folder, { recursive: true });
       const command = ROUTES[route](folder);
       await tryDev(folder, command);
+      tryInvoices(folder, command);
       if (values.full) run(folder, ...command, 'testnet', 'run', '--steps', '2');
       say(`ok: the ${route} installation runs`);
     }

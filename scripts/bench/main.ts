@@ -4,6 +4,7 @@ import { cpus } from 'node:os';
 import { installHasher } from '../../node/crypto/hasher.ts';
 import { benchAgeing } from './ageing.ts';
 import { benchApplyBlock } from './apply-block.ts';
+import { benchBilling } from './billing.ts';
 import { benchCatchUp } from './catch-up.ts';
 import { benchClearing } from './clearing.ts';
 import { benchCommunity } from './community.ts';
@@ -69,6 +70,7 @@ export async function main(options: {
   report(...(await benchCatchUp(options, wanted)));
   if (wanted('market-year')) report(benchYear(options.wattmesh));
   if (wanted('study-memory')) report(benchStudyMemory(options.wattmesh));
+  if (wanted('billing-close', 'billing-memory')) report(...benchBilling(options.wattmesh));
   if (wanted('process-start')) report(await benchProcessStart(options.wattmesh, options.node));
   if (wanted('process-rss', 'demo-cpu')) report(...(await benchDemo(options.wattmesh)));
   // They take minutes and need a browser: only when asked for.

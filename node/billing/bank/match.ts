@@ -82,12 +82,9 @@ function ownerOf({ text, ibans, cents }: BankTransaction, index: Index): Owner |
     const { account, number, dueCents } = invoice;
     if (holders.length > 0 && !holders.includes(account))
       return `it quotes ${number} of "${account}", but the account is that of "${holders[0]}"`;
-    // Any amount may pay a debt. Money that leaves must be the payout or the returned debit: a supplier can use the same number.
-    if (
-      (cents > 0 && dueCents > 0) ||
-      (Math.abs(cents) === Math.abs(dueCents) && (cents < 0 || holders.length > 0))
-    )
-      return { account, number };
+    // Any amount may pay a debt. Money that leaves must be the payout or the returned debit, because the invoice of one
+    // of the community's own suppliers can have the same number.
+    if (cents > 0 ? dueCents > 0 : -cents === Math.abs(dueCents)) return { account, number };
     return `it quotes ${number} of "${account}", whose amount due is ${centsText(dueCents)}`;
   }
   if (holders.length === 0) return 'no invoice number and no account of a member';

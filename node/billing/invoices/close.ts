@@ -1,18 +1,32 @@
 /** Closes or revises a month in the books. Billing from files and from a chain both end here. */
 import { existsSync } from 'node:fs';
+import { accountKey } from '../../community/file/billing-schema.ts';
 import { localDateAt } from '../../time/local-time.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { addMonths } from '../period.ts';
 import { issueFolder, removeDrafts, writeDocuments } from './documents.ts';
 import { grossCents, type Issue } from './invoice.ts';
 import { type IssueRequest, latestInvoices } from './issue.ts';
-import { appendEntry, type Books, issuesOf } from './journal.ts';
+import { appendEntry, type Books, issuesOf, readBooks } from './journal.ts';
 import type { MonthData } from './totals.ts';
 
 const refusal = (code: 'BILLING_ORDER' | 'BILLING_MISMATCH', message: string, remedy: string) =>
   new WattmeshError({ code, message, remedy });
 
-/** Months close in order, and one folder holds one community's books. Throws BILLING_ORDER, BILLING_MISMATCH. */
+/** A community may be renamed or change its members, but not both at once. Throws BILLING_MISMATCH. */
+export function checkOwner({ books, source: { file } }: IssueRequest): void {
+  const last = issuesOf(books).at(-1);
+  if (last === undefined || last.community === file.name) return;
+  const listed = new Set(file.members.map(accountKey));
+  if (last.invoices.some(({ account }) => listed.has(account))) return;
+  throw refusal(
+    'BILLING_MISMATCH',
+    `${books.dir} holds the books of "${last.community}"`,
+    'choose another folder with --books',
+  );
+}
+
+/** Months close in order, and in one currency. Throws BILLING_ORDER, BILLING_MISMATCH. */
 export function checkOrder({ books, source, nowMs }: IssueRequest, month: string): void {
   const issues = issuesOf(books);
   const last = issues.at(-1);
@@ -59,7 +73,8 @@ export async function commitIssue(request: IssueRequest, issue: Issue): Promise<
   if (issue.invoices.length === 0) return request.books;
   checkOrder(request, issue.month);
   const { dir } = request.books;
-  if (existsSync(issueFolder(dir, issue))) {
+  // A concurrent close creates the folder too, but after its journal entry, which `appendEntry` reports.
+  if (existsSync(issueFolder(dir, issue)) && readBooks(dir).entries.length === request.books.entries.length) {
     throw refusal(
       'BILLING_MISMATCH',
       `${issueFolder(dir, issue)} exists, but the journal in ${dir} does not list it`,

@@ -68,6 +68,12 @@ export function linesOf(totals: MemberTotals, terms: BillingTerms, own: MemberTe
   );
 }
 
+/** VAT that a member charges on its own supply. It passes it on to the tax office, so it is no saving. */
+export const supplyVatCents = (lines: readonly InvoiceLine[]): number =>
+  sumOf(lines, ({ kind, netCents, vatCents }) =>
+    kind === 'supplied' || kind === 'grid-export' || (kind === 'trades' && netCents < 0) ? vatCents : 0,
+  );
+
 /** Stand-alone cost, less the supplier's remaining bill and this month's lines. */
 export function savingOf(
   totals: MemberTotals,
@@ -82,7 +88,7 @@ export function savingOf(
       (sum, { netNanoEur, vatBps = 0 }) => sum + (netNanoEur * BigInt(BPS_ONE + vatBps)) / BigInt(BPS_ONE),
       0n,
     );
-  const monthCents = grossCents(lines.filter(({ kind }) => kind !== 'earlier'));
+  const monthCents = grossCents(lines.filter(({ kind }) => kind !== 'earlier')) - supplyVatCents(lines);
   const supplierCents = terms.isVirtual ? standAloneCents : toCents(restNanoEur);
   return { standAloneCents, supplierCents, cents: standAloneCents - supplierCents - monthCents };
 }

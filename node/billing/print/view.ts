@@ -2,6 +2,7 @@
 import { percentToBps, toMicro } from '../../tariffs/bands.ts';
 import { groupedIban } from '../bank/identifiers.ts';
 import { type Invoice, type InvoiceLine, type Issue, sumOf, supplierEnergy } from '../invoices/invoice.ts';
+import { supplyVatCents } from '../invoices/lines.ts';
 import { daysBetween, daysOfMonth } from '../period.ts';
 import { type Drawing, dailyChart, paymentCode } from './drawings.ts';
 import { type Speaker, speakerOf } from './language.ts';
@@ -241,6 +242,7 @@ function notesOf(context: Context): string[] {
         consumers: number(100 - producers),
       }),
     invoice.saving !== null && hasSupplier && !terms.isVirtual && savingBasis(context),
+    invoice.saving !== null && supplyVatCents(invoice.lines) !== 0 && say('savingWithoutVat'),
     issue.note,
     say('root', issue as { root: string }),
   ]);

@@ -86,6 +86,7 @@ export const DE: Words = {
   saving: 'Sie haben gespart',
   loss: 'Ihre Mehrkosten',
   savingBasis: 'Die Ersparnis ist geschätzt. Sie beruht auf diesem Lieferantentarif; Ihrer kann abweichen.',
+  savingWithoutVat: 'Die Ersparnis ist ohne die USt auf Ihren gelieferten Strom gerechnet.',
   tariff: 'Bezug: {buy}. Einspeisung: {sell}.',
   savingBasisVarying:
     'Die Ersparnis ist geschätzt. Sie beruht auf dem Lieferantentarif, den die Gemeinschaft hinterlegt hat; Ihrer kann abweichen.',

@@ -24,7 +24,7 @@ export const EN = {
   vat: 'VAT',
   gross: 'Total {currency}',
   received: 'Electricity from the community',
-  supplied: 'Electricity you gave to the community',
+  supplied: 'Electricity you sold to the community',
   'grid-import': 'Electricity from the grid',
   'grid-export': 'Electricity you fed into the grid',
   'sharing-charges': 'Grid charges on shared electricity',
@@ -84,6 +84,7 @@ export const EN = {
   saving: 'You saved',
   loss: 'You paid more',
   savingBasis: 'The saving is an estimate. It assumes this supplier tariff; yours may differ.',
+  savingWithoutVat: 'The saving leaves out the VAT on the electricity that you supplied.',
   tariff: 'Taking: {buy}. Feeding in: {sell}.',
   savingBasisVarying:
     'The saving is an estimate. It assumes the supplier tariff that the community has on file; yours may differ.',

@@ -86,6 +86,7 @@ export const IT: Words = {
   saving: 'Ha risparmiato',
   loss: 'Ha speso in più',
   savingBasis: 'Il risparmio è una stima. Si basa su questa tariffa di fornitura; la sua può essere diversa.',
+  savingWithoutVat: "Il risparmio non comprende l'IVA sull'energia da lei ceduta.",
   tariff: 'Prelievo: {buy}. Immissione: {sell}.',
   savingBasisVarying:
     'Il risparmio è una stima. Si basa sulla tariffa di fornitura registrata dalla comunità; la sua può essere diversa.',

@@ -1,8 +1,11 @@
-/** The register of names and lists of payments. */
+/** The register of names, lists of payments and bank statements. */
+import { parseCamt } from '../../../node/billing/bank/camt.ts';
+import { parseCsvStatement } from '../../../node/billing/bank/csv-statement.ts';
+import type { BankStatement } from '../../../node/billing/bank/transaction.ts';
 import { parsePayments, parseRegister } from '../../../node/billing/lists.ts';
 import { csvGrid } from '../../../node/tables/csv.ts';
 import { TableError } from '../../../node/tables/table.ts';
-import { bytesOfTexts, promise, type Target } from '../interface.ts';
+import { bytesOfTexts, promise, type Target, textOf } from '../interface.ts';
 
 const TEXTS = [
   'member,name,meter,amount,reference\np-0001,"A, B",1+2,12.50,x\n2,C,,-3,y\n',
@@ -24,7 +27,54 @@ function run(input: Uint8Array): string {
   }
 }
 
+const CAMT =
+  '<Document><BkToCstmrStmt><Stmt><Ntry><Amt Ccy="EUR">8.85</Amt><CdtDbtInd>CRDT</CdtDbtInd><Sts>BOOK</Sts><BookgDt><Dt>2027-03-02</Dt></BookgDt><NtryDtls><TxDtls><RmtInf><Ustrd>A &amp; B</Ustrd></RmtInf></TxDtls></NtryDtls></Ntry></Stmt></BkToCstmrStmt></Document>';
+const CSV_STATEMENTS = [
+  'Buchungstag;Text;Betrag;S/H\n02.03.2027;AT61 1904 3002 3457 3201;1.250,50;H\n',
+  'date,credit,debit,currency\n2027-03-02,5,,EUR\nTotal,5,0,\n',
+];
+
+function statementTarget(
+  name: string,
+  parse: (text: string) => BankStatement,
+  seeds: string[],
+  words: string[],
+): Target {
+  const check = (input: Uint8Array): string => {
+    try {
+      for (const { date, cents } of parse(textOf(input)).transactions) {
+        promise(Number.isSafeInteger(cents), 'an amount is not a number of cents');
+        promise(new Date(date).toISOString().startsWith(date), 'a date does not exist');
+      }
+      return 'read';
+    } catch (error) {
+      if (error instanceof TableError) return 'refused';
+      throw error;
+    }
+  };
+  return {
+    name,
+    about: 'bank statements: refused, or read as calendar days and whole cents',
+    maxBytes: 2048,
+    briefRuns: 300,
+    mustReach: ['read', 'refused'],
+    open: () => ({ seeds: bytesOfTexts(seeds), words: bytesOfTexts(words), run: check }),
+  };
+}
+
 export const billingTargets: readonly Target[] = [
+  statementTarget(
+    'bank-camt',
+    parseCamt,
+    [CAMT, '<Document/>'],
+    ['<TxDtls><Amt>1</Amt></TxDtls>', 'DBIT', '<Amt/>', '-31'],
+  ),
+  statementTarget(
+    'bank-csv',
+    (text) => parseCsvStatement(csvGrid(text, 'UTF-8')),
+    [...CSV_STATEMENTS, 'a,b\n'],
+    ['-', '"', 'pending', '/', 'e9'],
+  ),
   {
     name: 'billing-lists',
     about: 'registers and payment lists: refused, or read as members and whole cents',

@@ -1,5 +1,6 @@
 /** What the commands that take `--community` share: where the books are, and how they print. */
 import { dirname, join } from 'node:path';
+import { checkOwner } from '../../../billing/invoices/close.ts';
 import type { IssueRequest } from '../../../billing/invoices/issue.ts';
 import { readBooks } from '../../../billing/invoices/journal.ts';
 import { readCommunityFile } from '../../../community/file/read.ts';
@@ -14,12 +15,18 @@ export interface BooksOptions {
   json: boolean;
 }
 
-/** Without `--books`, they are in `billing` beside the community file. Throws CONFIG_INVALID, BILLING_FILE. */
+/** Without `--books`, they are in `billing` beside the community file. Throws CONFIG_INVALID, BILLING_FILE, BILLING_MISMATCH. */
 export function openBooks({ community, out, books = out }: BooksOptions): IssueRequest {
   if ((out ?? books) !== books)
     throw usageError('--out and --books both name the folder of the books', 'give one of them');
   const source = readCommunityFile(community);
-  return { source, books: readBooks(books ?? join(dirname(community), 'billing')), nowMs: Date.now() };
+  const request = {
+    source,
+    books: readBooks(books ?? join(dirname(community), 'billing')),
+    nowMs: Date.now(),
+  };
+  checkOwner(request);
+  return request;
 }
 
 export function printWarnings(warnings: readonly string[]): void {

@@ -1,12 +1,14 @@
 /** Runs the founding commands and prints their results. */
 import { resolve } from 'node:path';
+import { readCommunityFile } from '../../../community/file/read.ts';
+import { MIN_MINERS } from '../../../consensus/genesis.ts';
 import { accountName } from '../../../protocol/accounts.ts';
 import { fieldLines } from '../../../reports/terminal/table.ts';
 import { findPassword } from '../../../services/keys/password.ts';
 import { type AcceptOptions, acceptFounding } from '../../../services/setup/founding/accept.ts';
 import { type BuildOptions, buildFounding } from '../../../services/setup/founding/build.ts';
 import { createRequest } from '../../../services/setup/founding/request.ts';
-import { printResult } from '../../output.ts';
+import { printNote, printResult } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 import { homeText, summaryLines, summaryOf } from './summary.ts';
 
@@ -29,7 +31,18 @@ const shellWord = (text: string): string =>
 const folderOption = ({ dataDir }: FolderArgs): string =>
   dataDir === undefined ? '' : ` --data-dir ${shellWord(dataDir)}`;
 
+function warnOfTooFewHomes(community: string): void {
+  const homes = readCommunityFile(community).file.members.length;
+  if (homes >= MIN_MINERS) return;
+  printNote(
+    `warning: ${community} has ${homes} home(s), but founding a chain takes ${MIN_MINERS} that mine. Two to nine homes bill from their meter files, without keys or nodes:`,
+  );
+  printNote(`  wattmesh billing close --community ${shellWord(community)} --month YYYY-MM`);
+  printNote('A chain that is founded later continues those balances and invoice numbers.');
+}
+
 export async function request(args: RequestArgs): Promise<void> {
+  warnOfTooFewHomes(args.community);
   const result = await createRequest({
     community: args.community,
     member: args.member,

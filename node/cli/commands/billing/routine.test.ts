@@ -1,0 +1,157 @@
+/** Bank statements, mail and the guide. January's amounts due are -35.40, 15.19 and 41.98. */
+import { SMTPServer } from 'smtp-server';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { run } from '../../testing/served-chain.ts';
+import { camt, GUIDE, purpose, street } from './testing/street.ts';
+
+const BAKERY_IBAN = 'NL91ABNA0417164300';
+const JANUARY = [
+  ['2027-03-19', -35.4, '<TxDtls><Refs><EndToEndId>2027-00001</EndToEndId></Refs></TxDtls>'],
+  ['2027-03-10', 15.19, purpose('Rg. 2027 00 002 danke')],
+  ['2027-03-19', 41.98, purpose('electricity', BAKERY_IBAN)],
+];
+
+/** `behaviour.refuse`: an address to reject. `behaviour.hangUp`: take a mail, but close without answering. */
+async function mailServer(edit, behaviour = {}) {
+  const mails = [];
+  const server = new SMTPServer({
+    allowInsecureAuth: true,
+    disableReverseLookup: true,
+    disabledCommands: ['STARTTLS'],
+    onAuth: ({ password }, _, done) =>
+      done(password === 'secret' ? null : new Error('wrong password'), { user: 1 }),
+    onRcptTo: ({ address }, _, done) =>
+      done(address === behaviour.refuse ? new Error('no such mailbox') : null),
+    async onData(stream, { envelope }, done) {
+      mails.push({
+        to: envelope.rcptTo.map(({ address }) => address).join(),
+        text: (await stream.toArray()).join(''),
+      });
+      if (!behaviour.hangUp) return done();
+      for (const connection of server.connections) connection.close();
+    },
+  });
+  await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
+  vi.stubEnv('WATTMESH_SMTP_PASSWORD', 'secret');
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    server.close();
+  });
+  edit(({ billing }) =>
+    Object.assign(billing.smtp, { host: '127.0.0.1', port: server.server.address().port }),
+  );
+  return mails;
+}
+
+it('follows the guide from downloads to sent invoices in four commands', async () => {
+  const { close, at, write, edit } = street();
+  const mails = await mailServer(edit);
+  await close('2027-01');
+  write('statement.xml', camt(JANUARY));
+  const commands = /```sh\n(.*?)\n```/s.exec(GUIDE)[1].split('\n');
+  expect(commands).toHaveLength(4);
+  const words = commands.map((line) =>
+    line
+      .split(' ')
+      .slice(1)
+      .map((word) => (/\.|^downloads$/.test(word) ? at(word) : word)),
+  );
+  for (const argv of words) expect(await run(...argv)).toMatchObject({ code: 0, err: '' });
+  expect(mails).toEqual([]);
+  for (const sent of [3, 0])
+    expect((await run(...words[3], '--confirm')).out).toContain(sent ? 'Sent 3' : 'nothing to send');
+  expect(mails.map(({ to }) => to)).toEqual(['hall@example.org', 'flat@example.org', 'bakery@example.org']);
+  // 84 kWh at 0.12 and the fee, with VAT. January is paid.
+  expect(mails[1].text).toMatch(
+    /Subject: Rechnung 2027-00005.*Zu zahlen: 13,90 EUR.*application\/pdf.*JVBERi/s,
+  );
+});
+
+it('never mails twice, whatever the server does', async () => {
+  const { close, billing, edit } = street();
+  const behaviour = { refuse: 'hall@example.org', hangUp: true };
+  const mails = await mailServer(edit, behaviour);
+  await close('2027-01');
+  const send = (...rest) => billing('send', '--month', '2027-01', '--confirm', ...rest);
+  const statuses = async (...rest) => (await send(...rest)).mails.map(({ status }) => status);
+  vi.stubEnv('WATTMESH_SMTP_PASSWORD', 'wrong');
+  expect((await send()).err).toContain('nothing was sent');
+  vi.stubEnv('WATTMESH_SMTP_PASSWORD', 'secret');
+  expect(await statuses()).toEqual(['failed', 'unknown', 'ready']);
+  Object.assign(behaviour, { refuse: null, hangUp: false });
+  edit(({ members }) => Object.assign(members[2], { email: 'a@example.org, b@example.org' }));
+  expect(await send()).toMatchObject({
+    code: 1,
+    mails: [{ status: 'sent' }, { status: 'unknown' }, { status: 'bad-address' }],
+  });
+  expect(await statuses('--again', '2027-00002')).toEqual(['sent']);
+  expect(mails.map(({ to }) => to)).toEqual(['flat@example.org', 'hall@example.org', 'flat@example.org']);
+});
+
+it('books a payment once, in whichever statement and format it appears', async () => {
+  const { close, billing, write } = street();
+  await close('2027-01');
+  const pay = (name, text) => billing('pay', '--file', write(name, text));
+  expect(await pay('a.xml', camt(JANUARY.slice(0, 2)))).toMatchObject({
+    open: [{ name: 'Bakery', amountDue: 41.98 }],
+  });
+  expect(await pay('b.xml', camt(JANUARY))).toMatchObject({
+    payments: [{ cents: 4198 }],
+    alreadyBooked: { length: 2 },
+    open: [],
+  });
+  const csv =
+    'Buchungstag;Verwendungszweck;Betrag\n19.03.2027;2027-00001;-35,40\n11.03.2027;2027-00002;15,19\n';
+  expect(await pay('c.csv', csv)).toMatchObject({
+    payments: [],
+    alreadyBooked: { length: 1 },
+    unmatched: [{ reason: expect.stringContaining('booked on 2027-03-10') }],
+  });
+});
+
+it('lists doubtful transactions and changes nothing', async () => {
+  const { close, billing, write } = street();
+  await close('2027-01');
+  const doubtful = [
+    [15.19, purpose('a gift')],
+    [15.19, purpose('2027-00002', BAKERY_IBAN)],
+    [57.17, purpose('2027-00002 and 2027-00003')],
+    [10, purpose('no number', BAKERY_IBAN)],
+    [-99, purpose("electrician's invoice 2027-00002")],
+    [35.4, purpose('2027-00001')],
+  ];
+  const statement = write('a.xml', camt(doubtful.map((entry) => ['2027-03-10', ...entry])));
+  expect(await billing('pay', '--file', statement)).toMatchObject({
+    code: 0,
+    payments: [],
+    unmatched: { length: 6 },
+  });
+});
+
+it('does not double a debt when only the return of its debit is booked', async () => {
+  const { close, billing, write } = street();
+  await close('2027-01');
+  await billing('pay', '--file', write('a.xml', camt([['2027-03-22', -41.98, purpose('2027-00003')]])));
+  expect((await close('2027-02')).bills[2]).toMatchObject({ total: 38.09, amountDue: 80.07 });
+});
+
+it('collects a returned or unexecuted order again, and takes instalments by hand', async () => {
+  const { close, billing, write, read } = street();
+  await close('2027-01');
+  const batch = /<PmtInfId>.*?<\/PmtInfId>/.exec(read('billing/2027-01/direct-debits.xml'))[0];
+  const byHand = (amount) => billing('pay', '--member', 'Flat 1', '--amount', amount, '--reference', 'Cash');
+  expect(await byHand('5')).toMatchObject({ payments: [{ cents: 500 }] });
+  expect(await byHand('5')).toMatchObject({ payments: [] });
+  expect((await byHand('6')).err).toContain('POSTING_DUPLICATE');
+  const statement = camt([
+    ['2027-03-01', 5, purpose('2027-00002')],
+    ['2027-03-19', 41.98, `<Btch>${batch}</Btch>`],
+    ['2027-03-22', -41.98, purpose('returned 2027-00003')],
+  ]);
+  expect(await billing('pay', '--file', write('a.xml', statement))).toMatchObject({
+    payments: { length: 2 },
+    unmatched: [{ cents: 500 }],
+  });
+  await billing('pay', '--not-executed', '2027-00001');
+  expect((await close('2027-02')).bills.map(({ amountDue }) => amountDue)).toEqual([-67.2, 24.09, 80.07]);
+});
