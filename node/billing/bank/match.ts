@@ -74,6 +74,7 @@ function quotedInvoices(text: string, { invoices, batches }: Index): Invoice[] {
 
 /** The member, or the reason why there is none. */
 function ownerOf({ text, ibans, cents }: BankTransaction, index: Index): Owner | string {
+  if (cents === 0) return 'it has no amount';
   const quoted = quotedInvoices(text, index);
   const holders = [...new Set(ibans.flatMap((iban) => index.holders.get(iban) ?? []))];
   if (new Set(quoted.map(({ account }) => account)).size > 1) return 'it quotes invoices of several members';
@@ -126,7 +127,7 @@ export function matchTransactions(
   const matches: Matches = { payments: [], alreadyBooked: [], unmatched: [] };
   const counts = new Map<string, number>();
   const found = transactions
-    .filter(({ cents }) => cents !== 0)
+    .filter(({ cents, text }) => cents !== 0 || quotedInvoices(text, index).length > 0)
     .flatMap((transaction) => splitBatch(transaction, index))
     .flatMap((transaction) => {
       const { date, cents, currency } = transaction;

@@ -119,12 +119,13 @@ it('lists doubtful transactions and changes nothing', async () => {
     [10, purpose('no number', BAKERY_IBAN)],
     [-99, purpose("electrician's invoice 2027-00002")],
     [35.4, purpose('2027-00001')],
+    [0, purpose('2027-00002')],
   ];
   const statement = write('a.xml', camt(doubtful.map((entry) => ['2027-03-10', ...entry])));
   expect(await billing('pay', '--file', statement)).toMatchObject({
     code: 0,
     payments: [],
-    unmatched: { length: 6 },
+    unmatched: { length: 7 },
   });
 });
 
