@@ -6,7 +6,7 @@ export const OUTCOME_CAUSES: Readonly<Record<Outcome, string>> = {
   delayed: 'the reading was measured more than a minute before it arrived',
   'out-of-order': 'the reading fills a gap in the sequence',
   restamped: "the meter's clock differs from the community's calendar, so the time of arrival counts",
-  duplicate: 'the message was delivered before',
+  duplicate: 'the message repeats a stored reading, or adds nothing to one of the same instant',
   ignored: 'the message has no energy register that counts',
   retained: 'the broker replayed a retained message that is not known to be recent',
   malformed: 'the payload does not have the configured format',
