@@ -1,18 +1,51 @@
 /** Command-line options shared by the commands that read meter exports. */
 import type { Argv } from 'yargs';
+import { CHANNELS } from '../profiles/series.ts';
 import type { ProfileSource } from '../profiles/source.ts';
 import { PROFILE_UNITS } from '../profiles/units.ts';
 import { usageError } from '../util/usage-error.ts';
 
-const READ_KEYS = ['column', 'unit', 'cumulative', 'stamp', 'dateOrder', 'decimalMark', 'sheet'] as const;
+const COLUMN_KEYS = ['importColumn', 'exportColumn', 'loadColumn', 'pvColumn'] as const;
+const READ_KEYS = [
+  'column',
+  'direction',
+  ...COLUMN_KEYS,
+  'unit',
+  'cumulative',
+  'stamp',
+  'dateOrder',
+  'decimalMark',
+  'sheet',
+] as const;
 export type ProfileReadOptions = Pick<ProfileSource, (typeof READ_KEYS)[number]>;
 
 export const profileFlag = (key: string): string => `--${key.replace(/[A-Z]/g, '-$&').toLowerCase()}`;
+
+const REPEATABLE = [
+  '_',
+  '--',
+  'files',
+  'choose',
+  ...COLUMN_KEYS.flatMap((key) => [key, profileFlag(key).slice(2)]),
+];
+
+const columnOption = (flow: string) =>
+  ({ type: 'string', describe: `Column that holds ${flow}; repeat it to add several` }) as const;
+
+export const DIRECTION_OPTION = {
+  type: 'string',
+  choices: CHANNELS,
+  describe: 'Direction of the columns whose file states none',
+} as const;
 
 /** Adds the options that override what is detected in a meter export. */
 export function withProfileReadOptions<T>(y: Argv<T>) {
   return y
     .option('column', { type: 'string', describe: 'Heading of the column to read' })
+    .option('import-column', columnOption('energy from the grid'))
+    .option('export-column', columnOption('energy to the grid'))
+    .option('load-column', columnOption('consumption'))
+    .option('pv-column', columnOption('generation'))
     .option('unit', { type: 'string', choices: PROFILE_UNITS, describe: 'Unit of the values' })
     .option('cumulative', {
       type: 'boolean',
@@ -33,15 +66,16 @@ export function withProfileReadOptions<T>(y: Argv<T>) {
       choices: ['point', 'comma'] as const,
       describe: 'Decimal mark of numbers such as 1,234',
     })
-    .option('sheet', { type: 'string', describe: 'Name of the workbook sheet' })
+    .option('sheet', {
+      type: 'string',
+      describe: 'Name of the workbook sheet, or of a file in a zip archive',
+    })
     .check(refuseRepeats);
 }
 
-/** A yargs check: only the positional `files` may have several values. */
+/** A yargs check: only files, columns to be added and choices may have several values. */
 export function refuseRepeats(args: Record<string, unknown>): true {
-  const repeated = Object.keys(args).find(
-    (key) => !['_', '--', 'files'].includes(key) && Array.isArray(args[key]),
-  );
+  const repeated = Object.keys(args).find((key) => !REPEATABLE.includes(key) && Array.isArray(args[key]));
   if (repeated === undefined) return true;
   throw usageError(`${profileFlag(repeated)} is given more than once`, 'give it once');
 }

@@ -16,12 +16,16 @@ export class JsonTextError extends Error {
 const TOKENS =
   /\/\/[^\n]*|\/\*[\s\S]*?\*\/|"(?:[^"\\]|\\[\s\S])*"|'(?:[^'\\]|\\[\s\S])*'|[{}[\],:\n]|[^\s"'{}[\],:/]+/g;
 
+/** Far more than any of our files needs. Checking deeper values would overflow the stack. */
+const MAX_DEPTH = 64;
+
 const keyOf = (token: string): string => (/^["']/.test(token) ? (JSON5.parse(token) as string) : token);
 
-/** Line of every key by its path, such as `p2p.port`. Calls `onDuplicate` for a repeated key. */
+/** Line of every key by its path, such as `p2p.port`. Calls `onDuplicate` for a repeated key. Throws JsonTextError beyond `maxDepth`. */
 export function linesOfKeys(
   text: string,
   onDuplicate: (path: string, line: number, firstLine: number) => never,
+  maxDepth = Number.POSITIVE_INFINITY,
 ): Map<string, number> {
   const lines = new Map<string, number>();
   const open: { isObject: boolean; key: string; isAtKey: boolean; index: number }[] = [];
@@ -29,6 +33,7 @@ export function linesOfKeys(
   for (const [token] of text.matchAll(TOKENS)) {
     const top = open.at(-1);
     if (token === '{' || token === '[') {
+      if (open.length === maxDepth) throw new JsonTextError(`brackets are nested more than ${maxDepth} deep`, line);
       open.push({ isObject: token === '{', key: '0', isAtKey: true, index: 0 });
     } else if (token === '}' || token === ']') open.pop();
     else if (token === ',' && top !== undefined) {
@@ -58,7 +63,7 @@ export function readJsonText(text: string): { value: unknown; lines: ReadonlyMap
   }
   const lines = linesOfKeys(text, (path, line, first) => {
     throw new JsonTextError(`${path} is given twice, first in line ${first}`, line);
-  });
+  }, MAX_DEPTH);
   return { value, lines };
 }
 

@@ -1,8 +1,8 @@
 /** The shared energy that a grid operator has allocated to a meter, where its file states it. */
 import { wordsOf } from '../tables/table.ts';
 import { convert } from './convert.ts';
+import type { Column, ProfileFile } from './file.ts';
 import type { AllocationRules } from './layouts/layouts.ts';
-import type { Column, ProfileFile } from './parse.ts';
 import { mergeSeries, type Series } from './series.ts';
 
 /**

@@ -1,17 +1,24 @@
 /** Converts the values of a column to energy per interval. */
 import { TableError } from '../tables/table.ts';
 import { nearestRankQuantile } from '../util/statistics.ts';
-import { HOUR_MS, QUARTER_MS } from '../util/time.ts';
-import { namesRegister } from './headings.ts';
-import type { Column, ProfileFile } from './parse.ts';
+import { HOUR_MS, MINUTE_MS, QUARTER_MS } from '../util/time.ts';
+import { ChoiceError } from './choices.ts';
+import { isCumulative, trendOf } from './cumulative.ts';
+import type { Column, ProfileFile } from './file.ts';
 import { isIrregular, type RegisterReading, rebin, registerIntervals } from './registers.ts';
+import { isReversedNet } from './relations.ts';
 import { type Channel, type Interval, isoTime, type Series, seriesOf } from './series.ts';
 import type { ProfileSource } from './source.ts';
+import { usualDistance } from './timeline.ts';
 import { isPerKwp, isPower, PROFILE_UNITS, type ProfileUnit, scaleOf } from './units.ts';
 
 export interface Conversion extends Pick<ProfileSource, 'unit' | 'cumulative'> {
   readonly channel: Channel;
   readonly kwp: number | undefined;
+  /** Takes timestamps as starts, with a notice, if nothing shows what they mark. */
+  readonly assumesStart?: boolean | undefined;
+  /** Whether other columns are added to this one, so that its empty cells may be theirs. */
+  readonly isSummand?: boolean;
   notify(notice: string): void;
 }
 
@@ -23,37 +30,6 @@ const SET_UNIT = `name the unit in the heading, or set one of ${PROFILE_UNITS.jo
 function valuesOf({ values }: Column): Float64Array {
   if (values instanceof TableError) throw values;
   return values;
-}
-
-function trendOf({ values }: Column) {
-  const known =
-    values instanceof TableError ? new Float64Array() : values.filter((value) => !Number.isNaN(value));
-  const changes = known.subarray(1).map((value, i) => value - known[i]!);
-  const rises = changes.filter((change) => change > 0);
-  return { known, rises, falls: changes.filter((change) => change < 0).length };
-}
-
-function risesLikeRegister(column: Column, unit: ProfileUnit = 'kWh'): boolean {
-  const { known, rises, falls } = trendOf(column);
-  if (isPower(unit) || rises.length === 0 || 4 * falls > rises.length) return false;
-  const level = nearestRankQuantile(known, 0.5);
-  if (level * scaleOf(unit) > 20_000 && level > 20 * nearestRankQuantile(rises, 0.5)) return true;
-  if (namesRegister(column.name)) return 8 * falls <= rises.length;
-  return rises.length >= 24 && 200 * falls < rises.length && level * scaleOf(unit) > 2000;
-}
-
-export function isCumulative(file: ProfileFile, column: Column, unit = column.unit): boolean {
-  // Layouts with fixed roles hold interval data.
-  if (isPower(unit) || file.layout.roles !== undefined) return false;
-  if (risesLikeRegister(column, unit)) return true;
-  const { rises, falls, known } = trendOf(column);
-  if (file.layout.states) return 2 * falls <= rises.length;
-  // A register that hardly moves, such as export in winter, is recognized by the ones beside it.
-  return (
-    falls === 0 &&
-    known.length > 1 &&
-    file.columns.some((other) => other.role !== 'other' && risesLikeRegister(other, other.unit))
-  );
 }
 
 function unitOf(
@@ -88,7 +64,7 @@ function unitOf(
 }
 
 /** The factor that makes the channel's energy positive. The other sign counts as zero. */
-function signOf(column: Column, { channel, notify }: Conversion): number {
+function signOf(file: ProfileFile, column: Column, { channel, notify }: Conversion): number {
   const values = valuesOf(column);
   const negative = values.findIndex((value) => value < 0);
   const isNet = column.isSigned && channel !== 'pv' && column.role !== 'export' && column.role !== 'pv';
@@ -100,6 +76,12 @@ function signOf(column: Column, { channel, notify }: Conversion): number {
       `"${column.name}" has the negative value ${values[negative]}`,
       'correct or empty the cell; read a net flow as import and export',
     );
+  }
+  if (isNet && isReversedNet(file, column)) {
+    notify(
+      `"${column.name}" is read as a net flow: positive is export, because it follows the sun, and negative is import`,
+    );
+    return channel === 'import' ? -1 : 1;
   }
   if (isNet) {
     notify(
@@ -114,12 +96,30 @@ function signOf(column: Column, { channel, notify }: Conversion): number {
   return sign;
 }
 
+/** Throws TableError if it is unknown, and matters, which end of its interval a timestamp marks. */
+function checkStamp(file: ProfileFile, { timeline }: Column, power: boolean, conversion: Conversion): void {
+  if (file.stamp.marks !== 'unknown') return;
+  const times = [...timeline.startMs];
+  const stepMs = usualDistance(times);
+  // Power at short or odd times is sampled at an instant, so there is no interval to place.
+  const isSampled = power && (stepMs <= 5 * MINUTE_MS || times[0]! % Math.min(stepMs, QUARTER_MS) !== 0);
+  if (isSampled || stepMs < 5 * MINUTE_MS || file.layout.states || isIrregular(times)) return;
+  const problem = `nothing shows whether a timestamp marks the start or the end of its interval: ${file.stamp.reason}`;
+  if (!conversion.assumesStart)
+    throw new ChoiceError(
+      timeline.line[0]!,
+      problem,
+      (nameOf) => `compare a value with the portal, and choose start or end with ${nameOf('stamp')}`,
+    );
+  conversion.notify(`${problem}; starts are assumed, so set "stamp" if they are ends`);
+}
+
 function intervalEnergy(
   file: ProfileFile,
   column: Column,
   power: boolean,
   scale: number,
-  { notify }: Conversion,
+  { notify, isSummand }: Conversion,
 ): Interval[] {
   const { timeline } = column;
   const values = valuesOf(column);
@@ -161,7 +161,7 @@ function intervalEnergy(
     values.length -
     1 -
     values.findLastIndex((value) => !Number.isNaN(value));
-  if (outside > 0)
+  if (outside > 0 && !isSummand)
     notify(`"${column.name}" is empty in ${outside} rows at its start or end, which shortens its period`);
   if (repeats > 0) notify(`repeated rows counted once: ${repeats}`);
   return isSampled ? rebin(intervals, QUARTER_MS) : intervals;
@@ -173,13 +173,38 @@ const registerReadings = (column: Column, scale: number): RegisterReading[] =>
     wh: value * scale,
   })).filter(({ wh }) => !Number.isNaN(wh));
 
+/** A register's readings, up to the end of its file or the first reading of the next. */
+function continuedReadings(
+  file: ProfileFile,
+  column: Column,
+  scale: number,
+  sequels: readonly Column[],
+): RegisterReading[] {
+  const readings = registerReadings(column, scale);
+  if (file.layout.states && !Number.isNaN(valuesOf(column).at(-1))) {
+    // An idle sensor, such as export at night, keeps its state until the file ends.
+    const atMs = Math.max(...file.columns.map(({ timeline }) => timeline.stampMs.at(-1) ?? 0));
+    readings.push({ atMs, wh: readings.at(-1)!.wh });
+  }
+  const [next] = sequels
+    .filter(
+      (sequel) =>
+        sequel.values instanceof Float64Array &&
+        sequel.timeline.stampMs.at(-1)! > column.timeline.stampMs.at(-1)!,
+    )
+    .sort((a, b) => a.timeline.stampMs[0]! - b.timeline.stampMs[0]!);
+  const bridge = next && registerReadings(next, scale)[0];
+  if (bridge !== undefined && bridge.atMs > readings.at(-1)!.atMs) readings.push(bridge);
+  return readings;
+}
+
 /** `sequels` are the same column in other files of the meter; a register runs on to the next of them. Throws TableError. */
 export function convert(
   file: ProfileFile,
   column: Column,
   conversion: Conversion,
   sequels: readonly Column[],
-): { series: Series; unit: ProfileUnit } {
+): { series: Series; unit: ProfileUnit; cumulative: boolean } {
   const { kwp, notify } = conversion;
   const values = valuesOf(column);
   const cumulative =
@@ -209,30 +234,17 @@ export function convert(
       file,
       column,
       isPower(unit),
-      scale * signOf(column, conversion),
+      scale * signOf(file, column, conversion),
       conversion,
     );
     if (intervals.length === 0) throw refusal('has no readings', 'export a period that has data');
-    return { series: { ...seriesOf(intervals), estimated: column.estimated }, unit };
+    checkStamp(file, column, isPower(unit), conversion);
+    return { series: { ...seriesOf(intervals), estimated: column.estimated }, unit, cumulative };
   }
   if (conversion.cumulative === undefined) notify(`"${column.name}" is read as a cumulative register`);
-  const readings = registerReadings(column, scale);
-  if (file.layout.states && !Number.isNaN(values.at(-1))) {
-    // An idle sensor, such as export at night, keeps its state until the file ends.
-    const atMs = Math.max(...file.columns.map(({ timeline }) => timeline.stampMs.at(-1) ?? 0));
-    readings.push({ atMs, wh: readings.at(-1)!.wh });
-  }
-  const [next] = sequels
-    .filter(
-      (sequel) =>
-        sequel.values instanceof Float64Array &&
-        sequel.timeline.stampMs.at(-1)! > column.timeline.stampMs.at(-1)!,
-    )
-    .sort((a, b) => a.timeline.stampMs[0]! - b.timeline.stampMs[0]!);
-  const bridge = next && registerReadings(next, scale)[0];
-  if (bridge !== undefined && bridge.atMs > readings.at(-1)!.atMs) readings.push(bridge);
+  const readings = continuedReadings(file, column, scale, sequels);
   const { intervals, interpolated } = registerIntervals(readings, file.layout.states === true, notify);
   if (intervals.length === 0)
     throw refusal('has fewer than two usable register readings', 'export a longer period');
-  return { series: seriesOf(intervals, interpolated), unit };
+  return { series: seriesOf(intervals, interpolated), unit, cumulative };
 }

@@ -1,10 +1,11 @@
 /** How energy is distributed over the local day, as evidence of solar generation. */
 import { offsetMsAt } from '../time/time-zone.ts';
 import { getOrInsert } from '../util/maps.ts';
+import { mean, nearestRankQuantile } from '../util/statistics.ts';
 import { DAY_MS, HOUR_MS } from '../util/time.ts';
 
 /** Intervals with a value each; NaN where it is missing. */
-interface Readings {
+export interface Readings {
   readonly startMs: ArrayLike<number>;
   readonly endMs: ArrayLike<number>;
   readonly values: ArrayLike<number>;
@@ -37,18 +38,34 @@ function hourlyMeans({ startMs, endMs, values }: Readings, timeZone: string): nu
 
 const MIN_SUNNY_HOURS = 4;
 const MIN_HOURS = 20;
+/** Of the peak. An inverter with a battery feeds in a few watts all night. */
+const NIGHT_SHARE = 0.015;
+
+/** Daylight is broad: its usual value is not far below its mean, unlike short bursts. */
+function isBroad({ startMs, values }: Readings, timeZone: string): boolean {
+  const local = localClock(timeZone);
+  const byDay = Array.from(values).filter((value, i) => {
+    const hour = timeOfDay(local(startMs[i]!)) / HOUR_MS;
+    return value > 0 && hour >= 9 && hour < 17;
+  });
+  return nearestRankQuantile(byDay, 0.5) > 0.3 * mean(byDay);
+}
 
 /** Whether values of at least zero vanish at night and rise to a peak around noon. Needs about a day of readings. */
-export function followsSun(readings: Readings, timeZone: string): boolean {
+export function followsSun(readings: Readings, timeZone: string, nightShare = NIGHT_SHARE): boolean {
   const means = hourlyMeans(readings, timeZone);
-  const known = means.filter((mean) => !Number.isNaN(mean));
+  const known = means.filter((value) => !Number.isNaN(value));
   const peak = Math.max(...known);
   if (known.length < MIN_HOURS || !(peak > 0)) return false;
   const sum = (pick: (hour: number) => boolean) =>
-    means.reduce((total, mean, hour) => total + (pick(hour) ? mean || 0 : 0), 0);
+    means.reduce((total, value, hour) => total + (pick(hour) ? value || 0 : 0), 0);
+  // A shop or a day tariff starts and stops at full strength.
+  const lit = known.filter((value) => value > 1.5 * nightShare * peak);
   return (
-    sum((hour) => hour >= 22 || hour < 4) < 0.01 * peak &&
-    sum((hour) => hour >= 9 && hour < 17) > 0.65 * sum(() => true) &&
-    known.filter((mean) => mean > 0.05 * peak).length >= MIN_SUNNY_HOURS
+    Math.min(lit[0]!, lit.at(-1)!) < 0.4 * peak &&
+    sum((hour) => hour >= 22 || hour < 4) / 6 < nightShare * peak &&
+    sum((hour) => hour >= 8 && hour < 18) > 0.75 * sum(() => true) &&
+    known.filter((value) => value > 0.05 * peak).length >= MIN_SUNNY_HOURS &&
+    isBroad(readings, timeZone)
   );
 }

@@ -6,6 +6,9 @@ import { monthOf } from '../tables/timestamps.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { getOrInsert } from '../util/maps.ts';
 import { HOUR_MS } from '../util/time.ts';
+import type { Allocation } from './allocation.ts';
+import type { ColumnUse } from './column-uses.ts';
+import type { Stamp } from './file.ts';
 import { roleNamedIn, withoutDirection } from './headings.ts';
 import type { Meter, ProfileReader } from './reader.ts';
 import { CHANNELS, type Channel, mergeSeries, periodOf, type Series } from './series.ts';
@@ -18,13 +21,30 @@ export interface FoundMeter {
   /** The meter's number, or ''. */
   readonly id: string;
   readonly layout: string;
+  /** The same for files whose names differ only by a date or a direction; '' for one of several meters in a file. */
+  readonly fileKey: string;
   /** Import and export, or load and PV. */
   readonly flows: readonly {
     readonly channel: Channel;
     readonly source: ProfileSource;
     readonly series: Series;
+    readonly allocation: Allocation | undefined;
     readonly needsKwp: boolean;
   }[];
+}
+
+/** How a file was read. Its path is relative to the folder. */
+export interface ReadFile {
+  readonly file: string;
+  readonly stamp: Stamp;
+  readonly columns: readonly ColumnUse[];
+}
+
+/** A file that gave no meter. */
+export interface LeftOutFile {
+  readonly file: string;
+  readonly message: string;
+  readonly remedy: string;
 }
 
 /** One meter in one file. */
@@ -63,17 +83,24 @@ const undated = (name: string): string =>
     name.replace(DATE_OR_COPY, '').replace(/\p{L}{3,}/gu, (word) => (monthOf(word) > 0 ? '' : word)),
   );
 
+const fileKeyOf = (file: string): string =>
+  `file ${undated(dirname(file))}/${undated(stemOf(file))}`.toLowerCase();
+
 /** Downloads with the same key may be of one meter. */
 function keyOf({ id, isStated, isAlone, file }: Download): string {
   if (isStated || (!isAlone && id !== '')) return `meter ${id}`;
-  return `file ${undated(dirname(file))}/${undated(stemOf(file))}`.toLowerCase();
+  return fileKeyOf(file);
 }
 
 /** "Export" or "PV" in a file name is a direction only beside a file of the same meter without that word. */
 function directed(download: Download, siblings: readonly Download[], notices: Set<string>): Download {
   const { file, channels } = download;
-  if (channels.import?.isDirected !== false || Object.keys(channels).length > 1) return download;
+  if (Object.keys(channels).length > 1) return download;
   const role = roleNamedIn(stemOf(file));
+  // The sun shows generation, but not on which side of the meter it was measured.
+  if (channels.export?.isInferred && (role === 'pv' || siblings.some((other) => other.channels.load)))
+    return { ...download, channels: { pv: channels.export } };
+  if (channels.import?.isDirected !== false) return download;
   const isMeant =
     FEED_IN.test(wordsOf(stemOf(file))) || siblings.some((other) => roleNamedIn(stemOf(other.file)) !== role);
   const channel = isMeant ? CHANNELS.find((name) => name === role) : undefined;
@@ -177,7 +204,13 @@ function flowsOf(
       };
       const read = reader.series(source, channel, 1);
       for (const notice of read.notices) notices.add(notice);
-      return { channel, source, series: read.series, needsKwp: isPerKwp(parts[0]!.channels[channel]?.unit) };
+      return {
+        channel,
+        source,
+        series: read.series,
+        allocation: read.allocation,
+        needsKwp: isPerKwp(parts[0]!.channels[channel]?.unit),
+      };
     });
 }
 
@@ -206,41 +239,59 @@ function namesOf(groups: readonly Download[][]): string[] {
   });
 }
 
-/** `reader` must resolve paths against `folder`. Throws PROFILE_FILE_MISSING, PROFILE_FILE_INVALID. */
+/** Runs `read`; if a file is invalid, records its error and returns nothing. */
+function unlessInvalid<T>(file: string, errors: Map<string, WattmeshError>, read: () => T[]): T[] {
+  try {
+    return read();
+  } catch (error) {
+    if (!(error instanceof WattmeshError) || error.code !== 'PROFILE_FILE_INVALID') throw error;
+    errors.set(file, error);
+    return [];
+  }
+}
+
+/**
+ * `reader` must resolve paths against `folder`. Files that cannot be read are in `leftOut`, each with a notice.
+ * Throws PROFILE_FILE_MISSING, and PROFILE_FILE_INVALID if no file can be read.
+ */
 export function findFolderMeters(folder: string, reader: ProfileReader, options: ReadOptions = {}) {
   const missing = (problem: string) =>
     new WattmeshError({
       code: 'PROFILE_FILE_MISSING',
       message: `${folder} ${problem}`,
-      remedy: 'name a folder of CSV, .xlsx or Green Button XML files',
+      remedy: 'name a folder of CSV, .xlsx or XML files',
     });
   if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) throw missing('is not a folder');
   const notices = new Set<string>();
+  const errors = new Map<string, WattmeshError>();
+  const files: ReadFile[] = [];
   const downloads = listFiles(folder).flatMap((file): Download[] => {
     if (!DATA_FILE.test(file) || NOT_METER_DATA.test(basename(file))) {
       notices.add(`${file} is skipped: its name is not that of a meter export`);
       return [];
     }
-    const profile = reader.meters({ file, ...options });
-    for (const notice of profile.notices) notices.add(notice);
-    return profile.meters.map((meter) => ({
-      ...meter,
-      file,
-      layout: profile.layout,
-      isAlone: profile.meters.length === 1,
-    }));
+    return unlessInvalid(file, errors, () => {
+      const { meters, layout, stamp, columns, notices: own } = reader.meters({ file, ...options });
+      for (const notice of own) notices.add(notice);
+      files.push({ file, stamp, columns });
+      return meters.map((meter) => ({ ...meter, file, layout, isAlone: meters.length === 1 }));
+    });
   });
-  if (downloads.length === 0) throw missing('holds no meter exports');
+  if (downloads.length === 0) throw [...errors.values()][0] ?? missing('holds no meter exports');
   const groups = groupDownloads(downloads, notices);
   const names = namesOf(groups);
   const meters = groups.map((group, i): FoundMeter => {
-    const { id, isStated, layout } = group[0]!;
+    const { id, isStated, layout, file, isAlone } = group[0]!;
+    const flows = flowsOf(group, reader, options, notices);
     return {
       name: names[i]!,
       id: isStated ? id : '',
       layout,
-      flows: flowsOf(group, reader, options, notices),
+      fileKey: isAlone ? fileKeyOf(file) : '',
+      flows,
     };
   });
-  return { meters, notices: [...notices] };
+  const leftOut = [...errors].map(([file, { message, remedy }]): LeftOutFile => ({ file, message, remedy }));
+  for (const { message, remedy } of leftOut) notices.add(`left out: ${message}; ${remedy}`);
+  return { meters, files, leftOut, notices: [...notices] };
 }

@@ -8,71 +8,153 @@ export type RoleRules = readonly (readonly [Role, RegExp])[];
 
 const anyOf = (...lists: string[]): RegExp => new RegExp(`\\b(?:${lists.join('|')})\\b`);
 
-const OTHER = anyOf(
-  'costs?|coste|costo|kosten|price|\\w*preis|prezzo|precio|prix|eur|gbp|usd|chf|co2',
-  'temp|temperatur\\w*|humidity|irradiance|m2|m3|gas|water|therms?|btu|[kmg]j|voltage|spannung|frequency|factor',
-  'k? ?va ?r? ?h|k ?va ?r?|rea[ck]ti\\w+|reattiva|blind\\w+|capacitief|inductief',
-  'batter\\w+|soc|charge|discharge|forecast|max(?:imum)? (?:k? ?w|power|demand|leistung)|l[1-3] max|self|autocons\\w*|eigen\\w+|restnetz\\w+|anteil',
-  'status|qualit\\w+|flag|serial|duration|unnamed',
-);
+const ELECTRICITY = anyOf('ele[ck]tri\\w+|elettric\\w+|strom|stroom|wirk\\w+');
+const FUELS = '(?:erd|aard)?gas(?:verbr\\w+|zae?hler\\w*|meter)?|gaz|plyn|therms?|ccf|calori\\w+|brennwert';
+/** Quantities that are not active electrical energy, by what a user would call them. */
+const OTHER_QUANTITIES: readonly (readonly [string, RegExp])[] = [
+  ['gas', anyOf(FUELS)],
+  ['water or heat', anyOf('water|wasser\\w*|m3|btu|[kmg]j|fernwarme|stadsverwarming|district heat\\w*')],
+  [
+    'money',
+    anyOf('costs?|coste|costo|kosten|price|\\w*preis|prezzo|precio|prix|credit|revenue|eur|gbp|usd|chf'),
+  ],
+  ['weather', anyOf('temp|\\w*temperat[uo]\\w*|humidity|irradia\\w+|m2')],
+  [
+    'reactive or apparent energy',
+    anyOf('k? ?va ?r? ?h|k ?va ?r?|rea[ck]ti\\w+|reat+iva|blind\\w+|capacitief|inductief'),
+  ],
+  ['a battery', anyOf('batter\\w+|akku\\w*|powerwall|soc|charge|discharge')],
+  ['a share of another flow', anyOf('self|autocons\\w*|eigen\\w+|restnetz\\w+|anteil')],
+  [
+    'no measured energy',
+    anyOf(
+      'co2|voltage|spannung|frequency|factor|forecast|theoretical|max(?:imum)? (?:k? ?w|power|demand|leistung)|l[1-3] max',
+      'status|qualit\\w+|flag|serial|duration|unnamed',
+    ),
+  ],
+];
 const CALENDAR = /^(?:year|month|week|weekday|day of \w+|minutes?|step|row|nr|no|interval length)$/;
 const DIRECTIONS: RoleRules = [
   [
     'export',
     anyOf(
-      'export(?:s|ed)?|feed ?in|to grid|return(?:ed)?|sold|2 8 \\d',
-      '\\w*einspeis\\w+|inje[ck]t\\w+|terug\\w+|imm[ei]ss\\w+|vertid[ao]|excedentes?',
+      'e(?:x|ks)port(?:s|ed|ada)?|feed ?in|to grid|return(?:ed)?|sold|surplus|2 [89] \\d|2 29 0',
+      '\\w*einspeis\\w+|eingespeist\\w*|inje(?:[ck]t|c|t)\\w+|terug\\w+|imm[ei]ss\\w+|vertid[ao]|excedentes?|oddan\\w+',
     ),
   ],
   [
     'import',
     anyOf(
-      'import(?:s|ed)?|from grid|grid consumption|offtake|purchased|1 8 \\d',
-      '\\w*bezug|afname|prel[ie]+v\\w+|soutir\\w+',
+      'import(?:s|ed|ada)?|from grid|grid consumption|offtake|purchased|1 [89] \\d|1 29 0',
+      '\\w*bezugs?|bezogen\\w*|afname|levering|prel[ie]+v\\w+|soutir\\w+|pobor|pobran\\w+|odber',
     ),
   ],
   ['load', anyOf('load|demand|hausverbrauch|carico')],
-  ['consumption', anyOf('consum\\w+|consomm\\w+|usage|\\w*verbrauch|verbruik')],
+  [
+    'consumption',
+    anyOf('consum\\w+|consomm\\w+|usage|\\w*verbrauch|verbruik|forbru[gk]\\w*|kulutus|spotreba|zuzycie'),
+  ],
   [
     'pv',
     anyOf(
-      'pv|solar|[fp]h?otovolta\\w+|genera[tcd]\\w+|produ[ckz]\\w+|prodotta|yield|\\w*erzeugung|ertrag|opwek',
+      'pv|solar|[fp]h?otovolta\\w+|genera[tcd]\\w+|produ[ckz]\\w+|prodotta|yield|\\w*erzeugung|ertrag|opwek|tuotanto|vyroba',
     ),
   ],
 ];
-const PART = anyOf(
-  '[tfl][1-3]|(?:tarif+|phase) ?[1-3abc]|[hn]t|h[pc]|(?:hoch|nieder)tarif|day|night|dag|nacht|(?:off ?)?peak|[12] 8 [1-4]',
+const TARIFF = anyOf(
+  '[tf][1-3]|tarif+ ?[1-3abc]|[hn]t|h[pc]|\\w+tarie?f+|(?:low|high|normal) tarif+|normaal|laag|dal|piek',
+  'day|night|dag|nacht|shoulder|(?:off ?)?peak|[12] 8 [1-4]',
 );
+const PHASE = anyOf('l[1-3]|phase ?[1-3abc]|(?<=wh? +)[abc]$');
 const REGISTER = anyOf(
   'cumul\\w+|kumul\\w+|register|counter|index|reading|total|lettura|lectura|\\w*stand|[12] 8 \\d',
 );
 const QUANTITY = anyOf(
-  '[km]? ?w[hp]?|watts?|per|in|energ(?:y|ie|ia)|power|leistung|potenza|active?|attiva|grid|sensor|net|from|to|feed',
+  '[km]? ?w[hp]?|watts?|per|in|energ(?:y|ie|ia|ija|i)|power|leistung|potenza|active?|at+iva|grid|sensor|net|from|to|feed',
 );
 const FILLER = anyOf(
-  'values?|\\w*wert|valeur|valore?|volume|amount|\\w*menge|electricity|meter|mean|average|sum|summe|gesamt',
+  'values?|\\w*werte?|valeur|valore?|volume|amount|\\w*menge|electricity|meter|mean|average|sum|summe|gesamt|netz|ins|vom',
 );
+/** A part of a site's consumption, which is not the site's if the file has that too. */
+const SUBFLOW = anyOf('dire[ck]t\\w*|rest\\w*verbrauch|heat ?pump|warmepumpe|wall ?box|ev|boiler|heizstab');
+const PLACE = anyOf(
+  '(?:meter|member|house(?:hold)?|home|flat|apartment|customer|building|wohnung|haus|top) ?\\w{0,3}',
+);
+
+/** Active energy or power with a sign: `A+`, `-A`, `P+`. The letters R and Q are reactive. */
+const SIGNED = /(?<![\w-])(?:([APRQ])([+-])(?!\w)|([+-])([APRQ])[ic]?(?![\w+-]))/;
+/** Inverter portals split the grid's flows by where they go: `Grid to battery`, `PV to grid`. */
+const ROUTE = /\b(grid|pv|solar|battery) to (grid|battery|consumers?|home|house|loads?)\b/;
 
 export const matchRole = (rules: RoleRules, heading: string): Role | undefined =>
   rules.find(([, pattern]) => pattern.test(wordsOf(heading)))?.[0];
 
-export function roleNamedIn(heading: string): Role {
+/** What a heading names instead of active electrical energy, if anything. */
+export function otherQuantityIn(heading: string): string | undefined {
   const words = wordsOf(heading);
-  if (OTHER.test(words) || CALENDAR.test(words) || /[%°³$£]|[[(][AV][\])]/.test(heading)) return 'other';
-  const sign = /\bA([+-])(?!\w)/.exec(heading)?.[1];
-  if (sign !== undefined) return sign === '+' ? 'import' : 'export';
-  return matchRole(DIRECTIONS, heading) ?? 'unnamed';
+  const [, from, to] = ROUTE.exec(words) ?? [];
+  if (from !== undefined) return from === 'grid' || to === 'grid' ? undefined : 'a share of another flow';
+  if (/[RQ]/.test(SIGNED.exec(heading)?.[0] ?? '')) return 'reactive or apparent energy';
+  const named = OTHER_QUANTITIES.find(([, pattern]) => pattern.test(words))?.[0];
+  // `(A)` beside a unit of energy is a phase.
+  const hasOtherUnit =
+    /[%°³$£]/.test(heading) || (/[[(][AV][\])]/.test(heading) && !/\b[km]?wh?\b/.test(words));
+  return named ?? (hasOtherUnit || CALENDAR.test(words) ? 'no measured energy' : undefined);
 }
 
-/** A tariff period or a phase, to be added to the others. */
-export const namesPart = (heading: string): boolean => PART.test(wordsOf(heading));
-export const namesRegister = (heading: string): boolean => REGISTER.test(wordsOf(heading));
+export function roleNamedIn(heading: string): Role {
+  if (otherQuantityIn(heading) !== undefined) return 'other';
+  const words = wordsOf(heading);
+  const route = ROUTE.exec(words);
+  if (route !== null) return route[1] === 'grid' ? 'import' : 'export';
+  const signed = SIGNED.exec(heading.replace(/^a(?=[+-](?: |$))/, 'A'))?.[0];
+  if (signed !== undefined) return signed.includes('+') ? 'import' : 'export';
+  if (/^(?:home|house) +[km]? ?wh?$/.test(words)) return 'load';
+  const role = matchRole(DIRECTIONS, heading) ?? 'unnamed';
+  // "Usage" is also said of what is produced.
+  return role === 'consumption' && matchRole(DIRECTIONS, words.replace(/\busage\b/, '')) === 'pv'
+    ? 'pv'
+    : role;
+}
+
+/** Whether a title, a label or a file name says that the readings are of gas, and not also of electricity. */
+export function namesGas(texts: readonly string[]): boolean {
+  const words = texts.map(wordsOf);
+  return words.some((text) => anyOf(FUELS).test(text)) && !words.some((text) => ELECTRICITY.test(text));
+}
+
+/** The one direction that the titles above a table state. "Export" there usually means the download. */
+export function roleInTitles(titles: readonly string[]): Role | undefined {
+  const roles = new Set(
+    titles
+      .map((title) =>
+        /direction|richtung/i.test(title) ? title : title.replace(/(?:ex|im)port\w*|solar|load/gi, ''),
+      )
+      .map(roleNamedIn)
+      .filter((role) => role !== 'unnamed' && role !== 'other'),
+  );
+  return roles.size === 1 ? [...roles][0] : undefined;
+}
+
+const names = (pattern: RegExp) => (heading: string) => pattern.test(wordsOf(heading));
+
+export const namesTariff = names(TARIFF);
+/** A tariff period, a phase or a route, to be added to the others. */
+export const namesPart = names(new RegExp([TARIFF, PHASE, ROUTE].map(({ source }) => source).join('|')));
+export const namesRegister = names(REGISTER);
+export const namesSubflow = names(SUBFLOW);
+export const namesTotal = names(/total|\bsum\b|summe|gesamt/);
+export const namesSolar = names(anyOf('pv|solar|[fp]h?otovolta\\w+|yield|ertrag'));
+export const namesGrid = names(anyOf('grid|net|netz'));
+/** Such as `house 3` or `Flat B`. */
+export const namesPlace = (owner: string): boolean =>
+  PLACE.test(wordsOf(owner)) && /\d|\b[a-z]$/.test(wordsOf(owner));
 
 function without(text: string, patterns: readonly RegExp[]): string {
   const all = new RegExp(patterns.map(({ source }) => source).join('|'), 'g');
   return text
     .replace(
-      /(?:1-[01]:)?[12]\.8\.\d|(?:tarif+|phase|off)[ _-](?:[1-3abc]|peak)(?![a-z])|[\p{L}\d]+/giu,
+      /(?:1-[01]:)?[12]\.(?:[89]|29)\.\d|(?:tarif+|phase|off)[ _-](?:[1-3abc]|peak)(?![a-z])|[\p{L}\d]+/giu,
       (token) => (wordsOf(token.replace(/^1-.:/, '')).replace(all, '').trim() === '' ? '' : token),
     )
     .replace(/[[(][\s/]*[\])]/g, '')
@@ -86,7 +168,20 @@ export const withoutDirection = (name: string): string => without(name, [...DIRE
 
 /** What remains of a heading without direction and unit: `b01` of `b01_load_kwh`, '' of `Import (kWh)`. */
 export function meterNamedIn(heading: string): string {
-  const parts = roleNamedIn(heading) === 'unnamed' ? [/^(?:[hn]t|l[1-3])$/] : [PART];
-  const rest = without(heading, [...DIRECTION_WORDS, QUANTITY, REGISTER, ...parts]);
+  if (ROUTE.test(wordsOf(heading))) return '';
+  const parts = roleNamedIn(heading) === 'unnamed' ? [/^(?:[hn]t|[lt][1-3])$/] : [TARIFF, PHASE];
+  const rest = without(heading.replace(/ #\d+$/, '').replace(SIGNED, '').replace(/(?<=Wh? )\([ABC]\)$/, ''), [
+    ...DIRECTION_WORDS,
+    QUANTITY,
+    REGISTER,
+    ...parts,
+  ]);
   return without(rest, [FILLER]) === '' ? '' : rest;
 }
+
+/** The international number of a metering point. */
+export const GSRN = /^\d{18}$/;
+
+/** The numbers of metering points in Austria, Switzerland, Germany, Italy, Portugal, Spain and Czechia. */
+export const METER_NUMBER =
+  /(?<![A-Z\d])(?:(?:AT|CH|DE)\d{6}[\dA-Z]{20,27}|IT\d{3}E\d{8}|(?:PT|ES)\d{16}[A-Z]{2}|(?<=[+-]A\/)\d{5,})/;

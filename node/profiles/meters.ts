@@ -1,118 +1,221 @@
-/** Decides which columns of a file make up which meter and channel. */
+/** Decides which columns of a file make up which meter. */
 import { listOf, TableError } from '../tables/table.ts';
 import { narrow } from '../tables/time-columns.ts';
 import { getOrInsert } from '../util/maps.ts';
-import { isCumulative } from './convert.ts';
-import { namesPart, type Role } from './headings.ts';
-import type { Column, ProfileFile } from './parse.ts';
+import { areParts, CHOSEN, type ChannelColumns, channelsOf } from './channels.ts';
+import { ChoiceError } from './choices.ts';
+import {
+  type Inquiry,
+  isDraw,
+  isUnnamed,
+  keep,
+  namesOf,
+  unknownDirection,
+  withoutRepetitions,
+} from './directions.ts';
+import type { Column, ProfileFile } from './file.ts';
+import { namesPart, namesPlace, namesSubflow, namesTotal } from './headings.ts';
+import { isZero } from './relations.ts';
 import { CHANNELS, type Channel } from './series.ts';
 import type { ProfileSource } from './source.ts';
-import { isPerKwp, isPower } from './units.ts';
+import { isPerKwp } from './units.ts';
 
-/** The columns that add up to each channel; none if the meter lacks it. */
-type ChannelColumns = Record<Channel, readonly Column[]>;
-type Selection = Pick<ProfileSource, 'column' | 'meter'>;
+type Selection = Omit<ProfileSource, 'file'>;
 
-const namesOf = (columns: readonly Column[]): string => listOf([...new Set(columns.map(({ name }) => name))]);
+/** More numbered columns than a meter has phases. */
+const MIN_NUMBERED = 4;
 
-function candidates(file: ProfileFile, wanted: string | undefined): readonly Column[] {
-  const choose = `choose among ${namesOf(file.columns)}`;
-  if (wanted !== undefined) {
-    const plain = (text: string) => text.normalize().trim().toLowerCase();
-    const named = file.columns.filter(({ name, heading }) =>
-      [name, heading].map(plain).includes(plain(wanted)),
-    );
-    if (named.length > 0)
-      return narrow(
-        named,
-        ({ name }) => name === wanted,
-        ({ role }) => role !== 'other',
-      );
-    throw new TableError(file.headerLine, `there is no column "${wanted}" with readings`, choose, 'column');
-  }
-  const energy = file.columns.filter(({ role }) => role !== 'other');
-  if (energy.length === 0)
-    throw new TableError(
-      file.headerLine,
-      'no column has electrical energy or power in a known unit',
-      choose,
-      'column',
-    );
-  if (energy.every(({ unit }) => unit === undefined)) return energy;
-  return energy.filter(({ unit, role }) => unit !== undefined || role !== 'unnamed' || file.layout.states);
+function groupBy(columns: readonly Column[], keyOf: (column: Column) => string): Map<string, Column[]> {
+  const groups = new Map<string, Column[]>();
+  for (const column of columns) getOrInsert(groups, keyOf(column), () => []).push(column);
+  return groups;
 }
 
-/** Of several columns for one channel: the parts to add, or the best one. */
-function summands(file: ProfileFile, columns: readonly Column[]): readonly Column[] {
-  if (file.layout.summed || columns.length < 2) return columns;
-  const best = narrow(
-    columns,
-    ({ unit }) => !isPower(unit),
-    (column) => !isCumulative(file, column),
-    ({ name }) => !namesPart(name),
+function columnsNamed(file: ProfileFile, wanted: string, option: keyof Selection): readonly Column[] {
+  const plain = (text: string) => text.normalize().trim().toLowerCase();
+  const named = file.columns.filter(({ name, heading }) =>
+    [name, heading, `${name} ${heading}`].map(plain).includes(plain(wanted)),
   );
-  if (best.length === 1 || best.every(({ name }) => namesPart(name))) return best;
-  throw new TableError(
+  if (named.length > 0)
+    return narrow(
+      named,
+      ({ name }) => name === wanted,
+      ({ role }) => role !== 'other',
+      ({ unit }) => unit !== undefined,
+    );
+  throw new ChoiceError(
     file.headerLine,
-    `several columns could hold the same flow: ${namesOf(best)}`,
-    'remove or rename the others, or choose one',
-    'column',
+    `there is no column "${wanted}" with readings`,
+    (nameOf) => `choose among ${namesOf(file.columns)} with ${nameOf(option)}`,
   );
 }
 
-function channelsOf(file: ProfileFile, columns: readonly Column[]): ChannelColumns {
-  const roleOf = ({ role, unit }: Column): Role => (isPerKwp(unit) ? 'pv' : role);
-  const has = (role: Role) => columns.some((column) => roleOf(column) === role);
-  const first = (...roles: Role[]) =>
-    summands(
-      file,
-      columns.filter((column) => roleOf(column) === roles.find(has)),
-    );
-  const consumptionIsLoad = has('import') || (has('pv') && !has('export'));
-  const load = consumptionIsLoad ? first('load', 'consumption') : first('load');
-  const imports = load.length > 0 ? first('import') : first('import', 'consumption', 'unnamed', 'other');
-  return {
-    import: imports,
-    export: has('export') ? first('export') : imports.filter(({ isSigned }) => isSigned),
-    load,
-    pv: first('pv'),
-  };
-}
-
-function byMeter(columns: readonly Column[]): Map<string, Column[]> {
-  const owners = new Set(columns.map(({ owner }) => owner));
-  // Headings that differ in wording, each with its own direction, describe one meter.
-  const isOneMeter =
-    owners.size > 1 &&
-    new Set(columns.map(({ role }) => role)).size === columns.length &&
-    columns.every(({ role, owner }) => role !== 'unnamed' && !/\d/.test(owner));
-  const isTotal = ({ owner, name }: Column) =>
-    owners.size > 2 && owner === '' && /total|sum\b|sum_|summe|gesamt/i.test(name);
-  const meters = new Map<string, Column[]>();
-  for (const column of columns.filter((candidate) => !isTotal(candidate))) {
-    getOrInsert(meters, column.meter || (isOneMeter ? '' : column.owner), () => []).push(column);
-  }
-  return meters;
-}
-
-/** The selected meters by id, which is '' for an unnamed one. Throws TableError. */
-export function findMeters(file: ProfileFile, { column, meter }: Selection): Map<string, ChannelColumns> {
-  const meters = byMeter(candidates(file, column));
-  const selected = [...meters].filter(([id]) => meter === undefined || id === meter);
-  if (selected.length > 0) return new Map(selected.map(([id, columns]) => [id, channelsOf(file, columns)]));
-  throw new TableError(
+function noElectricity(file: ProfileFile): TableError {
+  const reasons = [...groupBy(file.columns, ({ reason }) => reason)].slice(0, 3);
+  return new ChoiceError(
     file.headerLine,
-    `there is no meter "${meter}"`,
-    `choose among ${listOf([...meters.keys()])}`,
+    `no column holds electrical energy (${reasons.map(([reason, columns]) => `${namesOf(columns)}: ${reason}`).join('; ')})`,
+    (nameOf) =>
+      `download the electricity meter's readings; if a column does hold them, choose it with ${nameOf('column')}`,
+  );
+}
+
+/** The columns that may hold electrical energy, with the roles that the user chose. */
+function candidates(inquiry: Inquiry, selection: Selection): readonly Column[] {
+  const { file } = inquiry;
+  const chosen = CHANNELS.flatMap((role) =>
+    [selection[`${role}Column`] ?? []]
+      .flat()
+      .flatMap((name) => columnsNamed(file, name, `${role}Column`))
+      .map((column): Column => ({ ...column, role, reason: CHOSEN, owner: '' })),
+  );
+  const twice = chosen.find((column, i) => chosen.findIndex(({ index }) => index === column.index) < i);
+  if (twice !== undefined)
+    throw new TableError(file.headerLine, `"${twice.name}" is chosen twice`, 'give each column once');
+  const selected =
+    selection.column === undefined ? undefined : columnsNamed(file, selection.column, 'column');
+  const columns = file.columns.map((column) => chosen.find(({ index }) => index === column.index) ?? column);
+  const energy = keep(inquiry, columns, (column) => {
+    if (selected !== undefined)
+      return !selected.some(({ index }) => index === column.index) && 'another column was chosen';
+    if (chosen.includes(column)) return false;
+    const isReplaced = chosen.some(({ role }) => role === column.role);
+    return isReplaced ? 'another column was chosen' : column.role === 'other' && column.reason;
+  });
+  if (energy.length === 0) throw noElectricity(file);
+  const hasUnits = !file.layout.states && energy.some(({ unit }) => unit !== undefined);
+  return keep(
+    inquiry,
+    energy,
+    (column) => hasUnits && isUnnamed(column) && column.unit === undefined && 'it has no unit of energy',
+  );
+}
+
+/** The owners that name a meter by their form: `house 3`, or one of `b01` to `b17`. */
+function identifiedOwners(columns: readonly Column[]): Set<string> {
+  const numbered = groupBy(
+    columns.filter(({ owner, name }) => /\d/.test(owner) && !namesPart(name)),
+    ({ owner }) => owner.replace(/\d+/g, ''),
+  );
+  const series = [...numbered.values()].filter(
+    (group) => new Set(group.map(({ owner }) => owner)).size >= MIN_NUMBERED,
+  );
+  return new Set(
+    [...series.flat(), ...columns.filter(({ owner }) => namesPlace(owner))].map(({ owner }) => owner),
+  );
+}
+
+const isTotal = ({ owner, name }: Column): boolean => owner === '' && namesTotal(name);
+
+/** Whether directed columns belong to several meters, rather than to one site with tariffs, strings and appliances. */
+function areSeveralMeters(inquiry: Inquiry, all: readonly Column[]): boolean {
+  const columns = all.filter((column) => !isUnnamed(column) && !namesSubflow(column.name));
+  const ownersOf = (some: readonly Column[]) => new Set(some.map(({ owner }) => owner));
+  const owned = columns.filter(({ owner }) => owner !== '');
+  const rivals = [
+    ...groupBy(owned, (column) =>
+      isDraw(column) && column.role !== 'import' ? 'load' : column.role,
+    ).values(),
+  ].filter((group) => ownersOf(group).size > 1 && !areParts(inquiry, group));
+  const hasSiteFlow = columns.some(
+    (column) => column.owner === '' && column.role !== 'pv' && !isTotal(column),
+  );
+  if (hasSiteFlow || rivals.length === 0) return false;
+  const shareOwners = [...groupBy(owned, ({ owner }) => owner).values()].some(
+    (group) => group.some(isDraw) && !group.every(isDraw),
+  );
+  const gridFlows = columns.filter(({ role }) => role === 'import' || role === 'export');
+  // Beside a draw, an export that shares its wording with none is a version of the one connection's.
+  const isOneConnection =
+    (gridFlows.some(({ role }) => role === 'export') && columns.some(isDraw) && rivals.flat().some(({ role }) => role === 'export')) ||
+    (gridFlows.length > 0 && !rivals.flat().some((column) => gridFlows.includes(column)));
+  return (
+    shareOwners ||
+    (!isOneConnection && (rivals.flat().some(({ role }) => role !== 'pv') || !columns.some(isDraw)))
+  );
+}
+
+/** Splits columns by the rest of their headings, if that names meters. */
+function byOwner(inquiry: Inquiry, all: readonly Column[]): Map<string, Column[]> | undefined {
+  const identified = identifiedOwners(all);
+  if (inquiry.file.layout.states || (identified.size < 2 && !areSeveralMeters(inquiry, all)))
+    return undefined;
+  const groups = groupBy(
+    keep(inquiry, all, (column) => isTotal(column) && 'it is the total of the meters'),
+    ({ owner }) => owner,
+  );
+  const unknown = [...groups].flatMap(([owner, group]) =>
+    !identified.has(owner) && group.every(isUnnamed) ? group : [],
+  );
+  const doubtful = unknown.filter((column) => column.unit !== undefined && !isZero(column));
+  if (doubtful.length > 0 && inquiry.wanted === undefined) throw unknownDirection(inquiry, doubtful);
+  for (const { owner } of unknown) groups.delete(owner);
+  keep(inquiry, unknown, () => 'nothing shows what it measures');
+  return groups;
+}
+
+function directed({ direction }: Inquiry, columns: readonly Column[]): readonly Column[] {
+  return columns.map((column) => {
+    if (isPerKwp(column.unit) && column.reason !== CHOSEN) return { ...column, role: 'pv' };
+    const isOpen = isUnnamed(column) || column.role === 'other';
+    return direction !== undefined && isOpen
+      ? { ...column, role: direction, reason: 'its direction was chosen' }
+      : column;
+  });
+}
+
+function selectMeter(
+  inquiry: Inquiry,
+  columns: readonly Column[],
+  wanted: string | undefined,
+): readonly Column[] {
+  if (wanted === undefined) return columns;
+  const idOf = ({ meter, owner }: Column) => meter || owner;
+  const key = [idOf, ({ owner }: Column) => owner].find((keyOf) =>
+    columns.some((column) => keyOf(column) === wanted),
+  );
+  if (key !== undefined)
+    return keep(inquiry, columns, (column) => key(column) !== wanted && 'another meter was chosen');
+  const ids = listOf([...new Set(columns.map(idOf))]);
+  throw new TableError(
+    inquiry.file.headerLine,
+    `there is no meter "${wanted}"`,
+    `choose among ${ids}`,
     'series',
   );
+}
+
+/** The selected meters by id, which is '' for an unnamed one, and why the other columns are not used. Throws TableError. */
+export function findMeters(file: ProfileFile, selection: Selection, wanted?: Channel) {
+  const isChosen = CHANNELS.some((channel) => selection[`${channel}Column`] !== undefined);
+  const inquiry: Inquiry = { file, direction: selection.direction, wanted, isChosen, leftOut: new Map() };
+  const selected = selectMeter(inquiry, candidates(inquiry, selection), selection.meter);
+  const meters = new Map<string, ChannelColumns>();
+  for (const [stated, all] of groupBy(selected, ({ meter }) => meter)) {
+    const columns = directed(inquiry, file.layout.roles || isChosen ? all : withoutRepetitions(inquiry, all));
+    const owners = stated === '' && !isChosen ? byOwner(inquiry, columns) : undefined;
+    for (const [id, group] of owners ?? [[stated, columns]]) {
+      const channels = channelsOf(inquiry, group);
+      const [owner, ...others] = new Set(
+        Object.values(channels).flatMap((used) => used.map((column) => column.owner)),
+      );
+      meters.set(
+        id || (others.length === 0 && !owners && !file.layout.states && !file.layout.roles ? owner! : ''),
+        channels,
+      );
+    }
+  }
+  return { meters, leftOut: inquiry.leftOut };
 }
 
 const COUNTERPARTS = { import: 'load', load: 'import', export: 'pv', pv: 'export' } as const;
 
 /** The columns of one channel of one meter. Throws TableError. */
 export function findChannel(file: ProfileFile, selection: Selection, channel: Channel): readonly Column[] {
-  const meters = narrow([...findMeters(file, selection)], ([, columns]) => columns[channel].length > 0);
+  const meters = narrow(
+    [...findMeters(file, selection, channel).meters],
+    ([, columns]) => columns[channel].length > 0,
+  );
   if (meters.length > 1) {
     throw new TableError(
       file.headerLine,
@@ -125,9 +228,12 @@ export function findChannel(file: ProfileFile, selection: Selection, channel: Ch
   if (columns[channel].length > 0) return columns[channel];
   const present = CHANNELS.filter((name) => columns[name].length > 0);
   const all = [...new Set(present.flatMap((name) => columns[name]))];
-  const isChosen = all.length === 1 && (selection.column !== undefined || all[0]!.role === 'unnamed');
+  const isChosen =
+    all.length === 1 && (selection.column !== undefined || isUnnamed(all[0]!) || all[0]!.isInferred);
   // Without generation, load and import are the same; so are PV and export without load.
   if (isChosen || (present.length === 1 && present[0] === COUNTERPARTS[channel])) return all;
+  // Load and PV that are measured at the grid are still a pair.
+  if (all.every(({ isInferred }) => isInferred)) return columns[COUNTERPARTS[channel]];
   const problem = `there is no column for ${channel}; the file holds ${present.join(' and ')}`;
   throw new TableError(
     file.headerLine,

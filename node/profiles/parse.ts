@@ -1,127 +1,109 @@
 /** Parses a meter export into compact columns. The text of the file is not retained. */
-import { basename } from 'node:path';
 import { findTable, type Table } from '../tables/layout.ts';
-import { readNumbers } from '../tables/numbers.ts';
+import { isMissing, readNumbers } from '../tables/numbers.ts';
 import { readDataFile } from '../tables/read.ts';
-import { type Cell, listOf, TableError, wordsOf } from '../tables/table.ts';
+import { type Cell, listOf, TableError, textAt } from '../tables/table.ts';
+import type { TimeColumns } from '../tables/time-columns.ts';
 import { WattmeshError } from '../util/errors.ts';
-import { matchRole, meterNamedIn, type Role, roleNamedIn } from './headings.ts';
-import { greenButtonGrid } from './layouts/green-button.ts';
-import { detectLayout, GREEN_BUTTON, type Layout } from './layouts/layouts.ts';
-import { dayRowsToTimes, splitCellUnits } from './layouts/reshape.ts';
-import { groupRows, type RowGroup } from './row-groups.ts';
+import { describeColumn } from './describe.ts';
+import type { Column, ProfileFile, Stamp } from './file.ts';
+import { detectLayout, type Layout, xmlGrid } from './layouts/layouts.ts';
+import { dayRowsToTimes, splitCellUnits, stackTables } from './layouts/reshape.ts';
+import { isGasEnergy } from './relations.ts';
+import { groupRows } from './row-groups.ts';
 import { joinPeriods, type Period } from './series.ts';
 import type { ParseOptions } from './source.ts';
+import { inferStamp } from './stamps.ts';
+import { clockColumn, namesStart, timeColumnsOf, withSerialDates } from './time-cells.ts';
 import { readTimeline, type Timeline } from './timeline.ts';
-import { type ProfileUnit, unitNamedIn } from './units.ts';
 
-/** The values of one column for one meter and register. */
-export interface Column {
-  readonly heading: string;
-  /** The register if rows name one, otherwise the heading. */
-  readonly name: string;
-  /** The meter as the file states it, or ''. */
-  readonly meter: string;
-  /** The meter that the name suggests, or ''. */
-  readonly owner: string;
-  readonly role: Role;
-  readonly unit: ProfileUnit | undefined;
-  /** Text in the place of a unit that is not one of ours. */
-  readonly unknownUnit: string | undefined;
-  /** Whether it has negative values, here or in another file of the same source. */
-  readonly isSigned: boolean;
-  readonly timeline: Timeline;
-  /** In the order of the timeline, NaN where missing. A faulty column fails only when it is used. */
-  readonly values: Float64Array | TableError;
-  readonly estimated: readonly Period[];
+export interface UsualZone {
+  /** Of timestamps without an offset, unless the source or a heading names a zone. */
+  readonly timeZone?: string | undefined;
+  /** Whether `timeZone` is said of a whole community, so that a known portal's own zone comes first. */
+  readonly isCommunityZone?: boolean;
 }
 
-export interface ProfileFile {
+interface Content {
   readonly path: string;
+  readonly table: Table;
   readonly layout: Layout;
-  readonly format: string;
-  readonly headerLine: number;
-  /** Of all columns, including empty ones. */
-  readonly headings: readonly string[];
-  readonly columns: readonly Column[];
-  readonly notices: readonly string[];
+  /** Units that stood in the cells, by column. */
+  readonly units?: ReadonlyMap<number, string>;
+  readonly times: TimeColumns;
+  readonly rows: ReturnType<typeof groupRows>;
 }
 
-const ESTIMATED = /^(?:geschat|geschätzt|estimad[ao]|estimated|estimée?|stimato|E|L[23])$/i;
+const ESTIMATED = /^(?:geschat|geschätzt|estimad[ao]|estimated|estimée?|stimato|E|EST|L[23])$/i;
+/** Marks a zero that stands for no reading. */
+const NO_READING = /^(?:missing|neznámá hodnota)$/i;
+
+/** Of several columns of values, each may have its quality mark beside it. Otherwise a mark applies to its row. */
+function markFinder({ rows: { valueColumns } }: Content, column: number) {
+  const hasOwnMark = valueColumns.length > 1 && !valueColumns.some(({ index }) => index === column + 1);
+  return (cells: readonly Cell[], mark: RegExp): boolean => {
+    const isMark = (cell: Cell | undefined) => typeof cell === 'string' && mark.test(cell);
+    return hasOwnMark ? isMark(cells[column + 1]) : cells.some(isMark);
+  };
+}
 
 function readValues(
-  table: Table,
+  content: Content,
+  part: Table,
   column: number,
   timeline: Timeline,
   options: ParseOptions,
-): Column['values'] {
+) {
+  const isMarked = markFinder(content, column);
+  const estimated: Period[] = [];
   try {
-    const numbers = readNumbers(table, column, options.decimalMark);
+    const numbers = readNumbers(part, column, options.decimalMark);
     // Exports pad the hour that daylight saving skips with zeros or empty cells.
-    for (const [index, error] of timeline.invalid) if (numbers[index]) return error;
-    return new Float64Array(timeline.rowIndex).map((index) => numbers[index] ?? Number.NaN);
+    for (const [index, error] of timeline.invalid) if (numbers[index]) throw error;
+    const values = new Float64Array(timeline.rowIndex).map((index, i) => {
+      const [value, { cells }] = [numbers[index] ?? Number.NaN, part.rows[index]!];
+      if (!Number.isNaN(value) && isMarked(cells, ESTIMATED))
+        estimated.push({ startMs: timeline.startMs[i]!, endMs: timeline.endMs[i]! });
+      return value === 0 && isMarked(cells, NO_READING) ? Number.NaN : value;
+    });
+    return { values, estimated: joinPeriods(estimated), isSigned: values.some((value) => value < 0) };
   } catch (error) {
-    if (error instanceof TableError) return error;
+    if (error instanceof TableError) return { values: error, estimated: [], isSigned: false };
     throw error;
   }
 }
 
-/** Of several columns of values, each may have its quality mark beside it. Otherwise a mark applies to its row. */
-function estimatedPeriods(
-  { rows }: Table,
-  column: number,
-  valueColumns: readonly number[],
-  timeline: Timeline,
-): Period[] {
-  const isMark = (cell: Cell | undefined) => typeof cell === 'string' && ESTIMATED.test(cell);
-  const hasOwnMark = valueColumns.length > 1 && !valueColumns.includes(column + 1);
-  const periods: Period[] = [];
-  for (const [i, index] of timeline.rowIndex.entries()) {
-    const { cells } = rows[index]!;
-    if (hasOwnMark ? isMark(cells[column + 1]) : cells.some(isMark))
-      periods.push({ startMs: timeline.startMs[i]!, endMs: timeline.endMs[i]! });
-  }
-  return joinPeriods(periods);
+/** A heading that occurs again gets a number, so that `column` can select it. */
+function headingOf({ names }: Table, column: number): string {
+  const earlier = names.slice(0, column).filter((name) => name === names[column]).length;
+  return names[column] ? `${names[column]}${earlier > 0 ? ` #${earlier + 1}` : ''}` : `column ${column + 1}`;
 }
 
-function describe(
-  heading: string,
-  name: string,
-  group: RowGroup,
-  layout: Layout,
-  titles: readonly string[],
-  path: string,
-) {
-  const label = `${group.register} ${heading}`.trim();
-  const ownUnit = group.unit === '' ? unitNamedIn(label) : unitNamedIn(group.unit);
-  const unknownUnit =
-    ownUnit === undefined ? group.unit || /[[(]([^\d\s]\S{0,11})[\])]$/.exec(name)?.[1] : undefined;
-  const isPowerSensor =
-    layout.states && /power|leistung/.test(wordsOf(name)) && !/energ|total/.test(wordsOf(name));
-  // A plant's rating in a title, such as "3 kW", is not the unit of the values.
-  const usualUnit =
-    unitNamedIn(titles.join(' ').replace(/\d ?k?Wh?p?\b/gi, '')) ?? (isPowerSensor ? 'W' : layout.unit);
-  let role = layout.roles === undefined ? roleNamedIn(label) : (matchRole(layout.roles, label) ?? 'other');
-  if (role === 'unnamed') role = matchRole(layout.roles ?? [], titles.join(' ')) ?? role;
-  if (roleNamedIn(group.unit) === 'other') role = 'other';
-  return {
-    heading,
-    name,
-    meter:
-      group.meter ||
-      ([heading, ...titles, basename(path)].map((text) => layout.meter?.exec(text)?.[0]).find(Boolean) ?? ''),
-    owner: layout.roles === undefined && !layout.states ? meterNamedIn(name) : '',
-    role,
-    unit: ownUnit ?? (unknownUnit === undefined ? usualUnit : undefined),
-    unknownUnit,
-  };
+function readColumns(content: Content, options: ParseOptions, timeZone: string | undefined): Column[] {
+  const { table, layout, times, rows } = content;
+  const source = { ...content, width: rows.valueColumns.length };
+  const columns = rows.groups.flatMap((group) => {
+    const part = { ...table, rows: group.rows };
+    const timeline = readTimeline(part, times, options, { ...layout, timeZone: timeZone ?? layout.timeZone });
+    return rows.valueColumns.flatMap(({ index, unitColumn }) => {
+      const read = readValues(content, part, index, timeline, options);
+      if (read.values instanceof Float64Array && read.values.every(Number.isNaN)) return [];
+      const withUnit =
+        unitColumn < 0 ? undefined : group.rows.find((row) => !isMissing(textAt(row, unitColumn)));
+      const unitText = content.units?.get(index) ?? (withUnit ? textAt(withUnit, unitColumn) : '');
+      return [{ ...describeColumn(source, group, headingOf(table, index), unitText), ...read, timeline }];
+    });
+  });
+  if (columns.length > 0) return columns.map((column, index) => ({ ...column, index }));
+  throw new TableError(
+    table.headerLine,
+    `no column has readings; the columns are ${listOf(table.names)}`,
+    'export a period that has data, with a column of energy or power',
+  );
 }
 
-function readTable(
-  path: string,
-  sheet: string | undefined,
-): { table: Table; layout: Layout; units?: Map<number, string> } {
-  const content = readDataFile(path, {
+function readContent(path: string, sheet: string | undefined): Content {
+  const data = readDataFile(path, {
     sheet,
     defaultSheet: 'Energiedaten',
     missing: (cause) =>
@@ -133,69 +115,93 @@ function readTable(
         cause,
       }),
   });
-  if ('xml' in content) return { table: findTable(greenButtonGrid(content.xml)), layout: GREEN_BUTTON };
-  const layout = detectLayout(content);
-  const { grid, units } = splitCellUnits((layout.reshape ?? dayRowsToTimes)(content));
-  return { table: findTable(grid), layout, units };
+  const { layout, grid: raw } =
+    'xml' in data ? xmlGrid(data.xml) : { layout: detectLayout(data), grid: data };
+  const { grid, units } = splitCellUnits(
+    layout.reshape?.(raw) ?? stackTables(dayRowsToTimes(withSerialDates(raw))),
+  );
+  const table = findTable(grid);
+  const times = timeColumnsOf(table);
+  return { path, table, layout, units, times, rows: groupRows(table, times.all) };
 }
 
-/** `timeZone` applies unless the options or the file name one. Throws TableError, PROFILE_FILE_MISSING. */
-export function parseProfile(path: string, options: ParseOptions, timeZone: string | undefined): ProfileFile {
-  const { table, layout, units } = readTable(path, options.sheet);
-  const { groups, valueColumns } = groupRows(table);
-  const columns = groups.flatMap((group) => {
-    const part = { ...table, rows: group.rows };
-    const timeline = readTimeline(part, options, { ...layout, timeZone: timeZone ?? layout.timeZone });
-    return valueColumns.flatMap((index) => {
-      const values = readValues(part, index, timeline, options);
-      if (values instanceof Float64Array && values.every(Number.isNaN)) return [];
-      const heading = table.names[index] || `column ${index + 1}`;
-      const name = (valueColumns.length === 1 && group.register) || `${group.register} ${heading}`.trim();
-      const isSigned = values instanceof Float64Array && values.some((value) => value < 0);
-      return [
-        {
-          ...describe(
-            heading,
-            name,
-            { ...group, unit: units?.get(index) ?? group.unit },
-            layout,
-            table.titles,
-            path,
-          ),
-          isSigned,
-          timeline,
-          values,
-          estimated: estimatedPeriods(part, index, valueColumns, timeline),
-        },
-      ];
-    });
-  });
-  if (columns.length === 0) {
-    throw new TableError(
-      table.headerLine,
-      `no column has readings; the columns are ${listOf(table.names)}`,
-      'export a period that has data, with a column of energy or power',
-    );
-  }
-  const estimated = table.rows.filter(({ cells }) =>
-    cells.some((cell) => ESTIMATED.test(String(cell))),
-  ).length;
-  const { skippedLines } = table;
-  const notices = [
-    ...(estimated > 0 && layout.roles
-      ? [`rows that the operator marks as estimated are used as given: ${estimated}`]
-      : []),
-    ...(skippedLines.length > 0
-      ? [`rows of totals or remarks skipped: ${skippedLines.length}, from line ${skippedLines[0]}`]
-      : []),
-  ];
+/** What the user, the layout or the file's own words say about the timestamps. */
+function statedStamp(
+  { table, layout, times }: Content,
+  { marks }: Timeline,
+  options: ParseOptions,
+): Stamp | undefined {
+  if (marks === 'period') return { marks, reason: 'each row gives its interval' };
+  if (options.stamp !== undefined) return { marks, reason: 'it was chosen' };
+  if (layout.stamp !== undefined) return { marks, reason: `the ${layout.name} layout says so` };
+  const heading = table.names[clockColumn(times)]!;
+  if (times.marksEnd || (marks === 'start' && namesStart(heading)))
+    return { marks, reason: `"${heading}" says so` };
+  return marks === 'end' ? { marks, reason: 'the days end with 24:00' } : undefined;
+}
+
+/** Gas is billed in kWh too, beside its volume. */
+function withGasMarked(file: ProfileFile): ProfileFile {
+  const volumes = file.columns
+    .filter(({ name, unknownUnit }) => /m[3³]/.test(`${name} ${unknownUnit}`))
+    .slice(0, 4);
+  const isGas = (column: Column) =>
+    column.role !== 'other' &&
+    volumes.some((volume) => volume.meter === column.meter && isGasEnergy(file, column, volume));
+  const reason = 'it is gas: a volume in the file times a calorific value';
   return {
+    ...file,
+    columns: file.columns.map((column) => (isGas(column) ? { ...column, role: 'other', reason } : column)),
+  };
+}
+
+function noticesOf({ skippedLines }: Table, columns: readonly Column[]): string[] {
+  const totals = [...new Set(columns.map(({ timeline }) => timeline))].flatMap(
+    ({ totalLines }) => totalLines,
+  );
+  const lines = [...skippedLines, ...totals].sort((a, b) => a - b);
+  return lines.length > 0
+    ? [`rows of totals or remarks skipped: ${lines.length}, from line ${lines[0]}`]
+    : [];
+}
+
+/** The usual zone applies unless the options or the file name one. Throws TableError, PROFILE_FILE_MISSING. */
+export function parseProfile(path: string, options: ParseOptions, usual: UsualZone): ProfileFile {
+  const content = readContent(path, options.sheet);
+  const { table, layout, times } = content;
+  const isForeign = usual.isCommunityZone && layout.timeZone !== undefined && usual.timeZone !== layout.otherZone;
+  const timeZone = isForeign ? layout.timeZone : usual.timeZone;
+  const columns = readColumns(content, options, timeZone);
+  const { timeline } = columns[0]!;
+  const stated = statedStamp(content, timeline, options);
+  const file: ProfileFile = {
     path,
     layout,
     format: table.description,
     headerLine: table.headerLine,
+    localZone:
+      timeZone ??
+      options.timeZone ??
+      layout.timeZone ??
+      timeline.timeZone ??
+      zoneOfOffset(timeline.offsetsMs[0]),
+    stamp: stated ?? { marks: 'unknown', reason: '' },
     headings: table.names,
     columns,
-    notices,
+    ignored: content.rows.ignored,
+    notices: noticesOf(table, columns),
   };
+  if (stated !== undefined) return withGasMarked(file);
+  const stamp = inferStamp(file, table.names[clockColumn(times)]!);
+  return withGasMarked({
+    ...file,
+    stamp,
+    columns: stamp.marks === 'end' ? readColumns(content, { ...options, stamp: 'end' }, timeZone) : columns,
+  });
+}
+
+/** The fixed zone nearest to a UTC offset. Its name has the opposite sign. */
+function zoneOfOffset(offsetMs: number): string {
+  const hours = Math.max(-12, Math.min(14, Math.round(offsetMs / 3_600_000)));
+  return `Etc/GMT${hours > 0 ? '-' : '+'}${Math.abs(hours)}`;
 }

@@ -39,8 +39,8 @@ describe('ProfileReader', () => {
     const file = fileWith(table('time,Import L1 Wh,Import L2 Wh', ['1,2', '1,']));
     expect(wh({ file })).toEqual([3, 1]);
     expect(reader.series({ file }, 'import').notices.join()).toMatch(
-      /empty in 1 rows.*only some have a reading/,
-    );
+      /only some have a reading/);
+    expect(reader.series({ file, column: 'Import L2 Wh' }, 'import').notices.join()).toMatch('empty in 1 rows');
   });
 
   it('continues a register from one file to the next', () => {
@@ -60,7 +60,8 @@ describe('ProfileReader', () => {
     [table('time,kwh', [1, 'x']), {}, 'line 3: "x" is not a number', 'correct the cell'],
     [table('time,kwh', [1, -9999]), {}, 'line 3: "kwh" has the negative value', 'empty the cell'],
     [table('time,kwh', [1, 2], 0), {}, 'line 3: "kwh" has a second, different reading', 'remove one'],
-    [table('time,a,b', ['1,2']), {}, 'line 1: the file holds 2 meters', '"meter"'],
+    [table('time,a,b', ['1,2']), {}, 'line 1: nothing shows what "a", "b" measure', '"column"'],
+    [table('time,a load,b load', ['1,2']), {}, 'line 1: the file holds 2 meters', '"meter"'],
     [table('time,export_kwh', [1]), {}, 'line 1: there is no column for import', 'use it as export'],
     [
       'time,kwh\n2025-03-30 01:00,1\n2025-03-30 02:00,1',

@@ -6,13 +6,17 @@ import { WattmeshError } from '../util/errors.ts';
 import { getOrInsert } from '../util/maps.ts';
 import { HOUR_MS } from '../util/time.ts';
 import { type Allocation, mergeAllocations, readAllocation } from './allocation.ts';
+import { ChoiceError, type ChoiceKey, type FileChoice, optionsFor } from './choices.ts';
+import { columnUses } from './column-uses.ts';
 import { convert } from './convert.ts';
+import type { Column, ProfileFile } from './file.ts';
 import type { Role } from './headings.ts';
 import { findChannel, findMeters } from './meters.ts';
-import { type Column, type ProfileFile, parseProfile } from './parse.ts';
+import { parseProfile, type UsualZone } from './parse.ts';
 import {
   CHANNELS,
   type Channel,
+  isoTime,
   measure,
   mergeSeries,
   resolutionsOf,
@@ -22,22 +26,27 @@ import {
 import type { ProfileSource } from './source.ts';
 import type { ProfileUnit } from './units.ts';
 
-interface ReaderOptions {
-  /** Of timestamps without an offset, unless the source or a heading names a zone. */
-  readonly timeZone?: string | undefined;
+interface ReaderOptions extends UsualZone {
   /** Base of relative paths. */
   readonly folder?: string;
   /** How remedies name an option; by default as a key of the community file. */
-  readonly optionName?: (option: keyof ProfileSource) => string;
+  readonly optionName?: (option: ChoiceKey, path: string) => string;
+  /** Options for the files whose names match. Those of a source come first. */
+  readonly choices?: readonly FileChoice[] | undefined;
+  /** Takes timestamps as starts, with a notice, if nothing shows what they mark. Not for invoices. */
+  readonly assumesStart?: boolean | undefined;
 }
 
 interface MeterChannel {
   readonly series: Series;
   readonly unit: ProfileUnit;
+  readonly cumulative: boolean;
   readonly columns: readonly string[];
   readonly role: Role;
   /** False if the file names no direction. */
   readonly isDirected: boolean;
+  /** Whether the direction rests on the values alone. */
+  readonly isInferred: boolean;
 }
 
 export interface Meter {
@@ -59,6 +68,7 @@ interface ChannelReading {
 
 interface Part {
   readonly file: ProfileFile;
+  readonly options: ProfileSource;
   readonly columns: readonly Column[];
 }
 
@@ -98,12 +108,13 @@ export class ProfileReader {
 
   /** One channel of one meter, and its stated number or ''. `kwp` scales units per kWp only. */
   series(source: ProfileSource, channel: Channel, kwp?: number): ChannelReading {
-    const parts = this.#open(source).map((file) => ({
+    const parts = this.#open(source).map(({ file, options }) => ({
       file,
-      columns: this.#within(file.path, () => findChannel(file, source, channel)),
+      options,
+      columns: this.#within(file.path, () => findChannel(file, options, channel)),
     }));
     const notices = new Set<string>();
-    const { series } = this.#read(parts, source, channel, kwp, notices);
+    const { series } = this.#read(parts, channel, kwp, notices);
     const allocation = mergeAllocations(
       parts.map(({ file, columns: [column] }) =>
         this.#within(file.path, () =>
@@ -114,70 +125,83 @@ export class ProfileReader {
     return { series, meter: parts[0]!.columns[0]!.meter, allocation, notices: [...notices] };
   }
 
-  /** Every meter that the source selects. Units per kWp are read for 1 kWp. */
+  /** Every meter that the source selects, and how each column was read. Units per kWp are read for 1 kWp. */
   meters(source: ProfileSource) {
     const notices = new Set<string>();
-    const files = this.#open(source).map((file) => ({
+    const files = this.#open(source).map(({ file, options }) => ({
       file,
-      found: this.#within(file.path, () => findMeters(file, source)),
+      options,
+      ...this.#within(file.path, () => findMeters(file, options)),
     }));
-    const used = new Set<Column>();
-    const meters = [...new Set(files.flatMap(({ found }) => [...found.keys()]))].map((id): Meter => {
+    const meters = [...new Set(files.flatMap(({ meters: found }) => [...found.keys()]))].map((id): Meter => {
       const channels: Meter['channels'] = {};
+      let isStated = false;
       for (const channel of CHANNELS) {
         const parts = files
-          .map(({ file, found }) => ({ file, columns: found.get(id)?.[channel] ?? [] }))
+          .map(({ file, options, meters: found }) => ({
+            file,
+            options,
+            columns: found.get(id)?.[channel] ?? [],
+          }))
           .filter(({ columns }) => columns.length > 0);
-        if (parts.length > 0) channels[channel] = this.#read(parts, source, channel, 1, notices);
-        for (const column of parts.flatMap(({ columns }) => columns)) used.add(column);
+        if (parts.length > 0) channels[channel] = this.#read(parts, channel, 1, notices);
+        isStated ||= parts.some(({ columns }) => columns[0]!.meter !== '');
       }
       const allocation = mergeAllocations(
-        files.map(({ file, found }) =>
+        files.map(({ file, meters: found }) =>
           this.#within(file.path, () =>
             readAllocation(file, found.get(id)?.import[0], found.get(id)?.export[0]),
           ),
         ),
       );
-      return { id, isStated: id !== '' && [...used].some(({ meter }) => meter === id), channels, allocation };
+      return { id, isStated, channels, allocation };
     });
-    for (const { file } of files) {
-      const unused = file.columns.filter((column) => !used.has(column)).map(({ name }) => name);
-      if (
-        unused.length > 0 &&
-        file.layout.name.match(/^table$|history$/) &&
-        (source.column ?? source.meter) === undefined
-      ) {
-        notices.add(`${file.path}: not used: ${listOf([...new Set(unused)])}`);
-      }
+    const uses = files.map(({ file, meters: found, leftOut }) => columnUses(file, found, leftOut, meters));
+    for (const [i, { file, options }] of files.entries()) {
+      const isOpen =
+        /^table$|history$/.test(file.layout.name) && (options.column ?? options.meter) === undefined;
+      const unused = new Set(
+        uses[i]!.filter((use) => use.hasReadings && use.channels.length === 0).map(({ name }) => name),
+      );
+      if (isOpen && unused.size > 0) notices.add(`${file.path}: not used: ${listOf([...unused])}`);
     }
-    const { layout, format, columns } = files[0]!.file;
+    const { layout, format, columns, stamp } = files[0]!.file;
     return {
       layout: layout.name,
       format,
       timeZone: columns[0]!.timeline.timeZone,
+      localZone: files[0]!.file.localZone,
+      stamp,
       meters,
+      columns: uses.flat(),
       notices: [...notices],
     };
   }
 
   #read(
     parts: readonly Part[],
-    source: ProfileSource,
     channel: Channel,
     kwp: number | undefined,
     notices: Set<string>,
   ): MeterChannel {
     const all = parts.flatMap(({ columns }) => columns);
-    const isDirected = all.some(({ role }) => role !== 'unnamed');
-    const converted = parts.map(({ file, columns }) => {
+    const { assumesStart } = this.#options;
+    const converted = parts.map(({ file, options, columns }) => {
       const notify = (notice: string) => notices.add(`${file.path}: ${notice}`);
       for (const notice of file.notices) notify(notice);
       return columns.map((column) => {
         const sequels = all.filter(
           (other) => other !== column && other.name === column.name && other.unit === column.unit,
         );
+        if (column.isInferred && column.role === channel)
+          notify(`"${column.name}" is read as ${channel}: ${column.reason}`);
         return this.#within(file.path, () =>
-          convert(file, column, { ...source, channel, kwp, notify }, sequels),
+          convert(
+            file,
+            column,
+            { ...options, channel, kwp, assumesStart, isSummand: columns.length > 1, notify },
+            sequels,
+          ),
         );
       });
     });
@@ -196,21 +220,35 @@ export class ProfileReader {
     if (resolutionsOf(series)[0]!.lengthMs > HOUR_MS) {
       notices.add(`${paths}: intervals longer than an hour are spread evenly, which distorts shared energy`);
     }
+    if (series.estimated?.length) {
+      const hours = series.estimated.reduce(
+        (sum, { startMs, endMs }) => sum + (endMs - startMs) / HOUR_MS,
+        0,
+      );
+      const first = isoTime(series.estimated[0]!.startMs);
+      notices.add(
+        `${paths}: ${channel} that the operator marks as estimated is used as given: ${Number(hours.toFixed(2))} h, from ${first}`,
+      );
+    }
+    const { unit, cumulative } = converted[0]![0]!;
+    const columns = [...new Set(all.map(({ name }) => name))];
     return {
       series,
-      unit: converted[0]![0]!.unit,
-      columns: [...new Set(all.map(({ name }) => name))],
+      unit,
+      cumulative,
+      columns,
       role: all[0]!.role,
-      isDirected,
+      isInferred: all[0]!.isInferred === true,
+      isDirected: all.some(({ role }) => role !== 'unnamed'),
     };
   }
 
-  #open({ file, stamp, timeZone, dateOrder, decimalMark, sheet }: ProfileSource): ProfileFile[] {
-    const options = { stamp, timeZone, dateOrder, decimalMark, sheet };
-    const { folder = '.', timeZone: usualZone } = this.#options;
-    const files = [file].flat().map((name) => {
-      const path = isAbsolute(name) ? name : join(folder, name);
-      return this.#within(path, () => {
+  #open(source: ProfileSource): Omit<Part, 'columns'>[] {
+    const { folder = '.', timeZone: usualZone, choices = [] } = this.#options;
+    const paths = [source.file].flat().map((name) => (isAbsolute(name) ? name : join(folder, name)));
+    const options = paths.map((path) => optionsFor(path, source, choices));
+    const files = paths.map((path, i) =>
+      this.#within(path, () => {
         if (usualZone !== undefined && !isTimeZone(usualZone)) {
           throw new TableError(
             0,
@@ -219,12 +257,14 @@ export class ProfileReader {
             'timeZone',
           );
         }
-        return getOrInsert(this.#files, JSON.stringify([path, options]), () =>
-          parseProfile(path, options, usualZone),
+        const { stamp, timeZone, dateOrder, decimalMark, sheet } = options[i]!;
+        const parsing = { stamp, timeZone, dateOrder, decimalMark, sheet };
+        return getOrInsert(this.#files, JSON.stringify([path, parsing]), () =>
+          parseProfile(path, parsing, this.#options),
         );
-      });
-    });
-    return withSharedSigns(files);
+      }),
+    );
+    return withSharedSigns(files).map((file, i) => ({ file, options: options[i]! }));
   }
 
   #within<T>(path: string, read: () => T): T {
@@ -232,15 +272,17 @@ export class ProfileReader {
       return read();
     } catch (error) {
       if (!(error instanceof TableError)) throw error;
-      const { line, message, remedy, option } = error;
+      const { line, message, option } = error;
       const { optionName = (key) => `"${key}"` } = this.#options;
+      const nameOf = (key: ChoiceKey) => optionName(key, path);
+      const remedy =
+        option === undefined
+          ? error.remedy
+          : `${error.remedy} with ${nameOf(option === 'series' ? 'meter' : option)}`;
       throw new WattmeshError({
         code: 'PROFILE_FILE_INVALID',
         message: `${path}${line > 0 ? `, line ${line}` : ''}: ${message}`,
-        remedy:
-          option === undefined
-            ? remedy
-            : `${remedy} with ${optionName(option === 'series' ? 'meter' : option)}`,
+        remedy: error instanceof ChoiceError ? error.remedyWith(nameOf) : remedy,
         details: { path, line },
       });
     }

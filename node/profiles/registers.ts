@@ -16,15 +16,28 @@ export function isIrregular(times: readonly number[]): boolean {
   return stepMs % MINUTE_MS !== 0 || !(onGrid(stepMs) || onGrid(5 * MINUTE_MS));
 }
 
-/** Recuts sorted intervals at multiples of `stepMs` from `originMs`, joining the pieces within a step. */
+const MAX_PIECES_PER_INTERVAL = 50;
+const FREE_PIECES = 20_000;
+
+/**
+ * Recuts sorted intervals at multiples of `stepMs` from `originMs`, joining the pieces within a step. Long intervals
+ * stay whole if the pieces would be out of proportion to the input.
+ */
 export function rebin(intervals: readonly Interval[], stepMs: number, originMs = 0): Interval[] {
   const bins: Interval[] = [];
+  const pieces = intervals.reduce((sum, { startMs, endMs }) => sum + (endMs - startMs) / stepMs, 0);
+  const isTooMany = pieces > FREE_PIECES + MAX_PIECES_PER_INTERVAL * intervals.length;
   for (const interval of intervals) {
+    if (isTooMany && interval.endMs - interval.startMs > MAX_PIECES_PER_INTERVAL * stepMs) {
+      bins.push(interval);
+      continue;
+    }
     for (let startMs = interval.startMs; startMs < interval.endMs; ) {
       const binMs = originMs + Math.floor((startMs - originMs) / stepMs) * stepMs;
       const endMs = Math.min(interval.endMs, binMs + stepMs);
       const wh = (interval.wh * (endMs - startMs)) / (interval.endMs - interval.startMs);
-      const open = startMs > binMs && bins.at(-1)?.endMs === startMs ? bins.pop() : undefined;
+      const last = bins.at(-1);
+      const open = last?.endMs === startMs && last.startMs >= binMs ? bins.pop() : undefined;
       bins.push({ startMs: open?.startMs ?? startMs, endMs, wh: wh + (open?.wh ?? 0) });
       startMs = endMs;
     }

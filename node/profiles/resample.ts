@@ -2,7 +2,7 @@
 import { WattmeshError } from '../util/errors.ts';
 import { mean } from '../util/statistics.ts';
 import { DAY_MS, QUARTER_MS } from '../util/time.ts';
-import { measure, periodOf, periodText, type Series, totalWh } from './series.ts';
+import { joinPeriods, measure, missingIn, periodOf, periodText, type Series, totalWh } from './series.ts';
 
 interface StepGrid {
   readonly startMs: number;
@@ -67,6 +67,20 @@ export function resample(series: Series, { startMs, stepMs, steps }: StepGrid): 
     filled.fill(1, Math.floor(stepAt(period.startMs)), Math.ceil(stepAt(period.endMs)));
   }
   return { wh, filled, filledSteps: filled.reduce((sum, flag) => sum + flag, 0), filledWh };
+}
+
+/** `resample(...).filledSteps`, at a cost that does not depend on the number of steps. */
+export function countFilledSteps(series: Series, { startMs, stepMs, steps }: StepGrid): number {
+  const stepAt = (ms: number) => Math.min(steps, Math.max(0, (ms - startMs) / stepMs));
+  const periods = [
+    ...missingIn(series, { startMs, endMs: startMs + steps * stepMs }),
+    ...series.interpolated,
+  ];
+  const ranges = periods.map((period) => ({
+    startMs: Math.floor(stepAt(period.startMs)),
+    endMs: Math.ceil(stepAt(period.endMs)),
+  }));
+  return joinPeriods(ranges).reduce((count, range) => count + range.endMs - range.startMs, 0);
 }
 
 /** The whole steps that lie within every series. Throws PROFILE_FILE_INVALID if there is none. */

@@ -1,21 +1,32 @@
 /** Where a measured series comes from, as a community file gives it. */
 import * as z from 'zod';
 import { DATE_ORDERS } from '../tables/timestamps.ts';
+import { CHANNELS } from './series.ts';
 import { PROFILE_UNITS } from './units.ts';
 
 const path = z.string().min(1);
+const columnsOf = (flow: string) =>
+  z
+    .union([z.string(), z.array(z.string()).min(1)])
+    .optional()
+    .describe(`Column that holds ${flow}, or several to be added`);
 
 export const profileSourceSchema = z.strictObject({
   file: z.union([path, z.array(path).min(1)]).describe('Meter export, or several of one meter to be merged'),
   column: z.string().optional().describe('Heading of the column, or the name of a register or sensor'),
   meter: z.string().optional().describe('Meter to read from a file that holds several'),
+  direction: z.enum(CHANNELS).optional().describe('Direction of the columns whose file states none'),
+  importColumn: columnsOf('energy from the grid'),
+  exportColumn: columnsOf('energy to the grid'),
+  loadColumn: columnsOf('consumption'),
+  pvColumn: columnsOf('generation'),
   unit: z.enum(PROFILE_UNITS).optional().describe('Energy per interval, or mean power'),
   cumulative: z.boolean().optional().describe('Whether the values are readings of a cumulative register'),
   stamp: z.enum(['start', 'end']).optional().describe('Which end of its interval a single timestamp marks'),
   timeZone: z.string().optional().describe("Zone of timestamps without an offset, if not the community's"),
   dateOrder: z.enum(DATE_ORDERS).optional().describe('Order of day, month and year'),
   decimalMark: z.enum(['point', 'comma']).optional().describe('Decimal mark of ambiguous numbers'),
-  sheet: z.string().optional().describe('Sheet of a workbook'),
+  sheet: z.string().optional().describe('Sheet of a workbook, or file in a zip archive'),
 });
 
 export type ProfileSource = z.infer<typeof profileSourceSchema>;

@@ -69,6 +69,14 @@ export function summarizeMeters(meters: readonly Meter[]) {
       wh: totalWh(series),
       ...coverageOf(series),
     })),
+    allocations: meters.flatMap(({ id, allocation = {} }) =>
+      Object.entries(allocation).map(([flow, series]: [string, Series]) => ({
+        meter: id,
+        flow,
+        wh: totalWh(series),
+        count: series.wh.length,
+      })),
+    ),
     gaps: all.flatMap(({ meter, channel, series }) => [
       ...gapsOf(series).map((gap) => ({ meter, channel, ...isoPeriod(gap), isTotalKnown: false })),
       ...series.interpolated.map((gap) => ({ meter, channel, ...isoPeriod(gap), isTotalKnown: true })),

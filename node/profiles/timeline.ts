@@ -2,10 +2,14 @@
 import type { Table } from '../tables/layout.ts';
 import { TableError } from '../tables/table.ts';
 import { readTimeAxis, type TimeOptions } from '../tables/time-axis.ts';
-import { findTimeColumns } from '../tables/time-columns.ts';
+import type { TimeColumns } from '../tables/time-columns.ts';
+import { parseTimeCell } from '../tables/timestamps.ts';
+import { offsetMsAt } from '../time/time-zone.ts';
+import { partitionPoint } from '../util/binary-search.ts';
 import { nearestRankQuantile } from '../util/statistics.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../util/time.ts';
 import type { ParseOptions } from './source.ts';
+import { clockColumn, withClosingMidnights } from './time-cells.ts';
 
 /** Parallel arrays in order of time. */
 export interface Timeline {
@@ -18,11 +22,27 @@ export interface Timeline {
   /** By row index, the times that do not exist. */
   readonly invalid: ReadonlyMap<number, TableError>;
   readonly timeZone: string | null;
+  readonly marks: 'period' | 'start' | 'end';
+  /** The UTC offsets with which the first and the last time are written. */
+  readonly offsetsMs: readonly [number, number];
+  /** Lines that repeat shorter intervals as a total. They are not in the arrays. */
+  readonly totalLines: readonly number[];
+}
+
+interface RowPeriod {
+  readonly index: number;
+  readonly line: number;
+  /** The timestamp. */
+  readonly ms: number;
+  readonly lengthMs: number;
 }
 
 /** This many equal distances in a row are a resolution rather than missing rows. */
 const MIN_RUN = 6;
-const MAX_YEARS = 30;
+/** A wrong year moves a row by at least this much. */
+const YEAR_GAP_MS = 300 * DAY_MS;
+const MAX_GAP_MS = 8 * 365 * DAY_MS;
+const MAX_SPAN_MS = 60 * 365 * DAY_MS;
 
 const distances = (times: readonly number[]): number[] => times.slice(1).map((ms, i) => ms - times[i]!);
 
@@ -65,13 +85,48 @@ function boundsOf(stamps: number[], marks: 'start' | 'end'): [number[], number[]
   return [times.map((ms, i) => ms - lengths[i]!), times];
 }
 
+/** Throws TableError for a few rows that lie about a year or more from the others. */
+function checkYears(periods: readonly RowPeriod[]): void {
+  const times = periods.map(({ ms }) => ms);
+  const usualMs = usualDistance(times);
+  for (let i = 1; i < times.length; i++) {
+    const gapMs = times[i]! - times[i - 1]!;
+    const [beforeMs, afterMs] = [times[i - 1]! - times[0]!, times.at(-1)! - times[i]!];
+    const isStray = gapMs > YEAR_GAP_MS && gapMs > 20 * usualMs && Math.min(beforeMs, afterMs) <= 2 * DAY_MS;
+    if (!isStray && gapMs < MAX_GAP_MS && times[i]! - times[0]! < MAX_SPAN_MS) continue;
+    const { line, ms } = periods[beforeMs < afterMs ? i - 1 : i]!;
+    const problem = `the year ${new Date(ms).getUTCFullYear()} puts this row ${Math.round(gapMs / DAY_MS)} days from its neighbours`;
+    throw new TableError(line, problem, 'correct the year, or save each period as a file of its own');
+  }
+}
+
+/** The rows that repeat shorter intervals as the total of a day or more. Throws TableError for a mistyped end. */
+function totalsAmong(periods: readonly RowPeriod[]): Set<RowPeriod> {
+  const short = periods.filter(({ lengthMs }) => lengthMs <= HOUR_MS).map(({ ms }) => ms);
+  const long = periods.filter(({ lengthMs }) => lengthMs >= DAY_MS - 2 * HOUR_MS);
+  const firstFrom = (ms: number) =>
+    short[partitionPoint(0, short.length, (i) => short[i]! < ms)] ?? Number.POSITIVE_INFINITY;
+  const mistyped = long.find(
+    ({ ms, lengthMs }) =>
+      lengthMs > MAX_GAP_MS || (lengthMs > YEAR_GAP_MS && short.length > 0 && firstFrom(ms) !== ms),
+  );
+  if (mistyped !== undefined)
+    throw new TableError(
+      mistyped.line,
+      `the interval lasts ${Math.round(mistyped.lengthMs / DAY_MS)} days`,
+      'correct the year',
+    );
+  return new Set(long.some(({ ms, lengthMs }) => firstFrom(ms) < ms + lengthMs) ? long : []);
+}
+
 /** Throws TableError. */
 export function readTimeline(
-  table: Table,
+  source: Table,
+  columns: TimeColumns,
   given: ParseOptions,
   usual: TimeOptions & { stamp?: 'end' },
 ): Timeline {
-  const columns = findTimeColumns(table);
+  const table = withClosingMidnights(source, columns);
   const stamp = given.stamp ?? usual.stamp;
   const axis = readTimeAxis(
     table,
@@ -80,7 +135,7 @@ export function readTimeline(
     usual,
   );
   const invalid = new Map<number, TableError>();
-  const periods = table.rows.flatMap(({ line }, index) => {
+  const all = table.rows.flatMap(({ line }, index): RowPeriod[] => {
     try {
       const { startMs, lengthMs } = axis.periodAt(index);
       if (!(lengthMs > 0))
@@ -92,22 +147,21 @@ export function readTimeline(
       return [];
     }
   });
-  periods.sort((a, b) => a.ms - b.ms);
+  all.sort((a, b) => a.ms - b.ms);
+  const totals = totalsAmong(axis.marks === 'period' ? all : []);
+  const periods = all.filter((period) => !totals.has(period));
+  checkYears(periods);
   const stamps = periods.map(({ ms }) => ms);
-  const stray = periods.find(
-    ({ ms, lengthMs }) => Math.abs(ms - stamps[stamps.length >> 1]!) + lengthMs > MAX_YEARS * 365 * DAY_MS,
-  );
-  if (stray !== undefined)
-    throw new TableError(
-      stray.line,
-      `the date is more than ${MAX_YEARS} years from the others`,
-      'correct the year',
-    );
   const [starts, ends] =
     axis.marks === 'period'
       ? [stamps, periods.map(({ ms, lengthMs }) => ms + lengthMs)]
       : boundsOf(stamps, axis.marks);
   const [startMs, endMs] = [new Float64Array(starts), new Float64Array(ends)];
+  const offsetAt = (period: RowPeriod | undefined) =>
+    period === undefined
+      ? 0
+      : (parseTimeCell(table.rows[period.index]!.cells[clockColumn(columns)])?.start.offsetMs ??
+        offsetMsAt(period.ms, axis.timeZone ?? 'UTC'));
   return {
     rowIndex: new Uint32Array(periods.map(({ index }) => index)),
     line: new Uint32Array(periods.map(({ line }) => line)),
@@ -116,5 +170,8 @@ export function readTimeline(
     stampMs: axis.marks === 'start' ? startMs : endMs,
     invalid,
     timeZone: axis.timeZone,
+    marks: axis.marks,
+    offsetsMs: [offsetAt(periods[0]), offsetAt(periods.at(-1))],
+    totalLines: [...totals].map(({ line }) => line),
   };
 }

@@ -1,5 +1,5 @@
 /** Separates the title, header, data and footer rows of a time series. */
-import { isNumeric } from './numbers.ts';
+import { isNumeric, parseNumber } from './numbers.ts';
 import { cleanText, type Grid, type Row, TableError, textAt, tooLarge, wordsOf } from './table.ts';
 import { isDated } from './timestamps.ts';
 
@@ -95,6 +95,19 @@ function checkWidth(row: Row, header: Row, dateColumn: number, separator: string
   );
 }
 
+/** Whether a row without any label holds, in some column, the sum of the rows above it. */
+function isUnlabelledTotal(row: Row, rows: readonly Row[], dateColumn: number): boolean {
+  if (textAt(row, dateColumn) !== '' || rows.length < 2) return false;
+  return row.cells.some((cell, column) =>
+    (['point', 'comma'] as const).some((mark) => {
+      const total = parseNumber(cell, mark);
+      if (!total) return false;
+      const sum = rows.reduce((sofar, { cells }) => sofar + (parseNumber(cells[column], mark) || 0), 0);
+      return Math.abs(sum / total - 1) < 0.001;
+    }),
+  );
+}
+
 /** Throws TableError if there is no data, or a row has values without a date or does not fit the header. */
 export function findTable(grid: Grid): Table {
   const dateColumn = findDateColumn(grid.rows);
@@ -125,7 +138,8 @@ export function findTable(grid: Grid): Table {
         !DATE_LIKE.test(textAt(row, dateColumn)) &&
         !hasValue(row, dateColumn) &&
         (i > last || filled(row).length === 1);
-      if (!isRemark && !isComment(row) && !isSummaryRow(row)) throw notADate(row, dateColumn);
+      const isTotal = () => isSummaryRow(row) || (i === last + 1 && isUnlabelledTotal(row, rows, dateColumn));
+      if (!isRemark && !isComment(row) && !isTotal()) throw notADate(row, dateColumn);
       skippedLines.push(row.line);
     }
   }

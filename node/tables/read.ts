@@ -36,24 +36,33 @@ function readBytes(path: string, options: ReadOptions): Buffer {
   }
 }
 
-/** The only file of a zip archive; a workbook is returned as it is. */
-function unwrapZip(bytes: Buffer): Buffer {
+/** Portals add a copy for reading in a browser, a style sheet or instructions. */
+const COMPANION = /\.(?:html?|pdf|xslt?|xsd|css|png|md)$|(?:^|\/)(?:readme|licen[cs]e|\.)[^/]*$/i;
+
+/** The only data file of a zip archive, or the one that `sheet` names; a workbook is returned as it is. */
+function unwrapZip(bytes: Buffer, sheet: string | undefined): { bytes: Buffer; isChosen?: true } {
   const zip = openZip(bytes, MAX_FILE_MIB);
-  if (zip.names.includes(WORKBOOK_PART)) return bytes;
+  if (zip.names.includes(WORKBOOK_PART)) return { bytes };
   const files = zip.names.filter((name) => !/\/$|^__MACOSX\//.test(name));
-  if (files.length === 1) return zip.read(files[0]!);
-  throw new TableError(
-    0,
-    `this zip archive is not an .xlsx workbook; it holds ${listOf(files)}`,
-    `unpack it, or ${CONVERT}`,
-  );
+  const data = files.length === 1 ? files : files.filter((name) => !COMPANION.test(name));
+  if (sheet !== undefined && files.includes(sheet)) return { bytes: zip.read(sheet), isChosen: true };
+  if (data.length === 1) return { bytes: zip.read(data[0]!) };
+  const problem = `this zip archive is not an .xlsx workbook; it holds ${listOf(files)}`;
+  const isDocument =
+    data.length === 0 || files.some((name) => /^(?:mimetype|\[Content_Types\]\.xml)$/.test(name));
+  if (isDocument) throw new TableError(0, problem, `unpack it, or ${CONVERT}`);
+  throw new TableError(0, problem, 'unpack it, or choose one of its files', 'sheet');
 }
 
 /** The cells of a table, or the text of an XML document. Throws TableError and `options.missing`. */
 export function readDataFile(path: string, options: ReadOptions): Grid | { readonly xml: string } {
   const outer = readBytes(path, options);
-  const bytes = is(outer, 'zip') ? unwrapZip(outer) : outer;
-  if (is(bytes, 'zip')) return workbookGrid(openZip(bytes, MAX_WORKBOOK_MIB), options);
+  const { bytes, isChosen } = is(outer, 'zip') ? unwrapZip(outer, options.sheet) : { bytes: outer };
+  if (is(bytes, 'zip'))
+    return workbookGrid(
+      openZip(bytes, MAX_WORKBOOK_MIB),
+      isChosen ? { ...options, sheet: undefined } : options,
+    );
   if (is(bytes, 'xls')) throw new TableError(0, 'this is an .xls or password-protected workbook', CONVERT);
   const { text, encoding } = decodeText(bytes);
   const content = text.trim();

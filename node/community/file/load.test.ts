@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { loadCommunity } from './load.ts';
 import { meterCsv, writeCommunity } from './testing/files.ts';
@@ -20,6 +21,18 @@ describe('members', () => {
     ['synthetic load', { home: {}, pv: B }, undefined, [500, 0, 4000]],
   ])('reads %s', (_, entry, loadWh, pvWh) => {
     expect(load([{ name: 'a', ...entry }]).models[0]!.series).toMatchObject({ loadWh, pvWh });
+  });
+
+  it('warns of a meter that two members have', () => {
+    const files = { 'a.csv': meterCsv(Array.from({ length: 24 }, (_, hour) => 1 + ((hour * 7) % 24) / 10)) };
+    const { warnings } = load([{ name: 'a', load: A }, { name: 'b', load: A }], files);
+    expect(warnings.join()).toContain('load of "a" and load of "b" have the same readings');
+  });
+
+  it('refuses a deeply nested file', () => {
+    const path = writeCommunity([]);
+    writeFileSync(path, `{name: ${'['.repeat(200_000)}${']'.repeat(200_000)}}`);
+    expect(() => loadCommunity(path)).toThrow('nested more than 64 deep');
   });
 
   it('splits battery losses evenly', () => {

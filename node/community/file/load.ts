@@ -65,7 +65,7 @@ export function loadCommunity(path: string, run: RunOptions = {}): LoadedCommuni
   const { file } = source;
   const warnings = new Set<string>();
   const warn: Warn = (warning) => void warnings.add(warning);
-  const measurements = readMeasurements(source, warn);
+  const measurements = readMeasurements(source, warn, { assumesStart: true });
   const inputs = measurements.map(
     ({ name, member, channel, series }): Coverage => ({
       name,

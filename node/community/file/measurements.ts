@@ -1,6 +1,7 @@
 /** Reads the data files that the members of a community file name. */
-import { dirname } from 'node:path';
+import { dirname, relative } from 'node:path';
 import type { Allocation } from '../../profiles/allocation.ts';
+import { patternFor } from '../../profiles/choices.ts';
 import { checkPlausibility, type Finding } from '../../profiles/plausibility.ts';
 import { ProfileReader } from '../../profiles/reader.ts';
 import { CHANNELS, type Channel, type Period, type Series } from '../../profiles/series.ts';
@@ -33,10 +34,29 @@ export function readAt<T>(source: CommunitySource, keyPath: readonly PropertyKey
   }
 }
 
-/** Throws PROFILE_FILE_MISSING, PROFILE_FILE_INVALID. */
-export function readMeasurements(source: CommunitySource, warn: Warn): Measurement[] {
-  const { timeZone, members } = source.file;
-  const reader = new ProfileReader({ timeZone, folder: dirname(source.path) });
+/** A reader with the community's time zone and saved choices, for files in `folder`. */
+export function readerOf({ file }: CommunitySource, folder: string): ProfileReader {
+  return new ProfileReader({
+    timeZone: file.timeZone,
+    isCommunityZone: true,
+    choices: file.fileChoices,
+    folder,
+    optionName: (key, path) =>
+      `fileChoices: [{files: ${JSON.stringify(patternFor(relative(folder, path)))}, ${key}: ...}]`,
+  });
+}
+
+/**
+ * With `assumesStart`, timestamps that may mark either end of their interval give a warning instead of an error.
+ * Throws PROFILE_FILE_MISSING, PROFILE_FILE_INVALID.
+ */
+export function readMeasurements(
+  source: CommunitySource,
+  warn: Warn,
+  { assumesStart = false } = {},
+): Measurement[] {
+  const { timeZone, members, fileChoices: choices } = source.file;
+  const reader = new ProfileReader({ timeZone, isCommunityZone: true, choices, assumesStart, folder: dirname(source.path) });
   return members.flatMap((entry, member) =>
     CHANNELS.flatMap((channel) => {
       const given = entry[channel];

@@ -1,6 +1,7 @@
 /** The community file. Manifests store the parsed value and parse it again, so the schema has no transforms. */
 import * as z from 'zod';
 import { OBJECTIVE_RULES } from '../../market/policies/objectives.ts';
+import { fileChoiceSchema } from '../../profiles/choices.ts';
 import { MAX_ZONES } from '../../protocol/types.ts';
 import { currencyProblemOf, currencySchema, tariffSchema, timeZoneSchema } from '../../tariffs/schema.ts';
 import { accountKey, BillingSection } from './billing-schema.ts';
@@ -68,6 +69,11 @@ export const CommunityFile = z
       .strictObject({ file: z.string().min(1).describe('A saved hourly Open-Meteo response (JSON).') })
       .optional()
       .describe('Weather for synthetic load and PV: {file: "weather.json"}.'),
+    fileChoices: z
+      .array(fileChoiceSchema)
+      .max(MAX_LISTED_MEMBERS)
+      .optional()
+      .describe('How to read meter exports, by file name: [{files: "mill-*.csv", stamp: "end"}].'),
     members: z
       .array(MemberSection)
       .min(1)

@@ -1,8 +1,8 @@
 /** Turns a Green Button (ESPI) Atom feed into a table. */
-import { XMLParser, XMLValidator } from 'fast-xml-parser';
-import { cleanText, type Grid, type Row, TableError } from '../../tables/table.ts';
+import { type Grid, type Row, TableError } from '../../tables/table.ts';
 import { getOrInsert } from '../../util/maps.ts';
 import { isoTime } from '../series.ts';
+import { all, parseXml, text } from './xml.ts';
 
 const WATT_HOURS = '72';
 const FLOW_DIRECTIONS = new Map([
@@ -12,18 +12,6 @@ const FLOW_DIRECTIONS = new Map([
   ['', 'energy'],
 ]);
 const DOWNLOAD = 'download the electricity interval data again, as Green Button XML or CSV';
-
-/** All elements at a path. */
-const all = (node: unknown, ...path: string[]): unknown[] =>
-  path.reduce<unknown[]>(
-    (nodes, name) => nodes.flatMap((parent) => (parent as Record<string, unknown> | undefined)?.[name] ?? []),
-    [node],
-  );
-
-function text(node: unknown, ...path: string[]): string {
-  const [value] = all(node, ...path);
-  return typeof value === 'string' ? cleanText(value) : '';
-}
 
 const links = (entry: unknown, ...relations: string[]): string[] =>
   all(entry, 'link')
@@ -38,23 +26,17 @@ const isBelow = (child: unknown, parent: unknown): boolean =>
 const linked = (entries: unknown[], matches: (entry: unknown) => boolean): unknown =>
   entries.length === 1 ? entries[0] : entries.find(matches);
 
-function parseEntries(xml: string): unknown[] {
-  if (!xml.includes('IntervalReading'))
-    throw new TableError(0, 'this is XML or HTML without Green Button readings', DOWNLOAD);
-  const valid = XMLValidator.validate(xml);
-  if (valid !== true)
-    throw new TableError(valid.err.line, `invalid XML: ${cleanText(valid.err.msg)}`, DOWNLOAD);
-  const parser = new XMLParser({
-    ignoreAttributes: (name) => name !== 'rel' && name !== 'href',
-    removeNSPrefix: true,
-    parseTagValue: false,
-    processEntities: false,
-  });
-  try {
-    return all(parser.parse(xml), 'feed', 'entry');
-  } catch (cause) {
-    throw new TableError(0, `invalid XML: ${cleanText((cause as Error).message)}`, DOWNLOAD);
-  }
+/** Some feeds give all their MeterReadings one address. Then each goes with the blocks just before it, or just after. */
+function readingOf(
+  block: unknown,
+  entries: readonly unknown[],
+  readings: unknown[],
+  blocksLead: boolean,
+): unknown {
+  const matching = readings.length === 1 ? readings : readings.filter((entry) => isBelow(block, entry));
+  if (matching.length < 2) return matching[0];
+  const isAfter = (entry: unknown) => entries.indexOf(entry) > entries.indexOf(block);
+  return blocksLead ? matching.find(isAfter) : matching.findLast((entry) => !isAfter(entry));
 }
 
 function readingCells(reading: unknown, type: unknown) {
@@ -74,7 +56,7 @@ function readingCells(reading: unknown, type: unknown) {
 
 /** Throws TableError. */
 export function greenButtonGrid(xml: string): Grid {
-  const entries = parseEntries(xml);
+  const entries = all(parseXml(xml, DOWNLOAD), 'feed', 'entry');
   const [points = [], readings = [], types = [], blocks = []] = [
     'UsagePoint',
     'MeterReading',
@@ -82,10 +64,12 @@ export function greenButtonGrid(xml: string): Grid {
     'IntervalBlock',
   ].map((kind) => entries.filter((entry) => all(entry, 'content', kind).length > 0));
   const registers = new Map<string, Map<string, Row[]>>();
+  const blocksLead = entries.indexOf(blocks[0]) < entries.indexOf(readings[0]);
   for (const block of blocks) {
-    const reading = linked(readings, (entry) => isBelow(block, entry));
+    const reading = readingOf(block, entries, readings, blocksLead);
+    const isRelated = (entry: unknown) => links(reading, 'related').includes(links(entry, 'self')[0] ?? '');
     const [type] = all(
-      linked(types, (entry) => isBelow(entry, reading)),
+      types.find(isRelated) ?? linked(types, (entry) => isBelow(entry, reading)),
       'content',
       'ReadingType',
     );

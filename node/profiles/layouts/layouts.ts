@@ -1,9 +1,12 @@
 /** What each portal's export leaves unsaid. Everything else is read as in any table. */
-import { type Grid, wordsOf } from '../../tables/table.ts';
+import { type Grid, TableError, wordsOf } from '../../tables/table.ts';
 import type { DateOrder } from '../../tables/timestamps.ts';
 import type { RoleRules } from '../headings.ts';
 import type { ProfileUnit } from '../units.ts';
-import { datadisHours, edaColumns, periodColumnsToRows } from './reshape.ts';
+import { greenButtonGrid } from './green-button.ts';
+import { nem12Rows } from './nem12.ts';
+import { datadisHours, edaColumns, periodColumnsToRows, senecPower, smaColumns } from './reshape.ts';
+import { sdatGrid } from './sdat.ts';
 
 /** Patterns for the words of a heading. */
 export interface AllocationRules {
@@ -18,6 +21,8 @@ export interface Layout {
   /** Rewrites the file as one header and a row per time. */
   readonly reshape?: (grid: Grid) => Grid;
   readonly timeZone?: string;
+  /** A second zone in which the portal has customers. */
+  readonly otherZone?: string;
   readonly dateOrder?: DateOrder;
   readonly stamp?: 'end';
   readonly unit?: ProfileUnit;
@@ -28,6 +33,8 @@ export interface Layout {
   readonly allocation?: AllocationRules;
   /** All registers of one direction add up. */
   readonly summed?: true;
+  /** The columns with a role are cumulative registers. */
+  readonly registers?: true;
   /** Rows are state changes of one home's sensors: a value holds until the next row. */
   readonly states?: true;
 }
@@ -35,6 +42,7 @@ export interface Layout {
 const AUSTRIA = { timeZone: 'Europe/Vienna', unit: 'kWh', meter: /AT\d{6}[\dA-Z]{20,27}/ } as const;
 const SPAIN = {
   timeZone: 'Europe/Madrid',
+  otherZone: 'Atlantic/Canary',
   unit: 'kWh',
   stamp: 'end',
   reshape: datadisHours,
@@ -146,9 +154,65 @@ const LAYOUTS: readonly (Layout & { readonly header: RegExp })[] = [
     ],
   },
   { name: 'Home Assistant history', header: /^entity id state last changed/, states: true },
+  {
+    name: 'NEM12',
+    header: /^100 nem1[23]\b|^200 \w+ (?:[a-z]\w)+ .*\b[km]?wh \d+\b/,
+    reshape: nem12Rows,
+    timeZone: 'Australia/Brisbane',
+    summed: true,
+    roles: [
+      ['import', /^import/],
+      ['export', /^export/],
+    ],
+  },
+  {
+    name: 'SMA',
+    header: /^version csv\d tool\b/,
+    reshape: smaColumns,
+    dateOrder: 'dmy',
+    roles: [
+      ['import', /^metering grid ms tot wh in\b/],
+      ['export', /^metering grid ms tot wh out\b/],
+      ['pv', /^(?:metering tot wh out|total yield|gesamtertrag|e total)\b/],
+    ],
+    registers: true,
+  },
+  {
+    name: 'E-REDES',
+    header: /\bdata hora .*\b(?:consumo|injecao) registad/,
+    timeZone: 'Europe/Lisbon',
+    stamp: 'end',
+    roles: [
+      ['other', /reativ|indutiv|capacitiv|var\b/],
+      ['import', /^consumo registado/],
+      ['export', /^injecao registada/],
+    ],
+  },
+  { name: 'SENEC', header: /^uhrzeit netzbezug k ?wh? netzeinspeisung\b.* akkubeladung/, reshape: senecPower },
+  {
+    name: 'Zonneplan',
+    header: /electricity consumption usage kwh .*electricity production usage kwh/,
+    timeZone: 'Europe/Amsterdam',
+    roles: [
+      ['import', /^electricity consumption usage/],
+      ['export', /^electricity production usage/],
+    ],
+  },
 ];
 
-export const GREEN_BUTTON: Layout = { name: 'Green Button' };
+/** Throws TableError. */
+export function xmlGrid(xml: string): { layout: Layout; grid: Grid } {
+  if (xml.includes('IntervalReading'))
+    return { layout: { name: 'Green Button' }, grid: greenButtonGrid(xml) };
+  if (xml.includes('ValidatedMeteredData'))
+    return { layout: { name: 'SDAT', timeZone: 'Europe/Zurich' }, grid: sdatGrid(xml) };
+  throw new TableError(
+    0,
+    'this is XML or HTML without Green Button or SDAT readings',
+    'download the electricity interval data in one of these formats, or as CSV',
+  );
+}
+
 const HEADER_ROWS = 30;
 
 export function detectLayout({ rows }: Grid): Layout {

@@ -1,4 +1,5 @@
 /** Rewrites unusual tables as one header and a row per time, keeping line numbers. */
+import { isNumeric } from '../../tables/numbers.ts';
 import {
   type Cell,
   checkGridSize,
@@ -10,7 +11,9 @@ import {
 } from '../../tables/table.ts';
 import { isDated, parseTimeCell } from '../../tables/timestamps.ts';
 import { getOrInsert } from '../../util/maps.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../util/time.ts';
+import { DAY_MS, HOUR_MS } from '../../util/time.ts';
+import { METER_NUMBER } from '../headings.ts';
+import { toWholeMinute } from '../time-cells.ts';
 
 function rowNamed({ rows }: Grid, name: string): Row {
   const compact = (text: string) => wordsOf(text).replaceAll(' ', '');
@@ -48,17 +51,6 @@ export function periodColumnsToRows(grid: Grid): Grid {
   return { ...grid, rows: [{ line: header.line, cells: ['start', 'register', 'unit', 'value'] }, ...rows] };
 }
 
-const EXCEL_EPOCH_MS = Date.UTC(1899, 11, 30);
-
-/** EDA's serial dates are inexact, and not always formatted as dates. */
-function toWholeMinute(cell: Cell): Cell {
-  const isoMs = /^[\d-]{10}T[\d:]{8}$/.test(String(cell)) ? Date.parse(`${cell}Z`) : Number.NaN;
-  const ms = /^\d{5}(?:\.\d+)?$/.test(String(cell)) ? EXCEL_EPOCH_MS + Number(cell) * DAY_MS : isoMs;
-  return Number.isNaN(ms)
-    ? cell
-    : new Date(Math.round(ms / MINUTE_MS) * MINUTE_MS).toISOString().slice(0, 16);
-}
-
 /** Joins EDA's header rows that identify a column. The direction is added only where the heading contradicts it. */
 export function edaColumns(grid: Grid): Grid {
   const ids = rowNamed(grid, 'MeteringpointID');
@@ -72,6 +64,62 @@ export function edaColumns(grid: Grid): Grid {
     .filter((row) => row.line > codes.line && /^\d/.test(textAt(row, 0)))
     .map(({ line, cells }) => ({ line, cells: cells.with(0, toWholeMinute(cells[0]!)) }));
   return { ...grid, rows: [{ line: codes.line, cells: names }, ...rows] };
+}
+
+/** SENEC's portal has headed the same samples of power with kW and with kWh. */
+export function senecPower(grid: Grid): Grid {
+  const header = rowNamed(grid, 'Uhrzeit');
+  const cells = header.cells.map((cell) => String(cell).replace('[kWh]', '[kW]'));
+  return { ...grid, rows: grid.rows.map((row) => (row === header ? { ...row, cells } : row)) };
+}
+
+/** SMA's devices head a column with the device, the channel, its kind and its unit, in a row each. */
+export function smaColumns(grid: Grid): Grid {
+  const at = grid.rows.findIndex(({ cells }) =>
+    cells.some((cell) => /^(?:Analog|Counter)$/.test(String(cell))),
+  );
+  const [channels, , units] = grid.rows.slice(at - 1);
+  if (at < 1 || units === undefined) return grid;
+  const names = channels!.cells.map((channel, i) => `${channel} ${textAt(units, i)}`.trim());
+  return { ...grid, rows: [{ line: units.line, cells: names }, ...grid.rows.slice(at + 2)] };
+}
+
+/**
+ * Tables side by side with the same headings become one below the other. The lines above a table label its rows if
+ * they differ between the tables. Other grids are returned as they are.
+ */
+export function stackTables(grid: Grid): Grid {
+  const first = grid.rows
+    .slice(0, 40)
+    .findIndex(({ cells }) => cells.filter(isDated).length > 1 && cells.some(isNumeric));
+  const header = grid.rows[first - 1];
+  const width = header?.cells.findIndex((cell, i) => i > 1 && cell !== '' && cell === header.cells[0]) ?? -1;
+  if (header === undefined || width < 0 || !isDated(grid.rows[first]!.cells[width])) return grid;
+  const starts = header.cells.flatMap((_, i) => (i % width === 0 ? i : []));
+  const partOf = ({ cells }: Row, start: number) =>
+    Array.from({ length: width }, (_, i) => cells[start + i] ?? '');
+  const titles = grid.rows.slice(0, first - 1);
+  const isSame = (row: Row) => starts.every((start) => partOf(row, start).join() === partOf(row, 0).join());
+  const own = [...titles, header].filter((row) => !isSame(row) && row.cells.length > width);
+  const shared = partOf(header, 0).map((name, i) =>
+    starts.every((start) => textAt(header, start + i) === name) ? name : 'value',
+  );
+  const rows = starts.flatMap((start) => {
+    const words = own.flatMap((row) =>
+      partOf(row, start).filter((cell, i) => row !== header || cell !== shared[i]),
+    );
+    const label = words.join(' ').trim();
+    const meter = METER_NUMBER.exec(label)?.[0] ?? '';
+    return grid.rows
+      .slice(first)
+      .filter((row) => partOf(row, start).some((cell) => cell !== ''))
+      .map((row) => ({ line: row.line, cells: [...partOf(row, start), meter, label] }));
+  });
+  const common = titles.filter((row) => !own.includes(row));
+  return {
+    ...grid,
+    rows: [...common, { line: header.line, cells: [...shared, 'meter', 'register'] }, ...rows],
+  };
 }
 
 const LATE_MARCH = /\b03\D(?:2[5-9]|3[01])$|^(?:2[5-9]|3[01])\D03\b/;

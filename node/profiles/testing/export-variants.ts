@@ -59,12 +59,12 @@ export const EXPORT_VARIANTS: readonly (readonly [name: string, text: string, su
   ['units in the cells', table('time,value', ['400 Wh', '300 Wh']), { importWh: 700 }],
   [
     'a column per meter',
-    table('time,Müller & Söhne [kWh],=1+1 [kWh],Total [kWh]', ['1,2,3', '1,1,2']),
+    table('time,Müller & Söhne import [kWh],=1+1 import [kWh],Total import [kWh]', ['1,2,3', '1,1,2']),
     { importWh: 5000, meters: ids('Müller & Söhne', '=1+1') },
   ],
   [
     'first names that are also terms',
-    table('time,Max,Eva', ['1,2', '1,1']),
+    table('time,Max load,Eva load', ['1,2', '1,1']),
     { importWh: 5000, meters: ids('Max', 'Eva') },
   ],
   [

@@ -3,9 +3,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readPriceFile } from '../../../node/feeds/wholesale/load.ts';
+import { checkPlausibility } from '../../../node/profiles/plausibility.ts';
 import { ProfileReader } from '../../../node/profiles/reader.ts';
 import { intervalsOf } from '../../../node/profiles/series.ts';
 import { EXPORT_VARIANTS } from '../../../node/profiles/testing/export-variants.ts';
+import { NEM12, PORTALS, SDAT } from '../../../node/profiles/testing/portals.ts';
 import { readPvFile } from '../../../node/studies/forecast/pv-file.ts';
 import { workbook } from '../../../node/tables/testing/workbook.ts';
 import { WattmeshError } from '../../../node/util/errors.ts';
@@ -61,6 +63,9 @@ function checkPv(path: string): void {
 function checkProfile(file: string): void {
   const { meters } = new ProfileReader({ timeZone: 'Europe/Rome' }).meters({ file });
   const channels = meters.flatMap((meter) => Object.values(meter.channels));
+  const flowsOf = ({ channels: own }: (typeof meters)[number]) =>
+    Object.fromEntries(Object.entries(own).map(([channel, { series }]) => [channel, series]));
+  checkPlausibility(meters.map((meter) => ({ name: meter.id, flows: flowsOf(meter) })), 'Europe/Rome');
   promise(channels.length > 0, 'a file was read without any series');
   for (const { series } of channels) {
     let previousMs = Number.NEGATIVE_INFINITY;
@@ -120,7 +125,13 @@ export const tableTargets: readonly Target[] = [
       open(
         checkProfile,
         'PROFILE_FILE_INVALID',
-        EXPORT_VARIANTS.map(([, text]) => text),
+        [...EXPORT_VARIANTS, ...PORTALS].map(([, text]) => text),
       ),
+  },
+  {
+    ...SHARED,
+    name: 'table-national',
+    about: 'NEM12 and SDAT meter data: read or PROFILE_FILE_INVALID',
+    open: () => open(checkProfile, 'PROFILE_FILE_INVALID', [NEM12, SDAT]),
   },
 ];

@@ -7,7 +7,7 @@ import { fieldLines } from '../../../reports/terminal/table.ts';
 import { nodeLocale } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
-import { withProfileReadOptions } from '../../profile-options.ts';
+import { DIRECTION_OPTION, withProfileReadOptions } from '../../profile-options.ts';
 
 function initCommand(y: Argv): Argv {
   return y.command(
@@ -21,6 +21,12 @@ function initCommand(y: Argv): Argv {
             type: 'string',
             demandOption: true,
             describe: 'IANA zone, such as Europe/Rome',
+          })
+          .option('direction', DIRECTION_OPTION)
+          .option('choose', {
+            type: 'string',
+            describe:
+              "An option for some files, saved in the community file: 'mill-*.csv:stamp=end'; repeatable",
           })
           .option('currency', { type: 'string', default: 'EUR', describe: 'ISO 4217 code' })
           .option('out', { type: 'string', default: 'community.json5', describe: 'File to write' })

@@ -1,19 +1,31 @@
 /** The text of a new community file. */
-import type { FoundMeter } from '../../../profiles/folder.ts';
+import type { FileChoice } from '../../../profiles/choices.ts';
+import type { FoundMeter, LeftOutFile } from '../../../profiles/folder.ts';
 import { gapsOf, periodOf, periodText, totalWh } from '../../../profiles/series.ts';
 import { kwhText } from '../../../reports/format.ts';
+
+export interface DraftMember extends Pick<FoundMeter, 'name' | 'layout' | 'flows'> {
+  /** Meter numbers that no other member has. */
+  readonly ids: readonly string[];
+}
 
 interface Draft {
   readonly name: string;
   readonly timeZone: string;
   readonly currency: string;
   readonly stepMinutes: number;
-  readonly meters: readonly FoundMeter[];
+  readonly members: readonly DraftMember[];
+  readonly choices: readonly FileChoice[];
+  readonly leftOut: readonly LeftOutFile[];
   /** The path of an export as the community file must give it. */
   pathOf(file: string): string;
 }
 
 const literal = (value: unknown): string => JSON.stringify(value);
+const keysText = (options: object): string[] =>
+  Object.entries(options).map(([key, value]) => `${key}: ${literal(value)}`);
+/** JSON5 also ends a comment at U+2028 and U+2029. */
+const oneLine = (text: string): string => text.replace(/\s+/g, ' ');
 
 export function flowText({ channel, series, needsKwp }: FoundMeter['flows'][number]): string {
   const gaps = gapsOf(series).length + series.interpolated.length;
@@ -21,15 +33,15 @@ export function flowText({ channel, series, needsKwp }: FoundMeter['flows'][numb
   return `${channel} ${kwhText(totalWh(series))} kWh${needsKwp ? '/kWp' : ''}${gapsText}`;
 }
 
-function memberText({ name, id, layout, flows }: FoundMeter, pathOf: Draft['pathOf']): string {
+function memberText({ name, ids, layout, flows }: DraftMember, pathOf: Draft['pathOf']): string {
   const flowLines = flows.flatMap((flow) => {
     const { file, ...options } = flow.source;
     const files =
       typeof file === 'string'
         ? literal(pathOf(file))
         : `[\n${file.map((part) => `        ${literal(pathOf(part))},\n`).join('')}      ]`;
-    const rest = Object.entries(options)
-      .map(([key, value]) => `, ${key}: ${literal(value)}`)
+    const rest = keysText(options)
+      .map((text) => `, ${text}`)
       .join('');
     return [
       `// ${flowText(flow)}, ${periodText(periodOf(flow.series))}`,
@@ -39,8 +51,24 @@ function memberText({ name, id, layout, flows }: FoundMeter, pathOf: Draft['path
   });
   if (flows.every(({ channel }) => channel === 'pv'))
     flowLines.push('load: null, // A plant without consumption.');
-  const lines = [`name: ${literal(name)}, // ${layout}${id === '' ? '' : `, meter ${id}`}`, ...flowLines];
+  const meterLines = ids.length === 0 ? [] : [`meter: ${literal(ids.length === 1 ? ids[0] : ids)},`];
+  const lines = [`name: ${literal(name)}, // ${layout}`, ...meterLines, ...flowLines];
   return `    {\n${lines.map((line) => `      ${line}\n`).join('')}    },`;
+}
+
+function filesText({ choices, leftOut }: Draft): string {
+  const lines = [
+    ...leftOut.map(({ message }) => `// LEFT OUT: ${oneLine(message)}`),
+    ...(choices.length === 0
+      ? []
+      : [
+          '// How to read these files, and later downloads whose names match.',
+          'fileChoices: [',
+          ...choices.map((choice) => `  { ${keysText(choice).join(', ')} },`),
+          '],',
+        ]),
+  ];
+  return lines.map((line) => `  ${line}\n`).join('');
 }
 
 export const communityText = (
@@ -59,9 +87,11 @@ export const communityText = (
   tariff: { buyPerKwh: 0.3, feedInPerKwh: 0.08 },
   // No rewards or penalties.
   policy: "none",
-  // One member per meter. To try a battery, add to a member: battery: { kwh: 10, kw: 5 },
+  // For invoices: members keep their suppliers. Use "community" if the community buys and bills all their energy.
+  billing: { model: "own-suppliers" },
+${filesText(draft)}  // One member per meter. To try a battery, add to a member: battery: { kwh: 10, kw: 5 },
   members: [
-${draft.meters.map((meter) => memberText(meter, draft.pathOf)).join('\n')}
+${draft.members.map((member) => memberText(member, draft.pathOf)).join('\n')}
   ],
 }
 `;

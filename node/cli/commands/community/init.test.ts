@@ -5,6 +5,8 @@ import { fileURLToPath } from 'node:url';
 import JSON5 from 'json5';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { loadCommunity } from '../../../community/file/load.ts';
+import { readMeasurements } from '../../../community/file/measurements.ts';
+import { readCommunityFile } from '../../../community/file/read.ts';
 import { table } from '../../../profiles/testing/export-variants.ts';
 import { initCommunity } from './init.ts';
 
@@ -69,7 +71,7 @@ describe('wattmesh community init', () => {
       'README.txt': 'Our meters',
     });
     expect(members).toEqual([
-      { name: 'a', import: { file: ['a.csv', 'b.csv'] } },
+      { name: 'a', meter: 'IT1', import: { file: ['a.csv', 'b.csv'] } },
       { name: 'mill', import: { file: ['mill_01.csv', 'mill_02.csv'] } },
       {
         name: 'shop',
@@ -105,6 +107,34 @@ describe('wattmesh community init', () => {
     ]);
   });
 
+  it('leaves out an ambiguous file, names the choice, and saves it for later downloads', () => {
+    const cut = (date: number) => table('time,kWh', ['', '', 1, 2, 3], 60, date).replace(/\n.*,$/gm, '');
+    const files = { 'a.csv': day(15, 1), 'mill-2025-01-15.csv': cut(15) };
+    expect(init(files).map(({ name }) => name)).toEqual(['a']);
+    const [{ remedy }] = JSON.parse(vi.mocked(process.stdout.write).mock.calls.at(-1)[0]).leftOut;
+    const choose = /--choose '(.*)\.\.\.'/.exec(remedy)[1];
+    expect(choose).toBe('mill-*.csv:stamp=');
+    expect(init({}, { force: true, choose: `${choose}end` })).toHaveLength(2);
+    expect(init({ 'mill-2025-01-16.csv': cut(16) }, { force: true })).toHaveLength(2);
+    const { series } = readMeasurements(readCommunityFile(out), () => {})[1];
+    expect([series.startMs[0], series.startMs[3]]).toEqual([Date.UTC(2025, 0, 15), Date.UTC(2025, 0, 16)]);
+  });
+
+  it('joins the metering points of a pair of files', () => {
+    const files = { 'mill-import.csv': day(15, 'A,1', 'POD,Import kWh'), 'mill-export.csv': day(15, 'B,2', 'POD,Export kWh') };
+    expect(init(files)).toMatchObject([{ meter: ['B', 'A'], import: {}, export: {} }]);
+  });
+
+  it('turns one file of each kind into one member per meter', () => {
+    const from = fileURLToPath(new URL('../../../profiles/testing/fixtures', import.meta.url));
+    initCommunity({ from, out, timeZone: 'Europe/Rome', currency: 'EUR', force: false, json: true });
+    const { members, leftOut } = JSON.parse(vi.mocked(process.stdout.write).mock.calls.at(-1)[0]);
+    expect(leftOut.map(({ file }) => file)).toEqual(['fluvius-gas.csv', 'register-year-mistyped.csv']);
+    // 33 files can be read, and the EDA report holds two meters.
+    expect(members).toHaveLength(34);
+    expect(readCommunityFile(out).file.members).toHaveLength(34);
+  });
+
   it('gives a PV plant no synthetic load', () => {
     expect(init({ 'roof.csv': day(15, 1, 'PV kWh') })).toEqual([
       { name: 'roof', load: null, pv: { file: 'roof.csv' } },
@@ -116,6 +146,8 @@ describe('wattmesh community init', () => {
     [{ 'a.csv': day(15, 1) }, { timeZone: 'Europe/Turin' }, /not a time zone/],
     [{ 'a.csv': day(15, 1), 'b.csv': day(20, 1) }, {}, /do not overlap.*a\.csv.*b\.csv/],
     [{ 'a.csv': table('time,kWh', [1, 'x']) }, {}, /a\.csv, line 3/],
+    [{ 'a.csv': day(15, 1) }, { choose: 'b.csv:stamp=end' }, /no meter export matches/],
+    [{ 'a.csv': day(15, 1) }, { choose: 'a.csv:stamp=late' }, /start/],
     [{}, {}, /holds no meter exports/],
   ])('leaves an existing file untouched after fault %#', (files, options, message) => {
     writeFileSync(out, 'mine');

@@ -2,22 +2,27 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { writeFileAtomic } from '../../../files/atomic-write.ts';
-import { type FoundMeter, findFolderMeters } from '../../../profiles/folder.ts';
+import { type FileChoice, patternFor } from '../../../profiles/choices.ts';
+import { columnLines, stampText } from '../../../profiles/column-uses.ts';
+import { findFolderMeters, type ReadFile } from '../../../profiles/folder.ts';
+import { checkPlausibility, findingText } from '../../../profiles/plausibility.ts';
 import { ProfileReader } from '../../../profiles/reader.ts';
-import { commonPeriod, FILL_RULE, resample } from '../../../profiles/resample.ts';
-import { isoTime, periodOf, periodText, resolutionsOf } from '../../../profiles/series.ts';
+import { isoTime, periodText } from '../../../profiles/series.ts';
 import { fieldLines } from '../../../reports/terminal/table.ts';
+import { listOf } from '../../../tables/table.ts';
 import { currencySchema, timeZoneSchema } from '../../../tariffs/schema.ts';
-import { WattmeshError } from '../../../util/errors.ts';
-import { DAY_MS, MINUTE_MS } from '../../../util/time.ts';
+import { getOrInsert } from '../../../util/maps.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import { printNote, printResult } from '../../output.ts';
 import { type ProfileReadOptions, profileFlag, profileReadOptions } from '../../profile-options.ts';
+import { checkChoicesMatch, mergeChoices, parseChoices, savedChoices } from './init-choices.ts';
+import { membersOf, planSteps } from './init-plan.ts';
 import { communityText, flowText } from './init-template.ts';
 
 interface InitArguments extends ProfileReadOptions {
   readonly from: string;
   readonly timeZone: string;
+  readonly choose?: string | string[] | undefined;
   readonly currency: string;
   readonly out: string;
   readonly force: boolean;
@@ -41,90 +46,91 @@ function checkArguments({ timeZone, currency, out, force }: InitArguments): void
   }
 }
 
-function readFolder(args: InitArguments) {
-  const optionName = (key: string) => `${profileFlag(key)} (for all files)`;
-  const reader = new ProfileReader({ timeZone: args.timeZone, folder: args.from, optionName });
-  try {
-    return findFolderMeters(args.from, reader, profileReadOptions(args));
-  } catch (error) {
-    if (!(error instanceof WattmeshError) || error.code !== 'PROFILE_FILE_INVALID') throw error;
-    const { code, message, remedy, details } = error;
-    throw new WattmeshError({
-      code,
-      message,
-      details,
-      remedy: `${remedy}; or move the file out of the folder`,
-    });
-  }
-}
-
-/** The step is the coarsest resolution, since finer steps would only spread that meter's readings. */
-function planSteps(meters: readonly FoundMeter[]) {
-  const flows = meters.flatMap(({ name, flows: own }) =>
-    own.map((flow) => ({ ...flow, name: `${flow.channel} of "${name}" (${[flow.source.file].flat()[0]})` })),
-  );
-  const coarsestMs = Math.max(...flows.map(({ series }) => resolutionsOf(series)[0]!.lengthMs));
-  const stepMinutes = [15, 30].find((minutes) => minutes * MINUTE_MS >= coarsestMs) ?? 60;
-  const grid = commonPeriod(flows, stepMinutes * MINUTE_MS);
-  const period = { startMs: grid.startMs, endMs: grid.startMs + grid.steps * grid.stepMs };
-  const filled = flows.flatMap(({ name, series }) => {
-    const { filledSteps } = resample(series, grid);
-    return filledSteps === 0 ? [] : [`${name}: ${filledSteps} of ${grid.steps} steps will be estimated`];
-  });
-  const isCut = flows
-    .map(({ series }) => periodOf(series))
-    .some(({ startMs, endMs }) => endMs - startMs >= grid.steps * grid.stepMs + DAY_MS);
-  const notices = [
-    ...(isCut
-      ? ['the meters cover different periods, listed in the community file; a study uses their overlap']
-      : []),
-    ...flows
-      .filter(({ needsKwp }) => needsKwp)
-      .map(({ name }) => `${name} is per kWp: replace the placeholder of 1 kWp`),
-    ...(flows.some(({ channel }) => channel === 'export' || channel === 'pv')
-      ? []
-      : ['no meter has export or PV, so there is no energy to share']),
-    ...(filled.length > 0 ? [...filled, FILL_RULE] : []),
-  ];
-  return { stepMinutes, period, notices };
+function readFolder(args: InitArguments, choices: readonly FileChoice[]) {
+  const optionName = (key: string, path: string) =>
+    `--choose ${shellWord(`${patternFor(relative(args.from, path))}:${profileFlag(key).slice(2)}=...`)}`;
+  const reader = new ProfileReader({ timeZone: args.timeZone, isCommunityZone: true, folder: args.from, choices, optionName });
+  return findFolderMeters(args.from, reader, profileReadOptions(args));
 }
 
 const shellWord = (text: string): string =>
   /^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 
+/** How each file was read. Files that were read alike share an entry. */
+function readingLines(files: readonly ReadFile[]): string[] {
+  const alike = new Map<string, string[]>();
+  for (const { file, stamp, columns } of files) {
+    const lines = [
+      `timestamps: ${stampText(stamp)}`,
+      ...columnLines(columns.filter(({ hasReadings }) => hasReadings)),
+    ];
+    getOrInsert(alike, lines.map((line) => `  ${line}`).join('\n'), () => []).push(file);
+  }
+  return [...alike].flatMap(([text, names]) => [listOf(names), ...text.split('\n')]);
+}
+
+function printNotices(readNotices: readonly string[], planNotices: readonly string[]): void {
+  // The lists of columns and files have these already.
+  const own = readNotices.filter((notice) => !/^left out: |: not used: |" is read as (?:import|export): /.test(notice));
+  const more = own.length - MAX_NOTICES_SHOWN;
+  const shown = [
+    ...own.slice(0, MAX_NOTICES_SHOWN),
+    ...(more > 0 ? [`${more} more; --json lists all`] : []),
+    ...planNotices,
+  ];
+  for (const notice of shown) printNote(`notice: ${notice}`);
+}
+
 /** Reads every export before it writes. Throws USAGE, PROFILE_FILE_MISSING, PROFILE_FILE_INVALID. */
 export function initCommunity(args: InitArguments): void {
   checkArguments(args);
   const { from, out, timeZone, currency } = args;
-  const { meters, notices: readNotices } = readFolder(args);
-  const { stepMinutes, period, notices: stepNotices } = planSteps(meters);
+  const given = parseChoices([args.choose ?? []].flat());
+  const choices = mergeChoices([...savedChoices(out), ...given]);
+  const { meters, files, leftOut, notices: readNotices } = readFolder(args, choices);
+  checkChoicesMatch(
+    given,
+    [...files, ...leftOut].map(({ file }) => join(from, file)),
+  );
+  const members = membersOf(meters);
+  const { stepMinutes, period, notices: planNotices } = planSteps(members);
+  const findings = checkPlausibility(
+    members.map(({ name, flows }) => ({
+      name,
+      flows: Object.fromEntries(flows.map(({ channel, series }) => [channel, series])),
+    })),
+    timeZone,
+  );
   const pathOf = (file: string) => relative(dirname(out), join(from, file)).replaceAll(sep, '/');
   const name = basename(resolve(from)).slice(0, 60) || 'community';
   mkdirSync(dirname(out), { recursive: true });
-  writeFileAtomic(out, communityText({ name, timeZone, currency, stepMinutes, meters, pathOf }), {
-    exclusive: !args.force,
-  });
-  if (!args.json) {
-    const more = readNotices.length - MAX_NOTICES_SHOWN;
-    const shown = [
-      ...readNotices.slice(0, MAX_NOTICES_SHOWN),
-      ...(more > 0 ? [`${more} more; --json lists all`] : []),
-      ...stepNotices,
-    ];
-    for (const notice of shown) printNote(`notice: ${notice}`);
-  }
+  const draft = { name, timeZone, currency, stepMinutes, members, choices, leftOut, pathOf };
+  writeFileAtomic(out, communityText(draft), { exclusive: !args.force });
+  if (!args.json) printNotices(readNotices, planNotices);
   const result = {
     file: resolve(out),
-    members: meters.map((meter) => ({ name: meter.name, meter: meter.id, layout: meter.layout })),
+    members: members.map((member) => ({ name: member.name, meter: member.id, layout: member.layout })),
     stepMinutes,
-    firstStart: isoTime(period.startMs),
-    lastEnd: isoTime(period.endMs),
-    notices: [...readNotices, ...stepNotices],
+    firstStart: period ? isoTime(period.startMs) : null,
+    lastEnd: period ? isoTime(period.endMs) : null,
+    files,
+    leftOut,
+    findings,
+    notices: [...readNotices, ...planNotices],
   };
+  const count = (n: number, noun: string) => `${n} ${noun}${n === 1 ? '' : 's'}`;
   printResult(args.json, result, () => [
-    ...fieldLines(meters.map((meter) => [meter.name, meter.flows.map(flowText).join(', ')] as const)),
+    ...readingLines(files),
     '',
-    `Wrote ${out}: ${meters.length} ${meters.length === 1 ? 'member' : 'members'}, ${periodText(period)}, ${stepMinutes}-minute steps.`,
+    ...fieldLines(members.map((member) => [member.name, member.flows.map(flowText).join(', ')] as const)),
+    '',
+    ...findings.map((finding) => `Warning: ${findingText(finding)}`),
+    ...leftOut.flatMap(({ message, remedy }) => [`Left out: ${message}`, `  To use it: ${remedy}`]),
+    ...(findings.length + leftOut.length > 0 ? [''] : []),
+    `Wrote ${out}: ${count(members.length, 'member')}, ${period ? periodText(period) : 'no common period'}, ${stepMinutes}-minute steps.`,
+    ...(leftOut.length > 0
+      ? [`${count(leftOut.length, 'file')} left out. To try again, repeat the command with --force.`]
+      : []),
     'Its tariff is a placeholder. Enter your prices, then run:',
     `  wattmesh simulate run --community ${shellWord(out)} --market-only --out results`,
   ]);

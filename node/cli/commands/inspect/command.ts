@@ -2,7 +2,7 @@
 import type { Argv } from 'yargs';
 import { PAYLOAD_MAPS } from '../../../metering/mqtt/devices.ts';
 import { priceReadOptions, withPriceReadOptions } from '../../price-options.ts';
-import { profileReadOptions, withProfileReadOptions } from '../../profile-options.ts';
+import { DIRECTION_OPTION, profileReadOptions, withProfileReadOptions } from '../../profile-options.ts';
 
 function pricesCommand(y: Argv): Argv {
   return y.command(
@@ -24,21 +24,19 @@ function pricesCommand(y: Argv): Argv {
 function profileCommand(y: Argv): Argv {
   return y.command(
     'profile <file>',
-    'Show the layout, meters, energy and gaps of a meter export',
+    'Show how a meter export is read: its columns, meters, energy and gaps',
     (options) =>
       withProfileReadOptions(options)
         .positional('file', { type: 'string', demandOption: true, describe: 'CSV, workbook or XML file' })
         .option('time-zone', { type: 'string', describe: 'IANA zone of timestamps without an offset' })
         .option('meter', { type: 'string', describe: 'Meter to read (default: all)' })
+        .option('direction', DIRECTION_OPTION)
+        .option('community', { type: 'string', describe: 'Community file whose time zone and choices apply' })
         .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
         .example('$0 inspect profile meter.csv --time-zone Europe/Rome', 'Check a download before a study'),
     async (args) => {
       const { inspectProfile } = await import('./profile.ts');
-      inspectProfile(
-        { file: args.file, meter: args.meter, ...profileReadOptions(args) },
-        args.timeZone,
-        args.json,
-      );
+      await inspectProfile({ file: args.file, meter: args.meter, ...profileReadOptions(args) }, args);
     },
   );
 }

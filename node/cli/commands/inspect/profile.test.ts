@@ -18,7 +18,20 @@ async function inspect(...args: string[]): Promise<string> {
 describe('wattmesh inspect profile', () => {
   it.each(Object.entries(expected))('gives the expected result for %s', async (name, result) => {
     const path = fileURLToPath(new URL(`../../../profiles/testing/fixtures/${name}`, import.meta.url));
-    expect(JSON.parse(await inspect(path, '--time-zone', result.timeZone, '--json'))).toMatchObject(result);
+    const read = inspect(path, '--time-zone', result.timeZone, '--json');
+    if ('refuse' in result) return expect(read).rejects.toThrow(new RegExp(`: .*${result.refuse}`));
+    const summary = JSON.parse(await read);
+    expect({ ...summary, timeZone: result.timeZone, meterCount: summary.meters.length }).toMatchObject(result);
+  });
+
+  it('shows how each column was read, and adds columns that are chosen', async () => {
+    const file = fileWith(table('time,A kWh,B kWh,C kWh,Temp °C', ['1,2,4,9', '1,2,4,9']));
+    const text = await inspect(file, '--time-zone', 'UTC', '--import-column', 'A kWh', '--import-column', 'B kWh');
+    expect(text).toMatch(/import +6.000 kWh/);
+    expect(text).toContain('"A kWh", "B kWh": import in kWh per interval (it was chosen)');
+    expect(text).toContain('"C kWh": left out (other columns were chosen)');
+    expect(text).toContain('"Temp °C": left out (its name says that it is weather)');
+    expect(text).toContain('importColumn: ["A kWh","B kWh"]');
   });
 
   it('refuses a repeated option', async () => {

@@ -1,4 +1,8 @@
 /** `wattmesh inspect profile`: what a study reads from a meter export. */
+import { basename } from 'node:path';
+import { patternFor } from '../../../profiles/choices.ts';
+import { columnLines, stampText } from '../../../profiles/column-uses.ts';
+import { checkPlausibility, findingText } from '../../../profiles/plausibility.ts';
 import { ProfileReader } from '../../../profiles/reader.ts';
 import { FILL_RULE } from '../../../profiles/resample.ts';
 import type { ProfileSource } from '../../../profiles/source.ts';
@@ -31,6 +35,12 @@ function summaryFields(summary: ReturnType<typeof summarizeMeters>): Field[] {
         `${meter} ${channel}: ${kwhText(wh)} kWh${isPerKwp(unit) ? '/kWp' : ''} from ${listOf(columns)} in ${unit}`.trim(),
       ],
     ),
+    ...summary.allocations.map(
+      ({ meter, flow, wh, count }, i): Field => [
+        i === 0 ? 'allocation' : '',
+        `${meter} ${flow}: ${kwhText(wh)} kWh in ${count} intervals`.trim(),
+      ],
+    ),
     ['gaps', gaps.length === 0 ? 'none' : `${gaps.length}${more}`],
     ...gaps
       .slice(0, MAX_GAPS_SHOWN)
@@ -43,23 +53,59 @@ function summaryFields(summary: ReturnType<typeof summarizeMeters>): Field[] {
   ];
 }
 
-/** Throws PROFILE_FILE_MISSING, PROFILE_FILE_INVALID. */
-export function inspectProfile(source: ProfileSource, givenZone: string | undefined, json: boolean): void {
-  const profile = new ProfileReader({ timeZone: givenZone, optionName: profileFlag }).meters(source);
-  const { layout, format, meters, notices } = profile;
+interface InspectOptions {
+  readonly timeZone?: string | undefined;
+  readonly community?: string | undefined;
+  readonly json: boolean;
+}
+
+/** The options of this run as an entry of a community file's `fileChoices`. */
+function savedChoice({ file, ...options }: ProfileSource): Field[] {
+  const given = Object.entries(options).filter(([, value]) => value !== undefined);
+  const entries = [['files', patternFor(basename(String(file)))], ...given].map(
+    ([key, value]) => `${key}: ${JSON.stringify(value)}`,
+  );
+  return given.length === 0
+    ? []
+    : [['to keep', `add to the community file: fileChoices: [{ ${entries.join(', ')} }]`]];
+}
+
+/** Throws CONFIG_INVALID, PROFILE_FILE_MISSING, PROFILE_FILE_INVALID. */
+export async function inspectProfile(source: ProfileSource, options: InspectOptions): Promise<void> {
+  const community =
+    options.community === undefined
+      ? undefined
+      : (await import('../../../community/file/read.ts')).readCommunityFile(options.community).file;
+  const givenZone = options.timeZone ?? community?.timeZone;
+  const reader = new ProfileReader({
+    timeZone: givenZone, isCommunityZone: options.timeZone === undefined,
+    choices: community?.fileChoices,
+    optionName: profileFlag,
+  });
+  const profile = reader.meters(source);
+  const { layout, format, meters, stamp, columns, notices } = profile;
   const summary = summarizeMeters(meters);
   if (meters.some(({ channels }) => channels.import?.isDirected === false)) {
-    notices.push('The file names no direction and is read as import.');
+    notices.push('The file names no direction and is read as import; --direction changes that.');
   }
   if (summary.gaps.some(({ isTotalKnown }) => !isTotalKnown))
     notices.push(`The totals exclude the gaps. ${FILL_RULE}`);
+  const members = meters.map(({ id, channels }) => ({
+    name: id || basename(String(source.file)),
+    flows: Object.fromEntries(Object.entries(channels).map(([channel, { series }]) => [channel, series])),
+  }));
+  const findings = checkPlausibility(members, profile.localZone);
   const timeZone = profile.timeZone ?? givenZone ?? null;
-  printResult(json, { layout, format, timeZone, ...summary, notices }, () =>
+  printResult(options.json, { layout, format, timeZone, ...summary, stamp, columns, findings, notices }, () =>
     fieldLines([
       ['layout', `${layout} (${format})`],
       ['time zone', profile.timeZone ?? 'UTC offset of each timestamp'],
+      ['timestamps', stampText(stamp)],
       ...summaryFields(summary),
+      ...columnLines(columns).map((line, i): Field => [i === 0 ? 'columns' : '', line]),
       ...notices.map((notice): Field => ['notice', notice]),
+      ...findings.map((finding): Field => ['warning', findingText(finding)]),
+      ...savedChoice(source),
     ]),
   );
 }

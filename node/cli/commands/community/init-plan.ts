@@ -1,0 +1,85 @@
+/** The members, step and period of a new community file. */
+import type { FoundMeter } from '../../../profiles/folder.ts';
+import { commonPeriod, countFilledSteps, FILL_RULE } from '../../../profiles/resample.ts';
+import { type Period, periodOf, periodText, resolutionsOf } from '../../../profiles/series.ts';
+import { listOf } from '../../../tables/table.ts';
+import { DAY_MS, MINUTE_MS } from '../../../util/time.ts';
+import type { DraftMember } from './init-template.ts';
+
+/** A member per meter, except that metering points for import and export are joined if their files are named as a pair. */
+export function membersOf(meters: readonly FoundMeter[]): (FoundMeter & DraftMember)[] {
+  const channelsOf = (some: readonly FoundMeter[]) =>
+    some.map(({ flows }) => flows.map(({ channel }) => channel).join('+'));
+  const isOwn = (id: string) => id !== '' && meters.filter((meter) => meter.id === id).length === 1;
+  return meters.flatMap((meter) => {
+    const alike = meters.filter(({ fileKey }) => fileKey === meter.fileKey);
+    // A name that is only a direction, such as "export.csv", pairs nothing.
+    const isPair = /\/[^/]+$/.test(meter.fileKey) && channelsOf(alike).sort().join() === 'export,import';
+    const own = isPair ? alike : [meter];
+    if (own[0] !== meter) return [];
+    return { ...meter, flows: own.flatMap(({ flows }) => flows), ids: own.map(({ id }) => id).filter(isOwn) };
+  });
+}
+
+function spanOf({ flows }: DraftMember): Period {
+  const periods = flows.map(({ series }) => periodOf(series));
+  return {
+    startMs: Math.max(...periods.map(({ startMs }) => startMs)),
+    endMs: Math.min(...periods.map(({ endMs }) => endMs)),
+  };
+}
+
+/** The largest group of members that have a whole step in common. */
+function largestOverlap(members: readonly DraftMember[], stepMs: number): readonly DraftMember[] {
+  const spans = members.map(spanOf);
+  return spans
+    .map((at) =>
+      members.filter((_, i) => spans[i]!.startMs <= at.startMs && at.startMs + stepMs <= spans[i]!.endMs),
+    )
+    .reduce((best, group) => (group.length > best.length ? group : best));
+}
+
+const flowsOf = (members: readonly DraftMember[]) =>
+  members.flatMap(({ name, flows }) =>
+    flows.map((flow) => ({
+      ...flow,
+      name: `${flow.channel} of "${name}" (${[flow.source.file].flat()[0]})`,
+    })),
+  );
+
+/**
+ * The step is the coarsest resolution, since finer steps would only spread that meter's readings. The period is null
+ * if only some members overlap. Throws PROFILE_FILE_INVALID if no two do.
+ */
+export function planSteps(members: readonly DraftMember[]) {
+  const flows = flowsOf(members);
+  const coarsestMs = Math.max(...flows.map(({ series }) => resolutionsOf(series)[0]!.lengthMs));
+  const stepMinutes = [15, 30].find((minutes) => minutes * MINUTE_MS >= coarsestMs) ?? 60;
+  const overlapping = largestOverlap(members, stepMinutes * MINUTE_MS);
+  const apart = overlapping.length < 2 ? [] : members.filter((member) => !overlapping.includes(member));
+  const shared = apart.length > 0 ? flowsOf(overlapping) : flows;
+  const grid = commonPeriod(shared, stepMinutes * MINUTE_MS);
+  const period = { startMs: grid.startMs, endMs: grid.startMs + grid.steps * grid.stepMs };
+  const filled = shared.flatMap(({ name, series }) => {
+    const filledSteps = countFilledSteps(series, grid);
+    return filledSteps === 0 ? [] : [`${name}: ${filledSteps} of ${grid.steps} steps will be estimated`];
+  });
+  const isCut = flows
+    .map(({ series }) => periodOf(series))
+    .some(({ startMs, endMs }) => endMs - startMs >= grid.steps * grid.stepMs + DAY_MS);
+  const periodNotice =
+    apart.length > 0
+      ? `a study needs a period that all members cover: ${overlapping.length} share ${periodText(period)}; download it for ${listOf(apart.map(({ name }) => name))} too, or remove them`
+      : 'the meters cover different periods, listed in the community file; a study uses their overlap';
+  const notices = [
+    ...(isCut || apart.length > 0 ? [periodNotice] : []),
+    ...flows
+      .filter(({ needsKwp }) => needsKwp)
+      .map(({ name }) => `${name} is per kWp: replace the placeholder of 1 kWp`),
+    ...(flows.some(({ channel }) => channel === 'export' || channel === 'pv')
+      ? []
+      : ['no meter has export or PV, so there is no energy to share']),
+    ...(filled.length > 0 ? [...filled, FILL_RULE] : []),
+  ];
+  return { stepMinutes, period: apart.length > 0 ? null : period, notices };
+}

@@ -1,0 +1,116 @@
+/** Picks, among the columns of one meter, those that add up to each channel. */
+import { ChoiceError } from './choices.ts';
+import { type Inquiry, isDraw, keep, namesOf, withDirections } from './directions.ts';
+import type { Column } from './file.ts';
+import { namesPart, namesSubflow, namesTariff, type Role } from './headings.ts';
+import { countOf, formOf, isSumOf, isZero, takeTurns } from './relations.ts';
+import type { Channel } from './series.ts';
+
+/** The columns that add up to each channel; none if the meter lacks it. */
+export type ChannelColumns = Record<Channel, readonly Column[]>;
+
+export const CHOSEN = 'it was chosen';
+
+/** Whether columns of one direction are tariffs, phases or routes of one meter. */
+export function areParts({ file }: Inquiry, columns: readonly Column[]): boolean {
+  const allNamed = columns.every(({ name }) => namesPart(name));
+  if (allNamed && new Set(columns.map(({ owner }) => owner)).size === 1) return true;
+  // A column of zeros takes turns with anything.
+  const active = columns.filter((column) => !isZero(column));
+  if (active.length < 2) return columns.every(({ name }) => namesTariff(name));
+  return takeTurns(file, active);
+}
+
+/** Keeps the columns that have a quality, if some do and others do not. */
+function prefer(
+  inquiry: Inquiry,
+  columns: readonly Column[],
+  quality: string,
+  has: (column: Column) => boolean,
+) {
+  const best = columns.find(has);
+  return best === undefined
+    ? columns
+    : keep(inquiry, columns, (column) => !has(column) && `"${best.name}" ${quality}`);
+}
+
+/** Of several columns for one channel: the parts to add, or the best one. Undefined if nothing decides. */
+function summands(inquiry: Inquiry, all: readonly Column[]): readonly Column[] | undefined {
+  const { file } = inquiry;
+  if (file.layout.summed || all.length < 2 || all.every(({ reason }) => reason === CHOSEN)) return all;
+  const most = Math.max(...all.map(countOf));
+  const isPart = ({ name }: Column) => namesPart(name);
+  const preferences: [string, (column: Column) => boolean][] = [
+    [
+      'has more readings',
+      (column) => isPart(column) || file.layout.states === true || 4 * countOf(column) > most,
+    ],
+    ['has the same flow as energy', (column) => formOf(file, column) !== 'power'],
+    ['has the same flow per interval', (column) => formOf(file, column) !== 'register'],
+  ];
+  const columns = preferences.reduce((left, [quality, has]) => prefer(inquiry, left, quality, has), all);
+  if (columns.length === 1) return columns;
+  const active = columns.filter((column) => !isZero(column));
+  const total =
+    active.length > 1
+      ? active.find((one) =>
+          isSumOf(
+            file,
+            one,
+            active.filter((other) => other !== one),
+          ),
+        )
+      : undefined;
+  if (total !== undefined && !active.every(({ name }) => namesPart(name) && !namesTariff(name)))
+    return prefer(inquiry, columns, 'includes it', (column) => column === total);
+  if (columns.every(isPart) && areParts(inquiry, columns)) return columns;
+  if (active.length === columns.length && takeTurns(file, columns)) return columns;
+  const wholes = prefer(
+    inquiry,
+    columns,
+    'is the whole',
+    (column) => !isPart(column) && (!isZero(column) || !active.some(isPart)),
+  );
+  const plain = prefer(inquiry, wholes, 'is the whole', ({ owner }) => owner === '');
+  if (plain.length === 1 || active.length === 0) return plain.slice(0, 1);
+  const parts = prefer(
+    inquiry,
+    plain,
+    'has energy, and this is zero throughout',
+    (column) => !isZero(column),
+  );
+  return parts.length === 1 || areParts(inquiry, parts) ? parts : undefined;
+}
+
+/** The channels of one meter. Throws ChoiceError. */
+export function channelsOf(inquiry: Inquiry, all: readonly Column[]): ChannelColumns {
+  const isWhole = (column: Column) => !namesSubflow(column.name) || column.reason === CHOSEN;
+  const hasWhole = all.some((column) => isDraw(column) && isWhole(column));
+  const columns = withDirections(
+    inquiry,
+    keep(inquiry, all, (column) => hasWhole && !isWhole(column) && 'it is a part of the consumption'),
+  );
+  const has = (role: Role) => columns.some((column) => column.role === role);
+  const first = (channel: Channel, ...roles: Role[]): readonly Column[] => {
+    const rivals = columns.filter(({ role }) => role === roles.find(has));
+    const picked = summands(inquiry, rivals);
+    if (picked !== undefined) return picked;
+    const isSpare = (channel === 'load' || channel === 'pv') && has('import') && has('export');
+    if (inquiry.wanted === undefined ? isSpare : inquiry.wanted !== channel && columns.length > rivals.length)
+      return keep(inquiry, rivals, () => `several columns could hold the ${channel}`);
+    throw new ChoiceError(
+      inquiry.file.headerLine,
+      `several columns could hold the ${channel}: ${namesOf(rivals)}`,
+      (nameOf) => `choose one, or several to be added, with ${nameOf(`${channel}Column`)}`,
+    );
+  };
+  const consumptionIsLoad = has('import') || (has('pv') && !has('export'));
+  const load = consumptionIsLoad ? first('load', 'load', 'consumption') : first('load', 'load');
+  const imports =
+    load.length > 0
+      ? first('import', 'import')
+      : first('import', 'import', 'consumption', 'unnamed', 'other');
+  const pv = first('pv', 'pv');
+  const exports = has('export') ? first('export', 'export') : imports.filter(({ isSigned }) => isSigned);
+  return { import: imports, export: exports, load, pv };
+}

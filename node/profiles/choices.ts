@@ -1,0 +1,63 @@
+/** The user's answers to what a file leaves open, and the error that asks for them. */
+import { resolve, sep } from 'node:path';
+import * as z from 'zod';
+import { TableError } from '../tables/table.ts';
+import { type ProfileSource, profileSourceSchema } from './source.ts';
+
+export type ChoiceKey = Exclude<keyof ProfileSource, 'file'>;
+
+/** An ambiguity that options resolve. The caller decides how an option is written. */
+export class ChoiceError extends TableError {
+  readonly remedyWith: (nameOf: (option: ChoiceKey) => string) => string;
+
+  constructor(line: number, problem: string, remedyWith: ChoiceError['remedyWith']) {
+    super(line, problem, remedyWith(String));
+    this.remedyWith = remedyWith;
+  }
+}
+
+export const fileChoiceSchema = z.strictObject({
+  files: z
+    .string()
+    .min(1)
+    .describe('File name, or the end of a path; * stands for any text, such as "mill-*.csv"'),
+  ...profileSourceSchema.omit({ file: true }).shape,
+});
+
+export type FileChoice = z.infer<typeof fileChoiceSchema>;
+
+/** Whether a path ends in a pattern, from the start of a name and in any case. */
+export function matchesFiles(pattern: string, path: string): boolean {
+  const namesOf = (text: string) => text.normalize().toLowerCase().split('/');
+  const patterns = namesOf(pattern.replace(/^\.\//, ''));
+  const names = namesOf(resolve(path).replaceAll(sep, '/')).slice(-patterns.length);
+  return patterns.every((one, i) => {
+    const [name = '', [first = '', ...pieces]] = [names[i], one.split('*')];
+    const last = pieces.pop();
+    if (last === undefined || !name.startsWith(first)) return name === one;
+    let at = first.length;
+    for (const piece of pieces) {
+      const found = name.indexOf(piece, at);
+      if (found < 0) return false;
+      at = found + piece.length;
+    }
+    return name.slice(at).endsWith(last);
+  });
+}
+
+/** The options for one file: those of the source, then of each matching choice, the later first. */
+export function optionsFor(
+  path: string,
+  source: ProfileSource,
+  choices: readonly FileChoice[],
+): ProfileSource {
+  const matching = choices
+    .filter(({ files }) => matchesFiles(files, path))
+    .map(({ files: _files, ...options }) => options);
+  const entries = [...matching, source].flatMap(Object.entries).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(entries) as ProfileSource;
+}
+
+/** A pattern for a file and its later downloads: dates in its path become `*`. */
+export const patternFor = (file: string): string =>
+  file.replaceAll(sep, '/').replace(/(?<!\d)(?:\d\d[-_.]){0,2}20[1-3]\d(?:[-_.]?\d\d){0,2}(?!\d)/g, '*');

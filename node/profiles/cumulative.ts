@@ -1,0 +1,37 @@
+/** Tells the readings of a cumulative register from energy per interval. */
+import { TableError } from '../tables/table.ts';
+import { nearestRankQuantile } from '../util/statistics.ts';
+import type { Column, ProfileFile } from './file.ts';
+import { namesRegister } from './headings.ts';
+import { isPower, type ProfileUnit, scaleOf } from './units.ts';
+
+export function trendOf({ values }: Column) {
+  const known =
+    values instanceof TableError ? new Float64Array() : values.filter((value) => !Number.isNaN(value));
+  const changes = known.subarray(1).map((value, i) => value - known[i]!);
+  const rises = changes.filter((change) => change > 0);
+  return { known, rises, falls: changes.filter((change) => change < 0).length };
+}
+
+function risesLikeRegister(column: Column, unit: ProfileUnit = 'kWh'): boolean {
+  const { known, rises, falls } = trendOf(column);
+  if (isPower(unit) || rises.length === 0 || 4 * falls > rises.length) return false;
+  const level = nearestRankQuantile(known, 0.5);
+  if (level * scaleOf(unit) > 20_000 && level > 20 * nearestRankQuantile(rises, 0.5)) return true;
+  if (namesRegister(column.name)) return 8 * falls <= rises.length;
+  return rises.length >= 24 && 200 * falls < rises.length && level * scaleOf(unit) > 2000;
+}
+
+export function isCumulative(file: ProfileFile, column: Column, unit = column.unit): boolean {
+  if (isPower(unit)) return false;
+  if (file.layout.roles !== undefined) return file.layout.registers === true;
+  if (risesLikeRegister(column, unit)) return true;
+  const { rises, falls, known } = trendOf(column);
+  if (file.layout.states) return 2 * falls <= rises.length;
+  // A register that hardly moves, such as export in winter, is recognized by the ones beside it.
+  return (
+    falls === 0 &&
+    known.length > 1 &&
+    file.columns.some((other) => other.role !== 'other' && risesLikeRegister(other, other.unit))
+  );
+}

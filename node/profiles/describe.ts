@@ -1,0 +1,103 @@
+/** What a file says in words about one column: its meter, direction and unit. */
+import { basename } from 'node:path';
+import type { Table } from '../tables/layout.ts';
+import { wordsOf } from '../tables/table.ts';
+import type { Column } from './file.ts';
+import {
+  METER_NUMBER,
+  matchRole,
+  meterNamedIn,
+  namesGas,
+  otherQuantityIn,
+  roleInTitles,
+  roleNamedIn,
+} from './headings.ts';
+import type { Layout } from './layouts/layouts.ts';
+import type { RowGroup } from './row-groups.ts';
+import { isPerKwp, unitNamedIn } from './units.ts';
+
+interface Source {
+  readonly path: string;
+  readonly layout: Layout;
+  readonly table: Table;
+  /** The number of columns with values. */
+  readonly width: number;
+}
+
+function unitsOf({ layout, table }: Source, name: string, label: string, unitText: string) {
+  const ownUnit = unitNamedIn(unitText || label);
+  const unknownUnit =
+    ownUnit === undefined ? unitText || /[[(]([^\d\s]\S{0,11})[\])]$/.exec(name)?.[1] : undefined;
+  const isPowerSensor =
+    layout.states && /power|leistung/.test(wordsOf(name)) && !/energ|total/.test(wordsOf(name));
+  // A plant's rating in a title, such as "3 kW", is not the unit of the values.
+  const usualUnit =
+    unitNamedIn(table.titles.join(' ').replace(/\d ?k?Wh?p?\b/gi, '')) ?? (isPowerSensor ? 'W' : layout.unit);
+  return { unit: ownUnit ?? (unknownUnit === undefined ? usualUnit : undefined), unknownUnit };
+}
+
+/** A company's name or an address may contain any word, so only short texts count. */
+const isShort = (text: string): boolean => wordsOf(text).split(' ').length <= 3 && !/\d/.test(text);
+
+/** Where a file says that a column which looks like electricity is gas. */
+function gasEvidence({ path, table, width }: Source, group: RowGroup, label: string): string | undefined {
+  const own = [label, ...group.context.filter(isShort)];
+  if (namesGas(own)) return 'its rows are labelled as gas';
+  if (width > 1) return undefined;
+  const titles = table.titles.filter((title) => isShort(title) && !/^(?:name|address)/i.test(title));
+  if (namesGas([...own, ...titles, ...table.names])) return 'the header says that the file holds gas';
+  return namesGas([...own, ...table.titles, basename(path).replace(/with.gas/i, '')]) &&
+    namesGas([basename(path)])
+    ? "the file's name says that it holds gas"
+    : undefined;
+}
+
+function roleOf(
+  source: Source,
+  group: RowGroup,
+  label: string,
+  unitText: string,
+): Pick<Column, 'role' | 'reason'> {
+  const { layout, table } = source;
+  const gas = gasEvidence(source, group, label);
+  if (gas !== undefined && otherQuantityIn(label) === undefined) return { role: 'other', reason: gas };
+  if (roleNamedIn(unitText) === 'other') return { role: 'other', reason: `its unit is ${unitText}` };
+  if (layout.roles !== undefined) {
+    const own = matchRole(layout.roles, label) ?? 'other';
+    const role = (own === 'unnamed' && matchRole(layout.roles, table.titles.join(' '))) || own;
+    return {
+      role,
+      reason: `the ${layout.name} layout ${role === 'other' ? 'has no import or export there' : 'says so'}`,
+    };
+  }
+  const role = roleNamedIn(label);
+  if (role === 'other') return { role, reason: `its name says that it is ${otherQuantityIn(label)}` };
+  if (role !== 'unnamed') return { role, reason: 'its name says so' };
+  if (isPerKwp(unitNamedIn(unitText || label))) return { role: 'pv', reason: 'its unit is per kWp' };
+  const titled =
+    source.width === 1 && group.register + group.label === '' ? roleInTitles(table.titles) : undefined;
+  return { role: titled ?? role, reason: titled ? 'a title says so' : 'nothing states its direction' };
+}
+
+function meterOf({ path, layout, table }: Source, heading: string): string {
+  const pattern = layout.meter ?? METER_NUMBER;
+  const inTitles = new Set(table.titles.flatMap((title) => pattern.exec(title)?.[0] ?? []));
+  const titled = inTitles.size === 1 || layout.meter ? [...inTitles][0] : undefined;
+  return pattern.exec(heading)?.[0] ?? titled ?? pattern.exec(basename(path))?.[0] ?? '';
+}
+
+/** `unitText` is the unit from a column of units or from the cells, or ''. */
+export function describeColumn(source: Source, group: RowGroup, heading: string, unitText: string) {
+  const rowName = `${group.label} ${group.register}`.trim();
+  const label = `${rowName} ${heading}`.trim();
+  const name = (source.width === 1 && rowName) || label;
+  const isOwnerLabel = group.label !== '' && roleNamedIn(group.label) === 'unnamed';
+  return {
+    heading,
+    name,
+    meter: group.meter || meterOf(source, heading),
+    owner: isOwnerLabel ? group.label : meterNamedIn(name),
+    ...roleOf(source, group, label, unitText),
+    ...unitsOf(source, name, label, unitText),
+  };
+}

@@ -1,0 +1,240 @@
+/** Gives a direction to the columns of one meter whose names state none, or stops to ask for it. */
+import { listOf } from '../tables/table.ts';
+import { ChoiceError } from './choices.ts';
+import type { Column, ProfileFile } from './file.ts';
+import { GSRN, METER_NUMBER, meterNamedIn, namesGrid, namesPart, namesRegister, namesSolar, type Role } from './headings.ts';
+import {
+  countOf,
+  formOf,
+  isCopy,
+  isDisplacedBy,
+  isSolar,
+  isZero,
+  repetitionOf,
+  takeTurns,
+} from './relations.ts';
+import type { Channel } from './series.ts';
+
+/** The state of one reading of a file. */
+export interface Inquiry {
+  readonly file: ProfileFile;
+  /** The user's direction for columns that state none. */
+  readonly direction: Channel | undefined;
+  /** The only channel that the caller needs. */
+  readonly wanted: Channel | undefined;
+  /** Whether the user named the columns, so that the rest need no explanation. */
+  readonly isChosen: boolean;
+  /** By column index, why it is not used. */
+  readonly leftOut: Map<number, string>;
+}
+
+/** Comparing every pair of columns is affordable up to here. */
+const MAX_COMPARED = 40;
+/** With up to this share of its peak at night, a series may be a plant with a battery or an office. */
+const DOUBTFUL_NIGHT_SHARE = 0.05;
+
+export const isDraw = ({ role }: Column): boolean =>
+  role === 'import' || role === 'consumption' || role === 'load';
+const isFeed = ({ role }: Column): boolean => role === 'export' || role === 'pv';
+export const isUnnamed = ({ role }: Column): boolean => role === 'unnamed';
+export const namesOf = (columns: readonly Column[]): string =>
+  listOf([...new Set(columns.map(({ name }) => name))]);
+
+/** The columns for which `reasonFor` has no reason to leave them out. */
+export function keep(
+  { leftOut }: Inquiry,
+  columns: readonly Column[],
+  reasonFor: (column: Column) => string | undefined | false,
+): Column[] {
+  return columns.filter((column) => {
+    const reason = reasonFor(column);
+    if (reason) leftOut.set(column.index, reason);
+    return !reason;
+  });
+}
+
+const inferred = (columns: readonly Column[], role: Role, reason: string): Column[] =>
+  columns.map((column) => ({ ...column, role, reason, isInferred: true }));
+
+export const unknownDirection = (inquiry: Inquiry, columns: readonly Column[]): ChoiceError =>
+  new ChoiceError(
+    inquiry.file.headerLine,
+    `nothing shows what ${namesOf(columns)} ${columns.length === 1 ? 'measures' : 'measure'}`,
+    (nameOf) =>
+      inquiry.wanted !== undefined ? `choose a column with ${nameOf('column')}, or several to be added with ${nameOf(`${inquiry.wanted}Column`)}` :
+      `name the columns of the meter with ${nameOf('importColumn')} and ${nameOf('exportColumn')}; ` +
+      `if ${columns.length === 1 ? 'it' : 'each'} is a meter of its own, give its direction with ${nameOf('direction')}`,
+  );
+
+/** Leaves out columns that repeat another as power, as a register or in longer intervals. */
+export function withoutRepetitions(inquiry: Inquiry, columns: readonly Column[]): Column[] {
+  const { file } = inquiry;
+  if (columns.length > MAX_COMPARED) return [...columns];
+  const heirs = new Map<Column, Column>();
+  const left = keep(inquiry, columns, (copy) => {
+    for (const original of columns) {
+      const mayBeSame =
+        isUnnamed(copy) ||
+        isUnnamed(original) ||
+        copy.role === original.role ||
+        (isDraw(copy) && isDraw(original));
+      if (original === copy || !mayBeSame) continue;
+      const isPlainCopy =
+        isUnnamed(copy) && !isUnnamed(original) && !copy.isSigned && isCopy(file, copy, original);
+      const form = repetitionOf(file, copy, original);
+      if (form === undefined && !isPlainCopy) continue;
+      if (isUnnamed(original) && !isUnnamed(copy)) heirs.set(original, copy);
+      return `it repeats "${original.name}" ${form ?? ''}`.trim();
+    }
+    return undefined;
+  });
+  return left.map((column) => {
+    const copy = heirs.get(column);
+    return copy
+      ? { ...column, role: copy.role, reason: `"${copy.name}" repeats it and names the direction` }
+      : column;
+  });
+}
+
+/** Tariffs and phases of one flow count as one series. */
+const isOneSeries = (columns: readonly Column[]): boolean =>
+  columns.length === 1 || (columns.length > 1 && columns.every(({ name }) => namesPart(name)));
+
+/** Whether a column is the main form of its series: energy before power, and either before a register. */
+function isLesserForm(file: ProfileFile, column: Column, other: Column): boolean {
+  const rank = (one: Column) =>
+    namesRegister(one.name) && 4 * countOf(one) < one.timeline.startMs.length
+      ? 2
+      : ['energy', 'power', 'register'].indexOf(formOf(file, one));
+  return rank(column) > rank(other);
+}
+
+/** No column names a direction. */
+function fromValuesAlone(inquiry: Inquiry, all: readonly Column[]): Column[] {
+  const { file } = inquiry;
+  const columns = keep(inquiry, all, (column) => {
+    const main = all.find(
+      (other) => isLesserForm(file, column, other) && (other.owner === column.owner || column.owner === ''),
+    );
+    return main && `"${main.name}" has the energy per interval`;
+  });
+  const solar = columns.filter((column) => isSolar(file, column));
+  if (columns.length === 1 && solar.length === 0 && !columns[0]!.isSigned && inquiry.wanted === undefined && isSolar(file, columns[0]!, DOUBTFUL_NIGHT_SHARE))
+    throw new ChoiceError(
+      file.headerLine,
+      `"${columns[0]!.name}" names no direction, and may be solar generation or consumption by day`,
+      (nameOf) => `choose import or export with ${nameOf('direction')}`,
+    );
+  if (isOneSeries(columns) && (solar.length === 0 || solar.length === columns.length)) {
+    return solar.length > 0
+      ? inferred(columns, 'export', 'it follows the sun')
+      : columns.map((column) => ({ ...column, reason: "it is the meter's only series of energy" }));
+  }
+  const [feed, draw] = [solar[0], columns.find((column) => !solar.includes(column))];
+  if (columns.length === 2 && feed && draw && isDisplacedBy(file, draw, feed)) {
+    return [
+      ...inferred([draw], 'import', `it stops when "${feed.name}" is high`),
+      ...inferred([feed], 'export', 'it follows the sun'),
+    ];
+  }
+  throw unknownDirection(inquiry, columns);
+}
+
+/** What the named columns of a meter show about an unnamed one. */
+function besideNamed(
+  file: ProfileFile,
+  column: Column,
+  named: readonly Column[],
+  unnamed: readonly Column[],
+): Column[] {
+  const has = (role: Role) => named.some((other) => other.role === role);
+  if (!has('import') && !has('export') && column.isSigned && namesGrid(column.name) && column.owner === '')
+    return inferred([column], 'import', 'it is the net flow at the grid');
+  const twin = named.find(
+    ({ role, name }) => role === 'export' && meterNamedIn(name) === meterNamedIn(column.name),
+  );
+  if (twin && !named.some(isDraw) && !isLesserForm(file, column, twin) && !isSolar(file, column))
+    return inferred([column], 'import', `it has the name of "${twin.name}" without the word for export`);
+  const draw = named.find(isDraw);
+  if (
+    draw &&
+    !named.some(isFeed) &&
+    unnamed.length === 1 &&
+    isSolar(file, column) &&
+    isDisplacedBy(file, draw, column)
+  )
+    return inferred([column], 'export', `it follows the sun, and "${draw.name}" stops when it is high`);
+  return [];
+}
+
+/** Whether leaving out an unexplained column may lose a part of the meter's energy. */
+function mayBeMissed({ file, wanted }: Inquiry, column: Column, named: readonly Column[]): boolean {
+  const isTariff = named.some((other) => isDraw(other) && !isZero(other) && takeTurns(file, [other, column]));
+  if (named.some(isDraw) && named.some(isFeed))
+    return (
+      isTariff &&
+      !isSolar(file, column) &&
+      named.every((other) => !isFeed(other) || takeTurns(file, [other, column]))
+    );
+  if (isTariff) return true;
+  if (wanted !== undefined) return false;
+  return (
+    isSolar(file, column) ||
+    ((column.unit !== undefined || !named.some(isDraw)) &&
+      !named.some((other) => isLesserForm(file, column, other)))
+  );
+}
+
+/** Some portals head a feed-in meter's download "Consumption". */
+function checkConsumption(inquiry: Inquiry, column: Column): Column {
+  const { file, direction, wanted } = inquiry;
+  if (column.role !== 'consumption' || column.isSigned || !isSolar(file, column)) return column;
+  const role = direction ?? wanted;
+  if (role !== undefined) return { ...column, role, reason: 'it was chosen' };
+  throw new ChoiceError(
+    file.headerLine,
+    `"${column.name}" is named as consumption, but follows the sun like generation`,
+    (nameOf) => `choose import or export with ${nameOf('direction')}`,
+  );
+}
+
+/** Suppliers call import and export "consumption" and "production". A home's load would not stop at noon. */
+function withGridPair(file: ProfileFile, columns: readonly Column[]): readonly Column[] {
+  const [draw, feed] = (['consumption', 'pv'] as const).map((wanted) =>
+    columns.find(({ role }) => role === wanted),
+  );
+  if (!draw || !feed || columns.length !== 2 || namesSolar(feed.name)) return columns;
+  if (GSRN.test(draw.meter) || METER_NUMBER.test(draw.meter))
+    return [draw, feed].flatMap((column) => inferred([column], column === draw ? 'import' : 'export', 'it is measured at a metering point of the grid'));
+  if (!isDisplacedBy(file, draw, feed)) return columns;
+  return [
+    ...inferred([draw], 'import', `it stops when "${feed.name}" is high, so both are measured at the grid`),
+    ...inferred([feed], 'export', `"${draw.name}" stops when it is high, so both are measured at the grid`),
+  ];
+}
+
+/** The columns of one meter that can be used. Only a single series may stay unnamed. Throws ChoiceError. */
+export function withDirections(inquiry: Inquiry, all: readonly Column[]): readonly Column[] {
+  const { file } = inquiry;
+  const hasEnergy = all.some((column) => !isZero(column));
+  const columns = all.filter(
+    (column) => !isUnnamed(column) || !hasEnergy || !isZero(column) || all.some(isFeed),
+  );
+  keep(inquiry, all, (column) => !columns.includes(column) && 'it is zero throughout');
+  const unnamed = columns.filter(isUnnamed);
+  const named = withGridPair(file, columns.filter((column) => !isUnnamed(column)));
+  if (named.length === 0) return fromValuesAlone(inquiry, unnamed);
+  const explained = inquiry.isChosen
+    ? []
+    : unnamed.flatMap((column) => besideNamed(file, column, named, unnamed));
+  const known = [...named, ...explained];
+  const rest = unnamed.filter(({ index }) => !explained.some((column) => column.index === index));
+  const missed = inquiry.isChosen
+    ? []
+    : rest.filter((column) => !isZero(column) && mayBeMissed(inquiry, column, known));
+  if (missed.length > 0) throw unknownDirection(inquiry, missed);
+  keep(inquiry, rest, () =>
+    inquiry.isChosen ? 'other columns were chosen' : 'nothing shows what it measures',
+  );
+  return known.length === 1 ? [checkConsumption(inquiry, known[0]!)] : known;
+}

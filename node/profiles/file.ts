@@ -1,0 +1,57 @@
+/** A parsed meter export. */
+import type { TableError } from '../tables/table.ts';
+import type { Role } from './headings.ts';
+import type { Layout } from './layouts/layouts.ts';
+import type { Period } from './series.ts';
+import type { Timeline } from './timeline.ts';
+import type { ProfileUnit } from './units.ts';
+
+/** The values of one column for one meter and register. */
+export interface Column {
+  /** Its position in `ProfileFile.columns`. */
+  readonly index: number;
+  readonly heading: string;
+  /** What `column` selects: the labels of its rows, its heading, or both. */
+  readonly name: string;
+  /** The meter as the file states it, or ''. */
+  readonly meter: string;
+  /** The name without direction and unit. It may name a meter, a tariff or an appliance. */
+  readonly owner: string;
+  readonly role: Role;
+  /** The evidence for the role, as a clause for the user. */
+  readonly reason: string;
+  /** Whether the role rests on the values alone. */
+  readonly isInferred?: boolean;
+  readonly unit: ProfileUnit | undefined;
+  /** Text in the place of a unit that is not one of ours. */
+  readonly unknownUnit: string | undefined;
+  /** Whether it has negative values, here or in another file of the same source. */
+  readonly isSigned: boolean;
+  readonly timeline: Timeline;
+  /** In the order of the timeline, NaN where missing. A faulty column fails only when it is used. */
+  readonly values: Float64Array | TableError;
+  readonly estimated: readonly Period[];
+}
+
+/** What the timestamps mark, and the evidence as a clause. */
+export interface Stamp {
+  readonly marks: 'period' | 'start' | 'end' | 'unknown';
+  readonly reason: string;
+}
+
+export interface ProfileFile {
+  readonly path: string;
+  readonly layout: Layout;
+  readonly format: string;
+  readonly headerLine: number;
+  /** The zone in which to judge the time of day. */
+  readonly localZone: string;
+  /** While it is unknown, the timelines take the stamps as starts. */
+  readonly stamp: Stamp;
+  /** Of all columns, including empty ones. */
+  readonly headings: readonly string[];
+  readonly columns: readonly Column[];
+  /** Columns without readings: labels, numbers of meters, and empty ones. */
+  readonly ignored: readonly { readonly name: string; readonly reason: string }[];
+  readonly notices: readonly string[];
+}
