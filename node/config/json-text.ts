@@ -33,7 +33,8 @@ export function linesOfKeys(
   for (const [token] of text.matchAll(TOKENS)) {
     const top = open.at(-1);
     if (token === '{' || token === '[') {
-      if (open.length === maxDepth) throw new JsonTextError(`brackets are nested more than ${maxDepth} deep`, line);
+      if (open.length === maxDepth)
+        throw new JsonTextError(`brackets are nested more than ${maxDepth} deep`, line);
       open.push({ isObject: token === '{', key: '0', isAtKey: true, index: 0 });
     } else if (token === '}' || token === ']') open.pop();
     else if (token === ',' && top !== undefined) {
@@ -61,9 +62,13 @@ export function readJsonText(text: string): { value: unknown; lines: ReadonlyMap
     const { message, lineNumber } = cause as Error & { lineNumber?: number };
     throw new JsonTextError(message.replace(/^JSON5: | at \d+:\d+$/g, ''), lineNumber ?? 1);
   }
-  const lines = linesOfKeys(text, (path, line, first) => {
-    throw new JsonTextError(`${path} is given twice, first in line ${first}`, line);
-  }, MAX_DEPTH);
+  const lines = linesOfKeys(
+    text,
+    (path, line, first) => {
+      throw new JsonTextError(`${path} is given twice, first in line ${first}`, line);
+    },
+    MAX_DEPTH,
+  );
   return { value, lines };
 }
 

@@ -2,7 +2,16 @@
 import { listOf } from '../tables/table.ts';
 import { ChoiceError } from './choices.ts';
 import type { Column, ProfileFile } from './file.ts';
-import { GSRN, METER_NUMBER, meterNamedIn, namesGrid, namesPart, namesRegister, namesSolar, type Role } from './headings.ts';
+import {
+  GSRN,
+  METER_NUMBER,
+  meterNamedIn,
+  namesGrid,
+  namesPart,
+  namesRegister,
+  namesSolar,
+  type Role,
+} from './headings.ts';
 import {
   countOf,
   formOf,
@@ -61,9 +70,10 @@ export const unknownDirection = (inquiry: Inquiry, columns: readonly Column[]): 
     inquiry.file.headerLine,
     `nothing shows what ${namesOf(columns)} ${columns.length === 1 ? 'measures' : 'measure'}`,
     (nameOf) =>
-      inquiry.wanted !== undefined ? `choose a column with ${nameOf('column')}, or several to be added with ${nameOf(`${inquiry.wanted}Column`)}` :
-      `name the columns of the meter with ${nameOf('importColumn')} and ${nameOf('exportColumn')}; ` +
-      `if ${columns.length === 1 ? 'it' : 'each'} is a meter of its own, give its direction with ${nameOf('direction')}`,
+      inquiry.wanted !== undefined
+        ? `choose a column with ${nameOf('column')}, or several to be added with ${nameOf(`${inquiry.wanted}Column`)}`
+        : `name the columns of the meter with ${nameOf('importColumn')} and ${nameOf('exportColumn')}; ` +
+          `if ${columns.length === 1 ? 'it' : 'each'} is a meter of its own, give its direction with ${nameOf('direction')}`,
   );
 
 /** Leaves out columns that repeat another as power, as a register or in longer intervals. */
@@ -119,7 +129,13 @@ function fromValuesAlone(inquiry: Inquiry, all: readonly Column[]): Column[] {
     return main && `"${main.name}" has the energy per interval`;
   });
   const solar = columns.filter((column) => isSolar(file, column));
-  if (columns.length === 1 && solar.length === 0 && !columns[0]!.isSigned && inquiry.wanted === undefined && isSolar(file, columns[0]!, DOUBTFUL_NIGHT_SHARE))
+  if (
+    columns.length === 1 &&
+    solar.length === 0 &&
+    !columns[0]!.isSigned &&
+    inquiry.wanted === undefined &&
+    isSolar(file, columns[0]!, DOUBTFUL_NIGHT_SHARE)
+  )
     throw new ChoiceError(
       file.headerLine,
       `"${columns[0]!.name}" names no direction, and may be solar generation or consumption by day`,
@@ -205,7 +221,13 @@ function withGridPair(file: ProfileFile, columns: readonly Column[]): readonly C
   );
   if (!draw || !feed || columns.length !== 2 || namesSolar(feed.name)) return columns;
   if (GSRN.test(draw.meter) || METER_NUMBER.test(draw.meter))
-    return [draw, feed].flatMap((column) => inferred([column], column === draw ? 'import' : 'export', 'it is measured at a metering point of the grid'));
+    return [draw, feed].flatMap((column) =>
+      inferred(
+        [column],
+        column === draw ? 'import' : 'export',
+        'it is measured at a metering point of the grid',
+      ),
+    );
   if (!isDisplacedBy(file, draw, feed)) return columns;
   return [
     ...inferred([draw], 'import', `it stops when "${feed.name}" is high, so both are measured at the grid`),
@@ -222,7 +244,10 @@ export function withDirections(inquiry: Inquiry, all: readonly Column[]): readon
   );
   keep(inquiry, all, (column) => !columns.includes(column) && 'it is zero throughout');
   const unnamed = columns.filter(isUnnamed);
-  const named = withGridPair(file, columns.filter((column) => !isUnnamed(column)));
+  const named = withGridPair(
+    file,
+    columns.filter((column) => !isUnnamed(column)),
+  );
   if (named.length === 0) return fromValuesAlone(inquiry, unnamed);
   const explained = inquiry.isChosen
     ? []

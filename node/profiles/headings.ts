@@ -170,12 +170,13 @@ export const withoutDirection = (name: string): string => without(name, [...DIRE
 export function meterNamedIn(heading: string): string {
   if (ROUTE.test(wordsOf(heading))) return '';
   const parts = roleNamedIn(heading) === 'unnamed' ? [/^(?:[hn]t|[lt][1-3])$/] : [TARIFF, PHASE];
-  const rest = without(heading.replace(/ #\d+$/, '').replace(SIGNED, '').replace(/(?<=Wh? )\([ABC]\)$/, ''), [
-    ...DIRECTION_WORDS,
-    QUANTITY,
-    REGISTER,
-    ...parts,
-  ]);
+  const rest = without(
+    heading
+      .replace(/ #\d+$/, '')
+      .replace(SIGNED, '')
+      .replace(/(?<=Wh? )\([ABC]\)$/, ''),
+    [...DIRECTION_WORDS, QUANTITY, REGISTER, ...parts],
+  );
   return without(rest, [FILLER]) === '' ? '' : rest;
 }
 

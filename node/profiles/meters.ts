@@ -127,7 +127,9 @@ function areSeveralMeters(inquiry: Inquiry, all: readonly Column[]): boolean {
   const gridFlows = columns.filter(({ role }) => role === 'import' || role === 'export');
   // Beside a draw, an export that shares its wording with none is a version of the one connection's.
   const isOneConnection =
-    (gridFlows.some(({ role }) => role === 'export') && columns.some(isDraw) && rivals.flat().some(({ role }) => role === 'export')) ||
+    (gridFlows.some(({ role }) => role === 'export') &&
+      columns.some(isDraw) &&
+      rivals.flat().some(({ role }) => role === 'export')) ||
     (gridFlows.length > 0 && !rivals.flat().some((column) => gridFlows.includes(column)));
   return (
     shareOwners ||

@@ -169,7 +169,8 @@ function noticesOf({ skippedLines }: Table, columns: readonly Column[]): string[
 export function parseProfile(path: string, options: ParseOptions, usual: UsualZone): ProfileFile {
   const content = readContent(path, options.sheet);
   const { table, layout, times } = content;
-  const isForeign = usual.isCommunityZone && layout.timeZone !== undefined && usual.timeZone !== layout.otherZone;
+  const isForeign =
+    usual.isCommunityZone && layout.timeZone !== undefined && usual.timeZone !== layout.otherZone;
   const timeZone = isForeign ? layout.timeZone : usual.timeZone;
   const columns = readColumns(content, options, timeZone);
   const { timeline } = columns[0]!;

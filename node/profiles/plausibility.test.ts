@@ -19,7 +19,12 @@ const clear = (i) => 900 * Math.max(0, Math.sin((((i % 96) - 26) / 54) * Math.PI
 const cloudy = (i) => clear(i) * (0.4 + 0.6 * noise(i, 0));
 const check = (...members) =>
   checkPlausibility(
-    members.map(({ connectionW, hasBattery, ...flows }, i) => ({ name: 'abc'[i], connectionW, hasBattery, flows })),
+    members.map(({ connectionW, hasBattery, ...flows }, i) => ({
+      name: 'abc'[i],
+      connectionW,
+      hasBattery,
+      flows,
+    })),
     'Europe/Rome',
   ).map(({ kind, severity, members: names, message }) => `${kind} ${severity} ${names.join('')}: ${message}`);
 
@@ -40,11 +45,26 @@ it.each([
   [[{ import: week((i) => 1000 * home(1)(i)) }], /^beyond-connection warning a/],
   [[{ pv: week((i) => clear(i + 48)) }], /^night-generation warning a/],
   [[{ import: week(cloudy) }], /^solar-import warning a/],
-  [[{ import: week(home(1)) }, { import: week((i) => (i < 9 ? 0 : Math.round(home(1)(i)))) }], /^same-meter error ab/],
-  [[{ pv: week((i) => cloudy(i - 1)) }, { pv: week(cloudy) }, { pv: week(cloudy) }], /^shifted warning ab: .*15 minutes later/],
-  [[{ pv: week(clear) }, { pv: week((i) => clear(i + 4) * (0.9 + 0.1 * noise(i, 5))) }], /^shifted warning ba: .*60 minutes earlier/],
-  [[{ import: week(home(1)) }, { import: week(home(2), QUARTER_MS) }], /^shifted warning b: .*15 minutes later/],
-  [[{ import: week(home(1)) }, { import: week(home(2), -HOUR_MS) }], /^shifted warning b: .*60 minutes earlier/],
+  [
+    [{ import: week(home(1)) }, { import: week((i) => (i < 9 ? 0 : Math.round(home(1)(i)))) }],
+    /^same-meter error ab/,
+  ],
+  [
+    [{ pv: week((i) => cloudy(i - 1)) }, { pv: week(cloudy) }, { pv: week(cloudy) }],
+    /^shifted warning ab: .*15 minutes later/,
+  ],
+  [
+    [{ pv: week(clear) }, { pv: week((i) => clear(i + 4) * (0.9 + 0.1 * noise(i, 5))) }],
+    /^shifted warning ba: .*60 minutes earlier/,
+  ],
+  [
+    [{ import: week(home(1)) }, { import: week(home(2), QUARTER_MS) }],
+    /^shifted warning b: .*15 minutes later/,
+  ],
+  [
+    [{ import: week(home(1)) }, { import: week(home(2), -HOUR_MS) }],
+    /^shifted warning b: .*60 minutes earlier/,
+  ],
 ])('finds fault %#', (members, finding) => {
   expect(check(...members)).toEqual([expect.stringMatching(finding)]);
 });

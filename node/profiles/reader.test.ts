@@ -38,9 +38,10 @@ describe('ProfileReader', () => {
   it('reports readings that are missing from a sum or at the end', () => {
     const file = fileWith(table('time,Import L1 Wh,Import L2 Wh', ['1,2', '1,']));
     expect(wh({ file })).toEqual([3, 1]);
-    expect(reader.series({ file }, 'import').notices.join()).toMatch(
-      /only some have a reading/);
-    expect(reader.series({ file, column: 'Import L2 Wh' }, 'import').notices.join()).toMatch('empty in 1 rows');
+    expect(reader.series({ file }, 'import').notices.join()).toMatch(/only some have a reading/);
+    expect(reader.series({ file, column: 'Import L2 Wh' }, 'import').notices.join()).toMatch(
+      'empty in 1 rows',
+    );
   });
 
   it('continues a register from one file to the next', () => {

@@ -120,9 +120,11 @@ export function stampByRegister(register: Column, values: Column): 'start' | 'en
 
 /** Whether each value of `coarse` is the sum of `fine` from its time to that of the next. */
 function holdsSubtotals(coarse: Column, fine: Column): boolean {
-  const totals = Array.from(numbersOf(coarse), (value, i) => ({ value, atMs: coarse.timeline.startMs[i]!, sum: 0 })).filter(
-    ({ value }) => !Number.isNaN(value),
-  );
+  const totals = Array.from(numbersOf(coarse), (value, i) => ({
+    value,
+    atMs: coarse.timeline.startMs[i]!,
+    sum: 0,
+  })).filter(({ value }) => !Number.isNaN(value));
   let at = 0;
   for (const [i, value] of numbersOf(fine).entries()) {
     while (at + 1 < totals.length && totals[at + 1]!.atMs <= fine.timeline.startMs[i]!) at++;
@@ -159,9 +161,11 @@ export function isGasEnergy(file: ProfileFile, energy: Column, volume: Column): 
 
 export function isSumOf(file: ProfileFile, total: Column, parts: readonly Column[]): boolean {
   const rows = align([total, ...parts].map((column) => flowOf(file, column))).filter(([whole]) => whole! > 0);
+  // Only a sum is affected by rounding.
+  const tolerance = parts.length > 1 ? 0.02 : 1e-9;
   const fits = rows.filter(
     ([whole, ...values]) =>
-      Math.abs(values.reduce((sum, value) => sum + (value || 0), 0) / whole! - 1) < 0.02,
+      Math.abs(values.reduce((sum, value) => sum + (value || 0), 0) / whole! - 1) < tolerance,
   );
   return rows.length > 0 && fits.length >= 0.9 * rows.length;
 }

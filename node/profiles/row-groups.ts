@@ -50,7 +50,10 @@ function holdsIds(table: Table, column: number): boolean {
   const isEnergy =
     /\b[km]?wh?\b/.test(wordsOf(table.names[column]!)) ||
     !['unnamed', 'other'].includes(roleNamedIn(table.names[column]!));
-  return texts.every((text) => text.length > 12) || (!isEnergy && table.rows.length > 2 && valuesOf(table, column).length === 1);
+  return (
+    texts.every((text) => text.length > 12) ||
+    (!isEnergy && table.rows.length > 2 && valuesOf(table, column).length === 1)
+  );
 }
 
 function keyColumns(

@@ -25,7 +25,13 @@ describe('members', () => {
 
   it('warns of a meter that two members have', () => {
     const files = { 'a.csv': meterCsv(Array.from({ length: 24 }, (_, hour) => 1 + ((hour * 7) % 24) / 10)) };
-    const { warnings } = load([{ name: 'a', load: A }, { name: 'b', load: A }], files);
+    const { warnings } = load(
+      [
+        { name: 'a', load: A },
+        { name: 'b', load: A },
+      ],
+      files,
+    );
     expect(warnings.join()).toContain('load of "a" and load of "b" have the same readings');
   });
 

@@ -56,7 +56,13 @@ export function readMeasurements(
   { assumesStart = false } = {},
 ): Measurement[] {
   const { timeZone, members, fileChoices: choices } = source.file;
-  const reader = new ProfileReader({ timeZone, isCommunityZone: true, choices, assumesStart, folder: dirname(source.path) });
+  const reader = new ProfileReader({
+    timeZone,
+    isCommunityZone: true,
+    choices,
+    assumesStart,
+    folder: dirname(source.path),
+  });
   return members.flatMap((entry, member) =>
     CHANNELS.flatMap((channel) => {
       const given = entry[channel];

@@ -188,7 +188,11 @@ const LAYOUTS: readonly (Layout & { readonly header: RegExp })[] = [
       ['export', /^injecao registada/],
     ],
   },
-  { name: 'SENEC', header: /^uhrzeit netzbezug k ?wh? netzeinspeisung\b.* akkubeladung/, reshape: senecPower },
+  {
+    name: 'SENEC',
+    header: /^uhrzeit netzbezug k ?wh? netzeinspeisung\b.* akkubeladung/,
+    reshape: senecPower,
+  },
   {
     name: 'Zonneplan',
     header: /electricity consumption usage kwh .*electricity production usage kwh/,

@@ -65,7 +65,10 @@ function checkProfile(file: string): void {
   const channels = meters.flatMap((meter) => Object.values(meter.channels));
   const flowsOf = ({ channels: own }: (typeof meters)[number]) =>
     Object.fromEntries(Object.entries(own).map(([channel, { series }]) => [channel, series]));
-  checkPlausibility(meters.map((meter) => ({ name: meter.id, flows: flowsOf(meter) })), 'Europe/Rome');
+  checkPlausibility(
+    meters.map((meter) => ({ name: meter.id, flows: flowsOf(meter) })),
+    'Europe/Rome',
+  );
   promise(channels.length > 0, 'a file was read without any series');
   for (const { series } of channels) {
     let previousMs = Number.NEGATIVE_INFINITY;

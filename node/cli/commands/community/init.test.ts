@@ -121,7 +121,10 @@ describe('wattmesh community init', () => {
   });
 
   it('joins the metering points of a pair of files', () => {
-    const files = { 'mill-import.csv': day(15, 'A,1', 'POD,Import kWh'), 'mill-export.csv': day(15, 'B,2', 'POD,Export kWh') };
+    const files = {
+      'mill-import.csv': day(15, 'A,1', 'POD,Import kWh'),
+      'mill-export.csv': day(15, 'B,2', 'POD,Export kWh'),
+    };
     expect(init(files)).toMatchObject([{ meter: ['B', 'A'], import: {}, export: {} }]);
   });
 

@@ -49,7 +49,13 @@ function checkArguments({ timeZone, currency, out, force }: InitArguments): void
 function readFolder(args: InitArguments, choices: readonly FileChoice[]) {
   const optionName = (key: string, path: string) =>
     `--choose ${shellWord(`${patternFor(relative(args.from, path))}:${profileFlag(key).slice(2)}=...`)}`;
-  const reader = new ProfileReader({ timeZone: args.timeZone, isCommunityZone: true, folder: args.from, choices, optionName });
+  const reader = new ProfileReader({
+    timeZone: args.timeZone,
+    isCommunityZone: true,
+    folder: args.from,
+    choices,
+    optionName,
+  });
   return findFolderMeters(args.from, reader, profileReadOptions(args));
 }
 
@@ -71,7 +77,9 @@ function readingLines(files: readonly ReadFile[]): string[] {
 
 function printNotices(readNotices: readonly string[], planNotices: readonly string[]): void {
   // The lists of columns and files have these already.
-  const own = readNotices.filter((notice) => !/^left out: |: not used: |" is read as (?:import|export): /.test(notice));
+  const own = readNotices.filter(
+    (notice) => !/^left out: |: not used: |" is read as (?:import|export): /.test(notice),
+  );
   const more = own.length - MAX_NOTICES_SHOWN;
   const shown = [
     ...own.slice(0, MAX_NOTICES_SHOWN),

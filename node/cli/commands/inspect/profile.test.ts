@@ -21,12 +21,22 @@ describe('wattmesh inspect profile', () => {
     const read = inspect(path, '--time-zone', result.timeZone, '--json');
     if ('refuse' in result) return expect(read).rejects.toThrow(new RegExp(`: .*${result.refuse}`));
     const summary = JSON.parse(await read);
-    expect({ ...summary, timeZone: result.timeZone, meterCount: summary.meters.length }).toMatchObject(result);
+    expect({ ...summary, timeZone: result.timeZone, meterCount: summary.meters.length }).toMatchObject(
+      result,
+    );
   });
 
   it('shows how each column was read, and adds columns that are chosen', async () => {
     const file = fileWith(table('time,A kWh,B kWh,C kWh,Temp °C', ['1,2,4,9', '1,2,4,9']));
-    const text = await inspect(file, '--time-zone', 'UTC', '--import-column', 'A kWh', '--import-column', 'B kWh');
+    const text = await inspect(
+      file,
+      '--time-zone',
+      'UTC',
+      '--import-column',
+      'A kWh',
+      '--import-column',
+      'B kWh',
+    );
     expect(text).toMatch(/import +6.000 kWh/);
     expect(text).toContain('"A kWh", "B kWh": import in kWh per interval (it was chosen)');
     expect(text).toContain('"C kWh": left out (other columns were chosen)');

@@ -78,7 +78,8 @@ export async function inspectProfile(source: ProfileSource, options: InspectOpti
       : (await import('../../../community/file/read.ts')).readCommunityFile(options.community).file;
   const givenZone = options.timeZone ?? community?.timeZone;
   const reader = new ProfileReader({
-    timeZone: givenZone, isCommunityZone: options.timeZone === undefined,
+    timeZone: givenZone,
+    isCommunityZone: options.timeZone === undefined,
     choices: community?.fileChoices,
     optionName: profileFlag,
   });
