@@ -40,10 +40,15 @@ function summands(inquiry: Inquiry, all: readonly Column[]): readonly Column[] |
   if (file.layout.summed || all.length < 2 || all.every(({ reason }) => reason === CHOSEN)) return all;
   const most = Math.max(...all.map(countOf));
   const isPart = ({ name }: Column) => namesPart(name);
+  const fillsGaps = (column: Column) =>
+    all.every(
+      (other) => other === column || (other.timeline !== column.timeline && takeTurns(file, [column, other])),
+    );
   const preferences: [string, (column: Column) => boolean][] = [
     [
       'has more readings',
-      (column) => isPart(column) || file.layout.states === true || 4 * countOf(column) > most,
+      (column) =>
+        isPart(column) || file.layout.states === true || 4 * countOf(column) > most || fillsGaps(column),
     ],
     ['has the same flow as energy', (column) => formOf(file, column) !== 'power'],
     ['has the same flow per interval', (column) => formOf(file, column) !== 'register'],

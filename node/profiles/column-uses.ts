@@ -82,6 +82,5 @@ export function columnLines(columns: readonly ColumnUse[]): string[] {
 
 export function stampText({ marks, reason }: Stamp): string {
   if (marks === 'period') return 'start and end of each interval';
-  // Values per interval are refused unless it is known.
-  return marks === 'unknown' ? 'the instant of each reading' : `${marks} of each interval (${reason})`;
+  return marks === 'instant' ? 'the instant of each reading' : `${marks} of each interval (${reason})`;
 }

@@ -56,7 +56,9 @@ export function followsSun(readings: Readings, timeZone: string, nightShare = NI
   const means = hourlyMeans(readings, timeZone);
   const known = means.filter((value) => !Number.isNaN(value));
   const peak = Math.max(...known);
-  if (known.length < MIN_HOURS || !(peak > 0)) return false;
+  // Inverters write no rows while they sleep.
+  const spansNight = readings.startMs[readings.values.length - 1]! - readings.startMs[0]! > DAY_MS;
+  if ((known.length < MIN_HOURS && !spansNight) || !(peak > 0)) return false;
   const sum = (pick: (hour: number) => boolean) =>
     means.reduce((total, value, hour) => total + (pick(hour) ? value || 0 : 0), 0);
   // A shop or a day tariff starts and stops at full strength.

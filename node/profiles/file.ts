@@ -35,7 +35,7 @@ export interface Column {
 
 /** What the timestamps mark, and the evidence as a clause. */
 export interface Stamp {
-  readonly marks: 'period' | 'start' | 'end' | 'unknown';
+  readonly marks: 'period' | 'start' | 'end' | 'instant' | 'unknown';
   readonly reason: string;
 }
 

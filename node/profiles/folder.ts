@@ -176,8 +176,10 @@ function flowsOf(
   const isNet = group.some(
     ({ channels }) => channels.export && channels.export.columns[0] === channels.import?.columns[0],
   );
+  // Load less PV is not the flow at the grid if there is a battery, so measured flows come first.
   const isGross =
-    (has('load') && has('pv')) || (!has('export') && !isGridImport && (has('load') || has('pv')));
+    (has('load') && has('pv') && !(has('import') && has('export'))) ||
+    (!has('export') && !isGridImport && (has('load') || has('pv')));
   const draw = having(has('load') && (isGross || !has('import')) ? 'load' : 'import');
   const downloads: [Channel, Download[]][] = isGross
     ? [
@@ -190,7 +192,7 @@ function flowsOf(
       ];
   if (!isGross && has('pv'))
     notices.add(
-      `${having('pv')[0]!.file}: PV is not used, because the flows to and from the grid are measured`,
+      `${having('pv')[0]!.file}: load and PV are not used, because the flows to and from the grid are measured`,
     );
   return downloads
     .filter(([, parts]) => parts.length > 0)

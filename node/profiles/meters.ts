@@ -83,11 +83,15 @@ function candidates(inquiry: Inquiry, selection: Selection): readonly Column[] {
     return isReplaced ? 'another column was chosen' : column.role === 'other' && column.reason;
   });
   if (energy.length === 0) throw noElectricity(file);
-  const hasUnits = !file.layout.states && energy.some(({ unit }) => unit !== undefined);
+  const headingsWithUnit = new Set(
+    energy.flatMap(({ heading, unit }) => (unit === undefined ? [] : heading)),
+  );
+  const hasUnits = !file.layout.states && headingsWithUnit.size > 0;
   return keep(
     inquiry,
     energy,
-    (column) => hasUnits && isUnnamed(column) && column.unit === undefined && 'it has no unit of energy',
+    (column) =>
+      hasUnits && isUnnamed(column) && !headingsWithUnit.has(column.heading) && 'it has no unit of energy',
   );
 }
 

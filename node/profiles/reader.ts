@@ -9,7 +9,7 @@ import { type Allocation, mergeAllocations, readAllocation } from './allocation.
 import { ChoiceError, type ChoiceKey, type FileChoice, optionsFor } from './choices.ts';
 import { columnUses } from './column-uses.ts';
 import { convert } from './convert.ts';
-import type { Column, ProfileFile } from './file.ts';
+import type { Column, ProfileFile, Stamp } from './file.ts';
 import type { Role } from './headings.ts';
 import { findChannel, findMeters } from './meters.ts';
 import { parseProfile, type UsualZone } from './parse.ts';
@@ -71,6 +71,8 @@ interface Part {
   readonly options: ProfileSource;
   readonly columns: readonly Column[];
 }
+
+const INSTANT: Stamp = { marks: 'instant', reason: 'the values are registers or samples' };
 
 /** Tariff registers take turns, and phases run side by side. Anything in between suggests missing readings. */
 function addColumns({ file, columns }: Part, summands: readonly Series[], notices: Set<string>): Series {
@@ -166,12 +168,15 @@ export class ProfileReader {
       if (isOpen && unused.size > 0) notices.add(`${file.path}: not used: ${listOf([...unused])}`);
     }
     const { layout, format, columns, stamp } = files[0]!.file;
+    // Values per interval have been refused if their stamp is unknown.
+    const isInstant =
+      stamp.marks === 'unknown' || uses[0]!.every(({ form }) => form === null || form === 'register');
     return {
       layout: layout.name,
       format,
       timeZone: columns[0]!.timeline.timeZone,
       localZone: files[0]!.file.localZone,
-      stamp,
+      stamp: isInstant ? INSTANT : stamp,
       meters,
       columns: uses.flat(),
       notices: [...notices],

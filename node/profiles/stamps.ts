@@ -33,9 +33,21 @@ function byEdges(firstMs: number, lastMs: number, stepMs: number): Stamp & { vot
   const starts = Number(firstMs === 0) + Number(lastMs === DAY_MS - stepMs);
   const ends = Number(firstMs === stepMs) + Number(lastMs === 0);
   if (starts > 0 && ends === 0) return { marks: 'start', reason, votes: starts };
+  // Both midnights are there, so one row is spare. That outweighs a single edge on another clock.
+  if (firstMs === 0 && lastMs === 0) return { marks: 'unknown', reason, votes: 1.5 };
   // One edge alone may be chance: one hour in twelve fits, and a cut at midnight often includes it.
   const isEnd = starts === 0 && (ends === 2 || (ends === 1 && stepMs < HOUR_MS && firstMs < HOUR_MS));
-  return { marks: isEnd ? 'end' : 'unknown', reason, votes: isEnd ? ends : 0 };
+  if (isEnd) return { marks: 'end', reason, votes: ends };
+  const marks = starts === 0 ? byFullHours(firstMs, lastMs, stepMs) : 'unknown';
+  return { marks, reason, votes: marks === 'unknown' ? 0 : 1 };
+}
+
+/** In UTC, the whole days of another zone start on some full hour. A clock change adds or removes one. */
+function byFullHours(firstMs: number, lastMs: number, stepMs: number): Stamp['marks'] {
+  const spareMs = timeOfDay(lastMs + stepMs - firstMs + HOUR_MS);
+  if (stepMs >= HOUR_MS || spareMs % HOUR_MS !== 0 || spareMs > 2 * HOUR_MS) return 'unknown';
+  if (firstMs % HOUR_MS === 0) return 'start';
+  return lastMs % HOUR_MS === 0 ? 'end' : 'unknown';
 }
 
 /** The first and last time with a row, and with a value, each on the file's own clock and on the local one. */

@@ -1,8 +1,8 @@
 /** Ways of writing times that only the neighbouring cells explain. */
 import { hasDatedRows, type Table } from '../tables/layout.ts';
-import { type Cell, type Grid, textAt, wordsOf } from '../tables/table.ts';
+import { type Cell, type Grid, type Row, textAt, wordsOf } from '../tables/table.ts';
 import { findTimeColumns, type TimeColumns } from '../tables/time-columns.ts';
-import { parseTimeCell } from '../tables/timestamps.ts';
+import { isDated, parseTimeCell } from '../tables/timestamps.ts';
 import { DAY_MS, MINUTE_MS } from '../util/time.ts';
 
 const SAMPLE_ROWS = 200;
@@ -94,16 +94,34 @@ function isClock(cells: readonly Cell[]): boolean {
   );
 }
 
-/** Turns Excel's serial dates and fractions of a day into text, in a table that has no other dates. */
+/** Excel turns only the dates that it recognizes into numbers, so a column may have both. */
+function withMixedDates(grid: Grid, sample: readonly Row[]): Grid {
+  const isSerial = (row: Row, column: number) => SERIAL.test(textAt(row, column));
+  const column = (sample.find(({ cells }) => cells.some(isDated))?.cells ?? []).findIndex(isDated);
+  if (sample.filter((row) => isSerial(row, column)).length < 3) return grid;
+  const rewrite = (row: Row) => ({
+    ...row,
+    cells: row.cells.with(column, toWholeMinute(row.cells[column]!)),
+  });
+  const isDateColumn = isClock(
+    sample.filter((row) => isSerial(row, column)).map((row) => row.cells[column]!),
+  );
+  return isDateColumn
+    ? { ...grid, rows: grid.rows.map((row) => (isSerial(row, column) ? rewrite(row) : row)) }
+    : grid;
+}
+
+/** Turns Excel's serial dates and fractions of a day into text. */
 export function withSerialDates(grid: Grid): Grid {
   const sample = grid.rows.slice(0, SAMPLE_ROWS);
+  if (hasDatedRows({ ...grid, rows: sample })) return withMixedDates(grid, sample);
   const matching = (column: number, pattern: RegExp): Cell[] => {
     const cells = sample.map((row) => textAt(row, column)).filter((text) => pattern.test(text));
     return 2 * cells.length >= sample.length ? cells : [];
   };
   const columns = [...Array(Math.min(20, Math.max(0, ...sample.map(({ cells }) => cells.length)))).keys()];
   const serials = columns.filter((column) => matching(column, SERIAL).length > 0);
-  if (serials.length === 0 || hasDatedRows({ ...grid, rows: sample })) return grid;
+  if (serials.length === 0) return grid;
   const fractions = columns.filter((column) => isClock(matching(column, FRACTION)));
   const hasClock = (column: number) =>
     fractions.includes(column + 1) ||

@@ -22,7 +22,7 @@ export interface TimeColumns {
 }
 
 const SAMPLE_ROWS = 200;
-const END = /\b(?:end|ending|ende|to|until|till|bis|fine?|hasta|tot|eind)\b/;
+const END = /\b(?:end|ending|ende|to|until|till?|bis|fine?|hasta|tot|eind)\b/;
 const START = /\b(?:start|from|von|van|inizio|debut|desde)\b/;
 const METADATA = /\b(?:creat|updat|publi|fetch|export|modif|revis|trad(?:e|ing) date|auction)/;
 const HOUR = /^(?:delivery )?(?:hours?|or[ae]|hora|stunde|heure|uur)\b/;

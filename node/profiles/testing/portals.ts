@@ -111,6 +111,11 @@ export const PORTALS: readonly (readonly [name: string, text: string, summary: o
     dayTable('t,Verbrauch,Aaa', (h) => [h.start, h.load / 1000, 5 + h.hour / 10]),
     LOAD_ONLY,
   ],
+  [
+    'a rare label',
+    dayTable('t,Kind,Wh', (h) => [h.start, h.hour === 0 ? 'Import corrected' : 'Import', h.load]),
+    LOAD_ONLY,
+  ],
   ['unknown tariffs', dayTable('t,Import Aaa Wh,Import Bbb Wh', (h) => [h.start, ...byTariff(h)]), LOAD_ONLY],
   [
     'tariffs and their sum',
@@ -274,6 +279,31 @@ export const PORTALS: readonly (readonly [name: string, text: string, summary: o
     { count: 17, firstStart: '2025-01-15T02:00:00Z' },
   ],
   ['serial dates', dayTable('t,Wh', (h) => [(45_672 + h.hour / 24).toFixed(5), h.load]), LOAD_ONLY],
+  [
+    'serial dates among text',
+    dayTable('t,Wh', (h) => [h.hour < 10 ? h.start : 45_672 + h.hour / 24, h.load]),
+    LOAD_ONLY,
+  ],
+  [
+    'a day of another zone in UTC',
+    [
+      't,Wh',
+      ...Array.from(
+        { length: 48 },
+        (_, i) => `${new Date(Date.UTC(2025, 0, 15, 5, 30 + 30 * i)).toISOString()},5`,
+      ),
+    ].join('\n'),
+    { firstStart: '2025-01-15T05:00:00Z' },
+  ],
+  [
+    'an inverter that writes no rows at night',
+    dayTable(
+      'Start,Wh',
+      (h) => [h.start, `${h.pv}\n${h.start.replace('-15', '-16')}`, h.pv],
+      HOURS.slice(8, 17),
+    ),
+    { importWh: 0, exportWh: 24_500 },
+  ],
   [
     'serial dates and times',
     dayTable('Date,Time,Wh', (h) => [45_672, (h.hour / 24).toFixed(6), h.load]),

@@ -138,6 +138,11 @@ describe('wattmesh community init', () => {
     expect(readCommunityFile(out).file.members).toHaveLength(34);
   });
 
+  it('takes the flows at the grid from an inverter that also reports load and PV', () => {
+    const members = init({ 'a.csv': day(15, '1,0,3,1', 'Import kWh,Export kWh,Load kWh,PV kWh') });
+    expect(members).toEqual([{ name: 'a', import: { file: 'a.csv' }, export: { file: 'a.csv' } }]);
+  });
+
   it('gives a PV plant no synthetic load', () => {
     expect(init({ 'roof.csv': day(15, 1, 'PV kWh') })).toEqual([
       { name: 'roof', load: null, pv: { file: 'roof.csv' } },
