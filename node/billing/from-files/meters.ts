@@ -1,12 +1,11 @@
 /** Finds each member's meter data: in the files that the community file names, or in a folder of downloads. */
 import { basename } from 'node:path';
 import { meterKey } from '../../community/file/billing-schema.ts';
-import { readMeasurements, type Warn } from '../../community/file/measurements.ts';
+import { readerOf, readMeasurements, type Warn } from '../../community/file/measurements.ts';
 import type { MemberSection } from '../../community/file/member-schema.ts';
 import type { CommunitySource } from '../../community/file/read.ts';
 import type { Allocation } from '../../profiles/allocation.ts';
 import { type FoundMeter, findFolderMeters } from '../../profiles/folder.ts';
-import { ProfileReader } from '../../profiles/reader.ts';
 import type { Channel, Series } from '../../profiles/series.ts';
 import { WattmeshError } from '../../util/errors.ts';
 
@@ -17,6 +16,13 @@ export interface Flow {
   readonly allocation: Allocation | undefined;
   /** The meter's id, or ''. */
   readonly meter: string;
+}
+
+interface MemberFlows {
+  /** By position in the community file. */
+  readonly byMember: Map<number, Flow[]>;
+  /** Files that cannot be read. Each could be a member's feed-in. */
+  readonly errors: string[];
 }
 
 const absent = (channel: Channel, meter = ''): Flow => ({
@@ -50,24 +56,21 @@ function billable(flows: readonly Flow[]): Flow[] {
   return grid.length > 0 ? grid : [...flows];
 }
 
-/** By position in the file, for the members in `billed`. Throws CONFIG_INVALID, PROFILE_FILE_*. */
-export function namedFlows(
-  source: CommunitySource,
-  billed: readonly number[],
-  warn: Warn,
-): Map<number, Flow[]> {
+/** `billed` holds positions in the file. Throws CONFIG_INVALID, PROFILE_FILE_*. */
+export function namedFlows(source: CommunitySource, billed: readonly number[], warn: Warn): MemberFlows {
   // The files of former and future members need not exist.
   const members = source.file.members.map((member, index) =>
     billed.includes(index) ? member : { name: member.name },
   );
   const measurements = readMeasurements({ ...source, file: { ...source.file, members } }, warn);
-  return new Map(
+  const byMember = new Map(
     billed.map((index) => {
       const flows = billable(measurements.filter(({ member }) => member === index));
       checkMeasured(source, index, flows);
       return [index, flows];
     }),
   );
+  return { byMember, errors: [] };
 }
 
 /** A download that states no id is known by its file or folder name, or by an id within the file name. */
@@ -106,18 +109,19 @@ export function folderFlows(
   billed: readonly number[],
   { folder, hasExported }: { folder: string; hasExported(member: MemberSection): boolean },
   warn: Warn,
-): Map<number, Flow[]> {
-  const reader = new ProfileReader({ timeZone: source.file.timeZone, folder });
-  const { meters, notices } = findFolderMeters(folder, reader);
-  notices.forEach(warn);
+): MemberFlows {
+  const reader = readerOf(source, folder);
+  const { meters, notices, leftOut } = findFolderMeters(folder, reader);
+  for (const notice of notices) if (!leftOut.some(({ message }) => notice.includes(message))) warn(notice);
   const unused = new Set(meters);
   const flowsOf = (member: MemberSection, id: string | undefined): Flow[] => {
     const meter = findMeter(meters, member, id);
     if (meter === undefined) return [absent('import', id)];
     unused.delete(meter);
-    return meter.flows.map(({ channel, source: file }) => ({
+    return meter.flows.map(({ channel, series, allocation, needsKwp, source: file }) => ({
       channel,
-      ...reader.series(file, channel, member.pv?.kwp),
+      series: needsKwp ? reader.series(file, channel, member.pv?.kwp).series : series,
+      allocation,
       meter: id ?? meter.id,
     }));
   };
@@ -135,5 +139,9 @@ export function folderFlows(
   });
   for (const { id, name } of unused)
     warn(`meter "${id || name}" in ${folder} is not billed: no member of this month has it as "meter"`);
-  return new Map(byMember);
+  const errors = leftOut.map(
+    ({ message, remedy }) =>
+      `${message}; ${remedy}. If it is no member's electricity, move it out of the folder`,
+  );
+  return { byMember: new Map(byMember), errors };
 }

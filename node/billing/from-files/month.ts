@@ -72,7 +72,7 @@ export function monthFromFiles(request: IssueRequest, month: string, options: Fi
       ? namedFlows(source, billed, warn)
       : folderFlows(source, billed, { folder: options.readings, hasExported }, warn);
   const members = billed.map((index) => {
-    const [span, own] = [spans[index]!, flows.get(index)!];
+    const [span, own] = [spans[index]!, flows.byMember.get(index)!];
     const readings = memberReadings(own, span, terms.stepMinutes * MINUTE_MS, options.estimate ?? 'zero');
     return { index, entry: source.file.members[index]!, span, flows: own, readings };
   });
@@ -85,7 +85,7 @@ export function monthFromFiles(request: IssueRequest, month: string, options: Fi
     totals: { month, root, members: totals },
     isOver: nowMs >= period.endMs,
     missing: options.estimate === undefined ? missing : [],
-    errors: checked.errors,
+    errors: [...flows.errors, ...checked.errors],
     warnings: [
       ...warnings,
       ...checked.warnings,

@@ -106,7 +106,11 @@ export function checkComplete({ totals: { month }, isOver, missing, errors }: Mo
     });
   const [lines, problem, remedy] =
     errors.length > 0
-      ? [errors, 'are implausible', 'Correct the data or the community file, and repeat the command.']
+      ? [
+          errors,
+          'are unreadable or implausible',
+          'Correct the data or the community file, and repeat the command.',
+        ]
       : [
           missing,
           'are incomplete',

@@ -131,6 +131,12 @@ it.each([
   expect(existsSync(at('billing'))).toBe(false);
 });
 
+it('stops at a download that cannot be read', async () => {
+  const { close, write } = street();
+  write('downloads/feed-in.csv', 'nothing,here\n');
+  expect(await close('2027-01')).toMatchObject({ code: 5, err: expect.stringContaining('feed-in.csv') });
+});
+
 it('never bills a synthetic home', async () => {
   expect((await street().billing('close', '--month', '2027-01')).err).toContain(
     'only measured energy is billed',
@@ -277,5 +283,6 @@ it("takes the README's five homes to invoices", async () => {
     '2025-04-28',
   );
   expect(code, err).toBe(0);
+  expect(err).not.toContain('billing.model');
   expect(readdirSync(at('billing/2025-04')).filter((name) => name.endsWith('.pdf'))).toHaveLength(5);
 });
