@@ -164,7 +164,7 @@ export function onHeadersAnswer(
     if (result.outcome !== 'added' && result.outcome !== 'known') break;
     last = result.node;
   }
-  if (last !== null) machine.sync.reached(peer, last);
+  if (last !== null) machine.sync.reached(peer, last, added);
   if (endsBelowDeepFork(machine.chain, headers, last)) machine.deepForks.examine(peer);
   if (added === 0) machine.sync.unhelpful(peer);
   advance(machine);

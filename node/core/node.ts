@@ -278,7 +278,7 @@ function sizesOf(machine: Machine): Record<string, number> {
 
 function onAnswer(machine: Machine, requestId: number, bytes: Uint8Array | null): void {
   machine.deepForks.onAnswer(requestId, bytes);
-  const answer = machine.sync.onAnswer(requestId, bytes);
+  const answer = machine.sync.onAnswer(requestId, bytes, machine.now.monoMs);
   switch (answer.kind) {
     case 'malformed':
       return penalise(

@@ -10,6 +10,8 @@ export interface Pending {
   protocol: Protocol;
   /** Ids asked for, when bodies; the locator, when headers. */
   ids: string[];
+  /** Another peer may be asked for the same. */
+  isSlow?: boolean;
 }
 
 export type Answer =

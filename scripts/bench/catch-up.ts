@@ -94,7 +94,7 @@ export async function benchCatchUp(
   { node, dist, blocks }: { node: string; dist: string; blocks: number },
   wanted: (...names: string[]) => boolean,
 ): Promise<Benchmark[]> {
-  if (!wanted('cold-sync', 'snapshot-sync', 'restart', 'disk-bytes')) return [];
+  if (!wanted('cold-sync', 'bad-peers', 'snapshot-sync', 'restart', 'disk-bytes')) return [];
   const long = await longChain(dist, blocks);
   const dir = mkdtempSync(join(tmpdir(), 'wattmesh-bench-sync-'));
   const peers = await startPeers(long, dir);
@@ -106,8 +106,38 @@ export async function benchCatchUp(
   }
 }
 
+interface Setup {
+  node: string;
+  dir: string;
+  genesis: string;
+  peers: Peers;
+}
+
+const PAIRS = 3;
+
+/** Alternates syncs with and without the stalling and lying peers, and compares their totals. */
+async function badPeers({ node, dir, genesis, peers }: Setup): Promise<Benchmark> {
+  const [all, honest] = [peers.addresses, peers.honestAddresses].map((seeds) => ({
+    seeds,
+    wallMs: 0,
+    cpuMs: 0,
+  }));
+  for (let pair = 0; pair < PAIRS; pair++) {
+    for (const side of [honest!, all!]) {
+      const root = join(dir, 'paired');
+      prepare(root, { genesis, seeds: side.seeds, start: 'genesis' });
+      const { wallMs, cpuMs } = await runTo(node, root, peers.height);
+      side.wallMs += wallMs / PAIRS;
+      side.cpuMs += cpuMs / PAIRS;
+      rmSync(root, { recursive: true });
+    }
+  }
+  const what = `${peers.height} blocks, 3 of 10 peers stalling or lying, mean of ${PAIRS}`;
+  return timed('bad-peers', all!, what, { name: 'the 7 honest peers alone', spent: honest! });
+}
+
 async function measure(
-  { node, dir, genesis, peers }: { node: string; dir: string; genesis: string; peers: Peers },
+  { node, dir, genesis, peers }: Setup,
   wanted: (...names: string[]) => boolean,
 ): Promise<Benchmark[]> {
   const { height, addresses: seeds } = peers;
@@ -121,6 +151,7 @@ async function measure(
       spent: verifying(signatures),
     }),
   ];
+  if (wanted('bad-peers')) benchmarks.push(await badPeers({ node, dir, genesis, peers }));
   if (wanted('snapshot-sync')) {
     prepare(short, { genesis, seeds, start: 'snapshot' });
     const spent = await runTo(node, short, height);

@@ -43,6 +43,7 @@ const BAD: readonly Answer[] = [stall, lie, stall];
 
 export interface Peers {
   addresses: string[];
+  honestAddresses: string[];
   height: number;
   /** Signatures of headers and transactions that the chain holds. */
   signatures(): Promise<number>;
@@ -87,8 +88,10 @@ export async function startPeers(long: LongChain, dir: string): Promise<Peers> {
       yield (await store.block(height, core.chain.mainChainAt(height)!.id))!;
     }
   };
+  const addresses = networks.map((network) => network.addresses()[0]!);
   return {
-    addresses: networks.map((network) => network.addresses()[0]!),
+    addresses,
+    honestAddresses: addresses.slice(BAD.length),
     height: core.chain.tip().height,
     async signatures() {
       let count = 0;

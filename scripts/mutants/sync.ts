@@ -13,14 +13,14 @@ const ASKING: readonly Entry[] = [
   },
   {
     name: 'status-asked-once',
-    file: 'node/core/sync.ts',
+    file: 'node/core/sync-requests.ts',
     find: 'peer.statusAskedMs = monoMs;',
     replace: 'peer.statusAskedMs = Number.POSITIVE_INFINITY;',
     why: 'a peer is asked for its status once only',
   },
   {
     name: 'wrong-bodies-asked',
-    file: 'node/core/sync.ts',
+    file: 'node/core/sync-requests.ts',
     find: 'const ids = batch.map((node) => node.id);',
     replace: 'const ids = batch.map((node) => node.parent!.id);',
     why: 'the bodies that come are not those that are expected',
@@ -52,8 +52,8 @@ const SERVING: readonly Entry[] = [
   {
     name: 'headers-from-side-branch',
     file: 'node/core/server.ts',
-    find: 'if (node !== undefined && chain.mainChainAt(node.height) === node) {',
-    replace: 'if (node !== undefined) {',
+    find: 'if (node !== undefined && ancestorAt(top, node.height) === node) return',
+    replace: 'if (node !== undefined && top) return',
     why: 'the headers that are sent do not follow what the locator names',
   },
   {

@@ -3,7 +3,7 @@ import type { Violation } from '../../market/violation.ts';
 import type { Protocol } from '../../protocol/wire.ts';
 import type { Chain } from '../chain.ts';
 import type { Effect, Now } from '../events.ts';
-import { REQUEST_TIMEOUT_MS } from '../sync.ts';
+import { REQUEST_TIMEOUT_MS } from '../sync-requests.ts';
 
 export type Call =
   | { type: 'request'; protocol: Protocol; bytes: Uint8Array }

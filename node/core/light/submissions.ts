@@ -5,7 +5,7 @@ import { SubmitAnswer } from '../../protocol/follow-wire.ts';
 import type { Transaction } from '../../protocol/types.ts';
 import { MAX_BATCH, TransactionBatch } from '../../protocol/wire.ts';
 import type { ErrorCode } from '../../util/error-codes/registry.ts';
-import { REQUEST_TIMEOUT_MS } from '../sync.ts';
+import { REQUEST_TIMEOUT_MS } from '../sync-requests.ts';
 import { type Asked, ask, clockMs, emit, type FullPeer, type LightMachine, penalise } from './machine.ts';
 
 /** Spacings of blocks after which a transaction that no block holds is given to another peer. */

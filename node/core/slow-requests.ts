@@ -1,0 +1,47 @@
+/** Finds the requests of a bulk sync that are slow enough to ask another peer as well. */
+import type { Protocol } from '../protocol/wire.ts';
+
+/** A request is slow once this many later ones of its protocol have been answered. */
+const OVERTAKEN_BY = 3;
+/** Or after this multiple of the latest response time, for when no peer in use answers. */
+const SLOW_FACTOR = 4;
+const MIN_SLOW_MS = 500;
+
+export interface SlowRequests {
+  /** Request ids must increase. */
+  sent(requestId: number, protocol: Protocol, monoMs: number): void;
+  answered(requestId: number, monoMs: number): void;
+  /** It failed, or its peer is gone. */
+  forget(requestId: number): void;
+  /** The requests that have become slow since the last call. */
+  take(monoMs: number): number[];
+  /** When the next one becomes slow by time; infinite if none is open. */
+  nextMs(): number;
+}
+
+export function createSlowRequests(): SlowRequests {
+  const open = new Map<number, { protocol: Protocol; sentMs: number; overtaken: number }>();
+  const responseMs = new Map<Protocol, number>();
+  const slowAtMs = ({ protocol, sentMs }: { protocol: Protocol; sentMs: number }): number =>
+    sentMs + Math.max(MIN_SLOW_MS, SLOW_FACTOR * (responseMs.get(protocol) ?? 0));
+  return {
+    sent: (requestId, protocol, sentMs) => void open.set(requestId, { protocol, sentMs, overtaken: 0 }),
+    answered(requestId, monoMs) {
+      const request = open.get(requestId);
+      if (request === undefined) return;
+      open.delete(requestId);
+      responseMs.set(request.protocol, monoMs - request.sentMs);
+      for (const [id, other] of open)
+        if (id < requestId && other.protocol === request.protocol) other.overtaken++;
+    },
+    forget: (requestId) => void open.delete(requestId),
+    take(monoMs) {
+      const slow = [...open].filter(
+        ([, request]) => request.overtaken >= OVERTAKEN_BY || monoMs >= slowAtMs(request),
+      );
+      for (const [requestId] of slow) open.delete(requestId);
+      return slow.map(([requestId]) => requestId);
+    },
+    nextMs: () => Math.min(...[...open.values()].map(slowAtMs)),
+  };
+}
