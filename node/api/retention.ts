@@ -1,7 +1,6 @@
 /** What a node has of the chain's past, and what it says of the rest. */
 
 import type { Chain } from '../core/chain.ts';
-import { MAX_REORG_DEPTH } from '../core/limits.ts';
 import { WattmeshError } from '../util/errors.ts';
 
 export const ARCHIVE_REMEDY =
@@ -15,7 +14,7 @@ export function firstKept(chain: Chain): number {
 
 /** Lowest height whose state a full node can execute again. While finality is stalled, it is above the final block. */
 export function firstState(chain: Chain, final = chain.final()): number {
-  return Math.max(final.height, chain.tip().height - MAX_REORG_DEPTH);
+  return Math.max(final.height, chain.lowestFork());
 }
 
 /** Throws HISTORY_NOT_KEPT if something that no stored block has may be in an earlier one. */

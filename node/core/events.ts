@@ -47,6 +47,8 @@ export interface AbandonedBranch {
   forkHeight: number;
   tipHeight: number;
   tipId: Uint8Array;
+  /** Of its block after the fork. */
+  firstId: Uint8Array;
   /** Wall time of the switch. */
   atMs: number;
   /** The mempool, which the restart empties. */

@@ -76,7 +76,9 @@ function exceedsMemory({ tree, limits }: HeaderContext, parent: HeaderNode): boo
 /** See `Chain.pinWitness`. */
 export function pinWitness(tree: BlockTree, headers: readonly SignedHeader[]): void {
   const first = headers[0]?.header.body;
-  const fork = first && find(tree, first.height - 1, first.parent);
+  // An obsolete witness may fork among headers that are pruned.
+  if (first === undefined || first.height <= tree.final.height) return;
+  const fork = find(tree, first.height - 1, first.parent);
   if (fork === undefined || ancestorAt(fork, tree.final.height) !== tree.final) return;
   const path: HeaderNode[] = [];
   for (const signed of headers) {

@@ -4,17 +4,14 @@ import { marketClockMs } from '../consensus/header-chain.ts';
 import { type Violation, violation } from '../market/violation.ts';
 import type { BlockAnnouncement } from '../protocol/announcement.ts';
 import type { Transaction } from '../protocol/types.ts';
-import type { Chain } from './chain.ts';
 import type { DeepForks } from './deep-fork/downloads.ts';
 import type { Effect, Now, PersistBatch } from './events.ts';
 import { createLeftChain } from './left-chain.ts';
 import type { CoreLimits } from './limits.ts';
 import type { Admission, Mempool } from './mempool.ts';
 import type { Omissions } from './omissions.ts';
-import { persist } from './persist.ts';
-import type { Producer } from './producer.ts';
+import { type Persister, persist } from './persist.ts';
 import type { Transfer } from './snapshot-transfer.ts';
-import type { Snapshots } from './snapshots.ts';
 import type { Sync } from './sync.ts';
 
 export interface CoreStats {
@@ -41,20 +38,16 @@ export interface Incomplete {
   readonly from: string;
 }
 
-export interface Machine {
+export interface Machine extends Persister {
   readonly limits: CoreLimits;
-  readonly chain: Chain;
   readonly mempool: Mempool;
   readonly sync: Sync;
   readonly deepForks: DeepForks;
-  readonly producer: Producer | null;
-  readonly snapshots: Snapshots;
   /** A state that is to come from peers: until then no bodies are asked for; null: none, or no more. */
   transfer: Transfer | null;
   readonly omissions: Omissions;
   readonly stats: CoreStats;
   now: Now;
-  effects: Effect[];
   mining: boolean;
   /** Mining ends with the next own block. */
   minesOnce: boolean;
@@ -77,16 +70,11 @@ export interface Machine {
   later: { announcement: BlockAnnouncement; from: string; dueWallMs: number }[];
   /** Announced blocks that lack transactions, by id: each waits for its body before it is spread. */
   readonly incompletes: Map<string, Incomplete>;
-  nextBatch: number;
-  /** The witness that was last written to disk. */
-  storedWitness: HeaderNode | null;
   /** The batch that switches to a deep fork. Once set, the node neither moves its tip nor mines. */
   switchBatch: number | null;
   /** Own blocks by the batch that makes them durable. */
   unpublished: Map<number, BlockAnnouncement>;
   sealed: Set<string>;
-  /** Blocks of the main chain whose body is damaged on disk, by id. */
-  repairs: Map<string, HeaderNode>;
 }
 
 export function emit(machine: Machine, effect: Effect): void {

@@ -1,8 +1,22 @@
 /** The batches that a full node writes. */
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { type Chain, sideBranch } from './chain.ts';
-import type { PersistBatch } from './events.ts';
-import type { Machine } from './machine.ts';
+import type { Effect, PersistBatch } from './events.ts';
+import type { Producer } from './producer.ts';
+import type { Snapshots } from './snapshots.ts';
+
+/** The part of the core's state that writing needs. */
+export interface Persister {
+  readonly chain: Chain;
+  readonly snapshots: Snapshots;
+  readonly producer: Producer | null;
+  /** Blocks of the main chain whose body is damaged on disk, by id. */
+  readonly repairs: Map<string, HeaderNode>;
+  effects: Effect[];
+  nextBatch: number;
+  /** The witness that was last written to disk. */
+  storedWitness: HeaderNode | null;
+}
 
 type Snapshot = PersistBatch['snapshots'][number];
 
@@ -14,7 +28,7 @@ interface Content {
 }
 
 /** Emits a batch that commits the current tip, and returns its number. */
-export function persist(machine: Machine, { connected = [], authored = null, staged }: Content): number {
+export function persist(machine: Persister, { connected = [], authored = null, staged }: Content): number {
   const { chain, snapshots } = machine;
   const { write, drop, restart, baseHeight } = snapshots.plan(chain, connected);
   chain.raiseBase(baseHeight);
@@ -58,7 +72,7 @@ export function persist(machine: Machine, { connected = [], authored = null, sta
 }
 
 /** The witness's branch, in the first batch after which a restart could no longer execute it. */
-function newDeepWitness(machine: Machine): Pick<PersistBatch, 'witness'> {
+function newDeepWitness(machine: Persister): Pick<PersistBatch, 'witness'> {
   const { chain } = machine;
   const witness = chain.witness();
   if (witness === chain.tip() || witness === machine.storedWitness) return {};

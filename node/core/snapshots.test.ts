@@ -19,6 +19,7 @@ function chainTo(tipHeight: number, baseHeight: number, finalHeight = 0): Chain 
     tip: () => main[tipHeight]!,
     final: () => main[finalHeight]!,
     baseHeight: () => baseHeight,
+    lowestFork: () => tipHeight - MAX_REORG_DEPTH,
     mainChainAt: (height: number): HeaderNode | null => (height <= tipHeight ? main[height]! : null),
   };
   return asked as Chain;

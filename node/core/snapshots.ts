@@ -1,7 +1,6 @@
 /** Which states are written out, so that a restart replays a bounded number of blocks, and which blocks may go. */
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import type { Chain } from './chain.ts';
-import { MAX_REORG_DEPTH } from './limits.ts';
 
 /** Heights between snapshots. */
 export const SNAPSHOT_INTERVAL = 64;
@@ -49,7 +48,7 @@ export function createSnapshots(initial: readonly HeaderNode[], keepBlocks: numb
       written.push(...write);
       const tipHeight = chain.tip().height;
       // A node that lost blocks may stand less than the bound above its base: it begins there all the same.
-      const floor = Math.max(chain.final().height, tipHeight - MAX_REORG_DEPTH, chain.baseHeight());
+      const floor = Math.max(chain.final().height, chain.lowestFork(), chain.baseHeight());
       let restart = chain.genesis;
       let baseHeight = chain.baseHeight();
       for (const node of written) {

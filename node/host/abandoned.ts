@@ -4,9 +4,13 @@ import { kindOf } from '../protocol/codec.ts';
 import { openReporter, type Reporter } from '../services/chain/deep-fork/reporter.ts';
 import type { LiveNode } from './assembly.ts';
 
+/** Dropped transactions of other senders that `tx_get` is told of; each costs a synced write. The report lists all. */
+const MAX_OTHERS = 1024;
+
 export async function startReporter(node: LiveNode): Promise<Reporter> {
   const { core, store } = node.chain;
   const { folder, log, stack } = node.assembly;
+  let others = 0;
   const reporter = await openReporter(
     {
       chain: core.chain,
@@ -14,9 +18,9 @@ export async function startReporter(node: LiveNode): Promise<Reporter> {
       dir: folder.abandoned,
       submit: (transaction) => node.runtime().submit(transaction),
       onDropped(transaction, violation) {
-        // `tx_get` remembers a few thousand; the report lists everybody's.
         const { body } = transaction;
-        if (!isAdministrative(kindOf(body)) && body.account !== node.member.services.member) return;
+        const isOwn = isAdministrative(kindOf(body)) || body.account === node.member.services.member;
+        if (!isOwn && ++others > MAX_OTHERS) return;
         node.history.onNotice(core, { type: 'dropped', transaction, violation }, Date.now());
       },
     },

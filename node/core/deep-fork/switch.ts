@@ -54,7 +54,8 @@ export function abandonedAbove(
 ): AbandonedBranch {
   const { height, id } = chain.tip();
   const pending = mempool.list().map(({ transaction }) => transaction);
-  return { forkHeight: fork.height, tipHeight: height, tipId: id, atMs: now.wallMs, pending };
+  const firstId = chain.mainChainAt(fork.height + 1)!.id;
+  return { forkHeight: fork.height, tipHeight: height, tipId: id, firstId, atMs: now.wallMs, pending };
 }
 
 /** The witness, or else the first main-chain block that justifies as much as the tip. */

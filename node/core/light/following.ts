@@ -20,6 +20,7 @@ import { checkFacts, checkOwn, executionOf } from './check.ts';
 import { type Asked, ask, type FullPeer, type LightBlock, type LightMachine, penalise } from './machine.ts';
 import { ownOrders } from './own-orders.ts';
 import { notHeld, provenState } from './proven-state.ts';
+import { isAvoided } from './rewind.ts';
 import { NO_ACCOUNT, scopeAfter } from './scope.ts';
 
 /** A full node waits so long for a new block before it answers that there is none. */
@@ -117,6 +118,7 @@ function learn(
     penalise(machine, peer, 100, wrong);
     return false;
   }
+  if (isAvoided(machine, signed)) return false;
   const result = chain.addHeader(signed, now.wallMs);
   if (result.outcome === 'known') return true;
   if (result.outcome === 'deep') machine.deepForks.examine(peer);

@@ -8,7 +8,7 @@ import type { Block, Transaction } from '../../protocol/types.ts';
 import type { Rng } from '../../util/rng.ts';
 import type { Chain } from '../chain.ts';
 import type { DeepForks } from '../deep-fork/downloads.ts';
-import type { Effect, Now } from '../events.ts';
+import type { AbandonedBranch, Effect, Now } from '../events.ts';
 import type { CoreStats } from '../machine.ts';
 import type { Mempool } from '../mempool.ts';
 
@@ -56,6 +56,8 @@ export interface LightMachine {
   readonly chain: Chain;
   readonly mempool: Mempool;
   readonly deepForks: DeepForks;
+  /** Branches that this node has just left by rewinding. */
+  readonly abandoned: readonly AbandonedBranch[];
   readonly rng: Rng;
   readonly stats: CoreStats;
   readonly accountKey: Uint8Array | null;

@@ -14,7 +14,7 @@ import { equalBytes } from '../../util/bytes.ts';
 import type { Rng } from '../../util/rng.ts';
 import { type Chain, createChain } from '../chain.ts';
 import { createDeepForks } from '../deep-fork/downloads.ts';
-import type { CoreEvent } from '../events.ts';
+import type { AbandonedBranch, CoreEvent } from '../events.ts';
 import type { HeaderArchive } from '../header-archive.ts';
 import { createLeftChain } from '../left-chain.ts';
 import { type CoreLimits, DEFAULT_LIMITS, MAX_REORG_DEPTH } from '../limits.ts';
@@ -44,6 +44,7 @@ export interface LightCoreOptions {
   accountKey: Uint8Array | null;
   rng: Rng;
   limits?: Partial<CoreLimits>;
+  abandoned?: readonly AbandonedBranch[];
 }
 
 export interface LightCore extends Core {
@@ -126,6 +127,7 @@ function createMachine(options: LightCoreOptions): LightMachine {
     chain,
     mempool: createMempool(rules, DEFAULT_LIMITS),
     deepForks: createDeepForks(chain, (source) => rewindToDeepFork(machine, source)),
+    abandoned: options.abandoned ?? [],
     rng,
     stats: noStats(),
     accountKey,

@@ -1,5 +1,8 @@
 /** A light node leaves its branch for a deep fork by rewinding to the common block; following does the rest. */
+import { blockId } from '../../protocol/codec.ts';
+import type { SignedHeader } from '../../protocol/types.ts';
 import { MAX_HEADERS } from '../../protocol/wire.ts';
+import { equalBytes } from '../../util/bytes.ts';
 import type { Outcome, Source, Task } from '../deep-fork/downloads.ts';
 import { mayWin } from '../deep-fork/rival.ts';
 import { askStatus, search } from '../deep-fork/search.ts';
@@ -31,4 +34,14 @@ export function* rewindToDeepFork(machine: LightMachine, source: Source): Task<O
     },
   });
   return 'done';
+}
+
+/** Long enough to catch up on the better branch; after it the old one is accepted again, in case no peer has the other. */
+const AVOID_MS = 30 * 60_000;
+
+/** Whether a header begins a branch that was just abandoned. A peer that is still on it would lead the node back. */
+export function isAvoided({ abandoned, now }: LightMachine, { header }: SignedHeader): boolean {
+  return abandoned.some(
+    ({ firstId, atMs }) => now.wallMs < atMs + AVOID_MS && equalBytes(blockId(header), firstId),
+  );
 }

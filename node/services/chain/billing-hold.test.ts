@@ -46,6 +46,7 @@ function startNode(settings, { regulator = undefined, baseHeight = 0 } = {}) {
     genesis: main[0],
     tip: () => main[tipHeight],
     final: () => main[tipHeight],
+    lowestFork: () => 0,
     baseHeight: () => baseHeight,
     mainChainAt: (height) => main[height],
     execution: () => ({ state: { policy: () => genesis.policy } }),

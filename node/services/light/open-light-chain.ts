@@ -10,6 +10,7 @@ import { recordDamagedError } from '../../storage/store-errors.ts';
 import { createRng } from '../../util/rng.ts';
 import { loadWithArchive } from '../chain/archive/open.ts';
 import { withWindow } from '../chain/archive/window.ts';
+import { readAbandoned } from '../chain/deep-fork/records.ts';
 import { migrateIndex } from '../chain/index/migrate.ts';
 import type { OpenChainOptions, ReadOptions } from '../chain/open-chain.ts';
 import { type OpenChain, readGenesis } from '../chain/open-chain.ts';
@@ -46,6 +47,7 @@ export function readLightChain(raw: Store, options: LightOptions): Promise<Omit<
       accountKey,
       rng: createRng(options.randomSeed),
       limits: options.limits ?? {},
+      abandoned: (await readAbandoned(raw)).flatMap(({ branch }) => branch ?? []),
     });
     const store = createLightStore(raw, { sequence, recent: core.facts });
     return {

@@ -3,9 +3,7 @@
 import type { CoreEvent, Effect, Notice } from '../../core/events.ts';
 import { ifReadable } from '../../core/header-archive.ts';
 import { isMoreToWrite } from '../../host/runtime.ts';
-import { encodeOnce, encodeShared, shareDecoded } from '../../protocol/codec.ts';
-import { Block, type Block as BlockValue } from '../../protocol/types.ts';
-import { BlocksAnswer, MAX_ANSWER_BYTES } from '../../protocol/wire.ts';
+import { shareDecoded } from '../../protocol/codec.ts';
 import { stateAfter } from '../../services/chain/rebuild-state.ts';
 import { checkRecords, unreadOf } from '../../services/chain/stored-records.ts';
 import { createRetryingStore, isLackOfSpace, type RetryingStore } from '../../storage/retrying-store.ts';
@@ -13,6 +11,7 @@ import { createRng, deriveSeed } from '../../util/rng.ts';
 import { createSimClock } from './clock.ts';
 import { createSimDisk } from './disk.ts';
 import { mine, scheduleMining } from './miner.ts';
+import { readBlocks, respondLater } from './reads.ts';
 import { restoreMachine } from './restore.ts';
 import {
   isUnasked,
@@ -368,39 +367,6 @@ function answer(
       respondLater(machine, machine.store!.snapshotPart(height, id, offset), reply);
     } else perform(machine, effect);
   }
-}
-
-function respondLater(
-  machine: Machine,
-  answer: Promise<Uint8Array>,
-  reply: (bytes: Uint8Array | null) => void,
-): void {
-  const { boots, world } = machine;
-  const answered = (bytes: Uint8Array | null): void => {
-    if (machine.boots !== boots) return;
-    machine.reads--;
-    reply(bytes);
-  };
-  world.busy = true;
-  machine.reads++;
-  // As the daemon: what cannot be read is not answered.
-  answer.then(answered, () => answered(null));
-}
-
-async function readBlocks(
-  machine: Machine,
-  wanted: Extract<Effect, { type: 'respondBlocks' }>['blocks'],
-): Promise<Uint8Array> {
-  const blocks: BlockValue[] = [];
-  let bytes = 0;
-  for (const entry of wanted) {
-    const block = 'block' in entry ? entry.block : await machine.store!.block(entry.height, entry.id);
-    if (block === null) break;
-    bytes += encodeOnce(Block, block).length + 4;
-    if (blocks.length > 0 && bytes > MAX_ANSWER_BYTES) break;
-    blocks.push(block);
-  }
-  return encodeShared(BlocksAnswer, blocks);
 }
 
 function penalise(machine: Machine, peer: number, points: number, reason: string): void {

@@ -4,7 +4,7 @@ import { NO_CONFLICTS } from '../../../consensus/conflicts.ts';
 import { accountSigner } from '../../../market/testing/helpers.ts';
 import { decode, encode } from '../../../protocol/codec.ts';
 import { BlocksAnswer, Status } from '../../../protocol/wire.ts';
-import { encodeCommit } from '../../../storage/commit.ts';
+import { decodeCommit, encodeCommit } from '../../../storage/commit.ts';
 import type { Store } from '../../../storage/interface.ts';
 import { snapshotKey, tipKey } from '../../../storage/layout.ts';
 import { createMemoryStore } from '../../../storage/memory-store.ts';
@@ -60,6 +60,14 @@ describe('a full node', () => {
     const store = await storeOn(justifies192);
     expect((await meet(store, await peerOn(finalising))).final().height).toBeGreaterThan(220);
     expect((await meet(store, await peerOn(justifies192))).tip().idHex).toBe(tipOf(finalising));
+  });
+
+  it('names a restart snapshot on the new branch although that is close to the tip', async () => {
+    const stalled = await storeOn(branchOf(1100, [0, 1, 2]));
+    const peer = branchOf(1200, [0, 1]).peerAt(1200);
+    for (let start = 0; start < 2; start++) await syncTo(await openFull(stalled), ALL, peer);
+    const { tipHeight, snapshotHeight } = decodeCommit(await stalled.get(tipKey()));
+    expect([tipHeight, snapshotHeight]).toEqual([1200, 1088]);
   });
 
   it('prunes no block above the final one, and so can switch', async () => {
@@ -141,6 +149,14 @@ describe('a block that only an abandoned branch justifies', () => {
   });
 });
 
+it('ignores a stored witness below the final block without reading headers that may be pruned', async () => {
+  const { chain } = (await open(await storeOn(finalising))).core;
+  const { header, signature } = justifies195.nodes[201]!.signed;
+  const unreadable = Object.defineProperty({ ...header.body }, 'parent', { get: () => expect.unreachable() });
+  chain.pinWitness([{ header: { ...header, body: unreadable }, signature }]);
+  expect(chain.witness()).toBe(chain.tip());
+});
+
 it('makes a miner vote against the heights of its abandoned blocks', async () => {
   const signer = accountSigner(0);
   const mining = { limits, miner: { member: 0, signer }, mining: true };
@@ -175,6 +191,9 @@ it('rewinds a light node to the fork only for a better branch', async () => {
   const better = await peerOn(justifies192);
   await syncTo(await openLight(store, limits), 330, better);
   const rewound = await openLight(store, limits);
+  expect(rewound.core.chain.tip().height).toBe(200);
+  const [stuck, once] = [await peerOn(justifies195), [true]];
+  await syncTo(rewound, 330, async (...request) => (once.pop() ? stuck(...request) : null));
   expect(rewound.core.chain.tip().height).toBe(200);
   await syncTo(rewound, 330, better);
   expect(rewound.core.chain.tip().idHex).toBe(tipOf(justifies192));

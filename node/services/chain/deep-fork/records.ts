@@ -15,6 +15,7 @@ const Abandoned = new ContainerType({
   forkHeight: Uint32,
   tipHeight: Uint32,
   tipId: Bytes32,
+  firstId: Bytes32,
   atMs: Uint53,
   pending: new ListCompositeType(Transaction, 2 ** 20),
 });
