@@ -20,6 +20,8 @@ export interface Checkers {
   report(checker: string, machine: Machine, detail: string): void;
   /** Distinct blocks that the reference model executed. */
   blocksChecked(): number;
+  /** Height of the highest block that an honest miner has published on any branch. */
+  highestPublished(): number;
   /** The disk of this node loses what it promised. */
   damage(node: number): void;
 }

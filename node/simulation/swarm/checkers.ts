@@ -45,6 +45,7 @@ interface Watch {
 export function createCheckers(
   isHonest: (node: number) => boolean,
   upgrade: Plan['upgrade'] = null,
+  hasDeepForks = false,
 ): Checkers {
   const violations: Violation[] = [];
   const report = (checker: string, machine: Machine, detail: string): void => {
@@ -77,6 +78,8 @@ export function createCheckers(
     publishedMs: watch.publishedMs,
     report,
     blocksChecked: ledger.blocks,
+    highestPublished: () =>
+      [...watch.published.values()].flat().reduce((most, { height }) => Math.max(most, height), 0),
     damage: (node) => void watch.damaged.add(node),
     observer: {
       onThrow: (machine, where, error) =>
@@ -87,8 +90,11 @@ export function createCheckers(
         if (events % 8 === 0) checkBounds(watch, machine);
       },
       onNotice(machine, notice) {
-        if (!honest(machine) || notice.type !== 'tip') return;
-        for (const connected of notice.connected) ledger.check(machine, connected);
+        if (notice.type !== 'tip') return;
+        // Honest nodes adopt a deep fork without notices, so its blocks are judged where they were first connected.
+        if (honest(machine) || hasDeepForks)
+          for (const block of notice.connected) ledger.check(machine, block);
+        if (!honest(machine)) return;
         checkStanding(watch, machine, ledger);
         checkFinal(watch, machine);
         checkTip(watch, machine, notice);
@@ -238,7 +244,9 @@ function hiddenConflict(
   tip: { height: number; conflicts: Uint8Array },
   published: readonly { height: number; id: Uint8Array }[],
 ): number | null {
+  const lowest = Math.max(1, tip.height - 720);
   for (const own of published) {
+    if (own.height < lowest) continue;
     const block = chain.node(toHex(own.id));
     const holds = (height: number): boolean => {
       const held = chain.mainChainAt(height)!;
@@ -246,7 +254,6 @@ function hiddenConflict(
       if (block === undefined) return height !== own.height || equalBytes(held.id, own.id);
       return ancestorAt(block, height) === held;
     };
-    const lowest = Math.max(1, tip.height - 720);
     for (let height = Math.min(own.height, tip.height - 1); height >= lowest && !holds(height); height--) {
       if (!isAgainst(tip, height)) return height;
     }

@@ -1,6 +1,8 @@
 /** From a seed to a plan: every feature is on in some seeds and off in others. */
 
+import { WattmeshError } from '../../util/errors.ts';
 import { CHANGING_NODES, withMinerChanges } from './draw-miner-changes.ts';
+import { withOutages } from './draw-outages.ts';
 import { withUpgrade } from './draw-upgrade.ts';
 import { ADVERSARIES, CRASH_MODES, type Fault, type Plan, toleratedMiners } from './plan.ts';
 import { createPlanRng, type PlanRng } from './plan-rng.ts';
@@ -24,8 +26,9 @@ export interface DrawOptions {
 /**
  * How fast a community lives. `lesson`: a market step every six blocks, and as many transactions as the blocks can use.
  * `pilot`: blocks every 10 s and steps of a quarter of an hour, as in the preset `pilot-15min`; a seed lasts six hours.
+ * `founded`: a founded community's 30 s blocks and ten miners, with outages of hours to weeks.
  */
-export type Pace = 'lesson' | 'pilot';
+export type Pace = 'lesson' | 'pilot' | 'founded';
 
 interface Tempo {
   readonly spacingMs: number;
@@ -54,11 +57,15 @@ const PILOT = {
   drawnPerFault: [10, 30, 100],
 } satisfies Tempo;
 
+const FOUNDED = { ...PILOT, spacingMs: 30_000, spacings: 1200, stepSpacings: 30 } satisfies Tempo;
+const FOUNDERS = 10;
+
 const PROTOCOLS = ['6', 'upgrade', '5'] as const;
 export type Protocol = (typeof PROTOCOLS)[number] | 'miner-changes';
 
 export function drawPlan(seed: bigint, options: DrawOptions = {}): Plan {
   const protocol = options.protocol ?? PROTOCOLS[Number(seed % BigInt(PROTOCOLS.length))];
+  if (options.pace === 'founded') return drawFounded(seed, options);
   const { nodes = CHANGING_NODES } = options;
   // By default every sixth version 6 seed, where there are enough nodes.
   const isTurn =
@@ -71,13 +78,29 @@ export function drawPlan(seed: bigint, options: DrawOptions = {}): Plan {
   return protocol === '6' ? { ...plan, protocol: 6 } : plan;
 }
 
+/** Protocol 6 unless another is asked for. Throws USAGE for miner changes, whose plans choose their own faults. */
+function drawFounded(seed: bigint, { protocol = '6', nodes = FOUNDERS, ...options }: DrawOptions): Plan {
+  if (protocol === 'miner-changes') {
+    throw new WattmeshError({
+      code: 'USAGE',
+      message: '--pace founded has no miner changes',
+      remedy: 'use --protocol 5, 6 or upgrade, or another pace',
+    });
+  }
+  const plan = withOutages(drawVersion5(seed, { ...options, nodes }));
+  if (protocol === 'upgrade') return withUpgrade(plan);
+  return protocol === '6' ? { ...plan, protocol: 6 } : plan;
+}
+
 function drawVersion5(seed: bigint, options: DrawOptions): Plan {
   const random = createPlanRng(seed, 'plan');
   const { rng } = random;
   const everything = options.everything ?? false;
   const nodes = options.nodes ?? (random.chance(0.8) ? 3 + rng.below(10) : 3 + rng.below(38));
   const miners =
-    everything || random.chance(0.6) ? nodes : Math.max(3, Math.ceil(nodes * random.between(0.4, 1)));
+    everything || options.pace === 'founded' || random.chance(0.6)
+      ? nodes
+      : Math.max(3, Math.ceil(nodes * random.between(0.4, 1)));
   const { spacingMs, spacings, ...tempo } = drawTempo(random, options);
   const safetyMs = spacings * spacingMs;
   const realKeys = !everything && random.chance(0.05);
@@ -128,10 +151,7 @@ function drawVersion5(seed: bigint, options: DrawOptions): Plan {
 /** Links of each node of a large pilot, as a node of gossipsub has: more than there are adversaries. */
 const PILOT_DEGREE = 8;
 
-/**
- * Where an adversary that is banned was the only way to others, they stay apart: for longer than a chain may be
- * reorganised, in a run that lasts as long as a pilot's.
- */
+/** Long runs are well connected, because nodes that are linked only through a banned adversary stay apart. */
 function drawTopology(
   random: PlanRng,
   nodes: number,
@@ -140,7 +160,7 @@ function drawTopology(
   const topology =
     nodes > 20 ? 'random' : random.pick(['random', 'random', 'ring', 'star', 'full', 'clusters'] as const);
   const degree = 3 + random.rng.below(4);
-  if (pace !== 'pilot') return { topology, degree };
+  if (pace !== 'pilot' && pace !== 'founded') return { topology, degree };
   return nodes > 2 * PILOT_DEGREE
     ? { topology: 'random', degree: PILOT_DEGREE }
     : { topology: 'full', degree };
@@ -148,6 +168,7 @@ function drawTopology(
 
 function drawTempo(random: PlanRng, { everything, pace }: DrawOptions): Tempo {
   if (pace === 'pilot') return PILOT;
+  if (pace === 'founded') return FOUNDED;
   if (everything) return LESSON;
   const spacingMs = random.pick([2000, 2000, 5000, 5000, 10_000]);
   return { ...LESSON, spacingMs, spacings: random.pick([120, 120, 240, 480]) };

@@ -55,13 +55,15 @@ interface Judged {
 }
 
 const FLOOR = 2n ** 244n - 1n;
-/** Judged blocks remembered: deeper reorganisations are judged again from nothing. */
+/** Judged blocks remembered, besides the tips of branches, which may go on after any time. */
 const KEPT = 1500;
 
 /** `upgrade` lists honest holders only. */
 export function createLedgerChecker(report: Checkers['report'], upgrade: Plan['upgrade']): LedgerChecker {
   const coverage = noCoverage();
   const judged = new Map<string, Judged>();
+  /** The same entries, for blocks without a judged child. */
+  const tips = new Map<string, Judged>();
   let count = 0;
 
   const genesis = ({ document }: World, idHex: string): Judged => ({
@@ -99,17 +101,18 @@ export function createLedgerChecker(report: Checkers['report'], upgrade: Plan['u
     },
     check(machine, connected) {
       const { node } = connected;
-      if (judged.has(node.idHex)) return;
+      if (judged.has(node.idHex) || tips.has(node.idHex)) return;
       const { parent } = node;
       if (!judged.has(parent!.idHex) && parent!.height === 0)
         judged.set(parent!.idHex, genesis(machine.world, parent!.idHex));
-      const before = judged.get(parent!.idHex);
+      const before = judged.get(parent!.idHex) ?? tips.get(parent!.idHex);
       if (before === undefined) return;
       count++;
       const given = { ...connected, before, coverage };
       if (upgrade !== null) checkActivation(machine, given, upgrade, report);
       const next = judge(machine, given, report);
       judged.set(node.idHex, next);
+      tips.set(node.idHex, next).delete(parent!.idHex);
       if (judged.size > KEPT) judged.delete(judged.keys().next().value!);
     },
   };

@@ -90,6 +90,30 @@ async function joinChains(
   return null;
 }
 
+/** Spacings that a quorum has to finalise a new block, once all its miners may vote. */
+const FINALITY_SPACINGS = 300;
+
+/**
+ * Mines until every node of the core has finalised a new block. A miner votes only above its highest block on another
+ * branch, so the chain may first have to grow that far.
+ */
+export async function checkFinality(simulation: Simulation, plan: Plan, checkers: Checkers): Promise<void> {
+  const { machines } = simulation;
+  const chainOf = (node: number) => machines[node]!.core?.chain;
+  for (const node of plan.core) simulation.setHashRate(node, hashRate(plan, node));
+  const height = chainOf(plan.core[0]!)?.tip().height ?? 0;
+  const spacings = 2 * Math.max(0, checkers.highestPublished() - height) + FINALITY_SPACINGS;
+  const behind = () => plan.core.filter((node) => (chainOf(node)?.final().height ?? 0) <= height);
+  for (let i = 0; i < spacings && behind().length > 0; i++) await simulation.run(plan.spacingMs);
+  for (const node of behind()) {
+    checkers.report(
+      'liveness',
+      machines[node]!,
+      `no block above ${height} is final after ${spacings} spacings`,
+    );
+  }
+}
+
 /** What a tip stands on that was made since healing, itself included, the oldest first. */
 function newBlocks(tip: HeaderNode | undefined, isNew: (node: HeaderNode) => boolean): HeaderNode[] {
   const blocks: HeaderNode[] = [];

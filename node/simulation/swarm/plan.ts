@@ -97,7 +97,7 @@ export const Plan = z.strictObject({
   minerChanges: MinerChanges.nullable().default(null),
   /** What is still drawn while the run goes on follows from it: delays, block times, needs of members. */
   seed: z.string().regex(/^\d{1,20}$/),
-  spacingMs: z.int().min(1000).max(10_000),
+  spacingMs: z.int().min(1000).max(30_000),
   /** Length of a market step, in spacings. */
   stepSpacings: z.int().min(6).max(360).default(6),
   finalityDepth: z.int().min(1).max(720),
@@ -115,6 +115,10 @@ export const Plan = z.strictObject({
   adversaries: z.array(z.strictObject({ node, kind: z.enum(ADVERSARIES) })),
   /** Bounds of the nodes far below the usual ones. */
   tinyLimits: z.boolean(),
+  /** Absent: the usual one. */
+  reorgDepth: z.int().min(1).max(720).optional(),
+  /** The core is a quorum, and must finalise again. */
+  expectsFinality: z.boolean().optional(),
   realWork: z.boolean(),
   realKeys: z.boolean(),
   eager: z.boolean(),
@@ -141,7 +145,8 @@ export function toleratedMiners(miners: number): number {
 }
 
 /** Whether nodes without a defect hold under the plan: finality tolerates its adversaries, and its core can go on. */
-export function isFair({ miners, adversaries, core, faults, nodes, minerChanges }: Plan): boolean {
+export function isFair(plan: Plan): boolean {
+  const { miners, adversaries, core, faults, nodes, minerChanges } = plan;
   if (minerChanges?.changes.some(({ add, remove }) => Math.max(add ?? 0, remove ?? 0) >= nodes)) return false;
   // A recovery assumes that the lost miners, which are outside the core, stay down.
   const losesMiners = faults.some(
@@ -150,6 +155,7 @@ export function isFair({ miners, adversaries, core, faults, nodes, minerChanges 
   if (minerChanges?.acceptAfterMs && !losesMiners) return false;
   if (adversaries.length > toleratedMiners(miners)) return false;
   const left = core.filter((node) => node < miners).length;
+  if (plan.expectsFinality && left < quorumOf(miners)) return false;
   // A single miner that lost its own block may never sign on that parent again.
   return left > 1 || (left === 1 && faults.every(({ kind }) => kind !== 'flip'));
 }

@@ -1,6 +1,6 @@
 /** Runs a plan: a safety phase in which anything may fail, then a liveness phase in which a core of nodes must agree. */
 
-import type { CoreLimits } from '../../core/limits.ts';
+import { type CoreLimits, MAX_REORG_DEPTH } from '../../core/limits.ts';
 import { loadVerifier, signerFromSeed } from '../../crypto/ed25519.ts';
 import type { Verifier } from '../../protocol/signing.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
@@ -15,7 +15,7 @@ import type { Checkers, Violation } from './checker-types.ts';
 import { createCheckers } from './checkers.ts';
 import { type Coverage, countActivations } from './coverage.ts';
 import { type FaultCounts, type FaultPlayer, hashRate, noFaults, playFaults } from './faults.ts';
-import { checkLiveness } from './liveness.ts';
+import { checkFinality, checkLiveness } from './liveness.ts';
 import { checkHandover, minerDecrees, withRecovery } from './miner-changes.ts';
 import { archivesHeaders, type Plan, PRUNING_NODE } from './plan.ts';
 
@@ -52,7 +52,11 @@ let sodium: Verifier | null = null;
 export async function runPlan(plan: Plan): Promise<RunResult> {
   const run: Run = { simulation: null, counts: noFaults(), transactions: 0, healingSpacings: null };
   const bad = new Set(plan.adversaries.map(({ node }) => node));
-  const checkers = createCheckers((node) => node < plan.nodes && !bad.has(node), plan.upgrade);
+  const checkers = createCheckers(
+    (node) => node < plan.nodes && !bad.has(node),
+    plan.upgrade,
+    plan.reorgDepth !== undefined,
+  );
   const violations: Violation[] = [];
   try {
     await play(plan, checkers, run);
@@ -112,7 +116,7 @@ async function play(plan: Plan, checkers: Checkers, run: Run): Promise<void> {
     work: plan.realWork ? realWork : claimedWork,
     repeatOneIn: plan.repeatOneIn,
     eager: plan.eager,
-    ...(plan.tinyLimits ? { limits: TINY } : {}),
+    limits: { ...(plan.tinyLimits && TINY), reorgDepth: plan.reorgDepth ?? MAX_REORG_DEPTH },
     traffic: (node, core) => {
       const made = node < plan.nodes ? community.traffic(node, core) : [];
       made.push(...minerDecrees(cast, node, core, run.simulation?.nowMs() ?? 0));
@@ -132,6 +136,7 @@ async function play(plan: Plan, checkers: Checkers, run: Run): Promise<void> {
   await simulation.run(plan.safetyMs);
   player.end();
   run.healingSpacings = await checkLiveness(simulation, plan, checkers);
+  if (plan.expectsFinality) await checkFinality(simulation, plan, checkers);
   await checkHandover(simulation, cast);
 }
 

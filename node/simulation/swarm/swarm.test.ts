@@ -89,6 +89,7 @@ describe('the swarm', () => {
     expect(FAULT_CLASSES.filter((name) => report.faults[name] > 0).length).toBeGreaterThan(18);
     expect(SITUATIONS.filter((name) => report.coverage[name] === 0)).toEqual([
       'restarts-from-archive',
+      'deep-forks',
       ...MINER_SITUATIONS,
     ]);
   });
@@ -99,6 +100,12 @@ describe('the swarm', () => {
     );
     expect(violations).toEqual([]);
     expect(coverage['restarts-from-archive']).toBeGreaterThan(0);
+  });
+
+  it('breaks no invariant, and finalises again, after outages that outlast a shortened reorganisation depth', async () => {
+    const { violations, coverage } = await runPlan(drawPlan(2n, { pace: 'founded' }));
+    expect(violations).toEqual([]);
+    expect(coverage['deep-forks']).toBeGreaterThan(0);
   });
 
   it('breaks no invariant while miners change or recover', async () => {

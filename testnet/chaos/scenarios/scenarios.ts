@@ -4,6 +4,7 @@ import type { Scenario } from '../scenario.ts';
 import { byzantinePeer } from './byzantine.ts';
 import { corruptAndHeal, killMinority, killNineOfTen, rollingRestart } from './kills.ts';
 import { hashrateShock, pauseMiner, splitInHalves } from './links.ts';
+import { longSplit } from './long-split.ts';
 import { storm } from './storm.ts';
 
 export const SCENARIOS: readonly Scenario[] = [
@@ -11,6 +12,7 @@ export const SCENARIOS: readonly Scenario[] = [
   killNineOfTen,
   rollingRestart,
   splitInHalves,
+  longSplit,
   pauseMiner,
   corruptAndHeal,
   hashrateShock,

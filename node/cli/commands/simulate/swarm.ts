@@ -33,9 +33,10 @@ const PROTOCOL = {
 } as const;
 
 const PACE = {
-  choices: ['lesson', 'pilot'] as const,
+  choices: ['lesson', 'pilot', 'founded'] as const,
   default: 'lesson' as const,
-  describe: 'Market timing: a step every six blocks, or 15-minute steps with 10 s blocks for six hours',
+  describe:
+    'A step every six blocks; 15-minute steps with 10 s blocks for six hours; or 30 s blocks with outages of hours to weeks',
 };
 
 export function swarmCommand(y: Argv): Argv {
