@@ -40,7 +40,7 @@ const MAY_IMPORT: Record<string, string> = {
   community: 'config crypto feeds files forecast household market profiles tables tariffs time',
   services:
     'agent analytics community config consensus core crypto feeds files forecast household log market metering miner p2p rpc storage tariffs time',
-  api: 'agent analytics community config consensus core market metering p2p rpc services tariffs time',
+  api: 'accounting agent analytics community config consensus core market metering p2p rpc services tariffs time',
   host: 'api community config core crypto files log market metrics miner p2p rpc services storage',
   proofs: 'consensus crypto market rpc',
   reports: 'analytics charts community consensus crypto files market proofs rpc tariffs time',

@@ -1,5 +1,6 @@
 /** Inputs and results of a period's final settlement. Energies are whole Wh. */
 import type { MemberPrices } from '../market/meter.ts';
+import type { Metering } from '../market/policies/interface.ts';
 import type { AggregatorPrices } from '../market/tariff.ts';
 import type { ClearedStep } from '../protocol/state.ts';
 import type { Tariff } from '../protocol/types.ts';
@@ -22,12 +23,15 @@ export interface StepReading {
   /** The member's tiers on a chain. Default: 1.00. */
   readonly bonusBps?: number | undefined;
   readonly penaltyBps?: number | undefined;
+  /** Import and export do not cancel: they are parts of totals over a longer time. */
+  readonly isGross?: boolean | undefined;
   /** Set for a chain's estimate or late reading that no official data replace. It shares nothing. */
   readonly gap?: Gap | undefined;
 }
 
 export interface Gap {
-  readonly metering: 'substituted' | 'catch-up';
+  /** `exact`: a reading of this step that only refunds the rest of earlier estimates. */
+  readonly metering: Metering;
   /** Earlier estimates that this reading refunds. */
   readonly correctedWh: number;
   readonly prices: MemberPrices;

@@ -23,7 +23,7 @@ const NO_OPENING: Opening = { fundNanoEur: 0n, grantNanoEur: 0n, savingsNanoEur:
 const NO_POSITION = { boughtWh: 0, soldWh: 0, paidNanoEur: 0n };
 const noEnergies = (): Energies => ({ importWh: 0, exportWh: 0, receivedWh: 0, suppliedWh: 0 });
 
-export function zeroMemberTotals(member: number): MemberTotals {
+function zeroMemberTotals(member: number): MemberTotals {
   return {
     member,
     steps: 0,
@@ -109,7 +109,7 @@ function meteredOf(
 }
 
 /** The key's allocation by the meters alone, whatever was traded. */
-const keyAllocation = ({ sharing, netImportWh }: Participant): Allocation =>
+export const keyAllocation = ({ sharing, netImportWh }: Participant): Allocation =>
   netImportWh > 0
     ? { receivedWh: sharing.sharedWh, suppliedWh: 0 }
     : { receivedWh: 0, suppliedWh: sharing.sharedWh };
@@ -167,7 +167,7 @@ function addReading(
   const { buyMicroEurPerKwh: buy, sellMicroEurPerKwh: sell } =
     gap?.prices ?? reading.supplierPrices ?? step.prices;
   // Import and export cancel within one step, but not in a reading that covers several.
-  const cancelledWh = gap?.metering === 'catch-up' ? 0 : Math.min(importWh, exportWh);
+  const cancelledWh = reading.isGross || gap?.metering === 'catch-up' ? 0 : Math.min(importWh, exportWh);
   const [boughtWh, soldWh] = [importWh - cancelledWh, exportWh - cancelledWh];
   const vatBps = step.tariff.bands.length === 0 ? 0 : step.tariff.vatBps;
   const addImport = (allWh: number, unsharedWh: number, price: number): void => {
@@ -214,6 +214,8 @@ function addDeliveries(
 export interface PeriodSettlement {
   /** Settles the next step. */
   add(step: PeriodStep): StepResult;
+  /** A member's totals so far; later steps change them. */
+  of(member: number): MemberTotals;
   /** Every member that took part so far, by ascending number. */
   members(): MemberTotals[];
 }
@@ -263,6 +265,7 @@ export function createPeriodSettlement(opening: Opening = NO_OPENING): PeriodSet
       addDeliveries(of, result, input.pool.poolMicroEurPerKwh);
       return result;
     },
+    of,
     members: () => [...totals.values()].sort((a, b) => a.member - b.member),
   };
 }

@@ -9,8 +9,10 @@ import { declaredLocale } from '../services/chain/locale.ts';
 import { genesisOf } from '../services/node-access.ts';
 import { stepsOfMonth } from '../tariffs/periods.ts';
 import { localDateAt } from '../time/local-time.ts';
+import { toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { createActivityPage } from './billing-activity.ts';
+import { recordedPage } from './billing-steps.ts';
 import { requireStep } from './history/base.ts';
 import { blockAt, firstHeightOfStep } from './history/branch.ts';
 import { amountOf, combine, zeroSums } from './history/sums.ts';
@@ -26,6 +28,21 @@ const PAGE = { blocks: 4000, readings: 3000 };
 
 function finalHeightOf({ access }: Queries, { tip, base }: View): number {
   return Math.max(base.node.height, Math.min(tip.height, access.core.chain.finalOnDisk().height));
+}
+
+/** Throws HISTORY_NOT_KEPT, BILLING_NOT_FINAL. */
+async function requireFinal(
+  queries: Queries,
+  view: View,
+  { fromStep, untilStep }: Params<'billing_getSteps'>,
+): Promise<void> {
+  requireStep(view.base, fromStep);
+  if (untilStep <= (await view.totals(finalHeightOf(queries, view))).nextToSettle) return;
+  throw new WattmeshError({
+    code: 'BILLING_NOT_FINAL',
+    message: `step ${untilStep - 1} is not settled in a final block`,
+    remedy: 'end the range at finalUntilStep of billing_getPeriod',
+  });
 }
 
 /** Throws DATE_INVALID. */
@@ -87,14 +104,7 @@ async function getActivity(
   const view = await viewOf(queries);
   const { tip, state } = view;
   const finalHeight = finalHeightOf(queries, view);
-  requireStep(view.base, fromStep);
-  if (untilStep > (await view.totals(finalHeight)).nextToSettle) {
-    throw new WattmeshError({
-      code: 'BILLING_NOT_FINAL',
-      message: `step ${untilStep - 1} is not settled in a final block`,
-      remedy: 'end the range at finalUntilStep of billing_getPeriod',
-    });
-  }
+  await requireFinal(queries, view, params);
   const end = await view.boundary(untilStep);
   const lastHeight = Math.min(end.endHeight, finalHeight);
   const { stepMs, spacingMs } = genesisOf(access).params;
@@ -116,14 +126,20 @@ async function getActivity(
     const laterNanoEur = moneyToJson(amountOf(later, members[i]!));
     return { ...item, laterNanoEur, balanceNanoEur: moneyToJson(creditNanoEur - debitNanoEur) };
   });
-  return { items, nextCursor: isLast ? null : cursorOf(blockAt(chain, tip, to)), asOf: view.asOf };
+  const nextCursor = isLast ? null : cursorOf(blockAt(chain, tip, to));
+  return { items, genesisRoot: toHex(chain.rules.genesisRoot), nextCursor, asOf: view.asOf };
 }
 
 export function billingHandlers(
   queries: Queries,
   limits = PAGE,
-): Pick<RpcHandlers, 'billing_getPeriod' | 'billing_getActivity'> {
+): Pick<RpcHandlers, 'billing_getPeriod' | 'billing_getActivity' | 'billing_getSteps'> {
   return {
+    async billing_getSteps(params) {
+      const view = await viewOf(queries);
+      await requireFinal(queries, view, params);
+      return recordedPage(queries.access, view.base, params, limits);
+    },
     billing_getPeriod: ({ month }) => getPeriod(queries, month),
     billing_getActivity: (params) => getActivity(queries, params, limits),
   };

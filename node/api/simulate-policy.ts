@@ -46,7 +46,11 @@ function askedPolicy(access: NodeAccess, { change }: Asked): Policy {
 }
 
 /** The newest stored state from before the first compared step opened for orders and the one before it cleared. */
-async function startOf({ core: { chain }, store }: NodeAccess, base: Base, fromStep: number): Promise<Start> {
+export async function startOf(
+  { core: { chain }, store }: NodeAccess,
+  base: Base,
+  fromStep: number,
+): Promise<Start> {
   if (fromStep <= base.firstStep) return base;
   const { genesis } = chain.rules;
   const beforeMs = Math.min(orderWindow(genesis, fromStep).fromMs, deliveryStartMs(genesis, fromStep - 1));

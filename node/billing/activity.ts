@@ -62,12 +62,15 @@ export async function readActivity(client: Caller, params: ParamsInput<'billing_
   const accounts = new Map<string, Activity>();
   let cursor: string | undefined;
   for (;;) {
-    const { items, nextCursor, asOf } = await client.call('billing_getActivity', { ...params, cursor });
+    const { items, genesisRoot, nextCursor, asOf } = await client.call('billing_getActivity', {
+      ...params,
+      cursor,
+    });
     for (const item of items) {
       const before = accounts.get(item.member);
       accounts.set(item.member, before ? addPage(before, item) : item);
     }
-    if (nextCursor === null) return { accounts: [...accounts.values()], asOf };
+    if (nextCursor === null) return { accounts: [...accounts.values()], genesisRoot, asOf };
     cursor = nextCursor;
   }
 }

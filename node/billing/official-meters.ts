@@ -1,4 +1,5 @@
 /** Assigns the meters of a grid operator's export to members. */
+import { DIRECTIONS, type Direction, type Quantity } from '../accounting/official-readings.ts';
 import type { Meter } from '../profiles/reader.ts';
 import { mergeSeries, type Series } from '../profiles/series.ts';
 import { listOf } from '../tables/table.ts';
@@ -6,9 +7,7 @@ import { WattmeshError } from '../util/errors.ts';
 import { getOrInsert } from '../util/maps.ts';
 import type { Register } from './lists.ts';
 
-export const DIRECTIONS = ['import', 'export'] as const;
-export type Direction = (typeof DIRECTIONS)[number];
-export type Official = Partial<Record<Direction, Series>>;
+export type Official = Partial<Record<Quantity, Series>>;
 
 interface Choice {
   /** Only this member; also the owner of a single meter that the register does not list. */
@@ -29,7 +28,11 @@ function ownersOf({ id }: Meter, register: Register): string[] {
   );
 }
 
-function addChannels(official: Official, { id, channels }: Meter, given: Direction | undefined): void {
+function addChannels(
+  official: Official,
+  { id, channels, allocation }: Meter,
+  given: Direction | undefined,
+): void {
   for (const name of DIRECTIONS) {
     const channel = channels[name];
     if (channel === undefined) continue;
@@ -47,6 +50,10 @@ function addChannels(official: Official, { id, channels }: Meter, given: Directi
         'list only the billed meter in the register',
       );
     official[direction] = series;
+  }
+  for (const name of ['received', 'supplied'] as const) {
+    const parts = [official[name] ?? [], allocation?.[name] ?? []].flat();
+    if (parts.length > 0) official[name] = mergeSeries(parts).series;
   }
 }
 

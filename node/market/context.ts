@@ -1,11 +1,20 @@
 /** What one block's execution reads and writes. */
 
 import type { Receipts, Trade } from '../protocol/receipts.ts';
-import type { ContractEntry, OrderEntry } from '../protocol/state.ts';
+import type { ClearedStep, ContractEntry, OrderEntry } from '../protocol/state.ts';
 import type { StateStore } from '../protocol/state-store.ts';
 import type { Genesis } from '../protocol/types.ts';
 import { getOrInsert } from '../util/maps.ts';
 import { createLedger, type Ledger } from './ledger.ts';
+import type { StepInput } from './sharing/payments.ts';
+
+/** Sees the inputs of settlement while old blocks are executed again. Must not change the context. */
+export interface SettlementObserver {
+  /** A step that settles on delivery, before its payments are booked. */
+  onStep(context: BlockContext, cleared: ClearedStep, input: StepInput, fundAfterNanoEur: bigint): void;
+  /** Steps [first, end) that are closed without settling anybody. */
+  onOutage(context: BlockContext, first: number, end: number): void;
+}
 
 /** Per account, what it has on a step's book. */
 export interface BookUse {
@@ -30,6 +39,7 @@ export interface BlockContext {
   /** Member that authors the block. */
   readonly author: number;
   readonly receipts: Receipts;
+  readonly observer?: SettlementObserver | undefined;
   /** Bonuses that trades of the block earned, whatever the fund could pay of them; for studies. */
   bonusesDueNanoEur: bigint;
   /** What an account has on a step's book; indexes the book once per block. */
@@ -57,7 +67,7 @@ export function emptyReceipts(): Receipts {
 /** The state that a block executes on, and its position in the chain. */
 export type BlockInput = Pick<
   BlockContext,
-  'genesis' | 'genesisRoot' | 'state' | 'clockMs' | 'height' | 'author'
+  'genesis' | 'genesisRoot' | 'state' | 'clockMs' | 'height' | 'author' | 'observer'
 >;
 
 export function createBlockContext(given: BlockInput): BlockContext {
@@ -105,6 +115,7 @@ export function createBlockContext(given: BlockInput): BlockContext {
     clockMs: given.clockMs,
     height: given.height,
     author: given.author,
+    observer: given.observer,
     ledger: createLedger(state),
     receipts: emptyReceipts(),
     bonusesDueNanoEur: 0n,

@@ -77,6 +77,7 @@ function settlePhase(context: BlockContext, step: number, cleared: number): bool
   const end = emptyRunEnd(context, step, cleared);
   if (end > step) {
     context.receipts.emptyRanges.push({ first: step, end });
+    context.observer?.onOutage(context, step, end);
     context.state.dropClearedSteps(end);
     context.state.setMarket({ nextToSettle: end });
     return true;

@@ -1,13 +1,16 @@
 /** A mined chain with chosen flows and transactions, queried through the RPC dispatcher. */
 import { createGenesisBlock } from '../../consensus/genesis.ts';
+import { marketClockMs } from '../../consensus/header-chain.ts';
 import { createTestChain, mineBlock, signTransaction } from '../../consensus/testing/helpers.ts';
 import { createChain } from '../../core/chain.ts';
 import { emptyReceipts } from '../../market/context.ts';
 import { flatTariff, type PlannedStep } from '../../market/sharing/testing/community.ts';
 import { reading, type TestCommunity } from '../../market/testing/helpers.ts';
+import { transactionIdHex } from '../../protocol/codec.ts';
+import type { Transaction } from '../../protocol/types.ts';
 import type { NodeAccess } from '../../services/node-access.ts';
 import { callersOf } from './access.ts';
-import { storeOf } from './stored-blocks.ts';
+import { addBlocks, storeOf } from './stored-blocks.ts';
 
 /** Mines until all steps are settled. Each transaction enters the first block that accepts it. */
 export function plannedChain(steps: readonly PlannedStep[], given: TestCommunity = {}) {
@@ -35,21 +38,33 @@ export function plannedChain(steps: readonly PlannedStep[], given: TestCommunity
   const execution = { ...mineBlock(rules, on).execution, state: genesisState, receipts: emptyReceipts() };
   const genesis = createGenesisBlock(rules.genesis, genesisState);
   const chain = createChain(rules, { genesis, headers: [], execution, finalHeight: 0 });
-  const blocks = new Map<string, ReturnType<typeof mineBlock>>();
-  while (on.state.market().nextToSettle < steps.length) {
+  const mine = () => {
     const mined = mineBlock(rules, on, pending);
     const added = chain.addHeader(mined.block.signedHeader, Number.MAX_SAFE_INTEGER);
     if (added.outcome !== 'added' || chain.addBody(added.node, mined.block) !== null) {
       throw new Error(`block ${mined.node.height} was rejected`);
     }
     chain.advance(() => true);
-    blocks.set(mined.node.idHex, mined);
     pending = pending.filter((transaction) => !mined.block.transactions.includes(transaction));
     on = { parent: mined.node, state: mined.execution.state };
-  }
-  if (pending.length > 0) throw new Error(`${pending.length} transactions were never included`);
-  const store = storeOf(blocks.values());
+    return mined;
+  };
+  const requireIncluded = () => {
+    if (pending.length > 0) throw new Error(`${pending.length} transactions were never included`);
+  };
+  const blocks = [];
+  while (on.state.market().nextToSettle < steps.length) blocks.push(mine());
+  requireIncluded();
+  const store = storeOf(blocks);
+  /** Mines one more block. */
+  const submit = async (transaction: Transaction) => {
+    pending = [transaction];
+    addBlocks(store, [mine()]);
+    requireIncluded();
+    return { idHex: transactionIdHex(transaction), violation: null };
+  };
+  const core = { chain, mempool: { list: () => [] }, clockMs: () => marketClockMs(on.parent) };
   const config = { member: null, lab: null, roles: [] };
-  const access = { core: { chain, clockMs: () => 0 }, store, config } as unknown as NodeAccess;
+  const access = { core, store, config, submit } as unknown as NodeAccess;
   return { ...callersOf(access), access, state: on.state };
 }

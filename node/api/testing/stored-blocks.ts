@@ -6,6 +6,11 @@ import { createMemoryStore } from '../../storage/memory-store.ts';
 export function storeOf(mined: Iterable<ReturnType<typeof mineBlock>>): ChainStore {
   const store = createChainStore(createMemoryStore(), 0n);
   store.index.enable();
+  addBlocks(store, mined);
+  return store;
+}
+
+export function addBlocks(store: ChainStore, mined: Iterable<ReturnType<typeof mineBlock>>): void {
   const blocks = [...mined].map(({ node, block, execution }) => ({
     node,
     block,
@@ -22,5 +27,4 @@ export function storeOf(mined: Iterable<ReturnType<typeof mineBlock>>): ChainSto
     authored: null,
     forgetAuthored: [],
   });
-  return store;
 }

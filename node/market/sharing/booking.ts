@@ -7,7 +7,7 @@ import type { BlockContext } from '../context.ts';
 import type { MeteredMember } from '../meter.ts';
 import type { AggregatorPrices } from '../tariff.ts';
 import { stepsPerDay } from '../windows.ts';
-import { settleSharing } from './payments.ts';
+import { type StepInput, settleSharing } from './payments.ts';
 import { poolPrices, sharingTerms } from './terms.ts';
 
 /** Moves all money of a step but that for energy traded with the aggregator. Results are in the order of `members`. */
@@ -20,7 +20,7 @@ export function bookSharing(
   const { genesis, state, ledger } = context;
   const { tariff } = cleared.policy;
   const savings = state.savingsNanoEur();
-  const { participants, reliefs, rewardsDueNanoEur } = settleSharing({
+  const input: StepInput = {
     terms: sharingTerms(genesis, tariff),
     prices,
     pool: poolPrices(tariff, prices),
@@ -33,7 +33,9 @@ export function bookSharing(
       const { bonusBps, penaltyBps } = ledger.account(metered.member);
       return { metered, bonusBps, penaltyBps, savingNanoEur: savings[metered.member]! };
     }),
-  });
+  };
+  const { participants, reliefs, rewardsDueNanoEur, fundNanoEur } = settleSharing(input);
+  context.observer?.onStep(context, cleared, input, fundNanoEur);
   for (const { metered, sharing, penaltyNanoEur, savingNanoEur } of participants) {
     const { member } = metered;
     // The aggregator's account clears the pool, without a margin.

@@ -1,6 +1,18 @@
 /** `billing_getPeriod` and `billing_getActivity`. */
 import * as z from 'zod';
-import { accountName, accountParam, asOf, hash, int32, ms, nanoEur, text, uint, uint32 } from './common.ts';
+import {
+  accountName,
+  accountParam,
+  asOf,
+  hash,
+  hexBytes,
+  int32,
+  ms,
+  nanoEur,
+  text,
+  uint,
+  uint32,
+} from './common.ts';
 import { method } from './method.ts';
 import { outcome } from './outcome.ts';
 import { SAMPLE_AS_OF, SAMPLE_HASH } from './samples.ts';
@@ -55,7 +67,84 @@ function activity() {
   });
 }
 
+function recordedStep() {
+  const gap = z.strictObject({
+    metering: z.enum(['exact', 'substituted', 'catch-up']),
+    correctedWh: uint(),
+    prices: z.strictObject({
+      buyMicroEurPerKwh: int32(),
+      sellMicroEurPerKwh: int32(),
+      refundMicroEurPerKwh: int32(),
+    }),
+  });
+  return z.strictObject({
+    step: uint32(),
+    policy: uint32().describe('position in `policies`'),
+    wholesaleMicroEurPerKwh: int32(),
+    isPriceStale: z.boolean().describe('too few oracles reported'),
+    isOutage: z.boolean().describe('nobody was settled; the readings are empty estimates'),
+    endsDay: z.boolean(),
+    fundBeforeNanoEur: nanoEur(),
+    fundAfterNanoEur: nanoEur(),
+    agreements: z.array(
+      z.strictObject({
+        seller: uint32(),
+        buyer: uint32(),
+        energyWh: uint(),
+        sellerMicroEurPerKwh: int32(),
+        buyerMicroEurPerKwh: int32(),
+      }),
+    ),
+    offers: z.array(z.strictObject({ seller: uint32(), energyWh: uint() })).describe('unmatched cheap asks'),
+    readings: z.array(
+      z.strictObject({
+        member: uint32(),
+        importWh: uint(),
+        exportWh: uint(),
+        bonusBps: uint32(),
+        penaltyBps: uint32(),
+        gap: gap.optional().describe('set for an estimate, a late reading or a refund of estimates'),
+      }),
+    ),
+  });
+}
+
 export const billingMethods = {
+  billing_getSteps: method({
+    summary: 'Get the inputs with which final blocks settled a range of steps, page by page',
+    access: 'read',
+    params: () =>
+      z
+        .strictObject({
+          fromStep: uint32(),
+          untilStep: uint32().describe('exclusive; at most finalUntilStep of billing_getPeriod'),
+        })
+        .refine(({ fromStep, untilStep }) => fromStep < untilStep, {
+          message: 'fromStep must be below untilStep',
+        }),
+    result: () =>
+      z.strictObject({
+        items: z.array(recordedStep()).describe('without steps of protocol 5'),
+        policies: z.array(hexBytes()).describe('SSZ bytes'),
+        grantNanoEur: nanoEur(),
+        savingsNanoEur: z.array(nanoEur()).describe('by member number, before the first item'),
+        nextStep: uint32().describe(
+          'fromStep of the next page; unchanged while the node executes earlier blocks',
+        ),
+        asOf: asOf(),
+      }),
+    example: () => ({
+      params: { fromStep: 2976, untilStep: 5952 },
+      result: {
+        items: [],
+        policies: [],
+        grantNanoEur: '0',
+        savingsNanoEur: [],
+        nextStep: 2976,
+        asOf: SAMPLE_AS_OF,
+      },
+    }),
+  }),
   billing_getPeriod: method({
     summary: 'Get the steps of a local calendar month and how far the chain is final',
     access: 'read',
@@ -105,12 +194,13 @@ export const billingMethods = {
     result: () =>
       z.strictObject({
         items: z.array(activity()),
+        genesisRoot: hash().describe('hashed with the text of a reference'),
         nextCursor: text(80).nullable().describe('null: the pages have reached asOf'),
         asOf: asOf(),
       }),
     example: () => ({
       params: { fromStep: 0, untilStep: 12 },
-      result: { items: [], nextCursor: `2:${SAMPLE_HASH}`, asOf: SAMPLE_AS_OF },
+      result: { items: [], genesisRoot: SAMPLE_HASH, nextCursor: `2:${SAMPLE_HASH}`, asOf: SAMPLE_AS_OF },
     }),
   }),
 };

@@ -2,9 +2,10 @@
 import type { Argv } from 'yargs';
 import { usageError } from '../../../util/usage-error.ts';
 import { withNodeOptions } from '../../options.ts';
-import { refuseRepeats, withProfileReadOptions } from '../../profile-options.ts';
+import { refuseRepeats } from '../../profile-options.ts';
 import { moneyOption } from '../../quantity-options.ts';
 import { propose, withDecreeOptions } from '../regulator/transactions.ts';
+import { cosignCommand, reconcileCommand, verifyCommand } from './final-commands.ts';
 import { REVISE, sendCommand, withMonthOptions, withPaymentOptions } from './invoice-options.ts';
 
 const MONTH = { type: 'string', describe: 'Local calendar month, as YYYY-MM' } as const;
@@ -110,41 +111,20 @@ function payCommand(y: Argv): Argv {
   );
 }
 
-function reconcileCommand(y: Argv): Argv {
-  return y.command(
-    'reconcile <files..>',
-    "Compare billed energy with the grid operator's export and book corrections",
-    (options) =>
-      withProfileReadOptions(withDecreeOptions(options))
-        .positional('files', { type: 'string', array: true, demandOption: true, describe: 'Meter exports' })
-        .option('month', { ...MONTH, defaultDescription: 'the period of the export' })
-        .option('member', {
-          type: 'string',
-          describe: 'Only this member; the owner of a single unlisted meter',
-        })
-        .option('register', REGISTER)
-        .option('direction', {
-          choices: ['import', 'export'] as const,
-          describe: 'Direction, if the file names none',
-        })
-        .option('time-zone', { type: 'string', describe: "Time zone of the file (default: the community's)" })
-        .option('book', {
-          type: 'boolean',
-          default: false,
-          describe: 'Approve and sign the corrections (regulator)',
-        })
-        .example('$0 billing reconcile march.xlsx', 'Show the differences')
-        .example('$0 billing reconcile march.xlsx --member p-0003 --book', "Book one member's corrections"),
-    async (args) => (await import('./reconcile.ts')).runReconcile(args),
-  );
-}
-
 export function billingCommand(y: Argv): Argv {
   return y.command('billing', 'Close months, record payments and reconcile meter data', (group) => {
-    for (const register of [previewCommand, closeCommand, payCommand, sendCommand, reconcileCommand])
+    for (const register of [
+      previewCommand,
+      closeCommand,
+      payCommand,
+      sendCommand,
+      reconcileCommand,
+      cosignCommand,
+      verifyCommand,
+    ])
       register(group);
     return group
       .check(refuseRepeats)
-      .demandCommand(1, 'expected a subcommand: preview, close, pay, send, reconcile');
+      .demandCommand(1, 'expected a subcommand: preview, close, pay, send, reconcile, cosign, verify');
   });
 }

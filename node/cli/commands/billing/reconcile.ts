@@ -1,12 +1,12 @@
 /** `wattmesh billing reconcile`. */
-import { readActivity } from '../../../billing/activity.ts';
+import { join } from 'node:path';
 import { centsOf, centsText } from '../../../billing/cents.ts';
-import type { Register } from '../../../billing/lists.ts';
-import { assignMeters, type Direction, type Official } from '../../../billing/official-meters.ts';
-import { finalSteps, type Period, spanText } from '../../../billing/period.ts';
-import { reconcile } from '../../../billing/reconcile.ts';
-import { ProfileReader } from '../../../profiles/reader.ts';
-import { periodOf } from '../../../profiles/series.ts';
+import { creditOf, MAX_POSTINGS_AT_ONCE, type Posting } from '../../../billing/final/postings.ts';
+import { finalFolder, writeRecord } from '../../../billing/final/records.ts';
+import { addRows, type MemberRow, memberRow, noticesOf } from '../../../billing/final/report.ts';
+import { bookedRecord, postingsOf, type SettledMonth } from '../../../billing/final/settle-month.ts';
+import { finalSteps, spanText } from '../../../billing/period.ts';
+import { writeFileAtomic } from '../../../files/atomic-write.ts';
 import { kwhText } from '../../../reports/format.ts';
 import { tableLines } from '../../../reports/terminal/table.ts';
 import type { RpcClient } from '../../../rpc/client.ts';
@@ -15,76 +15,96 @@ import { WattmeshError } from '../../../util/errors.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printLine, printNote, printResult } from '../../output.ts';
-import { type ProfileReadOptions, profileFlag, profileReadOptions } from '../../profile-options.ts';
 import { findNode } from '../../target.ts';
+import { warnOfStaleBackup } from '../data/backup-warnings.ts';
 import { propose } from '../regulator/transactions.ts';
-import { findRegister } from './register.ts';
+import {
+  type OfficialOptions,
+  requireBookable,
+  type Settlement,
+  settleFromFiles,
+  unknownBookingText,
+} from './official-input.ts';
 
 type Options = NodeOptions &
-  ProfileReadOptions &
-  Record<'month' | 'member' | 'register' | 'timeZone' | 'out' | 'after', string | undefined> & {
-    files: string[];
-    direction: Direction | undefined;
-    book: boolean;
-  };
-type Comparison = ReturnType<typeof reconcile>;
+  OfficialOptions &
+  Record<'out' | 'after', string | undefined> & { book: boolean };
 
-/** Keeps the transaction within its size limit. */
-const MAX_CORRECTIONS = 500;
+const amountText = (nanoEur: bigint | string): string => centsText(centsOf(nanoEur));
 
-/** The final steps that the export spans, within the month if one was asked for. */
-function rangeOf(period: Period, meters: readonly Official[], isMonth: boolean) {
-  const spans = meters.flatMap((official) => Object.values(official).map(periodOf));
-  const stepAt = (ms: number) => (ms - period.calendarStartMs) / period.stepMs;
-  const exported = {
-    fromStep: Math.floor(stepAt(Math.min(...spans.map(({ startMs }) => startMs)))),
-    untilStep: Math.ceil(stepAt(Math.max(...spans.map(({ endMs }) => endMs)))),
-  };
-  const billed = finalSteps(isMonth ? period : { ...period, fromStep: 0 });
-  const fromStep = Math.max(exported.fromStep, billed.fromStep);
-  const untilStep = Math.min(exported.untilStep, billed.untilStep);
-  if (fromStep < untilStep) return isMonth ? billed : { fromStep, untilStep };
-  throw usageError(
-    `the export covers ${spanText(period, exported)}, but the billed period is ${spanText(period, billed)}`,
-    'use an export of that period',
-  );
+/** Members with official data or a difference. */
+function rowsOf({ months }: Settlement): MemberRow[] {
+  const rows = new Map<string, MemberRow>();
+  for (const { settled } of months) {
+    for (const member of settled.members) {
+      const [before, row] = [rows.get(member.id), memberRow(settled, member)];
+      rows.set(member.id, before ? addRows(before, row) : row);
+    }
+  }
+  return [...rows.values()]
+    .filter((row) => row.import || row.export || row.differenceNanoEur !== '0' || row.bookedNanoEur !== '0')
+    .sort((a, b) => a.member.localeCompare(b.member, 'en', { numeric: true }));
 }
 
-function skipNotices({ member, skippedSteps: { noReading, notInExport, corrected } }: Comparison): string[] {
-  const reasons = [
-    notInExport && `${notInExport} not measured in the export`,
-    noReading && `${noReading} without a protocol 6 reading in this period`,
-    corrected &&
-      `${corrected} corrected earlier from a longer export or another direction (give those files too)`,
-  ].filter(Boolean);
-  return reasons.length === 0 ? [] : [`${member}: steps not compared: ${reasons.join('; ')}`];
+function monthRow({
+  month,
+  root,
+  members,
+  fundDifferenceNanoEur,
+  operatorDifferenceNanoEur,
+  stalePriceSteps,
+}: SettledMonth) {
+  return {
+    month: month.period.month,
+    root,
+    fundDifferenceNanoEur: String(fundDifferenceNanoEur),
+    operatorDifferenceNanoEur: String(operatorDifferenceNanoEur),
+    aggregatorDifferenceNanoEur: String(members.reduce((sum, member) => sum - member.differenceNanoEur, 0n)),
+    stalePriceSteps: stalePriceSteps.length,
+  };
 }
 
-function comparisonLines(members: readonly Comparison[], register: Register): string[] {
-  const energy = (side: Comparison['import']) =>
+/** Prints the warnings. Returns the JSON result and its lines. */
+export function reportOf(settlement: Settlement) {
+  const settled = settlement.months.map((entry) => entry.settled);
+  for (const month of settled) {
+    for (const notice of noticesOf(month)) printNote(`warning: ${notice}`);
+    if (month.hasUnknownBooking) printNote(`warning: ${unknownBookingText(month)}`);
+  }
+  const { period } = settled[0]!.month;
+  const range = { fromStep: finalSteps(period).fromStep, untilStep: settled.at(-1)!.month.untilStep };
+  const result = {
+    ...range,
+    currency: period.currency,
+    members: rowsOf(settlement),
+    months: settled.map(monthRow),
+  };
+  const energy = (side: MemberRow['import']): string[] =>
     side ? [kwhText(side.billedWh), kwhText(side.officialWh)] : ['-', '-'];
-  const open = ({ corrections }: Comparison) =>
-    corrections.reduce(
-      (sum, { kind, amountNanoEur }) =>
-        sum + BigInt(amountNanoEur) * (kind === 'correction-credit' ? 1n : -1n),
-      0n,
-    );
-  return tableLines(
-    ['MEMBER', 'NAME', '>STEPS', '>IMPORT', '>OFFICIAL', '>EXPORT', '>OFFICIAL', '>BOOKED', '>TO BOOK'],
-    members.map((row) => [
-      row.member,
-      register.get(row.member)?.name ?? '',
-      String(row.comparedSteps),
-      ...energy(row.import),
-      ...energy(row.export),
-      centsText(centsOf(row.bookedNanoEur)),
-      centsText(centsOf(open(row))),
+  const lines = [
+    `${spanText(period, range)} (${period.timeZone}), in kWh and ${period.currency}; credits to members are positive`,
+    ...result.months.flatMap((row) => [
+      `Settlement of ${row.month}: ${row.root}`,
+      `  the aggregator's account changes by ${amountText(row.aggregatorDifferenceNanoEur)}, of which ${amountText(row.fundDifferenceNanoEur)} is the fund's and ${amountText(row.operatorDifferenceNanoEur)} the network operator's`,
     ]),
-  );
+    ...tableLines(
+      ['MEMBER', 'NAME', '>STEPS', '>IMPORT', '>OFFICIAL', '>EXPORT', '>OFFICIAL', '>BOOKED', '>TO BOOK'],
+      result.members.map((row) => [
+        row.member,
+        settlement.register.get(row.member)?.name ?? '',
+        String(row.comparedSteps),
+        ...energy(row.import),
+        ...energy(row.export),
+        amountText(row.bookedNanoEur),
+        amountText(row.corrections.reduce((sum, posting) => sum + creditOf(posting), 0n)),
+      ]),
+    ),
+  ];
+  return { result, lines };
 }
 
-/** A correction in the mempool is not among those that the comparison deducts. */
-async function requireNoPendingPostings(client: RpcClient): Promise<void> {
+/** A posting in the mempool is not among those that a settlement deducts. */
+export async function requireNoPendingPostings(client: RpcClient): Promise<void> {
   const { items } = await client.call('tx_getPending', { limit: MAX_LIMIT });
   if (!items.some(({ kind }) => kind === 'post')) return;
   throw new WattmeshError({
@@ -94,48 +114,62 @@ async function requireNoPendingPostings(client: RpcClient): Promise<void> {
   });
 }
 
+export const entriesOf = ({ months }: Settlement): Posting[] =>
+  months.flatMap(({ settled }) => postingsOf(settled));
+
+/** Writes each member's check file, and returns their folder. */
+export function writeChecks(billingDir: string, settled: SettledMonth): string {
+  const folder = finalFolder(billingDir, settled.month.period.month);
+  for (const [index, { id }] of settled.members.entries())
+    writeFileAtomic(join(folder, `${id}.json`), `${JSON.stringify(settled.checkOf(index))}\n`, {
+      mode: 0o600,
+    });
+  return folder;
+}
+
+/** Before signing, so that a booked settlement never lacks its record. */
+export function keepRecords({ months, billingDir }: Settlement): void {
+  if (billingDir === null) {
+    printNote(
+      'warning: without --data-dir or --books the official data are not kept; a revision or an invoice needs all files again',
+    );
+    return;
+  }
+  for (const { settled, records } of months) {
+    const { month, root, official } = settled;
+    const references = postingsOf(settled).map(({ reference }) => reference);
+    if (references.length > 0 || bookedRecord(month, records)?.root !== root)
+      writeRecord(billingDir, month.period, { root, references, official });
+    printNote(`The members' files for "billing verify" are in ${writeChecks(billingDir, settled)}`);
+  }
+}
+
 export async function runReconcile(args: Options): Promise<void> {
   if (args.out !== undefined && !args.book)
     throw usageError('--out needs --book', 'use --json to save the differences');
-  const { client, dataDir } = await findNode(args);
-  const register = findRegister(args.register, dataDir);
-  const period = await client.call('billing_getPeriod', { month: args.month });
-  const member = args.member && (await client.call('prosumer_get', { id: args.member })).id;
-  const reader = new ProfileReader({ timeZone: period.timeZone, optionName: profileFlag });
-  const read = reader.meters({ file: args.files, timeZone: args.timeZone, ...profileReadOptions(args) });
-  const { byMember, notices } = assignMeters(read.meters, register, { member, direction: args.direction });
-  const range = rangeOf(period, [...byMember.values()], args.month !== undefined);
-  if (args.book) await requireNoPendingPostings(client);
-  // The step before shows where a gap at the start of the range began.
-  const fromStep = Math.max(0, range.fromStep - 1);
-  const { accounts } = await readActivity(client, { ...range, fromStep, member, detail: 'meters' });
-  const members = [...byMember.keys()].sort().map((id) => {
-    const account = accounts.find((entry) => entry.member === id);
-    if (account === undefined)
-      throw usageError(`${id} is not a member of this community`, 'correct the register or the export');
-    return reconcile({ ...period, ...range }, account, byMember.get(id)!);
-  });
-  for (const notice of [...read.notices, ...notices, ...members.flatMap(skipNotices)])
-    printNote(`warning: ${notice}`);
-
-  const entries = members.flatMap(({ corrections }) => corrections);
-  const { currency, timeZone } = period;
-  const lines = [
-    `${spanText(period, range)} (${timeZone}), in kWh and ${currency}; credits to members are positive`,
-    ...comparisonLines(members, register),
-  ];
+  const node = await findNode(args);
+  if (args.book) await requireNoPendingPostings(node.client);
+  const settlement = await settleFromFiles(args, node);
+  const { result, lines } = reportOf(settlement);
+  const entries = entriesOf(settlement);
+  if (args.book) {
+    requireBookable(settlement, args);
+    keepRecords(settlement);
+    warnOfStaleBackup(node.dataDir, [settlement.billingDir ?? undefined]);
+  }
   if (!args.book || entries.length === 0) {
     const verdict =
       entries.length === 0
         ? 'Nothing to book.'
         : `To approve ${entries.length} correction(s), repeat with --book.`;
-    return printResult(args.json, { ...range, currency, members }, () => [...lines, verdict]);
+    return printResult(args.json, result, () => [...lines, verdict]);
   }
   if (!args.json) lines.forEach(printLine);
-  await propose(args, { kind: 'post', entries: entries.slice(0, MAX_CORRECTIONS) });
-  if (entries.length > MAX_CORRECTIONS) {
+  const cosign = (file: string): string =>
+    `wattmesh billing cosign ${file} EXPORTS..., with the same options`;
+  await propose({ ...args, cosign }, { kind: 'post', entries: entries.slice(0, MAX_POSTINGS_AT_ONCE) });
+  if (entries.length > MAX_POSTINGS_AT_ONCE)
     printNote(
-      `warning: ${entries.length - MAX_CORRECTIONS} corrections remain; repeat the command once these are booked`,
+      `warning: ${entries.length - MAX_POSTINGS_AT_ONCE} corrections remain; repeat the command once these are booked`,
     );
-  }
 }

@@ -30,7 +30,12 @@ const TRANSACTION = {
 } as const;
 
 type Act = Result<'regulator_propose'>;
-type DecreeOptions = NodeOptions & { out?: string | undefined; after?: string | undefined };
+type DecreeOptions = NodeOptions & {
+  out?: string | undefined;
+  after?: string | undefined;
+  /** The next signer's command, if not `regulator cosign`. */
+  cosign?: (transaction: string) => string;
+};
 
 /** The options of every command that calls `propose`. */
 export function withDecreeOptions<T>(y: Argv<T>) {
@@ -49,23 +54,24 @@ function missingText({ missing, step, expiresAtMs }: Act): string {
   return `needs ${missing} more signature(s) before step ${step} begins${time}`;
 }
 
-async function printAct({ json, out }: DecreeOptions, act: Act): Promise<void> {
+export async function printAct({ json, out, cosign }: DecreeOptions, act: Act): Promise<void> {
   if (act.status === 'pending') {
     const next = [`transaction ${act.id}`, 'Check the result: wattmesh regulator actions'];
     return printResult(json, act, () => [...actLines(act, 'submitted'), ...next]);
   }
   if (out !== undefined) (await import('../../document-files.ts')).writeText(out, `${act.transaction}\n`);
+  const given = out === undefined ? act.transaction : 'FILE';
   printResult(json, act, () => [
     ...actLines(act, missingText(act)),
     out === undefined
       ? 'The next regulator signs with:'
       : `Send ${out} to the next regulator, who signs with:`,
-    `wattmesh regulator cosign ${out === undefined ? act.transaction : 'FILE'}`,
+    cosign?.(given) ?? `wattmesh regulator cosign ${given}`,
   ]);
 }
 
 /** Hex digits, or the file that holds them. Line breaks that a mail program added are ignored. */
-async function transactionHex(given: string): Promise<string> {
+export async function transactionHex(given: string): Promise<string> {
   const isHex = (text: string) => /^(?:0x)?[0-9a-f]+$/i.test(text);
   if (isHex(given) && !existsSync(given)) return given;
   const { readText } = await import('../../document-files.ts');

@@ -1,0 +1,175 @@
+/** Settles a chain's steps twice: as recorded, and on official readings and prices. */
+import type { Participant } from '../market/sharing/netting.ts';
+import { poolPrices, sharingTerms } from '../market/sharing/terms.ts';
+import { followsWholesale, stepPrices } from '../market/tariff.ts';
+import type { StepCalendar } from '../market/windows.ts';
+import { SHARING_KEYS } from '../protocol/types.ts';
+import { getOrInsert } from '../util/maps.ts';
+import {
+  type FinalReadings,
+  finalReadings,
+  type OfficialValues,
+  type OwnReadings,
+  type StepValues,
+} from './official-readings.ts';
+import { createPeriodSettlement, keyAllocation, owedNanoEur } from './period.ts';
+import type { MemberTotals, Opening, PeriodStep, StepReading } from './period-types.ts';
+import type { RecordedReading, RecordedStep } from './recorder.ts';
+
+/** Consecutive steps of a chain. */
+export interface RecordedPeriod extends Omit<Opening, 'fundNanoEur'> {
+  readonly calendar: StepCalendar;
+  readonly steps: readonly RecordedStep[];
+}
+
+/** All lists have one value per step of the period. */
+export interface OfficialData {
+  readonly members: ReadonlyMap<number, OfficialValues>;
+  /** Wholesale prices in microEUR/kWh. */
+  readonly prices: StepValues;
+}
+
+/** What every member may know of a step. */
+export interface StepTotals {
+  netImportWh: number;
+  netExportWh: number;
+  poolMicroEurPerKwh: number;
+  isDynamicKey: boolean;
+}
+
+export interface FinalMember extends FinalReadings {
+  readonly member: number;
+  readonly own: OwnReadings;
+  readonly provisional: MemberTotals;
+  readonly totals: MemberTotals;
+  /** Provisional minus final cost on the ledger: the member's credit. */
+  readonly differenceNanoEur: bigint;
+  /** By step: the billed allocation, and the step's part of the difference. */
+  readonly receivedWh: number[];
+  readonly suppliedWh: number[];
+  readonly creditsNanoEur: number[];
+}
+
+export interface FinalSettlement {
+  readonly members: FinalMember[];
+  readonly steps: StepTotals[];
+  /** Steps whose prices follow a wholesale price that neither oracles nor the price file gave. */
+  readonly stalePriceSteps: number[];
+  /** Final minus provisional balance. The aggregator's account carries both. */
+  readonly fundDifferenceNanoEur: bigint;
+  readonly operatorDifferenceNanoEur: bigint;
+}
+
+/** By ascending member number. */
+export function ownReadings({ steps }: RecordedPeriod): Map<number, OwnReadings> {
+  const members = new Map<number, (RecordedReading | undefined)[]>();
+  for (const [i, { readings }] of steps.entries()) {
+    for (const reading of readings)
+      getOrInsert(members, reading.member, () => Array(steps.length).fill(undefined))[i] = reading;
+  }
+  return new Map([...members].sort(([a], [b]) => a - b));
+}
+
+function periodStep(
+  period: RecordedPeriod,
+  i: number,
+  day: number,
+  price: number | null,
+): Omit<PeriodStep, 'readings'> {
+  const { step, policy, agreements, offers, endsDay, fundBeforeNanoEur, wholesaleMicroEurPerKwh } =
+    period.steps[i]!;
+  return {
+    day,
+    tariff: policy.tariff,
+    prices: stepPrices(period.calendar, policy, {
+      step,
+      wholesaleMicroEurPerKwh: price ?? wholesaleMicroEurPerKwh,
+    }),
+    agreements,
+    offers,
+    endsDay,
+    fundInflowNanoEur: fundBeforeNanoEur - (period.steps[i - 1]?.fundAfterNanoEur ?? 0n),
+  };
+}
+
+function stepTotals(
+  period: RecordedPeriod,
+  step: PeriodStep,
+  participants: readonly Participant[],
+): StepTotals {
+  return {
+    netImportWh: participants.reduce((total, { netImportWh }) => total + netImportWh, 0),
+    netExportWh: participants.reduce((total, { netExportWh }) => total + netExportWh, 0),
+    poolMicroEurPerKwh: poolPrices(step.tariff, step.prices).poolMicroEurPerKwh,
+    isDynamicKey: SHARING_KEYS[sharingTerms(period, step.tariff).key] === 'dynamic',
+  };
+}
+
+const chargesOf = (participants: readonly Participant[]): bigint =>
+  participants.reduce((total, { sharing }) => total + sharing.chargesNanoEur, 0n);
+
+/** `dayOf` gives the position of a step's local day in the period. */
+export function settleFinally(
+  period: RecordedPeriod,
+  official: OfficialData,
+  dayOf: (step: number) => number,
+): FinalSettlement {
+  const hasPast = (period.steps[0]?.step ?? 0) > 0;
+  const zeros = (): number[] => Array(period.steps.length).fill(0);
+  const members = new Map(
+    [...ownReadings(period)].map(([member, own]) => {
+      const readings = finalReadings(own, official.members.get(member) ?? {}, hasPast);
+      const bySteps = { receivedWh: zeros(), suppliedWh: zeros(), creditsNanoEur: zeros() };
+      return [member, { member, own, differenceNanoEur: 0n, ...readings, ...bySteps }];
+    }),
+  );
+  const opening = { ...period, fundNanoEur: 0n };
+  const [provisional, final] = [createPeriodSettlement(opening), createPeriodSettlement(opening)];
+  const steps: StepTotals[] = [];
+  const stalePriceSteps: number[] = [];
+  let operatorDifferenceNanoEur = 0n;
+  for (const [i, recorded] of period.steps.entries()) {
+    const [day, price] = [dayOf(recorded.step), official.prices[i] ?? null];
+    const endsDay = recorded.endsDay && !recorded.isOutage;
+    const before = provisional.add({
+      ...periodStep(period, i, day, null),
+      endsDay,
+      readings: recorded.readings,
+    });
+    const readings = recorded.readings.map(({ member }): StepReading => members.get(member)!.readings[i]!);
+    const step = { ...periodStep(period, i, day, price), readings };
+    const { participants } = final.add(step);
+    for (const [k, participant] of participants.entries()) {
+      const entry = members.get(participant.metered.member)!;
+      const { receivedWh, suppliedWh } = readings[k]!.allocation ?? keyAllocation(participant);
+      entry.receivedWh[i] = receivedWh;
+      entry.suppliedWh[i] = suppliedWh;
+      const difference =
+        owedNanoEur(provisional.of(entry.member), 'community') -
+        owedNanoEur(final.of(entry.member), 'community');
+      entry.creditsNanoEur[i] = Number(difference - entry.differenceNanoEur);
+      entry.differenceNanoEur = difference;
+    }
+    operatorDifferenceNanoEur += chargesOf(participants) - chargesOf(before.participants);
+    steps.push(stepTotals(period, step, participants));
+    if (price === null && recorded.isPriceStale && followsWholesale(step.tariff))
+      stalePriceSteps.push(recorded.step);
+  }
+  const [recordedTotals, finalTotals] = [provisional.members(), final.members()];
+  const fundOf = (all: MemberTotals[]): bigint =>
+    all.reduce(
+      (total, { penaltiesNanoEur, rewardsNanoEur }) => total + penaltiesNanoEur - rewardsNanoEur,
+      0n,
+    );
+  return {
+    members: [...members.values()].map((entry, k) => ({
+      ...entry,
+      provisional: recordedTotals[k]!,
+      totals: finalTotals[k]!,
+    })),
+    steps,
+    stalePriceSteps,
+    fundDifferenceNanoEur: fundOf(finalTotals) - fundOf(recordedTotals),
+    operatorDifferenceNanoEur,
+  };
+}

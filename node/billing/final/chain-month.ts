@@ -1,0 +1,72 @@
+/** Reads what a chain holds about one month: the recorded steps, and the postings since its start. */
+import type { RecordedPeriod } from '../../accounting/final-settlement.ts';
+import type { RecordedStep } from '../../accounting/recorder.ts';
+import { referenceHex, referenceOf } from '../../market/postings.ts';
+import { Policy } from '../../protocol/types.ts';
+import type { RpcClient } from '../../rpc/client.ts';
+import { fromHex } from '../../util/bytes.ts';
+import { getOrInsert } from '../../util/maps.ts';
+import { type Activity, readActivity } from '../activity.ts';
+import { finalSteps, type Period } from '../period.ts';
+
+export type Client = Pick<RpcClient, 'call'>;
+
+export interface Span {
+  readonly fromStep: number;
+  /** Exclusive. */
+  readonly untilStep: number;
+}
+
+export interface Ledger {
+  /** By member id. */
+  readonly accounts: ReadonlyMap<string, Activity>;
+  /** The hash under which the chain stores a reference. */
+  hashOf(reference: string): string;
+}
+
+/** The span is the month's final steps under protocol 6 or later; it may be empty. */
+export interface ChainMonth extends Span, Ledger {
+  readonly period: Period;
+  readonly recorded: RecordedPeriod;
+}
+
+async function readRecorded(client: Client, period: Period): Promise<RecordedPeriod> {
+  const { fromStep, untilStep } = finalSteps(period);
+  const policies = new Map<string, Policy>();
+  const steps: RecordedStep[] = [];
+  let opening = { grantNanoEur: 0n, savingsNanoEur: [] as bigint[] };
+  for (let next = fromStep; next < untilStep; ) {
+    const page = await client.call('billing_getSteps', { fromStep: next, untilStep });
+    if (steps.length === 0)
+      opening = { grantNanoEur: BigInt(page.grantNanoEur), savingsNanoEur: page.savingsNanoEur.map(BigInt) };
+    for (const item of page.items) {
+      const hex = page.policies[item.policy]!;
+      steps.push({
+        ...item,
+        policy: getOrInsert(policies, hex, () => Policy.deserialize(fromHex(hex)!)),
+        fundBeforeNanoEur: BigInt(item.fundBeforeNanoEur),
+        fundAfterNanoEur: BigInt(item.fundAfterNanoEur),
+      });
+    }
+    next = page.nextStep;
+  }
+  const params = { calendarStartMs: period.calendarStartMs, stepNominalMs: period.stepMs };
+  return { ...opening, calendar: { params }, steps };
+}
+
+/** Throws BILLING_NOT_FINAL, HISTORY_NOT_KEPT. */
+export async function readLedger(client: Client, period: Period, member?: string): Promise<Ledger> {
+  const { accounts, genesisRoot } = await readActivity(client, { ...finalSteps(period), member });
+  return {
+    accounts: new Map(accounts.map((account) => [account.member, account])),
+    hashOf: (reference) => referenceHex(referenceOf(fromHex(genesisRoot)!, reference)),
+  };
+}
+
+/** Throws BILLING_NOT_FINAL, HISTORY_NOT_KEPT. */
+export async function readChainMonth(client: Client, period: Period): Promise<ChainMonth> {
+  const recorded = await readRecorded(client, period);
+  const { untilStep } = finalSteps(period);
+  const fromStep = untilStep - recorded.steps.length;
+  return { period, recorded, fromStep, untilStep, ...(await readLedger(client, period)) };
+}

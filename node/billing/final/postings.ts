@@ -1,0 +1,85 @@
+/** The postings of final settlement, and how to recognise them on a chain that stores only hashes of references. */
+import type { Activity } from '../activity.ts';
+import type { Ledger, Span } from './chain-month.ts';
+
+export interface Posting extends Span {
+  readonly kind: 'correction-credit' | 'correction-debit' | 'payment' | 'payout';
+  readonly account: string;
+  readonly amountNanoEur: string;
+  readonly reference: string;
+  /** Official minus billed energy. */
+  readonly importWh: number;
+  readonly exportWh: number;
+}
+
+/** A correction on the chain. Credits are positive. */
+export interface Booked extends Span {
+  /** `energy`: by a release that corrected single intervals at the aggregator's prices. */
+  readonly purpose: 'settlement' | 'clearing' | 'energy';
+  readonly amountNanoEur: bigint;
+  readonly hash: string;
+  readonly bookedStep: number;
+  readonly importWh: number;
+  readonly exportWh: number;
+}
+
+/** Keeps a transaction within its size limit. */
+export const MAX_POSTINGS_AT_ONCE = 500;
+
+/** Revisions count each member's postings of a month from 1. */
+export const settlementReference = (root: string, member: string, revision: number): string =>
+  `settle/${root}/${member}/${revision}`;
+export const clearingReference = (member: string, fromStep: number, revision: number): string =>
+  `clear/${member}/${fromStep}/${revision}`;
+export const openingReference = (member: string): string => `opening/${member}`;
+
+export function correction(creditNanoEur: bigint, rest: Omit<Posting, 'kind' | 'amountNanoEur'>): Posting {
+  const isCredit = creditNanoEur > 0n;
+  const amountNanoEur = String(isCredit ? creditNanoEur : -creditNanoEur);
+  return { kind: isCredit ? 'correction-credit' : 'correction-debit', amountNanoEur, ...rest };
+}
+
+export const creditOf = ({ kind, amountNanoEur }: Posting): bigint =>
+  BigInt(amountNanoEur) * (kind === 'correction-credit' || kind === 'payment' ? 1n : -1n);
+
+export const totalOf = (parts: readonly Pick<Booked, 'amountNanoEur'>[]): bigint =>
+  parts.reduce((total, { amountNanoEur }) => total + amountNanoEur, 0n);
+
+export const overlaps = (a: Span, b: Span): boolean => a.fromStep < b.untilStep && b.fromStep < a.untilStep;
+
+/** More than any month's revisions, and than the corrections that one run of intervals had. */
+const REVISIONS = Array.from({ length: 64 }, (_, n) => n);
+
+export function correctionsOf({ hashOf }: Pick<Ledger, 'hashOf'>, { member, postings }: Activity): Booked[] {
+  return postings
+    .filter(({ kind }) => kind === 'correction-credit' || kind === 'correction-debit')
+    .map(({ posting, amountNanoEur, step }) => {
+      const { reference: hash, ...rest } = posting!;
+      const has = (reference: (n: number) => string): boolean =>
+        REVISIONS.some((n) => hashOf(reference(n)) === hash);
+      const isClearing =
+        hashOf(openingReference(member)) === hash || has((n) => clearingReference(member, rest.fromStep, n));
+      const isEnergy = !isClearing && has((n) => `reconcile/${member}/${rest.fromStep}/${n}`);
+      const purpose = isClearing ? 'clearing' : isEnergy ? 'energy' : 'settlement';
+      return { ...rest, purpose, hash, bookedStep: step, amountNanoEur: BigInt(amountNanoEur) };
+    });
+}
+
+/** The part of a correction that falls into a span, by steps. The parts of adjacent spans add up exactly. */
+export function partIn(booked: Booked, span: Span): Booked {
+  const length = BigInt(booked.untilStep - booked.fromStep);
+  const [fromStep, untilStep] = [
+    Math.max(booked.fromStep, span.fromStep),
+    Math.min(booked.untilStep, span.untilStep),
+  ];
+  const upTo = (value: bigint, step: number): bigint => (value * BigInt(step - booked.fromStep)) / length;
+  const part = (value: bigint): bigint => upTo(value, untilStep) - upTo(value, fromStep);
+  return {
+    ...booked,
+    fromStep,
+    untilStep,
+    amountNanoEur: part(booked.amountNanoEur),
+    importWh: Number(part(BigInt(booked.importWh))),
+    exportWh: Number(part(BigInt(booked.exportWh))),
+  };
+}

@@ -1,0 +1,169 @@
+/** What `billing reconcile` reports about a settled month. */
+import { DIRECTIONS, type Direction, type Outage } from '../../accounting/official-readings.ts';
+import { sum } from '../../market/sharing/keys.ts';
+import { withKwh } from '../../reports/format.ts';
+import { addMonths, finalSteps, spanText, stepTime } from '../period.ts';
+import { totalOf } from './postings.ts';
+import type { SettledMember, SettledMonth } from './settle-month.ts';
+
+const isOfficial = ({ official, readings }: SettledMember, i: number): boolean =>
+  readings[i] !== undefined &&
+  readings[i].gap === undefined &&
+  DIRECTIONS.some((direction) => (official[direction]?.[i] ?? null) !== null);
+
+/** Steps that keep the chain's estimate or late reading. */
+export const estimatedSteps = ({ readings }: SettledMember): number[] =>
+  [...readings.keys()].filter((i) => (readings[i]?.gap?.metering ?? 'exact') !== 'exact');
+
+function billedWh({ own }: SettledMember, i: number, direction: Direction): number {
+  return direction === 'export' ? own[i]!.exportWh : own[i]!.importWh - (own[i]!.gap?.correctedWh ?? 0);
+}
+
+export function memberRow({ month }: SettledMonth, member: SettledMember) {
+  const { own, readings, standing, totals } = member;
+  const steps = [...own.keys()].filter((i) => own[i] !== undefined);
+  const compared = steps.filter((i) => isOfficial(member, i));
+  const isCorrected = (i: number): boolean =>
+    standing.some(
+      ({ fromStep, untilStep }) => fromStep <= month.fromStep + i && month.fromStep + i < untilStep,
+    );
+  const corrected = steps.filter(isCorrected).length;
+  const noReading = estimatedSteps(member).filter((i) => !isCorrected(i)).length;
+  const energy = (direction: Direction) =>
+    member.official[direction] === undefined
+      ? null
+      : {
+          billedWh: sum(compared.map((i) => billedWh(member, i, direction))),
+          officialWh: sum(compared.map((i) => readings[i]![`${direction}Wh`])),
+        };
+  const differences = compared.flatMap((i) => {
+    const billed = { importWh: billedWh(member, i, 'import'), exportWh: billedWh(member, i, 'export') };
+    const [importWh, exportWh] = [
+      readings[i]!.importWh - billed.importWh,
+      readings[i]!.exportWh - billed.exportWh,
+    ];
+    if (importWh === 0 && exportWh === 0) return [];
+    const fromStep = month.fromStep + i;
+    return [
+      {
+        fromStep,
+        untilStep: fromStep + 1,
+        billed,
+        importWh,
+        exportWh,
+        amountNanoEur: String(member.creditsNanoEur[i]),
+      },
+    ];
+  });
+  return {
+    member: member.id,
+    comparedSteps: compared.length,
+    skippedSteps: {
+      noReading,
+      notInExport: steps.length - compared.length - noReading - corrected,
+      corrected,
+    },
+    import: energy('import'),
+    export: energy('export'),
+    receivedWh: totals.receivedWh,
+    suppliedWh: totals.suppliedWh,
+    differenceNanoEur: String(member.differenceNanoEur),
+    bookedNanoEur: String(totalOf(member.booked)),
+    differences,
+    corrections: member.posting === null ? [] : [member.posting],
+  };
+}
+export type MemberRow = ReturnType<typeof memberRow>;
+
+/** A member's rows of several months as one. */
+export function addRows(a: MemberRow, b: MemberRow): MemberRow {
+  const energy = (direction: Direction): MemberRow['import'] => {
+    const [x, y] = [a[direction], b[direction]];
+    return x && y ? { billedWh: x.billedWh + y.billedWh, officialWh: x.officialWh + y.officialWh } : (x ?? y);
+  };
+  const skipped = (key: keyof MemberRow['skippedSteps']): number => a.skippedSteps[key] + b.skippedSteps[key];
+  return {
+    member: a.member,
+    comparedSteps: a.comparedSteps + b.comparedSteps,
+    skippedSteps: {
+      noReading: skipped('noReading'),
+      notInExport: skipped('notInExport'),
+      corrected: skipped('corrected'),
+    },
+    import: energy('import'),
+    export: energy('export'),
+    receivedWh: a.receivedWh + b.receivedWh,
+    suppliedWh: a.suppliedWh + b.suppliedWh,
+    differenceNanoEur: String(BigInt(a.differenceNanoEur) + BigInt(b.differenceNanoEur)),
+    bookedNanoEur: String(BigInt(a.bookedNanoEur) + BigInt(b.bookedNanoEur)),
+    differences: a.differences.concat(b.differences),
+    corrections: a.corrections.concat(b.corrections),
+  };
+}
+
+/** Names the steps that keep an estimate or a late reading; null if there are none. */
+export function missingText({ month }: SettledMonth, member: SettledMember): string | null {
+  const steps = estimatedSteps(member).map((i) => month.fromStep + i);
+  const [fromStep] = steps;
+  if (fromStep === undefined) return null;
+  const untilStep = steps.findLast((step, k) => step === fromStep + k)! + 1;
+  return `${steps.length} step(s) have neither a reading of their own nor official data, first from ${spanText(month.period, { fromStep, untilStep })}`;
+}
+
+function memberNotices(settled: SettledMonth, member: SettledMember): string[] {
+  const { month } = settled.month.period;
+  const { official, own, replaced, totals } = member;
+  const { notInExport, corrected } = memberRow(settled, member).skippedSteps;
+  const spread = official.spreadMs?.filter((ms) => ms !== null).length ?? 0;
+  const lacking = DIRECTIONS.find((direction) => official[direction] === undefined);
+  const hasLateEnergy = ({ until, isClosed }: Outage): boolean =>
+    isClosed && own[until - 1]!.importWh + own[until - 1]!.exportWh > 0;
+  const hasNode = own.some((reading) => reading !== undefined && reading.gap?.metering !== 'substituted');
+  const allocated = member.readings.filter((reading) => reading?.allocation !== undefined).length;
+  const keyWh = totals.keyReceivedWh + totals.keySuppliedWh;
+  return [
+    Object.keys(official).length > 0 &&
+      notInExport > 0 &&
+      `${notInExport} step(s) are not in the export and keep the member's own readings`,
+    missingText(settled, member),
+    corrected > 0 &&
+      `${corrected} step(s) were corrected earlier from a longer export or another direction (give those files too)`,
+    spread > 0 &&
+      `${spread} step(s) are parts of longer intervals, divided by the member's own readings or else evenly`,
+    replaced.length > 0 &&
+      lacking === 'import' &&
+      'the files have no import, so steps without a reading get only what a late reading counted',
+    replaced.length > 0 &&
+      lacking === 'export' &&
+      totals.exportWh > 0 &&
+      'the files have no export, so steps without a reading get only what a late reading counted',
+    replaced.some((outage) => outage.isInherited && hasLateEnergy(outage)) &&
+      `an outage may have begun before ${month}; its earlier energy is billed only by settling ${addMonths(month, -1)} too`,
+    hasNode &&
+      replaced.some(({ until, isClosed }) => !isClosed && until === own.length) &&
+      'an outage continues after this period; the rest must be settled from official data too, or its energy is billed twice',
+    allocated > 0 &&
+      allocated < totals.steps &&
+      `the grid operator has allocated only ${allocated} of ${totals.steps} steps; the others follow the community's key`,
+    totals.receivedWh + totals.suppliedWh !== keyWh &&
+      `the grid operator's allocation of ${withKwh(totals.receivedWh + totals.suppliedWh)} is billed; the community's key gives ${withKwh(keyWh)}`,
+  ].flatMap((notice) => (notice ? [`${member.id}: ${notice}`] : []));
+}
+
+export function noticesOf(settled: SettledMonth): string[] {
+  const { month, stalePriceSteps, members } = settled;
+  const { period } = month;
+  const older = month.fromStep - finalSteps(period).fromStep;
+  return [
+    ...(older > 0
+      ? [`${older} step(s) of ${period.month} were settled under protocol 5 and stay as they are`]
+      : []),
+    ...stalePriceSteps
+      .slice(0, 1)
+      .map(
+        (step) =>
+          `${stalePriceSteps.length} step(s) keep an outdated wholesale price, first at ${stepTime(period, step)}: add the published prices with --prices`,
+      ),
+    ...members.flatMap((member) => memberNotices(settled, member)),
+  ];
+}

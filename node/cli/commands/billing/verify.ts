@@ -1,0 +1,155 @@
+/** `wattmesh billing verify`. */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { readActivity } from '../../../billing/activity.ts';
+import { centsOf, centsText } from '../../../billing/cents.ts';
+import { readLedger } from '../../../billing/final/chain-month.ts';
+import { checkShares, MemberCheck, matchesRoot } from '../../../billing/final/member-check.ts';
+import { correctionsOf, overlaps, partIn, totalOf } from '../../../billing/final/postings.ts';
+import { finalFolder } from '../../../billing/final/records.ts';
+import { dataFolder } from '../../../config/data-folder.ts';
+import { writeFileAtomic } from '../../../files/atomic-write.ts';
+import { MAX_BYTES } from '../../../files/read-file.ts';
+import { sum } from '../../../market/sharing/keys.ts';
+import { valueNanoEur } from '../../../protocol/units.ts';
+import { withKwh } from '../../../reports/format.ts';
+import { fieldLines } from '../../../reports/terminal/table.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+import { readText } from '../../document-files.ts';
+import type { NodeOptions } from '../../options.ts';
+import { printResult } from '../../output.ts';
+import { findNode, type Target } from '../../target.ts';
+
+type Options = NodeOptions & { file: string; root: string | undefined };
+
+const amountText = (nanoEur: bigint | string): string => centsText(centsOf(nanoEur));
+const failed = (
+  message: string,
+  remedy = 'ask the operator for the file of your latest invoice; if it fails too, dispute the invoice',
+): WattmeshError => new WattmeshError({ code: 'BILLING_MISMATCH', message, remedy });
+
+function readCheck(path: string): MemberCheck {
+  const text = readText(path, MAX_BYTES.settings);
+  try {
+    const check = MemberCheck.parse(JSON.parse(text));
+    const lists = [...Object.values(check.community), ...Object.values(check.own)].filter(Array.isArray);
+    if (lists.some(({ length }) => length !== check.own.sources.length))
+      throw new Error('lists of different lengths');
+    return check;
+  } catch (cause) {
+    throw new WattmeshError({
+      code: 'BILLING_FILE',
+      message: `${path} is not a member's check file, or is damaged`,
+      remedy: 'ask the operator for your file from billing/final/MONTH, such as p-0003.json',
+      cause,
+    });
+  }
+}
+
+/** Throws BILLING_MISMATCH unless the chain has booked the file's difference. */
+async function checkOnChain({ client }: Target, { community, own }: MemberCheck) {
+  const period = await client.call('billing_getPeriod', { month: community.month });
+  if (period.genesisHash !== community.genesisHash)
+    throw failed('the file belongs to another community', 'check the file and --data-dir');
+  const span = { fromStep: community.fromStep, untilStep: community.fromStep + own.sources.length };
+  const ledger = await readLedger(client, period, own.member);
+  const corrections = correctionsOf(ledger, ledger.accounts.get(own.member)!);
+  const booked = totalOf(
+    corrections
+      .filter((entry) => entry.purpose !== 'clearing' && overlaps(entry, span))
+      .map((entry) => partIn(entry, span)),
+  );
+  if (Math.abs(Number(BigInt(own.differenceNanoEur) - booked)) >= 1e7) {
+    throw failed(
+      `the file has a difference of ${amountText(own.differenceNanoEur)}, but the chain has booked ${amountText(booked)}`,
+      'the settlement is not booked yet, or was revised: ask the operator for the latest file',
+    );
+  }
+  const { accounts } = await readActivity(client, { ...span, member: own.member, detail: 'meters' });
+  const exact = accounts[0]!.metered.filter(({ isCatchUp }) => !isCatchUp);
+  const differences = exact
+    .map(({ step, importWh, exportWh }) => ({
+      step,
+      importWh: own.importWh[step - span.fromStep]! - importWh,
+      exportWh: own.exportWh[step - span.fromStep]! - exportWh,
+    }))
+    .filter(({ importWh, exportWh }) => importWh !== 0 || exportWh !== 0);
+  return { bookedNanoEur: String(booked), comparedSteps: exact.length, differences };
+}
+
+function totalsOf({ community, own }: MemberCheck) {
+  const value = (energiesWh: number[]): string =>
+    String(
+      energiesWh.reduce((total, wh, i) => total + valueNanoEur(wh, community.poolMicroEurPerKwh[i]!), 0n),
+    );
+  return {
+    importWh: sum(own.importWh),
+    exportWh: sum(own.exportWh),
+    receivedWh: sum(own.receivedWh),
+    suppliedWh: sum(own.suppliedWh),
+    receivedNanoEur: value(own.receivedWh),
+    suppliedNanoEur: value(own.suppliedWh),
+  };
+}
+
+function chainLines(chain: Awaited<ReturnType<typeof checkOnChain>> | null): string[] {
+  if (chain === null) return ['Not compared with a chain: add --data-dir if you run a node.'];
+  const { bookedNanoEur, comparedSteps, differences } = chain;
+  const total = (field: 'importWh' | 'exportWh'): string =>
+    withKwh(sum(differences.map((entry) => entry[field])));
+  return [
+    `The chain has booked this settlement's difference of ${amountText(bookedNanoEur)}.`,
+    differences.length === 0
+      ? `The readings equal the member's own in all ${comparedSteps} step(s) that have one.`
+      : `The readings differ from the member's own in ${differences.length} of ${comparedSteps} step(s): import by ${total('importWh')}, export by ${total('exportWh')}.`,
+  ];
+}
+
+export async function runVerify(args: Options): Promise<void> {
+  const check = readCheck(args.file);
+  const { root, community, own } = check;
+  if (!matchesRoot(check)) throw failed(`the content of ${args.file} does not match its settlement id`);
+  if (args.root !== undefined && args.root.replace(/\s/g, '').toLowerCase() !== root)
+    throw failed(`the file belongs to settlement ${root}, not to the one given with --root`);
+  const { wrongSteps, ...steps } = checkShares(check);
+  if (wrongSteps.length > 0)
+    throw failed(`the share is wrong in ${wrongSteps.length} step(s), first in step ${wrongSteps[0]}`);
+  const node = (args.rpc ?? args['data-dir'] ?? args.node) === undefined ? null : await findNode(args);
+  const chain = node && (await checkOnChain(node, check));
+  if (node?.dataDir) {
+    const folder = finalFolder(dataFolder(node.dataDir).billing, community.month);
+    mkdirSync(folder, { recursive: true });
+    writeFileAtomic(join(folder, `${own.member}.json`), `${JSON.stringify(check)}\n`, { mode: 0o600 });
+  }
+  const totals = totalsOf(check);
+  printResult(
+    args.json,
+    { member: own.member, month: community.month, root, ...totals, ...steps, chain },
+    () => [
+      ...fieldLines([
+        ['member', `${own.member}, ${community.month}`],
+        ['settlement', `${root}${args.root === undefined ? ' (compare it with your invoice)' : ''}`],
+        ['imported', withKwh(totals.importWh)],
+        ['exported', withKwh(totals.exportWh)],
+        [
+          'received',
+          `${withKwh(totals.receivedWh)}, worth ${amountText(totals.receivedNanoEur)} at the pool price`,
+        ],
+        [
+          'supplied',
+          `${withKwh(totals.suppliedWh)}, worth ${amountText(totals.suppliedNanoEur)} at the pool price`,
+        ],
+      ]),
+      `The share is right to 1 Wh in all ${steps.checkedSteps} step(s) under the dynamic key.`,
+      ...[
+        steps.otherKeySteps > 0 &&
+          `${steps.otherKeySteps} step(s) under a static key were only checked against their upper limit.`,
+        steps.allocatedSteps > 0 &&
+          `${steps.allocatedSteps} step(s) were allocated by the grid operator: compare them with its report.`,
+        steps.estimatedSteps > 0 &&
+          `${steps.estimatedSteps} step(s) hold an estimate or a late reading and share nothing.`,
+      ].filter((line) => line !== false),
+      ...chainLines(chain),
+    ],
+  );
+}
