@@ -1,4 +1,6 @@
 /** Sums the statement lines of several members over one page of blocks. */
+
+import type { StepOutcome } from '../accounting/step-outcome.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { ACTION_KINDS } from '../market/actions.ts';
 import { accountName, FUND } from '../protocol/accounts.ts';
@@ -9,7 +11,6 @@ import { readEntries } from './statement-entries.ts';
 import type { PolicyHistory } from './statement-policies.ts';
 import { type Posted, readingOf, rowOf, totalsOf } from './statement-rows.ts';
 import { labelSimulated } from './statement-simulated.ts';
-import type { StepOutcome } from './step-outcome.ts';
 
 type Asked = Params<'billing_getActivity'>;
 type Activity = Omit<Result<'billing_getActivity'>['items'][number], 'balanceNanoEur' | 'laterNanoEur'>;

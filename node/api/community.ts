@@ -1,5 +1,6 @@
 /** Handlers of `community_*`. */
 
+import { residualWh, type Totals } from '../accounting/digest.ts';
 import { totalBalanceNanoEur } from '../market/ledger.ts';
 import { deliveryStartMs } from '../market/windows.ts';
 import { AGGREGATOR, accountName, FUND, NETWORK_OPERATOR, TREASURY } from '../protocol/accounts.ts';
@@ -9,7 +10,6 @@ import { moneyToJson } from '../rpc/codec.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf } from '../services/node-access.ts';
-import { residualWh, type Totals } from './digest.ts';
 import { firstHeightAt } from './history/branch.ts';
 import { combine, outcomeOf } from './history/sums.ts';
 import type { View } from './history/view.ts';

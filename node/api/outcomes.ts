@@ -1,4 +1,6 @@
 /** Savings and shared energy over the settled steps of the main chain. */
+
+import { memberOutcomes, type StepOutcome } from '../accounting/step-outcome.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { sharedEnergyWh } from '../market/sharing/savings.ts';
 import { stepPrices } from '../market/tariff.ts';
@@ -10,7 +12,6 @@ import { blocksFrom, firstHeightAt, lookUp } from './history/branch.ts';
 import { addOutcome, outcomeOf, zeroSums } from './history/sums.ts';
 import type { Queries } from './queries.ts';
 import type { PolicyHistory } from './statement-policies.ts';
-import { memberOutcomes, type StepOutcome } from './step-outcome.ts';
 
 /** The block that cleared a step; the settling block itself if no stored block did. */
 async function clearingBlock(

@@ -1,5 +1,6 @@
 /** `community_getOverview`. */
 import { resolve } from 'node:path';
+import type { StepOutcome } from '../accounting/step-outcome.ts';
 import { readHomes } from '../community/home-flows.ts';
 import { sum } from '../market/sharing/keys.ts';
 import { calendarMs, stepsPerDay } from '../market/windows.ts';
@@ -12,7 +13,6 @@ import { combine, outcomeOf } from './history/sums.ts';
 import { viewOf } from './history/view.ts';
 import { ofMember, outcomesIn } from './outcomes.ts';
 import { accountOf, type Queries } from './queries.ts';
-import type { StepOutcome } from './step-outcome.ts';
 
 const UNKNOWN = { sharedWh: null, gridWh: null, loadWh: null, pvWh: null, batteryWh: null };
 

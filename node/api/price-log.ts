@@ -1,9 +1,10 @@
 /** Predictions and realised prices of the main chain, out of the receipts of its blocks. */
+
+import { purchasesOf } from '../accounting/purchases.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
-import { type Purchases, realisedPrice } from '../market/prediction/realised.ts';
-import { AGGREGATOR, NOBODY } from '../protocol/accounts.ts';
+import { realisedPrice } from '../market/prediction/realised.ts';
+import { NOBODY } from '../protocol/accounts.ts';
 import type { Prediction, PredictionInputs, Receipts } from '../protocol/receipts.ts';
-import { valueNanoEur } from '../protocol/units.ts';
 import { TERMS } from '../services/chain/index/terms.ts';
 import { tipState } from '../services/node-access.ts';
 import { createLru, type Lru } from '../util/lru.ts';
@@ -99,16 +100,12 @@ export async function predictionOf(
 /** What an account paid per kWh in a settled step; null: it bought nothing. The community: as the chain says. */
 export async function realisedOf(queries: Queries, issue: Issue, account: number): Promise<number | null> {
   if (account === NOBODY) return issue.inputs.settled.priceMicroEurPerKwh;
-  const sum: Purchases = { energyWh: 0, paidNanoEur: 0n };
-  for (const node of await blocksOfStep(queries, issue.step)) {
-    const { receipts } = await queries.walk.receipts(node);
-    for (const trade of receipts.trades) {
-      if (trade.step !== issue.step || trade.buyer !== account || account === AGGREGATOR) continue;
-      const { energyWh, priceMicroEurPerKwh, feeNanoEur, penaltyNanoEur, buyerBonusNanoEur } = trade;
-      sum.energyWh += energyWh;
-      sum.paidNanoEur +=
-        valueNanoEur(energyWh, priceMicroEurPerKwh) + feeNanoEur + penaltyNanoEur - buyerBonusNanoEur;
-    }
-  }
-  return realisedPrice(sum);
+  const blocks = await Promise.all((await blocksOfStep(queries, issue.step)).map(queries.walk.receipts));
+  return realisedPrice(
+    purchasesOf(
+      blocks.map(({ receipts }) => receipts),
+      issue.step,
+      account,
+    ),
+  );
 }

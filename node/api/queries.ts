@@ -1,5 +1,6 @@
 /** What the handlers of all namespaces share. */
 
+import type { StepOutcome } from '../accounting/step-outcome.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { accountFromName, accountName, isSystemAccount, NOBODY } from '../protocol/accounts.ts';
 import { notFound } from '../rpc/errors.ts';
@@ -8,7 +9,6 @@ import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf, tipState } from '../services/node-access.ts';
 import { createLru, type Lru } from '../util/lru.ts';
 import { createReceiptWalk, type ReceiptWalk } from './receipt-walk.ts';
-import type { StepOutcome } from './step-outcome.ts';
 
 const MAX_SUMMARIES = 1024;
 /** Cached outcomes of one member in one step. */

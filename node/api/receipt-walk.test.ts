@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { addTotals, digestOf, residualWh, zeroTotals } from '../accounting/digest.ts';
 import type { Receipts, SettlementLine, Trade } from '../protocol/receipts.ts';
-import { addTotals, digestOf, residualWh, zeroTotals } from './digest.ts';
 import { clockOf, firstHeightAt } from './history/branch.ts';
 import { createReceiptWalk } from './receipt-walk.ts';
 import { createFixture } from './testing/access.ts';

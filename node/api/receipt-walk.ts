@@ -1,4 +1,6 @@
 /** Receipts of the chain, read from the store through bounded caches, so that pages and totals are cheap. */
+
+import { type BlockDigest, digestOf } from '../accounting/digest.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import type { Chain } from '../core/chain.ts';
 import { emptyReceipts } from '../market/context.ts';
@@ -7,7 +9,6 @@ import type { ChainStore } from '../services/chain/chain-store.ts';
 import { equalBytes, toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { createLru } from '../util/lru.ts';
-import { type BlockDigest, digestOf } from './digest.ts';
 import { firstState, requireKept } from './retention.ts';
 
 /** Blocks whose decoded receipts are kept. */

@@ -1,4 +1,12 @@
 /** Everything that one block moved on members' accounts. */
+
+import {
+  depositLines,
+  type Line,
+  postingLines,
+  sharingLines,
+  tradeLines,
+} from '../accounting/statement-lines.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { hiddenOrders } from '../market/rules/sealed.ts';
 import { commitWindow } from '../market/windows.ts';
@@ -12,7 +20,6 @@ import { baseOf } from './history/base.ts';
 import { blocksFrom, firstHeightAt } from './history/branch.ts';
 import { accountOf, type Queries } from './queries.ts';
 import { requireKept } from './retention.ts';
-import { depositLines, type Line, postingLines, sharingLines, tradeLines } from './statement-lines.ts';
 import type { PolicyHistory } from './statement-policies.ts';
 
 /** Throws PROSUMER_NOT_FOUND, also for a system account. */

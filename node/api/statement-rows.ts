@@ -1,14 +1,16 @@
 /** Statement lines, readings and totals in their RPC form. */
+
+import { LINE_KINDS } from '../accounting/statement-kinds.ts';
+import type { Line } from '../accounting/statement-lines.ts';
+import type { TariffParts } from '../accounting/statement-tariff.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { reasonNames } from '../market/policies/decisions.ts';
 import type { SettlementLine } from '../protocol/receipts.ts';
 import { jsonOf, moneyToJson } from '../rpc/codec.ts';
 import type { Result } from '../rpc/schema/methods.ts';
-import { LINE_KINDS, TARIFF_PARTS } from '../rpc/schema/statement.ts';
+import { TARIFF_PARTS } from '../rpc/schema/statement.ts';
 import { sharingOf } from './blocks.ts';
 import { isFinal, nameOf, type Queries } from './queries.ts';
-import type { Line } from './statement-lines.ts';
-import type { TariffParts } from './statement-tariff.ts';
 
 type Statement = Result<'prosumer_getStatement'>;
 

@@ -1,5 +1,6 @@
 /** `prosumer_getStatement`: a member's account, line by line, checked against the state of the ledger. */
 
+import type { StepOutcome } from '../accounting/step-outcome.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { accountName } from '../protocol/accounts.ts';
 import { moneyToJson } from '../rpc/codec.ts';
@@ -16,7 +17,6 @@ import type { Queries } from './queries.ts';
 import { memberOf, readEntries } from './statement-entries.ts';
 import { type Posted, readingOf, rowOf, totalsOf } from './statement-rows.ts';
 import { labelSimulated } from './statement-simulated.ts';
-import type { StepOutcome } from './step-outcome.ts';
 
 type Statement = Result<'prosumer_getStatement'>;
 

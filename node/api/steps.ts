@@ -1,5 +1,6 @@
 /** Where a market step stands and what it brought. */
 
+import { addTotals, zeroTotals } from '../accounting/digest.ts';
 import { calendarMs, deliveryStartMs, orderWindow, readingWindow, stepAt } from '../market/windows.ts';
 import type { ClearingReceipt, FeederCheck } from '../protocol/receipts.ts';
 import { invalidParams } from '../rpc/errors.ts';
@@ -8,7 +9,6 @@ import type { StepPhase } from '../rpc/schema/shared.ts';
 import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf, tipState } from '../services/node-access.ts';
 import { feederCheckOf } from './blocks.ts';
-import { addTotals, zeroTotals } from './digest.ts';
 import { blocksOfStep } from './history/step-blocks.ts';
 import { viewOf } from './history/view.ts';
 import { outcomesIn, totalOutcome } from './outcomes.ts';

@@ -40,7 +40,7 @@ async function enact(action: Action) {
 
 beforeAll(async () => {
   dir = mkdtempSync(join(tmpdir(), 'wattmesh-upgrade-'));
-  fixture = await createFixture(7, { regulators: REGULATORS, threshold: 2 });
+  fixture = await createFixture(7, { regulators: REGULATORS, threshold: 2, version: 5 });
   await fixture.run(10_000);
   partial = (await regulator(2).call('upgrade_createFile', { fromStep: FROM_STEP })).file;
   signed = (await regulator(0).call('upgrade_signFile', { file: partial })).file;

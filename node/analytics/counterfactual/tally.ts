@@ -1,5 +1,6 @@
 /** What a replayed chain brought every member over a window of steps, out of the receipts of its blocks. */
 
+import { energyByTier, indexTrades, paymentsOf } from '../../accounting/member-step.ts';
 import { ACTION_KINDS } from '../../market/actions.ts';
 import { stepPrices } from '../../market/tariff.ts';
 import { isSystemAccount } from '../../protocol/accounts.ts';
@@ -8,7 +9,6 @@ import type { Genesis, Policy } from '../../protocol/types.ts';
 import { BPS_ONE } from '../../protocol/units.ts';
 import { getOrInsert } from '../../util/maps.ts';
 import type { CommunityStep } from '../kpi/community-step.ts';
-import { energyByTier, indexTrades, paymentsOf } from '../kpi/member-step.ts';
 import { billedPrices, communityStepOf } from '../kpi/settled-step.ts';
 
 const SUSPENDED = ACTION_KINDS.indexOf('suspended-by-policy');

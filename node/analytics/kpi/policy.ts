@@ -1,5 +1,5 @@
 /** The effects of a regulator's policy file, by step and by member. */
-import type { SettlementLine } from '../../protocol/receipts.ts';
+import type { PolicyAmounts } from '../../accounting/member-step.ts';
 
 /** What reached the chain for one step. The limits on postings keep the amounts safe integers. */
 export interface PolicyResult {
@@ -12,14 +12,6 @@ export interface PolicyResult {
   suspensions: number;
   expulsions: number;
 }
-
-/** Posted after the settlement, and counted in the step that they respond to. */
-export interface PolicyAmounts {
-  policyRewardNanoEur?: bigint;
-  policyPenaltyNanoEur?: bigint;
-}
-
-export type RegulatedLine = SettlementLine & PolicyAmounts;
 
 /** `changeNanoEur` is the change to the member's balance. */
 export function addPolicyAmount(line: PolicyAmounts, changeNanoEur: bigint): void {

@@ -1,5 +1,6 @@
 /** What the settled steps of a run are measured by: the best trade among the same wishes and among the same meters. */
 
+import { indexTrades, meteredCostNanoEur, meteringOf, paymentsOf } from '../../accounting/member-step.ts';
 import { ASK } from '../../market/clearing/interface.ts';
 import { legFees } from '../../market/fees.ts';
 import type { Genesis } from '../../protocol/types.ts';
@@ -7,7 +8,6 @@ import type { BaselineStep } from '../baselines/baseline.ts';
 import { welfareNanoEur } from '../baselines/welfare.ts';
 import { bestWelfareNanoEur } from './best-welfare.ts';
 import type { KpiReferences } from './kpi-table.ts';
-import { indexTrades, meteredCostNanoEur, meteringOf, paymentsOf } from './member-step.ts';
 import { policyTotal } from './policy.ts';
 import { breakEvenPrices, isBetweenMembers, isContract, type SettledStep } from './settled-step.ts';
 

@@ -1,5 +1,13 @@
 /** A settled step as the KPIs want it, and how its trades compare with the aggregator's tariff. */
 
+import type { RegulatedLine } from '../../accounting/member-step.ts';
+import {
+  energyByTier,
+  indexTrades,
+  meteredCostNanoEur,
+  meteringOf,
+  paymentsOf,
+} from '../../accounting/member-step.ts';
 import { tradeCostNanoEur } from '../../market/sharing/savings.ts';
 import { poolPrices } from '../../market/sharing/terms.ts';
 import type { AggregatorPrices } from '../../market/tariff.ts';
@@ -14,8 +22,7 @@ import type { Genesis } from '../../protocol/types.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
 import type { HouseholdFlows } from '../baselines/to-community-step.ts';
 import type { CommunityStep, MemberStep } from './community-step.ts';
-import { energyByTier, indexTrades, meteredCostNanoEur, meteringOf, paymentsOf } from './member-step.ts';
-import { policyTotal, type RegulatedLine } from './policy.ts';
+import { policyTotal } from './policy.ts';
 import type { StandAloneFlow } from './stand-alone.ts';
 
 /** A step after its settlement. */

@@ -1,4 +1,6 @@
 /** Running totals at any stored block: the nearest record below it, plus the blocks in between. */
+
+import { addTotals } from '../../accounting/digest.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { SNAPSHOT_INTERVAL } from '../../core/snapshots.ts';
 import { ACTION_KINDS } from '../../market/actions.ts';
@@ -9,7 +11,6 @@ import { readTotals, writeTotals } from '../../services/chain/index/totals-recor
 import { equalBytes } from '../../util/bytes.ts';
 import { createLru, type Lru } from '../../util/lru.ts';
 import { getOrInsert } from '../../util/maps.ts';
-import { addTotals } from '../digest.ts';
 import { outcomesIn } from '../outcomes.ts';
 import type { Queries } from '../queries.ts';
 import { readEntries } from '../statement-entries.ts';

@@ -1,8 +1,9 @@
 /** Figures that add up over steps, so that those of a range are the difference of two running totals. */
+
+import { type Totals, zeroTotals } from '../../accounting/digest.ts';
+import type { StepOutcome } from '../../accounting/step-outcome.ts';
 import { moneyToJson } from '../../rpc/codec.ts';
 import type { Outcome } from '../../rpc/schema/outcome.ts';
-import { type Totals, zeroTotals } from '../digest.ts';
-import type { StepOutcome } from '../step-outcome.ts';
 
 const ZERO_MEMBER = {
   /** Sum of the statement lines. */

@@ -11,6 +11,7 @@ import { transactionId } from '../../protocol/codec.ts';
 import type { Receipts } from '../../protocol/receipts.ts';
 import type { Signer } from '../../protocol/signing.ts';
 import type { Transaction } from '../../protocol/types.ts';
+import { BASE_VERSION, isKnownVersion } from '../../protocol/versions.ts';
 import { createDispatcher, type Dispatcher } from '../../rpc/dispatch.ts';
 import { DEFAULT_LIMITS } from '../../rpc/limits.ts';
 import type { HandlerName, ParamsInput, Result } from '../../rpc/schema/methods.ts';
@@ -36,11 +37,16 @@ export interface RpcFailure {
   data: { reason: string; hint: string } & Record<string, unknown>;
 }
 
-/** Regulators other than the one that every simulated community has. */
+/** Every protocol version, oldest first. Tests of what members trade and pay run on each. */
+export const VERSIONS: number[] = [];
+for (let version = BASE_VERSION; isKnownVersion(version); version++) VERSIONS.push(version);
+
 export interface FixtureOptions {
-  regulators: readonly Signer[];
-  threshold: number;
-  version?: 5 | 6;
+  /** Default: the newest. */
+  version?: number;
+  /** Regulators other than the one that every simulated community has. */
+  regulators?: readonly Signer[];
+  threshold?: number;
 }
 
 export interface Fixture {
@@ -65,7 +71,8 @@ export interface Fixture {
 }
 
 /** Under other regulators the members do not trade: what they would sign is of the chain without them. */
-function regulatedBy(community: SimCommunity, { regulators, threshold }: FixtureOptions): SimCommunity {
+function regulatedBy(community: SimCommunity, { regulators, threshold = 1 }: FixtureOptions): SimCommunity {
+  if (regulators === undefined) return community;
   const genesis = {
     ...community.document.genesis,
     regulators: regulators.map(({ publicKey }) => publicKey),
@@ -75,11 +82,11 @@ function regulatedBy(community: SimCommunity, { regulators, threshold }: Fixture
   return { ...community, document: { genesis, nonce: signedHeader.header.nonce }, traffic: () => [] };
 }
 
-export async function createFixture(seed: number, options?: FixtureOptions): Promise<Fixture> {
+export async function createFixture(seed: number, options: FixtureOptions = {}): Promise<Fixture> {
   await installHasher();
-  const size = { members: NODES, miners: NODES, version: options?.version ?? 5 };
+  const size = { members: NODES, miners: NODES, version: options.version ?? VERSIONS.at(-1)! };
   const drawn = createSimCommunity({ seed: BigInt(seed), ...size, signerFromSeed });
-  const community = options === undefined ? drawn : regulatedBy(drawn, options);
+  const community = regulatedBy(drawn, options);
   const records = new Map<string, Uint8Array>();
   const store = createChainStore(createMemoryStore(records), 0n);
   store.index.enable();

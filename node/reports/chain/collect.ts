@@ -1,6 +1,7 @@
 /** Everything that a testnet's chain says about a range of steps, read from its blocks by RPC. */
 
-import { addPolicyAmount, type PolicyAmounts } from '../../analytics/kpi/policy.ts';
+import type { PolicyAmounts } from '../../accounting/member-step.ts';
+import { addPolicyAmount } from '../../analytics/kpi/policy.ts';
 import { hasHousehold } from '../../protocol/households.ts';
 import { callOf, type RpcCall } from '../../rpc/client-pool.ts';
 import { mapPool } from '../../rpc/concurrency.ts';

@@ -12,7 +12,7 @@ import {
   meteringOf,
   netCostNanoEur,
   paymentsOf,
-} from '../../analytics/kpi/member-step.ts';
+} from '../../accounting/member-step.ts';
 import { type CsvCell, csvText } from '../../files/csv-output.ts';
 import { accountFromName, accountName } from '../../protocol/accounts.ts';
 import { DEFAULT_LOCALE } from '../../protocol/locale.ts';

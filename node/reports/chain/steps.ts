@@ -1,6 +1,6 @@
 /** Converts the RPC rows of a chain into settled steps in protocol types. */
 
-import type { RegulatedLine } from '../../analytics/kpi/policy.ts';
+import type { RegulatedLine } from '../../accounting/member-step.ts';
 import { billedPrices, type HomeStep, type SettledStep } from '../../analytics/kpi/settled-step.ts';
 import type { StandAloneFlow } from '../../analytics/kpi/stand-alone.ts';
 import { ASK, BID } from '../../market/clearing/interface.ts';

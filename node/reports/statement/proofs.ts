@@ -1,11 +1,11 @@
 /** The proofs that go with a statement: of every receipt that it names, in one file. */
 
+import { isPostedKind, isSharingKind } from '../../accounting/statement-kinds.ts';
 import { finalityLines, missingFinalityLines } from '../../proofs/finality-notes.ts';
 import { requireProof } from '../../proofs/verify.ts';
 import type { RpcClient } from '../../rpc/client.ts';
 import { proofTextOf } from '../../rpc/proof-text.ts';
 import type { ParamsInput, Result } from '../../rpc/schema/methods.ts';
-import { isPostedKind, isSharingKind } from '../../rpc/statement-kinds.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { usageError } from '../../util/usage-error.ts';
 import type { Statement } from './rows.ts';

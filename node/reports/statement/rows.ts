@@ -1,8 +1,8 @@
 /** A statement as people read it: which rows it has and what stands in them. */
 
+import { partyOf } from '../../accounting/statement-kinds.ts';
 import { currencyOf } from '../../protocol/locale.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
-import { partyOf } from '../../rpc/statement-kinds.ts';
 import { kwhText, moneyText, priceText, timeText, withCurrency } from '../format.ts';
 
 export type Statement = Result<'prosumer_getStatement'>;

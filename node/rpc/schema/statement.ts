@@ -1,7 +1,7 @@
 /** `prosumer_getStatement`. */
 
 import * as z from 'zod';
-import { POSTED_KINDS, SHARING_KINDS } from '../statement-kinds.ts';
+import { LINE_KINDS } from '../../accounting/statement-kinds.ts';
 import {
   accountName,
   accountParam,
@@ -20,24 +20,6 @@ import { method } from './method.ts';
 import { outcome, SAMPLE_OUTCOME } from './outcome.ts';
 import { SAMPLE_AS_OF, SAMPLE_HASH, SAMPLE_ID } from './samples.ts';
 import { sharing } from './shared.ts';
-
-/** What a line of a statement is about. */
-export const LINE_KINDS = [
-  'contract-purchase',
-  'contract-sale',
-  'auction-purchase',
-  'auction-sale',
-  'aggregator-purchase',
-  'aggregator-sale',
-  /** Energy that a substitution had settled and a later reading takes back. */
-  'correction',
-  /** The author's part of the network fees of its block. */
-  'network-fee-share',
-  /** A sealed order that was not revealed. */
-  'deposit',
-  ...SHARING_KINDS,
-  ...POSTED_KINDS,
-] as const;
 
 /** Parts of an amount under a tariff with bands. */
 export const TARIFF_PARTS = [

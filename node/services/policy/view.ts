@@ -1,5 +1,5 @@
 /** Builds what a policy sees of a settled step. */
-import { energyByTier, indexTrades, meteringOf, paymentsOf } from '../../analytics/kpi/member-step.ts';
+import { energyByTier, indexTrades, meteringOf, paymentsOf } from '../../accounting/member-step.ts';
 import { billedPrices } from '../../analytics/kpi/settled-step.ts';
 import { calendarMs } from '../../market/windows.ts';
 import { accountName, FUND } from '../../protocol/accounts.ts';

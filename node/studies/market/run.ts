@@ -1,12 +1,13 @@
 /** A market study whose members forecast, plan and bid like the daemon's agents. Deterministic for given options. */
 
+import type { RegulatedLine } from '../../accounting/member-step.ts';
 import { type CommunityForecast, createCommunityForecast } from '../../agent/community-forecast.ts';
 import type { MarketView } from '../../agent/interface.ts';
 import { createOutlook, type Outlook } from '../../agent/outlook.ts';
 import type { PricingStrategy } from '../../agent/pricing.ts';
 import type { SizingName } from '../../agent/sizing.ts';
 import type { PastStep } from '../../agent/warm-up.ts';
-import { addPolicyAmount, type RegulatedLine } from '../../analytics/kpi/policy.ts';
+import { addPolicyAmount } from '../../analytics/kpi/policy.ts';
 import {
   billedPrices,
   type HomeStep,

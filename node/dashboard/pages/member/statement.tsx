@@ -1,7 +1,7 @@
 /** The statement: every line leads to its block and its receipt, and the sum to the balance. */
 
 import { Link } from 'wouter';
-import { isSharingKind, partyOf } from '../../../rpc/statement-kinds.ts';
+import { isSharingKind, partyOf } from '../../../accounting/statement-kinds.ts';
 import { AccountLink, Await, Figure, Figures, HashLink, Table } from '../../app/parts.tsx';
 import { ledgerHref, settlementHref } from '../../app/urls.ts';
 import { calendar, count, money } from '../../format.ts';

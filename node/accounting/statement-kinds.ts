@@ -22,6 +22,24 @@ export const POSTED_KINDS = [
   'penalty',
 ] as const;
 
+/** What a line of a statement is about. */
+export const LINE_KINDS = [
+  'contract-purchase',
+  'contract-sale',
+  'auction-purchase',
+  'auction-sale',
+  'aggregator-purchase',
+  'aggregator-sale',
+  /** Energy that a substitution had settled and a later reading takes back. */
+  'correction',
+  /** The author's part of the network fees of its block. */
+  'network-fee-share',
+  /** A sealed order that was not revealed. */
+  'deposit',
+  ...SHARING_KINDS,
+  ...POSTED_KINDS,
+] as const;
+
 export const isPostedKind = (kind: string): kind is (typeof POSTED_KINDS)[number] =>
   POSTED_KINDS.some((known) => known === kind);
 

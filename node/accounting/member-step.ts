@@ -1,12 +1,19 @@
 /** Energy and money of one member in one step, from its settlement line and its trades, under any protocol version. */
 
-import { netFlowCostNanoEur, sharingCostNanoEur, tradeCostNanoEur } from '../../market/sharing/savings.ts';
-import type { AggregatorPrices } from '../../market/tariff.ts';
-import { AGGREGATOR } from '../../protocol/accounts.ts';
-import { METERINGS, type SettlementLine, TRADE_KINDS, type Trade } from '../../protocol/receipts.ts';
-import { valueNanoEur } from '../../protocol/units.ts';
-import { getOrInsert } from '../../util/maps.ts';
-import type { RegulatedLine } from './policy.ts';
+import { netFlowCostNanoEur, sharingCostNanoEur, tradeCostNanoEur } from '../market/sharing/savings.ts';
+import type { AggregatorPrices } from '../market/tariff.ts';
+import { AGGREGATOR } from '../protocol/accounts.ts';
+import { METERINGS, type SettlementLine, TRADE_KINDS, type Trade } from '../protocol/receipts.ts';
+import { valueNanoEur } from '../protocol/units.ts';
+import { getOrInsert } from '../util/maps.ts';
+
+/** Posted after the settlement, and counted in the step that they respond to. */
+export interface PolicyAmounts {
+  policyRewardNanoEur?: bigint;
+  policyPenaltyNanoEur?: bigint;
+}
+
+export type RegulatedLine = SettlementLine & PolicyAmounts;
 
 /** Returns a look-up of the trades that an account is a party to, in their order. */
 export function indexTrades(trades: readonly Trade[]): (account: number) => readonly Trade[] {

@@ -1,4 +1,6 @@
 /** What a block's receipts add to the totals of steps. */
+
+import type { Purchases } from '../market/prediction/realised.ts';
 import {
   type ClearingReceipt,
   type FeederCheck,
@@ -8,8 +10,8 @@ import {
   TRADE_KINDS,
   type Trade,
 } from '../protocol/receipts.ts';
-import { valueNanoEur } from '../protocol/units.ts';
 import { getOrInsert } from '../util/maps.ts';
+import { poolPurchase, tradePurchase } from './purchases.ts';
 
 /** Sums over one step; those of several blocks or steps add up. */
 export interface Totals {
@@ -120,10 +122,12 @@ function addTrade(totals: StepDigest, trade: Trade): void {
   totals.feesNanoEur += feeNanoEur;
   totals.bonusesNanoEur += buyerBonusNanoEur + sellerBonusNanoEur;
   totals.penaltiesNanoEur += penaltyNanoEur;
-  if (TRADE_KINDS[trade.kind] === 'GRID_SELL') return;
+  addPurchase(totals, tradePurchase(trade));
+}
+
+function addPurchase(totals: Totals, { energyWh, paidNanoEur }: Purchases): void {
   totals.purchasedWh += energyWh;
-  totals.paidNanoEur +=
-    valueNanoEur(energyWh, trade.priceMicroEurPerKwh) + feeNanoEur + penaltyNanoEur - buyerBonusNanoEur;
+  totals.paidNanoEur += paidNanoEur;
 }
 
 function addSettlements(receipts: Receipts, at: (step: number) => StepDigest): void {
@@ -156,8 +160,6 @@ function addSharing(totals: Totals, line: SettlementLine, sharing: Sharing): voi
   totals.nettedSoldWh += sharing.nettedSoldWh;
   totals.feesNanoEur += sharing.chargesNanoEur;
   totals.bonusesNanoEur += rewardsNanoEur;
-  totals.purchasedWh += sharing.nettedBoughtWh;
-  totals.paidNanoEur +=
-    valueNanoEur(sharing.nettedBoughtWh, sharing.poolMicroEurPerKwh) + sharing.chargesNanoEur;
+  addPurchase(totals, poolPurchase(sharing));
   if (line.importWh > line.exportWh) totals.paidNanoEur -= rewardsNanoEur;
 }

@@ -14,10 +14,9 @@ import {
 } from '../protocol/receipts.ts';
 import type { Genesis, Policy, Transaction } from '../protocol/types.ts';
 import { BPS_ONE, valueNanoEur } from '../protocol/units.ts';
-import type { LINE_KINDS } from '../rpc/schema/statement.ts';
-import { isPostedKind } from '../rpc/statement-kinds.ts';
 import { toHex } from '../util/bytes.ts';
-import { feedInParts, retailParts, type TariffParts } from './statement-tariff.ts';
+import { isPostedKind, type LINE_KINDS } from './statement-kinds.ts';
+import { feedInParts, refundParts, retailParts, type TariffParts } from './statement-tariff.ts';
 
 /** Amounts in nanoEUR from the member's side: received is positive, paid is negative. */
 export interface Line {
@@ -241,9 +240,7 @@ function withAggregator({ receipts }: StatementBlock, index: number, rules: Stat
       (later, at) =>
         at > index && later.step === step && later.kind === trade.kind && later.seller === member,
     );
-  const tariff = isCorrection
-    ? retailParts(genesis, policies, { surchargeNanoEur: 0n, ...delivery })
-    : feedInParts(policies, delivery);
+  const tariff = isCorrection ? refundParts(genesis, policies, delivery) : feedInParts(policies, delivery);
   return [{ kind: isCorrection ? 'correction' : 'aggregator-sale', ...common, valueNanoEur: value, tariff }];
 }
 

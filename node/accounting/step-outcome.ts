@@ -1,9 +1,10 @@
 /** Cost, stand-alone cost and shared energy of each member in one settled step, from its receipts. */
-import { indexTrades, meteringOf, paymentsOf, standAloneOf } from '../analytics/kpi/member-step.ts';
+
 import { apportion } from '../market/sharing/keys.ts';
 import { sharedEnergyWh } from '../market/sharing/savings.ts';
 import type { AggregatorPrices } from '../market/tariff.ts';
 import type { SettlementLine, Trade } from '../protocol/receipts.ts';
+import { indexTrades, meteringOf, paymentsOf, standAloneOf } from './member-step.ts';
 
 interface MemberOutcome {
   readonly member: number;

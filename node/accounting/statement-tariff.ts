@@ -27,6 +27,12 @@ function indexedTariff([first]: readonly Policy[]): Tariff | null {
     : null;
 }
 
+/** Adding VAT and rounding up maps different prices to different prices, so it can be undone. */
+function energyIn(tariff: Tariff, priceMicroEurPerKwh: number): number {
+  const net = Math.floor((priceMicroEurPerKwh * BPS_ONE) / (BPS_ONE + tariff.vatBps));
+  return net - tariff.networkMicroEurPerKwh - tariff.leviesMicroEurPerKwh;
+}
+
 /** The tariff and the band whose price with VAT it is, newest policy first; a catch-up may settle at an older step's. */
 function bandOf(
   genesis: Genesis,
@@ -35,9 +41,7 @@ function bandOf(
 ): { tariff: Tariff; energyMicroEurPerKwh: number } | null {
   const indexed = indexedTariff(policies);
   if (indexed !== null) {
-    // Adding VAT and rounding up maps different prices to different prices, so it can be undone.
-    const net = Math.floor((price * BPS_ONE) / (BPS_ONE + indexed.vatBps));
-    const energyMicroEurPerKwh = net - indexed.networkMicroEurPerKwh - indexed.leviesMicroEurPerKwh;
+    const energyMicroEurPerKwh = energyIn(indexed, price);
     if (retailMicroEurPerKwh(indexed, energyMicroEurPerKwh) === price)
       return { tariff: indexed, energyMicroEurPerKwh };
   }
@@ -64,8 +68,27 @@ export function retailParts(
   delivery: Delivery & { surchargeNanoEur: bigint },
 ): TariffParts | null {
   const found = bandOf(genesis, policies, delivery);
-  if (found === null) return null;
-  const { tariff, energyMicroEurPerKwh } = found;
+  return found && partsOf(found.tariff, found.energyMicroEurPerKwh, delivery);
+}
+
+/** A refund has the mean price of its estimates, which may be that of no band. The first policy's tariff then splits it. */
+export function refundParts(
+  genesis: Genesis,
+  policies: readonly Policy[],
+  refund: Delivery,
+): TariffParts | null {
+  const delivery = { surchargeNanoEur: 0n, ...refund };
+  const tariff = policies[0]?.tariff;
+  const parts = retailParts(genesis, policies, delivery);
+  if (parts !== null || !tariff?.bands.length) return parts;
+  return partsOf(tariff, energyIn(tariff, refund.priceMicroEurPerKwh), delivery);
+}
+
+function partsOf(
+  tariff: Tariff,
+  energyMicroEurPerKwh: number,
+  delivery: Delivery & { surchargeNanoEur: bigint },
+): TariffParts {
   const { energyWh, surchargeNanoEur } = delivery;
   const energyNanoEur = valueNanoEur(energyWh, energyMicroEurPerKwh);
   const networkNanoEur = valueNanoEur(energyWh, tariff.networkMicroEurPerKwh);
