@@ -1,5 +1,5 @@
 /** Inputs and results of a period's final settlement. Energies are whole Wh. */
-import type { MemberPrices } from '../market/meter.ts';
+import type { MemberPrices } from '../market/metered-member.ts';
 import type { Metering } from '../market/policies/interface.ts';
 import type { AggregatorPrices } from '../market/tariff.ts';
 import type { ClearedStep } from '../protocol/state.ts';

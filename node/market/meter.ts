@@ -5,38 +5,13 @@ import { floorDiv, valueNanoEur } from '../protocol/units.ts';
 import { rulesOfStep, type VersionRules } from '../protocol/versions.ts';
 import type { BlockContext } from './context.ts';
 import { meterLimitWh } from './limits.ts';
-import type { Metering } from './policies/interface.ts';
+import type { MemberPrices, Metered, MeteredMember } from './metered-member.ts';
 import type { AggregatorPrices } from './tariff.ts';
 import { calendarMs, connectionLimitWh, stepsPerDay, trueUpEndMs } from './windows.ts';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 const WEEKS = 4;
-
-interface Metered {
-  importWh: number;
-  exportWh: number;
-  /** Import that earlier substitutions had settled already. */
-  correctedWh: number;
-  metering: Metering;
-  /** At which deviations and corrections settle; never better for a member than a reading in time would have been. */
-  prices: MemberPrices;
-}
-
-export interface MemberPrices extends AggregatorPrices {
-  refundMicroEurPerKwh: number;
-}
-
-export interface MeteredMember extends Metered {
-  member: number;
-  boughtWh: number;
-  soldWh: number;
-  /** Cost of `boughtWh`, paid at clearing. */
-  paidNanoEur: bigint;
-  /** Deviation from the agreed position; with an exact reading, one of the two is 0. */
-  shortWh: number;
-  longWh: number;
-}
 
 /** Meters one member and advances the registers of its account. */
 export function meterMember(

@@ -14,7 +14,7 @@ export interface Posting extends Span {
 
 /** A correction on the chain. Credits are positive. */
 export interface Booked extends Span {
-  /** `energy`: by a release that corrected single intervals at the aggregator's prices. */
+  /** `energy`: a final reading, or single intervals that release 0.1.0 corrected at the aggregator's prices. */
   readonly purpose: 'settlement' | 'clearing' | 'energy';
   readonly amountNanoEur: bigint;
   readonly hash: string;
@@ -59,7 +59,7 @@ export function correctionsOf({ hashOf }: Pick<Ledger, 'hashOf'>, { member, post
         REVISIONS.some((n) => hashOf(reference(n)) === hash);
       const isClearing =
         hashOf(openingReference(member)) === hash || has((n) => clearingReference(member, rest.fromStep, n));
-      const isEnergy = !isClearing && has((n) => `reconcile/${member}/${rest.fromStep}/${n}`);
+      const isEnergy = hashOf(`final reading ${member}`) === hash || has((n) => `reconcile/${member}/${rest.fromStep}/${n}`);
       const purpose = isClearing ? 'clearing' : isEnergy ? 'energy' : 'settlement';
       return { ...rest, purpose, hash, bookedStep: step, amountNanoEur: BigInt(amountNanoEur) };
     });

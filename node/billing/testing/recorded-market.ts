@@ -2,11 +2,11 @@
 import { createRecorder, type OpenedStep } from '../../accounting/recorder.ts';
 import { CommunityFile } from '../../community/file/schema.ts';
 import { termsOf } from '../../community/file/terms.ts';
-import { emptyReceipts } from '../../market/context.ts';
+import { deliveryStartMs } from '../../market/windows.ts';
+import { getOrInsert } from '../../util/maps.ts';
 import {
   balanceOf,
   createTestGenesis,
-  createTestMarket,
   createTestState,
   reading,
 } from '../../market/testing/helpers.ts';
@@ -53,6 +53,8 @@ export interface Plan {
   isStopped?(step: number): boolean;
 }
 
+const presets = new Map<object, ReturnType<typeof termsOf>>();
+
 function genesisOf({ tariff, members, policy, grantNanoEur = 0n, member }: Plan) {
   const names = Array.from({ length: members }, (_, i) => ({ name: `Home ${i}` }));
   const file = CommunityFile.parse({
@@ -62,7 +64,7 @@ function genesisOf({ tariff, members, policy, grantNanoEur = 0n, member }: Plan)
     tariff,
     members: names,
   });
-  const preset = termsOf(file, basePreset(), START_MS);
+  const preset = getOrInsert(presets, tariff, () => termsOf(file, basePreset(), START_MS));
   return createTestGenesis({
     version: 6,
     members,
@@ -105,10 +107,9 @@ export const pricesOf =
 
 function execute(plan: Plan) {
   const genesis = genesisOf(plan);
-  const market = createTestMarket(genesis);
-  const recorder = createRecorder(genesis, createTestState(genesis), 0);
+  const state = createTestState(genesis);
+  const recorder = createRecorder(genesis, state, 0);
   const registers = Array.from({ length: plan.members }, () => net(0));
-  const receipts = emptyReceipts();
   const steps: OpenedStep[] = [];
   let height = 0;
   for (let step = 0; step < plan.steps + 3; step++) {
@@ -127,18 +128,15 @@ function execute(plan: Plan) {
     for (let aheadMs = plan.isStopped?.(step - 1) ? 6 : 1; aheadMs > 0; aheadMs--) {
       const bodies =
         aheadMs > 1 ? [] : [...(step < plan.steps ? (plan.bodies?.(step) ?? []) : []), ...readings];
-      const clockMs = market.startMs(step) - aheadMs;
-      const block = market.accept(clockMs, bodies);
-      receipts.settlements.push(...block.settlements);
-      receipts.trades.push(...block.trades);
+      const clockMs = deliveryStartMs(genesis, step) - aheadMs;
       steps.push(...recorder.take({ height: ++height, clockMs, author: 0 }, bodies));
     }
   }
-  return { genesis, state: market.state(), receipts, steps };
+  return { genesis, state, steps };
 }
 
 export function runMarket(plan: Plan) {
-  const { genesis, state, receipts, steps } = execute(plan);
+  const { genesis, state, steps } = execute(plan);
   const ids = Array.from({ length: plan.members }, (_, member) => accountName(member));
   const accounts = new Map(ids.map((member) => [member, { member, postings: [] } as unknown as Activity]));
   const records = new Map<number, SettlementRecord[]>();
@@ -198,5 +196,5 @@ export function runMarket(plan: Plan) {
       ids.map((_, member) => [member, exportOf(plan.steps, (step) => actual(step, member), width)]),
     );
   const balances = () => ids.map((_, member) => money(balanceNanoEur(member)));
-  return { genesis, state, receipts, records, post, settle, everyExport, balanceNanoEur, balances };
+  return { genesis, state, records, post, settle, everyExport, balanceNanoEur, balances };
 }

@@ -4,7 +4,7 @@ import type { Sharing } from '../../protocol/receipts.ts';
 import type { ClearedStep } from '../../protocol/state.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
 import type { BlockContext } from '../context.ts';
-import type { MeteredMember } from '../meter.ts';
+import type { MeteredMember } from '../metered-member.ts';
 import type { AggregatorPrices } from '../tariff.ts';
 import { stepsPerDay } from '../windows.ts';
 import { type StepInput, settleSharing } from './payments.ts';

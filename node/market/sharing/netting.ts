@@ -3,7 +3,7 @@ import { METERINGS, type Sharing } from '../../protocol/receipts.ts';
 import type { Agreement, ClearedStep } from '../../protocol/state.ts';
 import type { SharingTerms } from '../../protocol/types.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
-import type { MeteredMember } from '../meter.ts';
+import type { MeteredMember } from '../metered-member.ts';
 import { allocate, fraction, proRata, sum } from './keys.ts';
 import type { PoolPrices } from './terms.ts';
 

@@ -10,7 +10,7 @@ import { createGenesisState } from '../../consensus/genesis.ts';
 import type { AuctionTerms, Fill } from '../../market/clearing/auction.ts';
 import type { Book } from '../../market/clearing/interface.ts';
 import { type BlockContext, createBlockContext } from '../../market/context.ts';
-import type { MeteredMember } from '../../market/meter.ts';
+import type { MeteredMember } from '../../market/metered-member.ts';
 import { bookOf, termsOf } from '../../market/order-book.ts';
 import { bookSharing } from '../../market/sharing/booking.ts';
 import { tradeCostNanoEur } from '../../market/sharing/savings.ts';
