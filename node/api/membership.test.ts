@@ -5,6 +5,7 @@ import { type Signer, transactionMessage } from '../protocol/signing.ts';
 import type { TransactionBody } from '../protocol/types.ts';
 import type { ParamsInput } from '../rpc/schema/methods.ts';
 import { tipState } from '../services/node-access.ts';
+import { toHex } from '../util/bytes.ts';
 import { lastOpenStep } from './admin-transactions.ts';
 import { createFixture, type Fixture } from './testing/access.ts';
 
@@ -101,4 +102,27 @@ it('a replacement is checked, and a final reading refers to the new meter', asyn
     untilStep: fromStep,
     amountNanoEur: String(-400 * price),
   });
+});
+
+it('admits a home without a node, which later takes over its account', async () => {
+  const { key: _, meterKey: __, status, suspendedUntilStep, ...held } = state().member(0);
+  const home = {
+    ...held,
+    latitudeMicroDeg: 0,
+    longitudeMicroDeg: 0,
+    heating: 'natural_gas',
+    creditLimitNanoEur: '0',
+  } as const;
+  const { registration } = await regulator(2).call('regulator_registerHome', { home });
+  await fixture.run(10_000);
+  const id = state().memberCount();
+  await cosign(await propose({ kind: 'admit', registration }));
+  await fixture.run(10_000);
+  const [account, meter] = [testSigner('own account'), testSigner('own meter')];
+  await cosign(await propose({ kind: 'rotateKey', member: String(id), key: toHex(account.publicKey) }));
+  await cosign(await propose({ kind: 'updateMember', member: String(id), meterKey: toHex(meter.publicKey) }));
+  for (let step = 0; step < fixture.community.document.genesis.params.timeLockSteps + 3; step++)
+    await nextStep();
+  expect(state().member(id)).toMatchObject({ key: account.publicKey, meterKey: meter.publicKey });
+  expect((await submit(reading(state().market().nextToClear - 2, id, 100), meter)).violation).toBeNull();
 });

@@ -2,11 +2,14 @@
 import { departureStep } from '../market/rules/membership.ts';
 import { checkTransactionVersion } from '../market/rules/upgrade.ts';
 import { accountName } from '../protocol/accounts.ts';
-import { createBody } from '../protocol/codec.ts';
+import { bodyRoot, createBody } from '../protocol/codec.ts';
 import { amendmentOf, NEVER } from '../protocol/membership.ts';
 import type { Payloads } from '../protocol/types.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
+import { memberOfHome, registrationBody } from '../services/admission/registration.ts';
+import { NO_METER_KEY, singleUseSigner } from '../services/admission/without-node.ts';
 import { type NodeAccess, tipState } from '../services/node-access.ts';
+import { toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { lastOpenStep, refusedAct, sendSigned } from './admin-transactions.ts';
 import { leaveStepOf } from './membership-decrees.ts';
@@ -15,7 +18,11 @@ import type { Queries } from './queries.ts';
 
 type Handlers = Pick<
   RpcHandlers,
-  'member_update' | 'member_leave' | 'member_recordMeter' | 'regulator_priceFinalReading'
+  | 'member_update'
+  | 'member_leave'
+  | 'member_recordMeter'
+  | 'regulator_registerHome'
+  | 'regulator_priceFinalReading'
 >;
 
 function ownAccount({ signer, config }: NodeAccess): number {
@@ -56,6 +63,12 @@ export function membershipHandlers(queries: Queries): Handlers {
     async member_recordMeter(params) {
       const change = meterChangeOf(access, ownAccount(access), params);
       return { ...(await send(access, 'meter', change)), base: change.base };
+    },
+    async regulator_registerHome({ home }) {
+      const signer = singleUseSigner();
+      const body = registrationBody(memberOfHome(home, signer.publicKey, NO_METER_KEY), lastOpenStep(access));
+      const sent = await sendSigned(access, { body, signer, duplicate: 'repeat the command' });
+      return { ...sent, registration: toHex(bodyRoot(body)) };
     },
     regulator_priceFinalReading: (params) => priceFinalReading(queries, params),
   };

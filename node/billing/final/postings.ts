@@ -59,7 +59,8 @@ export function correctionsOf({ hashOf }: Pick<Ledger, 'hashOf'>, { member, post
         REVISIONS.some((n) => hashOf(reference(n)) === hash);
       const isClearing =
         hashOf(openingReference(member)) === hash || has((n) => clearingReference(member, rest.fromStep, n));
-      const isEnergy = hashOf(`final reading ${member}`) === hash || has((n) => `reconcile/${member}/${rest.fromStep}/${n}`);
+      const isEnergy =
+        hashOf(`final reading ${member}`) === hash || has((n) => `reconcile/${member}/${rest.fromStep}/${n}`);
       const purpose = isClearing ? 'clearing' : isEnergy ? 'energy' : 'settlement';
       return { ...rest, purpose, hash, bookedStep: step, amountNanoEur: BigInt(amountNanoEur) };
     });

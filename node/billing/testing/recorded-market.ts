@@ -2,18 +2,13 @@
 import { createRecorder, type OpenedStep } from '../../accounting/recorder.ts';
 import { CommunityFile } from '../../community/file/schema.ts';
 import { termsOf } from '../../community/file/terms.ts';
+import { balanceOf, createTestGenesis, createTestState, reading } from '../../market/testing/helpers.ts';
 import { deliveryStartMs } from '../../market/windows.ts';
-import { getOrInsert } from '../../util/maps.ts';
-import {
-  balanceOf,
-  createTestGenesis,
-  createTestState,
-  reading,
-} from '../../market/testing/helpers.ts';
 import { seriesOf } from '../../profiles/series.ts';
 import { accountName } from '../../protocol/accounts.ts';
 import type { Member, Policy, TransactionBody } from '../../protocol/types.ts';
 import { basePreset } from '../../services/setup/founding/parameters.ts';
+import { getOrInsert } from '../../util/maps.ts';
 import type { Activity } from '../activity.ts';
 import type { ChainMonth } from '../final/chain-month.ts';
 import type { OfficialFiles } from '../final/official-steps.ts';

@@ -1,5 +1,7 @@
 /** The member life cycle and postings, from protocol 6. */
 import * as z from 'zod';
+import { HEATING_TYPES } from '../../protocol/households.ts';
+import { MAX_ZONES } from '../../protocol/types.ts';
 import { accountName, accountParam, asOf, hash, hashParam, int32, nanoEur, uint, uint32 } from './common.ts';
 import { method } from './method.ts';
 import { SAMPLE_AS_OF, SAMPLE_ID } from './samples.ts';
@@ -117,6 +119,51 @@ export const membershipMethods = {
     example: () => ({
       params: { opening: SAMPLE_REGISTERS },
       result: { ...SAMPLE_SENT, base: { importWh: 0, exportWh: 0 } },
+    }),
+  }),
+  regulator_registerHome: method({
+    summary: 'Submit a registration for a home without a node, under keys that nobody keeps',
+    access: 'regulator',
+    params: () =>
+      z.strictObject({
+        home: z.strictObject({
+          neighbourhood: uint(MAX_ZONES - 1),
+          latitudeMicroDeg: int32(),
+          longitudeMicroDeg: int32(),
+          connectionW: uint32().min(1),
+          pvWp: uint32(),
+          batteryWh: uint32(),
+          heating: z.enum(HEATING_TYPES),
+          residents: uint(255),
+          areaM2: uint(0xffff),
+          yearBuilt: uint(0xffff),
+          creditLimitNanoEur: amountParam(),
+        }),
+      }),
+    result: () =>
+      z.strictObject({
+        id: hash(),
+        step: uint32(),
+        registration: hash().describe('identifier for the admission'),
+        asOf: asOf(),
+      }),
+    example: () => ({
+      params: {
+        home: {
+          neighbourhood: 0,
+          latitudeMicroDeg: 45_070_000,
+          longitudeMicroDeg: 7_690_000,
+          connectionW: 6000,
+          pvWp: 0,
+          batteryWh: 0,
+          heating: 'natural_gas' as const,
+          residents: 3,
+          areaM2: 100,
+          yearBuilt: 1990,
+          creditLimitNanoEur: '0',
+        },
+      },
+      result: { id: SAMPLE_ID, step: 3, registration: SAMPLE_ID, asOf: SAMPLE_AS_OF },
     }),
   }),
   regulator_priceFinalReading: method({

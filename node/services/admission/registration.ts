@@ -1,5 +1,5 @@
 /** Builds and finds `register` transactions. */
-import type { NodeConfig } from '../../config/node-config.ts';
+import type { HomeConfig, NodeConfig } from '../../config/node-config.ts';
 import type { Core } from '../../core/node.ts';
 import { registrantOf } from '../../market/rules/joining.ts';
 import { createBody, kindOf, payloadOf } from '../../protocol/codec.ts';
@@ -17,6 +17,18 @@ export function registrationBody(member: Member, step: number): TransactionBody 
     sequence: 0,
     payload: { member },
   });
+}
+
+export function memberOfHome(home: HomeConfig, key: Uint8Array, meterKey: Uint8Array): Member {
+  return {
+    ...home,
+    key,
+    meterKey,
+    heating: HEATING_TYPES.indexOf(home.heating),
+    status: 0,
+    suspendedUntilStep: 0,
+    creditLimitNanoEur: BigInt(home.creditLimitNanoEur),
+  };
 }
 
 /** The household as it registers. Throws MEMBER_KEYS_MISSING, MEMBER_HOME_MISSING. */
@@ -41,17 +53,7 @@ export function householdOf(given: {
       remedy: 'set "household.home" in node.json and restart the node; "wattmesh init --join" writes it',
     });
   }
-  const { heating, creditLimitNanoEur, ...rest } = home;
-  const member = {
-    key: signer.publicKey,
-    meterKey,
-    ...rest,
-    heating: HEATING_TYPES.indexOf(heating),
-    status: 0,
-    suspendedUntilStep: 0,
-    creditLimitNanoEur: BigInt(creditLimitNanoEur),
-  };
-  return { signer, member };
+  return { signer, member: memberOfHome(home, signer.publicKey, meterKey) };
 }
 
 /** The registration of a key that waits for a block. */

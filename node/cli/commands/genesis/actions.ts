@@ -71,7 +71,9 @@ export function build(args: BuildOptions & { json: boolean }): void {
   const { founding, register, absent } = buildFounding(args, nowMs);
   const summary = summaryOf(founding, nowMs);
   if (absent.length > 0)
-    summary.warnings.push(`no request from ${absent.join(', ')}: they are left out and can join later`);
+    summary.warnings.push(
+      `no request from ${absent.join(', ')}: they are left out. Add them with --without-node NAME, or let them join later`,
+    );
   printResult(args.json, { ...summary, file: args.out, register }, () => [
     ...summaryLines(founding, summary),
     '',

@@ -74,6 +74,9 @@ function buildCommand(y: Argv): Argv {
             describe: 'Signatures per regulator decision (default: a majority, at most 4)',
           },
           oracle: repeatable('Founder who reports prices; repeatable (default: the fourth to sixth)'),
+          'without-node': repeatable(
+            "Member that runs no node and is billed from the grid operator's files; repeatable",
+          ),
           'sealed-orders': {
             type: 'boolean',
             default: false,

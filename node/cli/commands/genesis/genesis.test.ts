@@ -79,6 +79,20 @@ async function expectRefused(command: () => Promise<string>, error: RegExp): Pro
 }
 
 describe('a founded community', () => {
+  it('takes a member without a node, whom every founder sees and who does not mine', async () => {
+    writeCommunity(at('community.json'), {
+      members: [{ name: 'Flat', connectionKw: 7 }, ...NAMES.map((name) => ({ name }))],
+    });
+    await expectRefused(() => build('--without-node', 'Home 2'), /"Home 2" has sent a request.*Flat/s);
+    expect(await build('--without-node', 'Flat')).not.toContain('left out');
+    expect(await accept(3)).toMatch(/p-0010 +Flat +no node +7 kW/);
+    expect(genesisOf(3)).toMatchObject({
+      members: { length: 11, 10: { connectionW: 7000 } },
+      miners: { length: 10 },
+    });
+    expect(text('home3/register.csv')).toContain('p-0010,Flat');
+  });
+
   it('has the same genesis everywhere, with defaults for real use', async () => {
     const { genesisHash } = JSON.parse(await build('--json'));
     expect(await accept(0)).toContain(`Genesis hash: ${genesisHash}`);

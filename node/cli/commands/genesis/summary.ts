@@ -71,6 +71,10 @@ export function summaryOf(founding: Founding, nowMs: number) {
       address,
       home,
     })),
+    withoutNode: (plan.withoutNode ?? []).map((entry, i) => ({
+      member: accountName(requests.length + i),
+      ...entry,
+    })),
     warnings: warningsOf(founding, nowMs),
   };
 }
@@ -107,7 +111,10 @@ export function summaryLines({ genesis }: Founding, summary: ReturnType<typeof s
     '',
     ...tableLines(
       ['member', 'name', 'roles', 'home', '>credit limit', 'address'],
-      summary.members.map(({ member, name, roles, home, address }) => [
+      [
+        ...summary.members,
+        ...summary.withoutNode.map((entry) => ({ ...entry, roles: ['no node'], address: null })),
+      ].map(({ member, name, roles, home, address }) => [
         member,
         name,
         roles.filter((role) => role !== 'prosumer').join(', '),

@@ -155,7 +155,7 @@ export function regulatorCommand(y: Argv): Argv {
     for (const register of commands) register(group);
     return group.demandCommand(
       1,
-      'expected a subcommand: policy, registrations, actions, simulate-policy, admit, update-member, end-membership, final-reading, suspend, lift, expel, rotate-key, set-policy, set-tariff, extend-calendar, review, cosign',
+      'expected a subcommand: policy, registrations, actions, simulate-policy, admit, register-home, update-member, end-membership, final-reading, suspend, lift, expel, rotate-key, set-policy, set-tariff, extend-calendar, review, cosign',
     );
   });
 }

@@ -1,12 +1,44 @@
-/** `wattmesh regulator update-member|end-membership|final-reading`. */
+/** `wattmesh regulator register-home|update-member|end-membership|final-reading`. */
 import type { Argv } from 'yargs';
 import { usageError } from '../../../util/usage-error.ts';
 import { connectToNode } from '../../connect.ts';
+import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { moneyOption } from '../../quantity-options.ts';
 import { withAssetOptions, withDepartureOptions } from '../member/changes.ts';
 import { withRegisterOptions } from '../member/meter.ts';
 import { MEMBER, propose, withDecreeOptions } from './transactions.ts';
+
+function registerHomeCommand(y: Argv): Argv {
+  return y.command(
+    'register-home <name>',
+    "Register a home that runs no node and is billed from the grid operator's files",
+    (options) =>
+      withNodeOptions(options)
+        .positional('name', {
+          type: 'string',
+          demandOption: true,
+          describe: 'Its name in the community file',
+        })
+        .option('community', { type: 'string', demandOption: true, describe: 'Community file' })
+        .example(
+          '$0 regulator register-home Bakery --community community.json',
+          'Then admit the registration',
+        ),
+    async (args) => {
+      const { readCommunityFile } = await import('../../../community/file/read.ts');
+      const { founderHome, requireMember } = await import('../../../services/setup/founding/request.ts');
+      const { file } = readCommunityFile(args.community);
+      const home = founderHome(file, requireMember(file, args.community, args.name));
+      const sent = await (await connectToNode(args)).client.call('regulator_registerHome', { home });
+      printResult(args.json, sent, () => [
+        `registration ${sent.registration}: submitted`,
+        `Once it is in a block, approve it with: wattmesh regulator admit ${sent.registration}`,
+        'Then add its member id and name to register.csv.',
+      ]);
+    },
+  );
+}
 
 function updateMemberCommand(y: Argv): Argv {
   return y.command(
@@ -80,4 +112,9 @@ function finalReadingCommand(y: Argv): Argv {
   );
 }
 
-export const memberCommands = [updateMemberCommand, endMembershipCommand, finalReadingCommand];
+export const memberCommands = [
+  registerHomeCommand,
+  updateMemberCommand,
+  endMembershipCommand,
+  finalReadingCommand,
+];

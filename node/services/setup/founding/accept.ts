@@ -9,7 +9,14 @@ import { WattmeshError } from '../../../util/errors.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import { realHomeSettings } from '../real-home.ts';
 import { parseAddress } from './address.ts';
-import { documentText, FoundingFile, FoundingRequest, isSame, readDocument } from './documents.ts';
+import {
+  documentText,
+  FoundingFile,
+  FoundingRequest,
+  isSame,
+  memberNames,
+  readDocument,
+} from './documents.ts';
 import { checkRequests, deriveFounding, type Founding } from './genesis.ts';
 import { registerFiles } from './register.ts';
 
@@ -116,7 +123,7 @@ export function acceptFounding(options: AcceptOptions) {
   }
   createFiles([
     { path: folder.config, text: documentText(config) },
-    ...registerFiles(folder.register, founding.requests),
+    ...registerFiles(folder.register, memberNames(founding.requests, founding.plan)),
     // Last: deployments start the node when this file appears.
     { path: folder.genesis, text: founding.genesisText },
   ]);

@@ -9,7 +9,15 @@ import { MAX_ORACLES, MAX_REGULATORS } from '../../../protocol/authority-types.t
 import { MAX_SIGNATURES } from '../../../protocol/types.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { usageError } from '../../../util/usage-error.ts';
-import { documentText, type FoundingFile, FoundingRequest, readDocument, Terms } from './documents.ts';
+import {
+  documentText,
+  type FoundingFile,
+  FoundingRequest,
+  memberNames,
+  type Plan,
+  readDocument,
+  Terms,
+} from './documents.ts';
 import { checkRequests, deriveFounding, type LabelledRequest, requireAgreement } from './genesis.ts';
 import { registerFiles } from './register.ts';
 import { founderHome, indexOfName, requireNewOutput } from './request.ts';
@@ -22,6 +30,8 @@ export interface BuildOptions extends ScheduleOptions {
   regulator?: readonly string[] | undefined;
   threshold?: number | undefined;
   oracle?: readonly string[] | undefined;
+  /** Members of the community file that join without a request. */
+  withoutNode?: readonly string[] | undefined;
   out: string;
 }
 
@@ -83,7 +93,27 @@ function rolesOf(requests: readonly FoundingRequest[], { regulator, oracle, thre
   return { regulators, regulatorThreshold, oracles };
 }
 
-/** Writes the founding file and the register, or nothing. `absent`: members of the file without a request. */
+/** In the order of the community file. Empty if there are none, so that earlier releases can accept the file. */
+function withoutNodeOf(
+  file: CommunityFile,
+  absent: readonly string[],
+  given: readonly string[] = [],
+): Pick<Plan, 'withoutNode'> {
+  const wanted = given.map((name) => name.normalize());
+  const unknown = wanted.find((name) => !absent.some((other) => other.normalize() === name));
+  if (unknown !== undefined) {
+    throw usageError(
+      `--without-node: "${unknown}" has sent a request or is not in the community file`,
+      `name members without a request: ${absent.join(', ') || 'there are none'}`,
+    );
+  }
+  const withoutNode = file.members.flatMap(({ name }, index) =>
+    wanted.includes(name.normalize()) ? [{ name, home: founderHome(file, index) }] : [],
+  );
+  return withoutNode.length === 0 ? {} : { withoutNode };
+}
+
+/** Writes the founding file and the register, or nothing. `absent`: members of the file that are left out. */
 export function buildFounding(options: BuildOptions, nowMs: number) {
   const { out, sealedOrders } = options;
   const { file } = readCommunityFile(options.community);
@@ -94,13 +124,19 @@ export function buildFounding(options: BuildOptions, nowMs: number) {
   const absent = file.members.map(({ name }) => name).filter((name) => indexOfName(received, name) < 0);
   checkRequests(all, Terms.parse(file), absent);
   const requests = inFileOrder(file, all);
-  const plan = { ...scheduleOf(options, file, nowMs), sealedOrders, ...rolesOf(requests, options) };
+  const plan = {
+    ...scheduleOf(options, file, nowMs),
+    sealedOrders,
+    ...rolesOf(requests, options),
+    ...withoutNodeOf(file, absent, options.withoutNode),
+  };
+  const members = memberNames(requests, plan);
   const founding = deriveFounding(requests, plan);
   const { genesisHash } = founding;
   const document: FoundingFile = { format: 'wattmesh-founding', version: 1, genesisHash, plan, requests };
   const register = join(dirname(out), 'register.csv');
   requireNewOutput(out);
   mkdirSync(dirname(out), { recursive: true });
-  createFiles([{ path: out, text: documentText(document) }, ...registerFiles(register, requests)]);
-  return { founding, register, absent };
+  createFiles([{ path: out, text: documentText(document) }, ...registerFiles(register, members)]);
+  return { founding, register, absent: absent.filter((name) => indexOfName(members, name) < 0) };
 }

@@ -11,17 +11,15 @@ import { WattmeshError } from '../../../util/errors.ts';
 import { parseAddress } from './address.ts';
 
 /** What all founders agree on: the community file without its members, study data and invoice details. */
-export const Terms = z
-  .object(CommunityFile.shape)
-  .omit({
-    $schema: true,
-    description: true,
-    members: true,
-    period: true,
-    prices: true,
-    weather: true,
-    billing: true,
-  });
+export const Terms = z.object(CommunityFile.shape).omit({
+  $schema: true,
+  description: true,
+  members: true,
+  period: true,
+  prices: true,
+  weather: true,
+  billing: true,
+});
 export type Terms = z.infer<typeof Terms>;
 
 export const KEY_NAMES = ['account', 'meter', 'oracle', 'regulator'] as const;
@@ -29,10 +27,12 @@ export const KEY_NAMES = ['account', 'meter', 'oracle', 'regulator'] as const;
 const hex = (bytes: number) =>
   z.string().regex(new RegExp(`^[0-9a-f]{${2 * bytes}}$`), `expected ${2 * bytes} hexadecimal digits`);
 
+const name = () => z.string().regex(/^\P{Cc}+$/u, 'expected a name without control characters');
+
 export const FoundingRequest = z.strictObject({
   format: z.literal('wattmesh-founding-request'),
   version: z.literal(1),
-  name: z.string().regex(/^\P{Cc}+$/u, 'expected a name without control characters'),
+  name: name(),
   terms: Terms.strict(),
   home: HomeConfig,
   mines: z.boolean(),
@@ -58,8 +58,16 @@ const Plan = z.strictObject({
   regulators: z.array(z.uint32()).max(MAX_REGULATORS),
   regulatorThreshold: z.int().min(1).max(MAX_SIGNATURES),
   oracles: z.array(z.uint32()).max(MAX_ORACLES),
+  /** Members that sign no request. Their numbers follow the founders'. */
+  withoutNode: z.array(z.strictObject({ name: name(), home: HomeConfig })).optional(),
 });
 export type Plan = z.infer<typeof Plan>;
+
+/** In the order of their member numbers. */
+export const memberNames = (
+  requests: readonly FoundingRequest[],
+  { withoutNode = [] }: Plan,
+): { name: string }[] => [...requests, ...withoutNode].map((member) => ({ name: member.name }));
 
 /** Holds no genesis: each founder derives it, so the builder cannot add anything that `accept` does not show. */
 export const FoundingFile = z

@@ -3,10 +3,11 @@ import { isObject } from '../../../config/json-text.ts';
 import { createGenesisBlock, createGenesisState, MIN_MINERS } from '../../../consensus/genesis.ts';
 import { blockId } from '../../../protocol/codec.ts';
 import { genesisFromJson } from '../../../protocol/genesis-file.ts';
-import { HEATING_TYPES } from '../../../protocol/households.ts';
-import type { Genesis, Member } from '../../../protocol/types.ts';
+import type { Genesis } from '../../../protocol/types.ts';
 import { fromHex, toHex } from '../../../util/bytes.ts';
 import { WattmeshError } from '../../../util/errors.ts';
+import { memberOfHome } from '../../admission/registration.ts';
+import { NO_METER_KEY, unusableAccountKey } from '../../admission/without-node.ts';
 import { genesisFileText } from '../node-folder.ts';
 import { type FoundingRequest, isSame, type Plan, type Terms } from './documents.ts';
 import { foundedPreset } from './parameters.ts';
@@ -99,18 +100,6 @@ export function checkRequests(
   }
 }
 
-function memberOf({ keys, home }: FoundingRequest): Member {
-  return {
-    ...home,
-    key: fromHex(keys.account)!,
-    meterKey: fromHex(keys.meter)!,
-    heating: HEATING_TYPES.indexOf(home.heating),
-    status: 0,
-    suspendedUntilStep: 0,
-    creditLimitNanoEur: BigInt(home.creditLimitNanoEur),
-  };
-}
-
 /** At most 64 bytes, cut between characters. */
 function chainName({ name }: Terms, { rehearsal }: Plan): Uint8Array {
   const bytes = new Uint8Array(64);
@@ -123,7 +112,12 @@ export function deriveFounding(requests: readonly FoundingRequest[], plan: Plan)
   const { terms } = requests[0]!;
   checkSchedule(plan, terms);
   const { protocol, params, policy, grantNanoEur } = foundedPreset(requests, plan);
-  const members = requests.map(memberOf);
+  const members = [
+    ...requests.map(({ home, keys }) => memberOfHome(home, fromHex(keys.account)!, fromHex(keys.meter)!)),
+    ...(plan.withoutNode ?? []).map(({ home }, i) =>
+      memberOfHome(home, unusableAccountKey(requests.length + i), NO_METER_KEY),
+    ),
+  ];
   const genesis: Genesis = {
     name: chainName(terms, plan),
     timeMs: plan.timeMs,
@@ -132,7 +126,7 @@ export function deriveFounding(requests: readonly FoundingRequest[], plan: Plan)
     params,
     policy,
     members,
-    miners: members.flatMap(({ key }, member) => (requests[member]!.mines ? [{ member, key }] : [])),
+    miners: members.flatMap(({ key }, member) => (requests[member]?.mines ? [{ member, key }] : [])),
     regulatorThreshold: plan.regulatorThreshold,
     regulators: plan.regulators.map((member) => fromHex(requests[member]!.keys.regulator)!),
     oracles: plan.oracles.map((member) => fromHex(requests[member]!.keys.oracle)!),

@@ -5,7 +5,7 @@ import { termsOf } from '../../../community/file/terms.ts';
 import type { Preset } from '../../../protocol/presets/interface.ts';
 import { NO_TARIFF } from '../../../protocol/presets/seed-policy.ts';
 import type { Params } from '../../../protocol/types.ts';
-import type { FoundingRequest, Plan } from './documents.ts';
+import { type FoundingRequest, memberNames, type Plan } from './documents.ts';
 
 /** Leaves room for two unpaid winter months of a home with a heat pump. */
 export const CREDIT_LIMIT_NANO_EUR = 1000n * 1_000_000_000n;
@@ -38,7 +38,7 @@ export function basePreset(): Preset {
 export function foundedPreset(requests: readonly FoundingRequest[], plan: Plan): Preset {
   const file = CommunityFile.parse({
     ...requests[0]!.terms,
-    members: requests.map(({ name }) => ({ name })),
+    members: memberNames(requests, plan),
   });
   const preset = termsOf(file, basePreset(), plan.calendarStartMs);
   const { rehearsal, sealedOrders } = plan;

@@ -33,6 +33,16 @@ interface RequestOptions {
 export const indexOfName = (list: readonly { name: string }[], wanted: string): number =>
   list.findIndex(({ name }) => name.normalize() === wanted.normalize());
 
+/** The position of a member in the community file at `path`. Throws USAGE. */
+export function requireMember({ members }: CommunityFile, path: string, wanted: string): number {
+  const index = indexOfName(members, wanted);
+  if (index >= 0) return index;
+  throw usageError(
+    `${path} has no member "${wanted}"`,
+    `add it to the file, or use one of: ${members.map(({ name }) => name).join(', ')}`,
+  );
+}
+
 /** What the chain will hold about a member of the community file. */
 export function founderHome(file: CommunityFile, index: number): HomeConfig {
   const home = registeredHome(file, index);
@@ -73,13 +83,7 @@ async function founderKeys(folder: DataFolder, password: PasswordSource) {
 export async function createRequest(options: RequestOptions) {
   const { address, mines, dataDir, out } = options;
   const { file } = readCommunityFile(options.community);
-  const index = indexOfName(file.members, options.member);
-  if (index < 0) {
-    throw usageError(
-      `${options.community} has no member "${options.member}"`,
-      `add it to the file, or use one of: ${file.members.map(({ name }) => name).join(', ')}`,
-    );
-  }
+  const index = requireMember(file, options.community, options.member);
   if (address !== null && parseAddress(address) === null) {
     throw usageError(
       'invalid --address',
