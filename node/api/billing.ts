@@ -5,6 +5,9 @@ import { calendarMs } from '../market/windows.ts';
 import { DEFAULT_LOCALE } from '../protocol/locale.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import { dataFolder } from '../config/data-folder.ts';
+import type { FinalSaving } from '../rpc/schema/billing.ts';
+import { readFinalSavings } from '../services/chain/final-savings.ts';
 import { declaredLocale } from '../services/chain/locale.ts';
 import { genesisOf } from '../services/node-access.ts';
 import { stepsOfMonth } from '../tariffs/periods.ts';
@@ -76,6 +79,19 @@ async function getPeriod(queries: Queries, asked: string | undefined): Promise<R
   };
 }
 
+/** By member id; empty unless the range is that of a month's final settlement. */
+function finalSavings(
+  { access }: Queries,
+  { fromStep, untilStep }: Params<'billing_getSteps'>,
+): Record<string, FinalSaving> {
+  const genesis = genesisOf(access);
+  const { timeZone } = { ...DEFAULT_LOCALE, ...declaredLocale(access) };
+  const month = localDateAt(calendarMs(genesis, fromStep), timeZone).slice(0, 7);
+  if (stepsOfMonth(genesis, month, timeZone).fromStep !== fromStep) return {};
+  const savings = readFinalSavings(dataFolder(access.dataDir).billing, month);
+  return Object.fromEntries(Object.entries(savings).filter(([, saving]) => saving.untilStep === untilStep));
+}
+
 const cursorOf = ({ height, idHex }: HeaderNode): string => `${height}:${idHex}`;
 
 /** The first height of the page after a cursor. Throws BILLING_CURSOR, HISTORY_NOT_KEPT. */
@@ -121,10 +137,12 @@ async function getActivity(
     for await (const node of blocks) await page.add(node, await view.policies(node));
   }
   const later = isLast ? combine((await view.totals()).sums, end.sums, -1) : zeroSums();
+  const finals = isLast ? finalSavings(queries, params) : {};
   const items = (await page.items()).map((item, i) => {
     const { creditNanoEur, debitNanoEur } = state.account(members[i]!);
     const laterNanoEur = moneyToJson(amountOf(later, members[i]!));
-    return { ...item, laterNanoEur, balanceNanoEur: moneyToJson(creditNanoEur - debitNanoEur) };
+    const balanceNanoEur = moneyToJson(creditNanoEur - debitNanoEur);
+    return { ...item, laterNanoEur, balanceNanoEur, final: finals[item.member] };
   });
   const nextCursor = isLast ? null : cursorOf(blockAt(chain, tip, to));
   return { items, genesisRoot: toHex(chain.rules.genesisRoot), nextCursor, asOf: view.asOf };

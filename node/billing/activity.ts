@@ -1,6 +1,7 @@
 /** Reads and adds up the pages of `billing_getActivity`. Also runs in the browser. */
 import type { Statement } from '../reports/statement/rows.ts';
 import type { ParamsInput, Result } from '../rpc/schema/methods.ts';
+import { monthOutcome } from './final/outcome.ts';
 import { finalSteps, type Period } from './period.ts';
 
 export type Activity = Result<'billing_getActivity'>['items'][number];
@@ -84,8 +85,13 @@ export function balancesOf({ balanceNanoEur, laterNanoEur, totals }: Activity) {
 /** The final steps of a month in the form of `prosumer_getStatement`, without its line limit. */
 export async function itemisedStatement(client: Caller, period: Period, id: string): Promise<Statement> {
   const { fromStep, untilStep } = finalSteps(period);
-  const { accounts, asOf } = await readActivity(client, { fromStep, untilStep, member: id, detail: 'lines' });
-  const { member, outcome, laterNanoEur, balanceNanoEur, simulated, lines, readings, totals } = accounts[0]!;
+  const { accounts, genesisRoot, asOf } = await readActivity(client, {
+    fromStep,
+    untilStep,
+    member: id,
+    detail: 'lines',
+  });
+  const { member, laterNanoEur, balanceNanoEur, simulated, lines, readings, totals } = accounts[0]!;
   const { community, genesisHash, timeZone, currency } = period;
   const derived = balancesOf(accounts[0]!);
   const opening = fromStep === 0 ? 0n : BigInt(derived.openingNanoEur);
@@ -98,7 +104,7 @@ export async function itemisedStatement(client: Caller, period: Period, id: stri
     currency,
     fromStep,
     toStep: untilStep - 1,
-    outcome,
+    outcome: monthOutcome(genesisRoot, accounts[0]!, { fromStep, untilStep }).outcome,
     openingNanoEur: String(opening),
     closingNanoEur: derived.closingNanoEur,
     residualNanoEur: String(BigInt(derived.closingNanoEur) - closing),

@@ -3,6 +3,8 @@ import { withKwh } from '../reports/format.ts';
 import { kindText, type Line } from '../reports/statement/rows.ts';
 import { type Activity, balancesOf, type Caller, readActivity } from './activity.ts';
 import { centsOf } from './cents.ts';
+import { hasherOf, monthOutcome } from './final/outcome.ts';
+import { correctionsOf } from './final/postings.ts';
 import { finalSteps, type Period, spanText, stepTime } from './period.ts';
 
 /** The bookkeeper's columns between opening and closing balance. */
@@ -69,7 +71,11 @@ function postingNote(period: Period, line: Line): string {
 }
 
 /** One line per payment and correction, and one per other kind. */
-function linesOf(period: Period, { totals, postings }: Activity): BillLine[] {
+function linesOf(period: Period, account: Activity, genesisRoot: string): BillLine[] {
+  const { totals, postings } = account;
+  const clearings = correctionsOf({ hashOf: hasherOf(genesisRoot) }, account).filter(
+    ({ purpose }) => purpose === 'clearing',
+  );
   const { untilStep } = finalSteps(period);
   return Object.entries(GROUP_OF).flatMap(([kind, group]) => {
     const total = totals.kinds.find((row) => row.kind === kind);
@@ -79,19 +85,23 @@ function linesOf(period: Period, { totals, postings }: Activity): BillLine[] {
     if (single.length === 0) return [{ ...common, note: '', cents: centsOf(total.amountNanoEur) }];
     return single.map((line) => ({
       ...common,
+      ...(clearings.some(({ hash }) => hash === line.posting!.reference) && {
+        text: 'cleared against the invoice',
+      }),
       note: postingNote(period, line),
       cents: centsOf(line.amountNanoEur),
     }));
   });
 }
 
-function billOf(period: Period, account: Activity) {
-  const { member, outcome, totals, departedStep } = account;
+function billOf(period: Period, account: Activity, genesisRoot: string) {
+  const { basis, outcome } = monthOutcome(genesisRoot, account, finalSteps(period));
+  const { member, totals, departedStep } = account;
   const { fromStep, untilStep } = finalSteps(period);
   const balances = balancesOf(account);
   const openingCents = centsOf(balances.openingNanoEur);
   const closingCents = centsOf(balances.closingNanoEur);
-  const lines = linesOf(period, account);
+  const lines = linesOf(period, account, genesisRoot);
   const cents = closingCents - openingCents - sumCents(lines);
   if (cents !== 0) lines.push({ group: 'rounding', text: 'rounding', note: '', energyWh: 0, cents });
   const departs = departedStep !== null && departedStep > fromStep && departedStep <= untilStep;
@@ -109,6 +119,8 @@ function billOf(period: Period, account: Activity) {
     sharedWh: outcome.sharedWh,
     supplierVatCents: totals.tariff === null ? null : centsOf(-BigInt(totals.tariff.vatNanoEur)),
     savingCents: outcome.savingNanoEur === null ? null : centsOf(outcome.savingNanoEur),
+    /** Absent while the saving is provisional. */
+    ...(basis !== 'provisional' && { savingBasis: basis }),
     estimatedSteps: account.substitutedSteps,
     simulated: account.simulated,
     /** Local time; set on the final bill only. */
@@ -133,11 +145,11 @@ export const groupCents = (bill: Bill, group: Group): number =>
  */
 export async function readBills(client: Caller, period: Period, member?: string) {
   const steps = finalSteps(period);
-  const { accounts } = await readActivity(client, { ...steps, member });
+  const { accounts, genesisRoot } = await readActivity(client, { ...steps, member });
   const bills: Bill[] = [];
   const paidSinceCents: Record<string, number> = {};
   for (const account of accounts) {
-    const bill = billOf(period, account);
+    const bill = billOf(period, account, genesisRoot);
     const isMember = account.outcome.members > 0 || bill.membershipEnded !== null;
     if (!isMember && bill.lines.length === 0 && bill.closingCents === 0) continue;
     bills.push(bill);

@@ -43,8 +43,13 @@ export function billFacts(bill: Bill, currency: string): [string, string][] {
   return facts;
 }
 
-export function billNotices({ simulated, membershipEnded, estimatedSteps }: Bill): string[] {
+export function billNotices({ simulated, membershipEnded, estimatedSteps, savingBasis }: Bill): string[] {
   return [
+    savingBasis !== undefined &&
+      "This month was settled again on the grid operator's data. The amounts here are provisional; the difference is booked in a later month.",
+    savingBasis === 'final' && 'The saving is the final one.',
+    savingBasis === 'unknown' &&
+      'To see the final saving, check your settlement file with: wattmesh billing verify',
     simulated && SIMULATED_TEXT,
     membershipEnded !== null &&
       `Membership ended on ${membershipEnded}. Later payments and corrections appear on a further statement.`,

@@ -9,14 +9,14 @@ import type { RpcClient } from '../../node/rpc/client.ts';
 import { reservePorts } from '../setup/ports.ts';
 import { build, until } from '../testing/daemon.ts';
 import { openGuideShell, pathWithWattmesh } from './testing/guide-shell.ts';
-import { buildFromWrongRequests, closeAgain, closeTooEarly, payAgain } from './testing/mistakes.ts';
+import { buildFromWrongRequests, closeAgain, closeTooEarly, signAgain } from './testing/mistakes.ts';
 import { startOutsiders } from './testing/outsiders.ts';
 import { connectHome, finalBlocks, memberId, publishedMeter, succeed } from './testing/rehearsal.ts';
 import {
   calculate,
   checkActivity,
   checkNovember,
-  checkOctober,
+  checkInvoices,
   previewNovember,
 } from './testing/statements.ts';
 
@@ -51,8 +51,8 @@ async function found({ dir, guide, nodes }: Run): Promise<void> {
 }
 
 async function changeMembers({ dir, guide, nodes }: Run): Promise<void> {
-  await guide.run('Admit an eleventh home');
-  nodes[10] = await connectHome(dir, 10);
+  await guide.run('Admit another home');
+  nodes[11] = await connectHome(dir, 11);
   await guide.run('Replace a meter');
   await guide.run('Leave the community');
   await closeTooEarly(join(dir, 'home0'));
@@ -62,28 +62,28 @@ async function changeMiners({ dir, guide, nodes }: Run): Promise<void> {
   await guide.run('Replace a miner during an outage');
   await expect(nodes[7]!.call('chain_getInfo')).rejects.toThrow();
   const { miners } = await nodes[0]!.call('regulator_getAuthorities', {});
-  expect(miners.map(({ member }) => member).sort()).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 10].map(memberId));
+  expect(miners.map(({ member }) => member).sort()).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 11].map(memberId));
   await guide.run('Restart the failed node');
   nodes[7] = await connectHome(dir, 7);
 }
 
 async function bill({ dir, guide, nodes }: Run): Promise<void> {
   const bookkeeper = join(dir, 'home0');
-  await guide.run('Close the month');
-  await guide.run('Record the payments');
-  await payAgain(dir);
+  await guide.run('Settle the month');
+  expect(await guide.run('Send the invoices')).toContain('right to 1 Wh in all 25 step(s)');
+  await signAgain(dir);
   await closeAgain(bookkeeper);
 
   expect((await nodes[4]!.call('member_status')).meter).toMatchObject({
     opening: { importWh: 12_000, exportWh: 0 },
     isApplied: true,
   });
-  const { meter } = await nodes[10]!.call('member_status');
-  const connectedStep = publishedMeter(dir, 'p-0010').stepShowing(meter!.opening);
+  const { meter } = await nodes[11]!.call('member_status');
+  const connectedStep = publishedMeter(dir, 'p-0011').stepShowing(meter!.opening);
   const november = await previewNovember(bookkeeper);
-  const entries = calculate(dir, await finalBlocks(nodes[0]!), connectedStep);
-  checkOctober(bookkeeper, entries);
-  checkNovember(november, entries);
+  const { entries, invoices } = calculate(dir, await finalBlocks(nodes[0]!), connectedStep);
+  checkInvoices(bookkeeper, invoices);
+  checkNovember(november, entries, invoices);
   checkActivity(entries);
 }
 

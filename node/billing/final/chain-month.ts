@@ -1,21 +1,16 @@
 /** Reads what a chain holds about one month: the recorded steps, and the postings since its start. */
 import type { RecordedPeriod } from '../../accounting/final-settlement.ts';
 import type { RecordedStep } from '../../accounting/recorder.ts';
-import { referenceHex, referenceOf } from '../../market/postings.ts';
 import { Policy } from '../../protocol/types.ts';
 import type { RpcClient } from '../../rpc/client.ts';
 import { fromHex } from '../../util/bytes.ts';
 import { getOrInsert } from '../../util/maps.ts';
 import { type Activity, readActivity } from '../activity.ts';
 import { finalSteps, type Period } from '../period.ts';
+import { hasherOf } from './outcome.ts';
+import type { Span } from './postings.ts';
 
 export type Client = Pick<RpcClient, 'call'>;
-
-export interface Span {
-  readonly fromStep: number;
-  /** Exclusive. */
-  readonly untilStep: number;
-}
 
 export interface Ledger {
   /** By member id. */
@@ -59,7 +54,7 @@ export async function readLedger(client: Client, period: Period, member?: string
   const { accounts, genesisRoot } = await readActivity(client, { ...finalSteps(period), member });
   return {
     accounts: new Map(accounts.map((account) => [account.member, account])),
-    hashOf: (reference) => referenceHex(referenceOf(fromHex(genesisRoot)!, reference)),
+    hashOf: hasherOf(genesisRoot),
   };
 }
 

@@ -4,6 +4,7 @@ import * as z from 'zod';
 import type { FinalMember, FinalSettlement } from '../../accounting/final-settlement.ts';
 import { owedNanoEur } from '../../accounting/period.ts';
 import { accountName } from '../../protocol/accounts.ts';
+import type { FinalSaving } from '../../rpc/schema/billing.ts';
 import { nanoEur } from '../../rpc/schema/common.ts';
 import type { ChainMonth } from './chain-month.ts';
 
@@ -40,6 +41,8 @@ export const MemberCheck = z.strictObject({
   /** The position of `own` among the members, and the sibling hashes from its leaf upwards. */
   index: z.int().min(0),
   proof: z.array(hash()).max(32),
+  /** The saving on the member's invoice, after its fee and VAT. The root does not cover it. */
+  invoicedSavingNanoEur: nanoEur().optional(),
 });
 export type MemberCheck = z.infer<typeof MemberCheck>;
 
@@ -96,6 +99,18 @@ export function commitTo({ period, fromStep }: ChainMonth, { members, steps }: F
     proof: levels.slice(0, -1).map((level, depth) => level[(index >> depth) ^ 1] ?? EMPTY),
   });
   return { root, checkOf };
+}
+
+/** What a node shows as the member's saving of the month. */
+export function savingOf({ community, own, invoicedSavingNanoEur }: MemberCheck): FinalSaving {
+  const { differenceNanoEur, standAloneNanoEur, costNanoEur, sources } = own;
+  const savingNanoEur = invoicedSavingNanoEur ?? String(BigInt(standAloneNanoEur) - BigInt(costNanoEur));
+  return {
+    untilStep: community.fromStep + sources.length,
+    differenceNanoEur,
+    standAloneNanoEur,
+    savingNanoEur,
+  };
 }
 
 /** Whether the file's content is what its root commits to. */

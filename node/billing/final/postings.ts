@@ -1,6 +1,11 @@
 /** The postings of final settlement, and how to recognise them on a chain that stores only hashes of references. */
-import type { Activity } from '../activity.ts';
-import type { Ledger, Span } from './chain-month.ts';
+import type { Result } from '../../rpc/schema/methods.ts';
+
+export interface Span {
+  readonly fromStep: number;
+  /** Exclusive. */
+  readonly untilStep: number;
+}
 
 export interface Posting extends Span {
   readonly kind: 'correction-credit' | 'correction-debit' | 'payment' | 'payout';
@@ -31,7 +36,6 @@ export const settlementReference = (root: string, member: string, revision: numb
   `settle/${root}/${member}/${revision}`;
 export const clearingReference = (member: string, fromStep: number, revision: number): string =>
   `clear/${member}/${fromStep}/${revision}`;
-export const openingReference = (member: string): string => `opening/${member}`;
 
 export function correction(creditNanoEur: bigint, rest: Omit<Posting, 'kind' | 'amountNanoEur'>): Posting {
   const isCredit = creditNanoEur > 0n;
@@ -50,17 +54,25 @@ export const overlaps = (a: Span, b: Span): boolean => a.fromStep < b.untilStep 
 /** More than any month's revisions, and than the corrections that one run of intervals had. */
 const REVISIONS = Array.from({ length: 64 }, (_, n) => n);
 
-export function correctionsOf({ hashOf }: Pick<Ledger, 'hashOf'>, { member, postings }: Activity): Booked[] {
+export const isClearingHash = (
+  hashOf: (reference: string) => string,
+  member: string,
+  fromStep: number,
+  hash: string,
+): boolean => REVISIONS.some((n) => hashOf(clearingReference(member, fromStep, n)) === hash);
+
+export function correctionsOf(
+  { hashOf }: { hashOf(reference: string): string },
+  { member, postings }: Result<'billing_getActivity'>['items'][number],
+): Booked[] {
   return postings
     .filter(({ kind }) => kind === 'correction-credit' || kind === 'correction-debit')
     .map(({ posting, amountNanoEur, step }) => {
       const { reference: hash, ...rest } = posting!;
-      const has = (reference: (n: number) => string): boolean =>
-        REVISIONS.some((n) => hashOf(reference(n)) === hash);
-      const isClearing =
-        hashOf(openingReference(member)) === hash || has((n) => clearingReference(member, rest.fromStep, n));
+      const isClearing = isClearingHash(hashOf, member, rest.fromStep, hash);
       const isEnergy =
-        hashOf(`final reading ${member}`) === hash || has((n) => `reconcile/${member}/${rest.fromStep}/${n}`);
+        hashOf(`final reading ${member}`) === hash ||
+        REVISIONS.some((n) => hashOf(`reconcile/${member}/${rest.fromStep}/${n}`) === hash);
       const purpose = isClearing ? 'clearing' : isEnergy ? 'energy' : 'settlement';
       return { ...rest, purpose, hash, bookedStep: step, amountNanoEur: BigInt(amountNanoEur) };
     });

@@ -107,7 +107,7 @@ export function missingText({ month }: SettledMonth, member: SettledMember): str
   const [fromStep] = steps;
   if (fromStep === undefined) return null;
   const untilStep = steps.findLast((step, k) => step === fromStep + k)! + 1;
-  return `${steps.length} step(s) have neither a reading of their own nor official data, first from ${spanText(month.period, { fromStep, untilStep })}`;
+  return `${member.id}: ${steps.length} step(s) have neither a reading of their own nor official data, first from ${spanText(month.period, { fromStep, untilStep })}`;
 }
 
 function memberNotices(settled: SettledMonth, member: SettledMember): string[] {
@@ -125,7 +125,6 @@ function memberNotices(settled: SettledMonth, member: SettledMember): string[] {
     Object.keys(official).length > 0 &&
       notInExport > 0 &&
       `${notInExport} step(s) are not in the export and keep the member's own readings`,
-    missingText(settled, member),
     corrected > 0 &&
       `${corrected} step(s) were corrected earlier from a longer export or another direction (give those files too)`,
     spread > 0 &&
@@ -150,20 +149,20 @@ function memberNotices(settled: SettledMonth, member: SettledMember): string[] {
   ].flatMap((notice) => (notice ? [`${member.id}: ${notice}`] : []));
 }
 
+/** Null if every step that needs a wholesale price has a current one. */
+export function staleText({ month, stalePriceSteps: steps }: SettledMonth): string | null {
+  if (steps.length === 0) return null;
+  return `${steps.length} step(s) keep an outdated wholesale price, first at ${stepTime(month.period, steps[0]!)}: give "billing reconcile" the published prices with --prices`;
+}
+
 export function noticesOf(settled: SettledMonth): string[] {
-  const { month, stalePriceSteps, members } = settled;
-  const { period } = month;
-  const older = month.fromStep - finalSteps(period).fromStep;
+  const { month, members } = settled;
+  const older = month.fromStep - finalSteps(month.period).fromStep;
   return [
-    ...(older > 0
-      ? [`${older} step(s) of ${period.month} were settled under protocol 5 and stay as they are`]
-      : []),
-    ...stalePriceSteps
-      .slice(0, 1)
-      .map(
-        (step) =>
-          `${stalePriceSteps.length} step(s) keep an outdated wholesale price, first at ${stepTime(period, step)}: add the published prices with --prices`,
-      ),
-    ...members.flatMap((member) => memberNotices(settled, member)),
-  ];
+    older > 0
+      ? `${older} step(s) of ${month.period.month} were settled under protocol 5 and stay as they are`
+      : null,
+    staleText(settled),
+    ...members.flatMap((member) => [missingText(settled, member), ...memberNotices(settled, member)]),
+  ].filter((notice) => notice !== null);
 }

@@ -13,16 +13,8 @@ import { stepStartMs } from '../period.ts';
 import type { ChainMonth } from './chain-month.ts';
 import { commitTo } from './member-check.ts';
 import { NO_OFFICIAL_DATA, type OfficialFiles, officialData } from './official-steps.ts';
-import {
-  type Booked,
-  correction,
-  correctionsOf,
-  overlaps,
-  type Posting,
-  partIn,
-  settlementReference,
-  totalOf,
-} from './postings.ts';
+import { type Booked, correction, type Posting, settlementReference, totalOf } from './postings.ts';
+import { bookedFor } from './outcome.ts';
 import type { SettlementRecord } from './records.ts';
 
 export interface SettledMember extends FinalMember {
@@ -135,9 +127,7 @@ export function settleMonth(
   const parts = new Map(
     [...month.accounts].map(([id, account]) => {
       const member = accountFromName(id)!;
-      const booked = correctionsOf(month, account)
-        .filter((entry) => entry.purpose !== 'clearing' && overlaps(entry, month))
-        .map((entry) => partIn(entry, month));
+      const booked = bookedFor(month.hashOf, account, month).parts;
       return [member, separateStanding(month, booked, official.members.get(member) ?? {})];
     }),
   );

@@ -45,12 +45,27 @@ function meteredStep() {
   });
 }
 
+export function finalSaving() {
+  return z.strictObject({
+    untilStep: uint32(),
+    differenceNanoEur: nanoEur().describe(
+      'provisional minus final cost; the saving holds if the chain has booked it',
+    ),
+    standAloneNanoEur: nanoEur(),
+    savingNanoEur: nanoEur(),
+  });
+}
+export type FinalSaving = z.infer<ReturnType<typeof finalSaving>>;
+
 function activity() {
   const { lines, readings, totals } = statement().shape;
   return z.strictObject({
     member: accountName(),
     totals,
     outcome: outcome(),
+    final: finalSaving()
+      .optional()
+      .describe('on the last page of a month whose final settlement this node has'),
     importWh: z.int().describe('net of refunded estimates'),
     exportWh: uint(),
     substitutedSteps: uint32(),

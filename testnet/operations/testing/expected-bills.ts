@@ -219,20 +219,70 @@ export function expectedEntries(households: Household[], trades: AgreedTrade[], 
   return all;
 }
 
-export const toCents = (amount: number): number => Math.floor((amount + 5e6) / 1e7);
+/** The provisional change of a member's balance. */
+export const totalOf = (entries: Entry[]): number =>
+  sum(entries.flatMap(({ amounts }) => [...amounts.values()]));
 
-/** The totals of one member's entries. Each statement line is rounded by itself. */
-export function expectedBill(entries: Entry[]) {
-  const items = [...new Set(entries.flatMap(({ amounts }) => [...amounts.keys()]))];
-  const amountOf = (item: string) => sum(entries.map(({ amounts }) => amounts.get(item) ?? 0));
-  return {
-    total: sum(items.map(amountOf)),
-    columnCents: (column: string) =>
-      sum(items.filter((item) => item.startsWith(`${column}:`)).map((item) => toCents(amountOf(item)))),
-    importWh: sum(entries.map(({ importWh, refundedWh }) => importWh - refundedWh)),
-    exportWh: sum(entries.map(({ exportWh }) => exportWh)),
-    saving: sum(entries.map(saving)),
-    supplierVat: (-amountOf('purchases: supplier') * 9) / 109,
-    estimatedSteps: entries.filter(({ metering }) => metering === 'estimated').length,
-  };
+/** Halves round away from zero. */
+const rounded = (value: number): number => Math.sign(value) * Math.round(Math.abs(value)) + 0;
+
+/**
+ * One day's invoices under `own-suppliers`, in Wh and cents, from the meters and the agreed trades alone: shared energy
+ * at the pool price, the price difference of delivered trades, a 31st of the fee, and VAT on what is charged.
+ */
+export function expectedInvoices(
+  households: Omit<Household, 'reportedSteps'>[],
+  trades: AgreedTrade[],
+  untilStep: number,
+) {
+  const totals = new Map(
+    households.map(({ member }) => [
+      member,
+      { receivedWh: 0, suppliedWh: 0, received: 0, supplied: 0, trades: 0 },
+    ]),
+  );
+  for (let step = 0; step < untilStep; step++) {
+    const present = households.filter(
+      (household) => step >= household.fromStep && step < household.untilStep,
+    );
+    const flows = new Map(present.map(({ member, energy }) => [member, netImport(energy(step))]));
+    const [imports, exports] = [
+      [...flows.values()].map(positive),
+      [...flows.values()].map((wh) => positive(-wh)),
+    ];
+    const [received, supplied] = [serve(imports, sum(exports)), serve(exports, sum(imports))];
+    for (const [n, { member }] of present.entries()) {
+      const own = totals.get(member)!;
+      own.receivedWh += received[n]!;
+      own.suppliedWh += supplied[n]!;
+      own.received += received[n]! * poolPrice(step);
+      own.supplied -= supplied[n]! * poolPrice(step);
+    }
+    const agreed = trades.filter((row) => row.step === step);
+    for (const row of agreed) {
+      const covered = (side: 'seller' | 'buyer', flowWh: number) => {
+        const agreedWh = sum(
+          agreed.filter((other) => other[side] === row[side]).map(({ energyWh }) => energyWh),
+        );
+        return Math.floor((row.energyWh * Math.min(positive(flowWh), agreedWh)) / agreedWh);
+      };
+      const deliveredWh = Math.min(
+        covered('seller', -flows.get(row.seller)!),
+        covered('buyer', flows.get(row.buyer)!),
+      );
+      const difference = deliveredWh * (row.priceMicroEurPerKwh - poolPrice(step));
+      totals.get(row.buyer)!.trades += difference;
+      totals.get(row.seller)!.trades -= difference;
+    }
+  }
+  return [...totals].map(([member, { receivedWh, suppliedWh, ...amounts }]) => {
+    const lines = [...Object.values(amounts).map((amount) => rounded(amount / 1e7)), 10];
+    return {
+      member,
+      receivedWh,
+      suppliedWh,
+      cents: sum(lines.map((net) => net + rounded((positive(net) * 9) / 100))),
+    };
+  });
 }
+export type ExpectedInvoice = ReturnType<typeof expectedInvoices>[number];

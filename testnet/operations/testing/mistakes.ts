@@ -60,28 +60,15 @@ export async function closeTooEarly(dataDir: string): Promise<void> {
 
 export async function closeAgain(dataDir: string): Promise<void> {
   const before = filesIn(join(dataDir, 'billing'));
-  expect(await succeed('billing', 'close', '--month=2027-10', `--data-dir=${dataDir}`)).toContain(
+  const community = `--community=${join(dataDir, 'community.json')}`;
+  expect(await succeed('billing', 'close', '--month=2027-10', community, `--data-dir=${dataDir}`)).toContain(
     'already closed',
   );
   expect(filesIn(join(dataDir, 'billing'))).toEqual(before);
 }
 
-/** Repeats the whole file, one payment, and the second signature, at the regulator who took no part. */
-export async function payAgain(dir: string): Promise<void> {
-  const options = [`--data-dir=${join(dir, 'home1')}`, `--out=${join(dir, 'again.tx')}`];
-  const pay = ['billing', 'pay', ...options];
-  await expectRefusal(
-    /already booked.*POSTING_DUPLICATE/,
-    ...pay,
-    `--file=${join(dir, 'home0/billing/2027-10/statements.csv')}`,
-  );
-  await expectRefusal(
-    /p-0004.*already booked.*POSTING_DUPLICATE/,
-    ...pay,
-    '--member=p-0004',
-    '--amount=5',
-    '--reference=2027-10-0004',
-  );
-  await expectRefusal(/ADMIN_SEQUENCE/, 'regulator', 'cosign', join(dir, 'payments.tx'), ...options);
-  expect(existsSync(join(dir, 'again.tx'))).toBe(false);
+/** Repeats the second signature of the settlement, at the regulator who took no part. */
+export async function signAgain(dir: string): Promise<void> {
+  const files = ['october.tx', 'grid.csv'].map((name) => join(dir, name));
+  await expectRefusal(/ADMIN_SEQUENCE/, 'billing', 'cosign', ...files, `--data-dir=${join(dir, 'home1')}`);
 }

@@ -1,15 +1,22 @@
-/** Compares the product's statements with the test's own calculation. */
+/** Compares the product's ledger and invoices with the test's own calculation. */
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { expect } from 'vitest';
-import { type Entry, expectedBill, expectedEntries, type Household, sum, toCents } from './expected-bills.ts';
+import {
+  type Entry,
+  type ExpectedInvoice,
+  expectedEntries,
+  expectedInvoices,
+  type Household,
+  sum,
+  totalOf,
+} from './expected-bills.ts';
 import { type Block, filesIn, memberId, publishedMeter, succeed } from './rehearsal.ts';
 
 /** 31 October has 25 hours. */
 const OCTOBER_STEPS = 25;
-const MEMBERS = Array.from({ length: 11 }, (_, n) => memberId(n));
-const [KILLED, LEAVER, JOINER] = ['p-0007', 'p-0009', 'p-0010'];
-const COLUMNS = ['purchases', 'sales', 'charges', 'rewards', 'corrections'];
+const MEMBERS = Array.from({ length: 12 }, (_, n) => memberId(n));
+const [KILLED, LEAVER, NODELESS, JOINER] = ['p-0007', 'p-0009', 'p-0010', 'p-0011'];
 
 const money = (cents: number) => (cents / 100).toFixed(2);
 
@@ -17,7 +24,7 @@ const money = (cents: number) => (cents / 100).toFixed(2);
  * Takes from the chain only the agreed trades and the timing: when a membership began or ended, and which steps had a
  * reading. `connectedStep` is the step from which the joiner's node received its meter.
  */
-export function calculate(dir: string, blocks: Block[], connectedStep: number): Entry[] {
+export function calculate(dir: string, blocks: Block[], connectedStep: number) {
   const receipts = blocks.map((block) => block.receipts!);
   const actions = receipts.flatMap((receipt) => receipt.actions);
   const stepOf = (kind: string, member: string) =>
@@ -41,7 +48,14 @@ export function calculate(dir: string, blocks: Block[], connectedStep: number): 
     .flatMap((receipt) => receipt.trades)
     .filter(({ seller, buyer }) => MEMBERS.includes(seller) && MEMBERS.includes(buyer));
   const lastStep = receipts.flatMap(({ settlements }) => settlements).at(-1)!.step;
-  return expectedEntries(households, trades, lastStep + 1);
+  const metered = households.map((household) => ({
+    ...household,
+    energy: publishedMeter(dir, household.member).energy,
+  }));
+  return {
+    entries: expectedEntries(households, trades, lastStep + 1),
+    invoices: expectedInvoices(metered, trades, OCTOBER_STEPS),
+  };
 }
 
 /** Guards against a run in which the statements agree because nothing happened. */
@@ -52,49 +66,32 @@ export function checkActivity(entries: Entry[]): void {
   expect(sum(october.map(({ boughtWh }) => boughtWh)), 'agreed Wh').toBeGreaterThan(1000);
   expect(sum(october.map(({ nettedWh }) => nettedWh)), 'netted Wh').toBeGreaterThan(1000);
   expect(meteringOf(KILLED).join()).toContain('estimated,late');
-  for (const member of MEMBERS.filter((id) => id !== KILLED)) {
+  expect(meteringOf(KILLED).slice(0, OCTOBER_STEPS)).toContain('estimated');
+  expect(new Set(meteringOf(NODELESS))).toEqual(new Set(['estimated']));
+  for (const member of MEMBERS.filter((id) => id !== KILLED && id !== NODELESS)) {
     const metering = meteringOf(member);
     expect(metering.filter((kind) => kind === 'exact').length, member).toBeGreaterThan(metering.length / 2);
   }
 }
 
-const billOf = (entries: Entry[], member: string, fromStep: number, untilStep: number) =>
-  expectedBill(
+const provisionalOf = (entries: Entry[], member: string, fromStep: number, untilStep: number) =>
+  totalOf(
     entries.filter((entry) => entry.member === member && entry.step >= fromStep && entry.step < untilStep),
   );
 
-export function checkOctober(dataDir: string, entries: Entry[]): void {
+export function checkInvoices(dataDir: string, invoices: ExpectedInvoice[]): void {
   const files = filesIn(join(dataDir, 'billing/2027-10'));
-  const rows = parse(files['statements.csv']!, { columns: true, bom: true });
-  expect(rows).toHaveLength(MEMBERS.length);
-  for (const [n, member] of MEMBERS.entries()) {
-    const bill = billOf(entries, member, 0, OCTOBER_STEPS);
-    const cents = toCents(bill.total);
-    const number = `2027-10-${member.slice(2)}`;
-    expect.soft(rows[n], member).toMatchObject({
-      number,
+  expect.soft(parse(files['invoices.csv']!, { columns: true, bom: true })).toMatchObject(
+    invoices.map(({ member, receivedWh, suppliedWh, cents }, n) => ({
       member,
       name: `Home ${n}`,
-      importKwh: (bill.importWh / 1000).toFixed(3),
-      exportKwh: (bill.exportWh / 1000).toFixed(3),
-      opening: '0.00',
-      ...Object.fromEntries(COLUMNS.map((column) => [column, money(bill.columnCents(column))])),
-      payments: '0.00',
-      rounding: money(cents - sum(COLUMNS.map(bill.columnCents))),
-      closing: money(cents),
-      amountDue: money(-cents),
-      closingNanoEur: String(bill.total),
-      estimatedSteps: String(bill.estimatedSteps),
-      ...(bill.estimatedSteps === 0 && {
-        saving: money(toCents(bill.saving)),
-        supplierVat: money(toCents(bill.supplierVat)),
-      }),
-      finalBill: String(member === LEAVER),
-      simulated: 'false',
-    });
-    const due = `${cents < 0 ? 'Amount due' : 'Credit in your favour'}: ${money(Math.abs(cents))} EUR`;
-    expect.soft(files[`${number}.html`]).toContain(cents === 0 ? 'Nothing is due' : due);
-  }
+      receivedKwh: (receivedWh / 1000).toFixed(3),
+      suppliedKwh: (suppliedWh / 1000).toFixed(3),
+      amountDue: money(cents),
+    })),
+  );
+  expect(Object.keys(files).filter((name) => name.endsWith('.pdf'))).toHaveLength(MEMBERS.length);
+  expect(invoices.find(({ member }) => member === NODELESS)!.receivedWh).toBeGreaterThan(1000);
 }
 
 interface Preview {
@@ -108,13 +105,16 @@ export async function previewNovember(dataDir: string): Promise<Preview> {
   );
 }
 
-/** October is paid exactly once: its fraction of a cent and November's energy remain. */
-export function checkNovember({ bills, finalUntilStep }: Preview, entries: Entry[]): void {
-  const expected = MEMBERS.map((member) => {
-    const opening = billOf(entries, member, 0, OCTOBER_STEPS).total;
-    const closing =
-      opening - toCents(opening) * 1e7 + billOf(entries, member, OCTOBER_STEPS, finalUntilStep).total;
-    return { member, openingNanoEur: String(opening), closingNanoEur: String(closing) };
-  });
+/** November opens with October's provisional amounts. After the clearing, the invoice has taken their place. */
+export function checkNovember(
+  { bills, finalUntilStep }: Preview,
+  entries: Entry[],
+  invoices: ExpectedInvoice[],
+): void {
+  const expected = invoices.map(({ member, cents }) => ({
+    member,
+    openingNanoEur: String(provisionalOf(entries, member, 0, OCTOBER_STEPS)),
+    closingNanoEur: String(provisionalOf(entries, member, OCTOBER_STEPS, finalUntilStep) - cents * 1e7),
+  }));
   expect.soft(bills).toMatchObject(expected);
 }

@@ -1,5 +1,14 @@
 /** `wattmesh billing cosign`: signs postings only if this node computes the same. */
-import { MAX_POSTINGS_AT_ONCE, type Posting } from '../../../billing/final/postings.ts';
+import { centsOf, centsText } from '../../../billing/cents.ts';
+import { readLedger } from '../../../billing/final/chain-month.ts';
+import { clearingOf } from '../../../billing/final/clearing.ts';
+import { invoiceData } from '../../../billing/final/invoice-data.ts';
+import { prepareIssue } from '../../../billing/invoices/issue.ts';
+import { type Period, stepTime } from '../../../billing/period.ts';
+import { readCommunityFile } from '../../../community/file/read.ts';
+import { settleFromRecords } from './chain-invoices.ts';
+import { findRegister } from './register.ts';
+import { isClearingHash, MAX_POSTINGS_AT_ONCE, type Posting } from '../../../billing/final/postings.ts';
 import { referenceHex } from '../../../market/postings.ts';
 import { accountName } from '../../../protocol/accounts.ts';
 import { decode, kindOf, payloadOf } from '../../../protocol/codec.ts';
@@ -9,13 +18,15 @@ import { fromHex } from '../../../util/bytes.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import type { NodeOptions } from '../../options.ts';
-import { printLine } from '../../output.ts';
+import { printLine, printNote } from '../../output.ts';
 import { findNode, type Target } from '../../target.ts';
 import { printAct, transactionHex } from '../regulator/transactions.ts';
-import { type OfficialOptions, requireBookable, settleFromFiles } from './official-input.ts';
-import { entriesOf, keepRecords, reportOf, requireNoPendingPostings } from './reconcile.ts';
+import { billingDirOf, type OfficialOptions, requireBookable, settleFromFiles } from './official-input.ts';
+import { entriesOf, keepRecords, reportOf, requireNoPendingPostings, writeChecks } from './reconcile.ts';
 
 type Options = NodeOptions & OfficialOptions & { transaction: string; out: string | undefined };
+
+const isCorrection = ({ kind }: Posting): boolean => kind.startsWith('correction');
 
 /** With the hashes of their references. */
 function postingsIn(hex: string, name: string): Posting[] {
@@ -84,6 +95,62 @@ async function checkSettlement(args: Options, node: Target, proposed: readonly P
   keepRecords(settlement);
 }
 
+/** The month whose clearing a transaction begins with; null for a settlement. Payments alone count as a clearing. */
+async function clearedPeriod({ client }: Target, [first]: readonly Posting[]): Promise<Period | null> {
+  const latest = await client.call('billing_getPeriod', {});
+  if (!isCorrection(first!)) return latest;
+  const month = stepTime(latest, first!.fromStep).slice(0, 7);
+  const period = await client.call('billing_getPeriod', { month });
+  const { hashOf } = await readLedger(client, period, first!.account);
+  return isClearingHash(hashOf, first!.account, first!.fromStep, first!.reference) ? period : null;
+}
+
+/** Prices the month on this node's record and the given terms. The first regulator's books are not needed. */
+async function checkClearing(
+  args: Options,
+  node: Target,
+  period: Period,
+  proposed: readonly Posting[],
+): Promise<void> {
+  const corrections = proposed.filter(isCorrection);
+  const other = proposed.find(
+    (entry) => !isCorrection(entry) && entry.kind !== 'payment' && entry.kind !== 'payout',
+  );
+  if (other)
+    throw usageError(
+      `a ${other.kind} is no part of a clearing`,
+      'read it with "regulator review", and sign with "regulator cosign"',
+    );
+  const lines = proposed
+    .filter((entry) => !isCorrection(entry))
+    .map(
+      ({ kind, account, amountNanoEur }) =>
+        `${account}: ${kind} of ${centsText(centsOf(amountNanoEur))} from the books; not recomputed`,
+    );
+  if (corrections.length > 0) {
+    if (args.community === undefined)
+      throw usageError('a clearing follows from the billing terms', 'add --community FILE');
+    const billingDir = billingDirOf(args.books, node);
+    const { settled, unbooked } = await settleFromRecords(node.client, period, billingDir);
+    if (unbooked !== null)
+      throw new WattmeshError({ code: 'BILLING_MISMATCH', message: unbooked, remedy: 'nothing was signed' });
+    const request = {
+      source: readCommunityFile(args.community),
+      books: { dir: '', entries: [] },
+      nowMs: Date.now(),
+    };
+    const { totals } = invoiceData(request, settled, findRegister(args.register, node.dataDir), true);
+    const { invoices } = prepareIssue(request, totals).issue;
+    requireSame(
+      corrections,
+      clearingOf(settled.month, period, invoices).slice(0, MAX_POSTINGS_AT_ONCE),
+      settled.month.hashOf,
+    );
+    if (billingDir !== null) writeChecks(billingDir, settled, invoices);
+  }
+  for (const line of lines) printNote(`warning: ${line}`);
+}
+
 export async function runCosign(args: Options): Promise<void> {
   const transaction = await transactionHex(args.transaction);
   const proposed = postingsIn(transaction, args.transaction);
@@ -91,8 +158,11 @@ export async function runCosign(args: Options): Promise<void> {
   // Refuses an expired or booked transaction before the month is computed.
   await node.client.call('regulator_review', { transaction });
   await requireNoPendingPostings(node.client);
-  await checkSettlement(args, node, proposed);
-  if (!args.json) printLine('This node computes the same postings.');
+  const cleared = await clearedPeriod(node, proposed);
+  await (cleared === null
+    ? checkSettlement(args, node, proposed)
+    : checkClearing(args, node, cleared, proposed));
+  if (!args.json && proposed.some(isCorrection)) printLine('This node computes the same corrections.');
   const cosign = (file: string): string =>
     `wattmesh billing cosign ${file} ..., with the same files and options`;
   await printAct({ ...args, cosign }, await node.client.call('regulator_cosign', { transaction }));

@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { billingHandlers } from '../../../api/billing.ts';
 import { queriesOf } from '../../../api/queries.ts';
 import { callersOf } from '../../../api/testing/access.ts';
@@ -34,7 +34,9 @@ beforeAll(async () => {
   );
   chain.access.core.chain.persisted(0);
   servers = await Promise.all(
-    [0, 1].map((n) => serve(callersOf({ ...chain.access, regulator: regulatorSigner(n) }))),
+    [0, 1].map((n) =>
+      serve(callersOf({ ...chain.access, regulator: regulatorSigner(n), dataDir: at(`home${n}`) })),
+    ),
   );
   for (const n of [0, 1]) {
     mkdirSync(at(`home${n}`));
@@ -93,12 +95,47 @@ it('shows the differences of all members, with the released JSON fields, and kee
   expect(existsSync(at('home0/billing'))).toBe(false);
 });
 
+const community = () =>
+  `--community=${written(
+    'community.json',
+    JSON.stringify({
+      name: 'Test',
+      timeZone: 'Europe/Rome',
+      stepMinutes: 60,
+      tariff: { buyPerKwh: 0.3, feedInPerKwh: 0.1 },
+      billing: {
+        model: 'own-suppliers',
+        buyPerKwh: 0.15,
+        sellPerKwh: 0.12,
+        feePerMonth: 3.1,
+        vatPercent: 10,
+      },
+      members: [
+        { name: 'Roof', export: { file: 'september.csv', column: 'export kWh' } },
+        { name: 'Bakery', import: { file: 'september.csv', column: 'import kWh' } },
+        { name: 'Flat', joined: '2027-10-01' },
+      ],
+    }),
+  )}`;
+const close = (...more: string[]) => billing(0, 'close', '--month=2027-10', community(), ...more);
+const invoicesOf = ({ out, err }: { out: string; err: string }) => (out === '' ? err : JSON.parse(out).bills);
+const savingAt = async (home: number) =>
+  JSON.parse((await billing(home, 'preview', '--month=2027-10', '--member=p-0001', '--json')).out).bills[0]
+    .savingCents;
+
+it('stops the close for a member without data', async () => {
+  expect((await close()).err).toMatch(
+    /BILLING_DATA.*p-0002: 4 step\(s\).*2027-10-31 20:00 to 2027-11-01 00:00/s,
+  );
+});
+
 it('books once a co-signer has computed the same from its own files', async () => {
   const proposed = await billing(0, 'reconcile', ...flatFile(1), '--book', '--out', at('october.tx'));
   expect(proposed.out).toContain('wattmesh billing cosign FILE');
   expect((await billing(1, 'cosign', at('october.tx'), ...flatFile(2))).err).toMatch(
     /0\.2000 for p-0001.*BILLING_MISMATCH/,
   );
+  expect((await close('--estimate=chain')).err).toContain('BILLING_PENDING');
   expect(balances()).toEqual([0.8, -0.8, 0]);
   expect(await billing(1, 'cosign', at('october.tx'), ...flatFile(1))).toMatchObject({ code: 0 });
   expect(balances()).toEqual([0.8, -1, -1]);
@@ -123,4 +160,65 @@ it('lets a member check its share, with or without a node', async () => {
   expect((await run('billing', 'verify', written('cut.json', text.slice(0, 200)))).err).toContain(
     'BILLING_FILE',
   );
+});
+
+it('shows the final saving, or none at a node that lacks the settlement', async () => {
+  // The bakery gets 2 kWh from the roof instead of 4, and saves 0.10 on each.
+  expect(await savingAt(0)).toBe(20);
+  rmSync(at('home1/billing/final/2027-10/savings.json'));
+  expect(await savingAt(1)).toBeNull();
+  await billing(1, 'verify', at('home0/billing/final/2027-10/p-0001.json'));
+  expect(await savingAt(1)).toBe(20);
+});
+
+it('continues books that were kept from files, and clears the ledger to their balances', async () => {
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.parse('2027-11-02T12:00Z') });
+  onTestFinished(() => void vi.useRealTimers());
+  const hours = Array.from(
+    { length: 24 },
+    (_, hour) => `2027-09-30 ${String(hour).padStart(2, '0')}:00,${hour === 12 ? '10,10' : '0.1,0'}\n`,
+  );
+  written('september.csv', `start,import kWh,export kWh\n${hours.join('')}`);
+  // 10 kWh at 0.12 and 0.15, a fee of 0.10 for one day, and 10 % VAT on charges.
+  const september = await run(
+    'billing',
+    'close',
+    '--month=2027-09',
+    '--from=2027-09-30',
+    community(),
+    '--json',
+  );
+  expect(invoicesOf(september)).toMatchObject([
+    { amountDue: -1.09 },
+    { number: '2027-00002', amountDue: 1.76 },
+  ]);
+  expect(
+    await run('billing', 'pay', community(), '--member=Bakery', '--amount=1', '--reference=cash'),
+  ).toMatchObject({ code: 0 });
+
+  // Each buyer gets 2 kWh. The 2 kWh from its own supplier are not on the invoice.
+  expect(invoicesOf(await close('--json'))).toMatchObject([
+    { number: '2027-00003', suppliedKwh: 4, total: -0.37, amountDue: -1.46 },
+    { number: '2027-00004', receivedKwh: 2, supplierImportKwh: 2, total: 0.44, amountDue: 1.2, saving: 0.16 },
+    { number: '2027-00005', receivedKwh: 2, total: 0.44, amountDue: 0.44 },
+  ]);
+  const cosign = () => billing(1, 'cosign', at('billing/2027-10-clearing.tx'), community());
+  expect(await cosign()).toMatchObject({ code: 0, err: expect.stringContaining('p-0001: payout of 0.76') });
+  expect(balances()).toEqual([1.46, -1.2, -0.44]);
+  expect([await savingAt(0), await savingAt(1)]).toEqual([16, 16]);
+  expect((await close()).err).toContain('The ledger agrees');
+
+  // Revised, the flat imported 3 kWh an hour and gets 3 kWh.
+  const rows = [19, 20, 21, 22].flatMap((hour) =>
+    ['0,1000', '1000,0', '3000,0'].map((wh, n) => `p-000${n},2027-10-31T${hour}:00:00Z,${wh}\n`),
+  );
+  const grid = written('grid.csv', `meter,start,import Wh,export Wh\n${rows.join('')}`);
+  await billing(0, 'reconcile', grid, '--book', '--out', at('revised.tx'));
+  await billing(1, 'cosign', at('revised.tx'), grid);
+  expect(invoicesOf(await close('--revise', '--json'))).toMatchObject([
+    { corrects: '2027-00004', total: -0.16 },
+    { corrects: '2027-00005', total: 0.17 },
+  ]);
+  expect(await cosign()).toMatchObject({ code: 0, err: '' });
+  expect(balances()).toEqual([1.46, -1.04, -0.61]);
 });

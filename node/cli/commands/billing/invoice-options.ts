@@ -13,7 +13,7 @@ function withBooksOptions<T>(y: Argv<T>) {
   return y
     .option('community', {
       type: 'string',
-      describe: 'Community file; works with invoices, and needs no node',
+      describe: 'Community file; works with invoices, from files or from the node that is named',
     })
     .option('books', needsCommunity(BOOKS));
 }
@@ -30,7 +30,7 @@ export function withMonthOptions<T>(y: Argv<T>) {
     .option(
       'estimate',
       needsCommunity({
-        choices: ['similar-days', 'zero'],
+        choices: ['similar-days', 'zero', 'chain'],
         describe: 'Accept missing data and fill them this way',
       } as const),
     )

@@ -1,4 +1,5 @@
 /** `wattmesh billing preview|close`. */
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkClosable, readClosed, writeClosed, writeDrafts } from '../../../billing/archive.ts';
 import { type Bill, type BilledMonth, groupCents, readBills } from '../../../billing/bills.ts';
@@ -9,7 +10,7 @@ import { dataFolder } from '../../../config/data-folder.ts';
 import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import type { NodeOptions } from '../../options.ts';
-import { printResult } from '../../output.ts';
+import { printNote, printResult } from '../../output.ts';
 import { findNode } from '../../target.ts';
 import { warnOfStaleBackup } from '../data/backup-warnings.ts';
 import { findRegister, withNames } from './register.ts';
@@ -90,11 +91,19 @@ export async function close(args: Options): Promise<void> {
   const { month } = period;
   const folder = join(root, month);
   if (readClosed(root, period) === null) {
+    if (existsSync(join(root, 'journal')))
+      throw usageError(
+        `${root} holds invoices, so statements would claim the same amounts again`,
+        'add --community FILE',
+      );
     checkClosable(root, period);
     const register = findRegister(args.register, dataDir);
     const { billed, paidSinceCents } = await readBills(client, period);
     const named = withNames(billed, register);
     if (writeClosed(root, named)) {
+      printNote(
+        'warning: statements charge for all energy. If members keep their own suppliers they would pay twice: set billing.model in the community file, and close with --community',
+      );
       printResult(args.json, { month, folder, alreadyClosed: false, bills: named.bills }, () => [
         heading(named),
         ...summaryLines(named, paidSinceCents),

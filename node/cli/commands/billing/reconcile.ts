@@ -1,10 +1,14 @@
 /** `wattmesh billing reconcile`. */
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { centsOf, centsText } from '../../../billing/cents.ts';
+import { centsOf, centsText, NANO_PER_CENT } from '../../../billing/cents.ts';
 import { creditOf, MAX_POSTINGS_AT_ONCE, type Posting } from '../../../billing/final/postings.ts';
 import { finalFolder, writeRecord } from '../../../billing/final/records.ts';
 import { addRows, type MemberRow, memberRow, noticesOf } from '../../../billing/final/report.ts';
 import { bookedRecord, postingsOf, type SettledMonth } from '../../../billing/final/settle-month.ts';
+import { savingOf } from '../../../billing/final/member-check.ts';
+import type { Invoice } from '../../../billing/invoices/invoice.ts';
+import { writeFinalSavings } from '../../../services/chain/final-savings.ts';
 import { finalSteps, spanText } from '../../../billing/period.ts';
 import { writeFileAtomic } from '../../../files/atomic-write.ts';
 import { kwhText } from '../../../reports/format.ts';
@@ -117,13 +121,23 @@ export async function requireNoPendingPostings(client: RpcClient): Promise<void>
 export const entriesOf = ({ months }: Settlement): Posting[] =>
   months.flatMap(({ settled }) => postingsOf(settled));
 
-/** Writes each member's check file, and returns their folder. */
-export function writeChecks(billingDir: string, settled: SettledMonth): string {
-  const folder = finalFolder(billingDir, settled.month.period.month);
-  for (const [index, { id }] of settled.members.entries())
-    writeFileAtomic(join(folder, `${id}.json`), `${JSON.stringify(settled.checkOf(index))}\n`, {
-      mode: 0o600,
-    });
+/** Writes each member's check file and final saving, and returns their folder. */
+export function writeChecks(
+  billingDir: string,
+  settled: SettledMonth,
+  invoices: readonly Invoice[] = [],
+): string {
+  const { month } = settled.month.period;
+  const folder = finalFolder(billingDir, month);
+  mkdirSync(folder, { recursive: true });
+  const savings = settled.members.map(({ id }, index) => {
+    const check = settled.checkOf(index);
+    const saving = invoices.find(({ member }) => member === id)?.saving;
+    if (saving) check.invoicedSavingNanoEur = String(BigInt(saving.cents) * NANO_PER_CENT);
+    writeFileAtomic(join(folder, `${id}.json`), `${JSON.stringify(check)}\n`, { mode: 0o600 });
+    return [id, savingOf(check)];
+  });
+  writeFinalSavings(billingDir, month, Object.fromEntries(savings));
   return folder;
 }
 
@@ -138,8 +152,9 @@ export function keepRecords({ months, billingDir }: Settlement): void {
   for (const { settled, records } of months) {
     const { month, root, official } = settled;
     const references = postingsOf(settled).map(({ reference }) => reference);
-    if (references.length > 0 || bookedRecord(month, records)?.root !== root)
-      writeRecord(billingDir, month.period, { root, references, official });
+    const booked = bookedRecord(month, records);
+    if (references.length === 0 && booked?.root === root && booked === records.at(-1)) continue;
+    writeRecord(billingDir, month.period, { root, references, official });
     printNote(`The members' files for "billing verify" are in ${writeChecks(billingDir, settled)}`);
   }
 }

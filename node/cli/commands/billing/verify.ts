@@ -1,14 +1,11 @@
 /** `wattmesh billing verify`. */
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { readActivity } from '../../../billing/activity.ts';
 import { centsOf, centsText } from '../../../billing/cents.ts';
 import { readLedger } from '../../../billing/final/chain-month.ts';
-import { checkShares, MemberCheck, matchesRoot } from '../../../billing/final/member-check.ts';
-import { correctionsOf, overlaps, partIn, totalOf } from '../../../billing/final/postings.ts';
-import { finalFolder } from '../../../billing/final/records.ts';
+import { checkShares, MemberCheck, matchesRoot, savingOf } from '../../../billing/final/member-check.ts';
+import { bookedFor } from '../../../billing/final/outcome.ts';
 import { dataFolder } from '../../../config/data-folder.ts';
-import { writeFileAtomic } from '../../../files/atomic-write.ts';
+import { writeFinalSavings } from '../../../services/chain/final-savings.ts';
 import { MAX_BYTES } from '../../../files/read-file.ts';
 import { sum } from '../../../market/sharing/keys.ts';
 import { valueNanoEur } from '../../../protocol/units.ts';
@@ -53,15 +50,10 @@ async function checkOnChain({ client }: Target, { community, own }: MemberCheck)
     throw failed('the file belongs to another community', 'check the file and --data-dir');
   const span = { fromStep: community.fromStep, untilStep: community.fromStep + own.sources.length };
   const ledger = await readLedger(client, period, own.member);
-  const corrections = correctionsOf(ledger, ledger.accounts.get(own.member)!);
-  const booked = totalOf(
-    corrections
-      .filter((entry) => entry.purpose !== 'clearing' && overlaps(entry, span))
-      .map((entry) => partIn(entry, span)),
-  );
-  if (Math.abs(Number(BigInt(own.differenceNanoEur) - booked)) >= 1e7) {
+  const booked = bookedFor(ledger.hashOf, ledger.accounts.get(own.member)!, span);
+  if (!booked.equals(own.differenceNanoEur)) {
     throw failed(
-      `the file has a difference of ${amountText(own.differenceNanoEur)}, but the chain has booked ${amountText(booked)}`,
+      `the file has a difference of ${amountText(own.differenceNanoEur)}, but the chain has booked ${amountText(booked.nanoEur)}`,
       'the settlement is not booked yet, or was revised: ask the operator for the latest file',
     );
   }
@@ -74,7 +66,7 @@ async function checkOnChain({ client }: Target, { community, own }: MemberCheck)
       exportWh: own.exportWh[step - span.fromStep]! - exportWh,
     }))
     .filter(({ importWh, exportWh }) => importWh !== 0 || exportWh !== 0);
-  return { bookedNanoEur: String(booked), comparedSteps: exact.length, differences };
+  return { bookedNanoEur: String(booked.nanoEur), comparedSteps: exact.length, differences };
 }
 
 function totalsOf({ community, own }: MemberCheck) {
@@ -116,11 +108,8 @@ export async function runVerify(args: Options): Promise<void> {
     throw failed(`the share is wrong in ${wrongSteps.length} step(s), first in step ${wrongSteps[0]}`);
   const node = (args.rpc ?? args['data-dir'] ?? args.node) === undefined ? null : await findNode(args);
   const chain = node && (await checkOnChain(node, check));
-  if (node?.dataDir) {
-    const folder = finalFolder(dataFolder(node.dataDir).billing, community.month);
-    mkdirSync(folder, { recursive: true });
-    writeFileAtomic(join(folder, `${own.member}.json`), `${JSON.stringify(check)}\n`, { mode: 0o600 });
-  }
+  if (node?.dataDir)
+    writeFinalSavings(dataFolder(node.dataDir).billing, community.month, { [own.member]: savingOf(check) });
   const totals = totalsOf(check);
   printResult(
     args.json,

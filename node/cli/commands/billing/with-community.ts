@@ -2,26 +2,27 @@
 import { type FileOptions, monthFromFiles } from '../../../billing/from-files/month.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import type { NodeOptions } from '../../options.ts';
-import { closeInvoices, type InvoiceOptions, type MonthReader, previewInvoices } from './invoices.ts';
+import type { ChainOptions } from './chain-invoices.ts';
+import { closeInvoices, type MonthReader, previewInvoices } from './invoices.ts';
 
-type Options = InvoiceOptions & FileOptions & NodeOptions;
+type Options = ChainOptions &
+  Omit<FileOptions, 'estimate'> & { estimate?: FileOptions['estimate'] | 'chain' };
 
 const namesNode = (args: NodeOptions): boolean =>
   (args.rpc ?? args.node ?? args.dir ?? args['data-dir']) !== undefined;
 
-function fromFiles(args: Options): MonthReader {
-  if (namesNode(args))
-    throw usageError(
-      '--community bills from files, without a node',
-      'omit --rpc, --node, --dir and --data-dir',
-    );
-  return (request, month) => monthFromFiles(request, month, args);
+function fromFiles({ readings, from, estimate }: Options): MonthReader {
+  if (estimate === 'chain')
+    throw usageError('--estimate chain needs a node', 'add --data-dir, or choose another estimate');
+  return (request, month) => monthFromFiles(request, month, { readings, from, estimate });
 }
 
 export async function preview(args: Options): Promise<void> {
-  await previewInvoices(args, fromFiles(args));
+  if (namesNode(args)) await (await import('./chain-invoices.ts')).previewOnChain(args);
+  else await previewInvoices(args, fromFiles(args));
 }
 
-export async function close(args: Options): Promise<void> {
-  await closeInvoices(args, fromFiles(args));
+export async function close(args: Options & { month: string }): Promise<void> {
+  if (namesNode(args)) await (await import('./chain-invoices.ts')).closeOnChain(args);
+  else await closeInvoices(args, fromFiles(args));
 }

@@ -1,0 +1,197 @@
+/** A chain month's final settlement as the input of invoices. */
+import { sum } from '../../market/sharing/keys.ts';
+import { stepsOfMonth } from '../../tariffs/periods.ts';
+import { createIncentiveTally } from '../../tariffs/italy.ts';
+import { localDateAt, localTimeAt } from '../../time/local-time.ts';
+import { type Activity, balancesOf } from '../activity.ts';
+import { centsOf, centsText } from '../cents.ts';
+import { type IssueRequest, termsOfMonth } from '../invoices/issue.ts';
+import { settledPart } from '../invoices/items.ts';
+import { issuesOf } from '../invoices/journal.ts';
+import type { Item, MemberTotals, MonthData } from '../invoices/totals.ts';
+import type { Register } from '../lists.ts';
+import { type Period, spanText, stepStartMs } from '../period.ts';
+import type { ChainMonth } from './chain-month.ts';
+import { chainPayments, earlierCorrections, firstChainMonth } from './clearing.ts';
+import { estimatedSteps, missingText, noticesOf, staleText } from './report.ts';
+import type { SettledMember, SettledMonth } from './settle-month.ts';
+
+/** The first step that invoices cover. Earlier months of the chain were closed as statements, or not at all. */
+export function firstInvoicedStep({ books }: Pick<IssueRequest, 'books'>, period: Period): number {
+  const months = issuesOf(books)
+    .map(({ month }) => month)
+    .filter((month) => month >= firstChainMonth(period));
+  const params = { calendarStartMs: period.calendarStartMs, stepNominalMs: period.stepMs };
+  return stepsOfMonth({ params }, [...months, period.month].sort()[0]!, period.timeZone).fromStep;
+}
+
+/** Ledger entries that no reading changes. */
+function ledgerItems(
+  request: IssueRequest,
+  month: ChainMonth,
+  account: Activity,
+): Record<'penalties' | 'rewards' | 'earlier', bigint> {
+  const charged = (...kinds: string[]): bigint =>
+    account.totals.kinds.reduce(
+      (total, row) => (kinds.includes(row.kind) ? total - BigInt(row.amountNanoEur) : total),
+      0n,
+    );
+  return {
+    penalties: charged('deposit', 'penalty'),
+    rewards: charged('reward', 'network-fee-share'),
+    earlier: -earlierCorrections(month, account, firstInvoicedStep(request, month.period), month),
+  };
+}
+
+/** Import and export that cancelled within a step. */
+const cancelledWh = ({ readings }: SettledMember): number =>
+  sum(
+    readings.map((reading) =>
+      !reading || reading.isGross || reading.gap?.metering === 'catch-up'
+        ? 0
+        : Math.min(reading.importWh, reading.exportWh),
+    ),
+  );
+
+function totalsOf(
+  request: IssueRequest,
+  month: ChainMonth,
+  member: SettledMember,
+  name: string,
+): MemberTotals {
+  const { period, recorded } = month;
+  const { id, own, readings, totals } = member;
+  const account = month.accounts.get(id)!;
+  const fromMs = stepStartMs(period, month.fromStep + own.findIndex(Boolean));
+  const firstDay = localTimeAt(fromMs, period.timeZone).day - 1;
+  const part = settledPart(totals, recorded.steps.at(-1)!.policy.tariff, {
+    firstDay,
+    cancelledWh: cancelledWh(member),
+  });
+  const more: Partial<Record<Item['kind'], bigint>> = ledgerItems(request, month, account);
+  const items: Item[] = [...part.items, { kind: 'earlier', energyWh: 0, netNanoEur: 0n }];
+  const estimated = estimatedSteps(member).map((i) => readings[i]!);
+  const energyWh = sum(
+    estimated.map(({ importWh, exportWh, gap }) => importWh + exportWh - gap!.correctedWh),
+  );
+  return {
+    name,
+    member: id,
+    fromMs,
+    untilMs: stepStartMs(period, month.fromStep + own.findLastIndex(Boolean) + 1),
+    ...part,
+    items: items.map((item) => ({ ...item, netNanoEur: item.netNanoEur + (more[item.kind] ?? 0n) })),
+    estimate:
+      estimated.length === 0
+        ? null
+        : { method: 'chain', steps: estimated.length, energyWh: Math.max(0, energyWh) },
+    isAllocated: readings.some((reading) => reading?.allocation !== undefined),
+    openingCents: 0 - centsOf(balancesOf(account).openingNanoEur),
+    payments: chainPayments(month, account, request.books).map(({ id, step, amountNanoEur }) => ({
+      id,
+      date: localDateAt(stepStartMs(period, step), period.timeZone),
+      cents: centsOf(amountNanoEur),
+    })),
+  };
+}
+
+/** Italy's incentive by position in `members`; null unless the invoices divide it. */
+function incentiveOf(request: IssueRequest, { month, members, official }: SettledMonth) {
+  const { incentiveKeptBps, tariff } = termsOfMonth(request, month.period.month);
+  if (incentiveKeptBps === null) return null;
+  const tally = createIncentiveTally(tariff.incentive!);
+  for (const [i, { step, wholesaleMicroEurPerKwh }] of month.recorded.steps.entries()) {
+    tally.add({
+      startMs: stepStartMs(month.period, step),
+      wholesaleMicroEurPerKwh: official.prices[i] ?? wholesaleMicroEurPerKwh,
+      netImportWh: members.map(({ readings: { [i]: reading } }) =>
+        !reading || reading.gap ? 0 : reading.importWh - reading.exportWh,
+      ),
+    });
+  }
+  const { byMemberNanoEur, notices } = tally.result();
+  const isStale = month.recorded.steps.some(
+    ({ isPriceStale }, i) => isPriceStale && official.prices[i] === null,
+  );
+  const stale =
+    'the estimate of the incentive uses outdated wholesale prices: add --prices to "billing reconcile"';
+  return { byMemberNanoEur, notices: isStale ? [...notices, stale] : notices };
+}
+
+function warningsOf(request: IssueRequest, { month, members, official }: SettledMonth): string[] {
+  const { period, recorded } = month;
+  const rates = new Set(
+    recorded.steps.map(({ policy: { tariff } }) => `${tariff.vatBps}/${tariff.sharing?.vatBps ?? 0}`),
+  );
+  const former = [...month.accounts.values()].flatMap((account) => {
+    const cents = centsOf(Object.values(ledgerItems(request, month, account)).reduce((a, b) => a + b));
+    const isBilled = members.some(({ id }) => id === account.member);
+    return isBilled || cents === 0
+      ? []
+      : [
+          `${account.member} is no member in ${period.month} and gets no invoice, but its ledger was charged ${centsText(cents)}`,
+        ];
+  });
+  return [
+    official.members.size === 0 &&
+      `no official data are booked for ${period.month}, so the invoices rest on the members' own readings`,
+    rates.size > 1 &&
+      "the tariff's VAT rate changed within the month; the invoices apply the last one to all of it",
+    ...former,
+  ].filter((warning) => warning !== false);
+}
+
+/** Throws CONFIG_INVALID for a member that the register or the community file lacks. */
+export function invoiceData(
+  request: IssueRequest,
+  settled: SettledMonth,
+  register: Register,
+  acceptsEstimates: boolean,
+): MonthData {
+  const { month, root } = settled;
+  const { source } = request;
+  const incentive = incentiveOf(request, settled);
+  const members = settled.members.map((member, i) => {
+    const name = register.get(member.id)?.name;
+    if (!name)
+      throw source.fail(
+        ['members'],
+        `cannot be matched with ${member.id}, which has no name in the register`,
+        'add its row to register.csv, with its name as in this file',
+      );
+    const entry = source.file.members.find((other) => other.name.normalize() === name.normalize());
+    const meters = [...new Set([...register.get(member.id)!.meters, entry?.meter ?? []].flat())];
+    return {
+      ...totalsOf(request, month, member, entry?.name ?? name),
+      meters,
+      incentiveNanoEur: incentive?.byMemberNanoEur[i] ?? 0n,
+    };
+  });
+  const twice = members.find(({ name }, i) => members.findIndex((other) => other.name === name) !== i);
+  if (twice)
+    throw source.fail(
+      ['members'],
+      `has one entry for several members named "${twice.name}"`,
+      'give each its own name, here and in register.csv',
+    );
+  const missing = [
+    staleText(settled),
+    ...settled.members.map((member) => missingText(settled, member)),
+  ].filter((line) => line !== null);
+  return {
+    totals: { month: month.period.month, root, members },
+    isOver: month.untilStep === month.period.untilStep,
+    missing: acceptsEstimates ? [] : missing,
+    errors: settled.members.flatMap(({ id, standing }) =>
+      standing.map(
+        (entry) =>
+          `${id}: no official data cover the correction booked for ${spanText(month.period, entry)}; give them to "billing reconcile"`,
+      ),
+    ),
+    warnings: [
+      ...noticesOf(settled).filter((notice) => acceptsEstimates || !missing.includes(notice)),
+      ...warningsOf(request, settled),
+      ...(incentive?.notices ?? []),
+    ],
+  };
+}
