@@ -212,7 +212,12 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
       expect(kpis.balances.residualNanoEur).toBe('0');
       expect(BigInt(kpis.feesNanoEur)).toBe(trades.reduce((n, t) => n + t.feeNanoEur, 0n));
       expect(BigInt(kpis.penaltiesNanoEur)).toBe(trades.reduce((n, t) => n + t.penaltyNanoEur, 0n));
-      expect(kpis.localShareBps).toBe(Math.floor(((sum(0) + sum(1)) * 10_000) / (sum(0) + sum(1) + sum(2))));
+      const nettedWh = [...fixture.executed.values()]
+        .filter(({ node }) => chain.mainChainAt(node.height) === node)
+        .flatMap(({ receipts }) => receipts.settlements)
+        .reduce((n, line) => n + (line.sharing?.nettedBoughtWh ?? 0), 0);
+      const localWh = sum(0) + sum(1) + nettedWh;
+      expect(kpis.localShareBps).toBe(Math.floor((localWh * 10_000) / (localWh + sum(2))));
       expect(kpis.communityPriceMicroEurPerKwh).toBeGreaterThan(80_000);
       expect(kpis.blocksPerMiner.reduce((n, row) => n + row.blocks, 0)).toBe(chain.tip().height);
       const { membersNanoEur, aggregatorNanoEur, networkOperatorNanoEur, fundNanoEur, treasuryNanoEur } =

@@ -31,7 +31,7 @@ const HOME = {
 
 let fixture: Fixture;
 beforeAll(async () => {
-  fixture = await createFixture(7, { regulators: REGULATORS, threshold: 2 });
+  fixture = await createFixture(7, { regulators: REGULATORS, threshold: 2, version: 5 });
   await fixture.run(10_000);
 });
 

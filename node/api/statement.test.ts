@@ -1,4 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
+import { isSharingKind } from '../accounting/statement-kinds.ts';
 import { createGenesisBlock } from '../consensus/genesis.ts';
 import { createTestChain, mineBlock, signTransaction } from '../consensus/testing/helpers.ts';
 import { createChain } from '../core/chain.ts';
@@ -76,7 +77,7 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
         limit: 500,
         order: 'asc',
       });
-      const energy = statement.lines.filter(({ energyWh }) => energyWh > 0);
+      const energy = statement.lines.filter(({ energyWh, kind }) => energyWh > 0 && !isSharingKind(kind));
       expect(new Set(energy.map((line) => line.receiptId))).toEqual(new Set(items.map((trade) => trade.id)));
       expect(energy).toHaveLength(items.length);
       for (const line of energy) {

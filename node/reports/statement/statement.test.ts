@@ -175,7 +175,9 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
       const { facts, headers } = requireProof(text);
       expect(facts).toHaveLength(count);
       const trades = facts.filter(({ subject }) => subject === 'trade').map(({ root }) => toHex(root));
-      expect(new Set(trades)).toEqual(new Set(statement.lines.map(({ receiptId }) => receiptId)));
+      const proven = facts.map(({ root }) => toHex(root));
+      expect(proven).toEqual(expect.arrayContaining(statement.lines.map(({ receiptId }) => receiptId)));
+      expect(statement.lines.map(({ receiptId }) => receiptId)).toEqual(expect.arrayContaining(trades));
       expect(trades.length).toBeGreaterThan(2);
       expect(count - trades.length).toBe(2);
       expect(headers.length).toBeLessThan(facts.length);
