@@ -67,7 +67,13 @@ async function readMeters(
 ): Promise<Map<string, Official>> {
   if (!args.files?.length) return new Map();
   const member = args.member && (await client.call('prosumer_get', { id: args.member })).id;
-  const reader = new ProfileReader({ timeZone: period.timeZone, optionName: profileFlag });
+  const choices = args.community === undefined ? [] : readCommunityFile(args.community).file.fileChoices;
+  const reader = new ProfileReader({
+    timeZone: period.timeZone,
+    isCommunityZone: true,
+    choices,
+    optionName: profileFlag,
+  });
   const read = reader.meters({ file: args.files, timeZone: args.timeZone, ...profileReadOptions(args) });
   const { byMember, notices } = assignMeters(read.meters, register, { member, direction: args.direction });
   for (const notice of [...read.notices, ...notices]) printNote(`warning: ${notice}`);
