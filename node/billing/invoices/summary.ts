@@ -46,8 +46,6 @@ export function summaryOf(issue: Issue, invoice: Invoice) {
   };
 }
 
-export type Summary = ReturnType<typeof summaryOf>;
-
 /** The issue must have an invoice. */
 export function summaryCsv(issue: Issue): string {
   const rows = issue.invoices.map((invoice) => summaryOf(issue, invoice));
