@@ -173,7 +173,8 @@ export function parseProfile(path: string, options: ParseOptions, usual: UsualZo
     usual.isCommunityZone && layout.timeZone !== undefined && usual.timeZone !== layout.otherZone;
   const timeZone = isForeign ? layout.timeZone : usual.timeZone;
   const columns = readColumns(content, options, timeZone);
-  const { timeline } = columns[0]!;
+  // Only some of a table's registers may have the rows that end with 24:00.
+  const { timeline } = columns.find((column) => column.timeline.marks === 'end') ?? columns[0]!;
   const stated = statedStamp(content, timeline, options);
   const file: ProfileFile = {
     path,
@@ -192,12 +193,12 @@ export function parseProfile(path: string, options: ParseOptions, usual: UsualZo
     ignored: content.rows.ignored,
     notices: noticesOf(table, columns),
   };
-  if (stated !== undefined) return withGasMarked(file);
-  const stamp = inferStamp(file, table.names[clockColumn(times)]!);
+  const stamp = stated ?? inferStamp(file, table.names[clockColumn(times)]!);
+  const isMisplaced = stamp.marks === 'end' && columns.some((column) => column.timeline.marks === 'start');
   return withGasMarked({
     ...file,
     stamp,
-    columns: stamp.marks === 'end' ? readColumns(content, { ...options, stamp: 'end' }, timeZone) : columns,
+    columns: isMisplaced ? readColumns(content, { ...options, stamp: 'end' }, timeZone) : columns,
   });
 }
 

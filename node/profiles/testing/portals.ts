@@ -116,6 +116,16 @@ export const PORTALS: readonly (readonly [name: string, text: string, summary: o
     dayTable('t,Kind,Wh', (h) => [h.start, h.hour === 0 ? 'Import corrected' : 'Import', h.load]),
     LOAD_ONLY,
   ],
+  [
+    'tariff rows, of which one has 24:00',
+    dayTable('Date,Time,Kind,Wh', (h) => [
+      '2025-01-15',
+      `${h.hour + 1}:00`,
+      h.hour < 12 ? 'Import T1' : 'Import T2',
+      h.load,
+    ]),
+    LOAD_ONLY,
+  ],
   ['unknown tariffs', dayTable('t,Import Aaa Wh,Import Bbb Wh', (h) => [h.start, ...byTariff(h)]), LOAD_ONLY],
   [
     'tariffs and their sum',
