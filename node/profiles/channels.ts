@@ -3,7 +3,7 @@ import { ChoiceError } from './choices.ts';
 import { type Inquiry, isDraw, keep, namesOf, withDirections } from './directions.ts';
 import type { Column } from './file.ts';
 import { namesPart, namesSubflow, namesTariff, type Role } from './headings.ts';
-import { countOf, formOf, isSumOf, isZero, takeTurns } from './relations.ts';
+import { countOf, formOf, isDisplacedBy, isSolar, isSumOf, isZero, takeTurns } from './relations.ts';
 import type { Channel } from './series.ts';
 
 /** The columns that add up to each channel; none if the meter lacks it. */
@@ -109,7 +109,12 @@ export function channelsOf(inquiry: Inquiry, all: readonly Column[]): ChannelCol
       (nameOf) => `choose one, or several to be added, with ${nameOf(`${channel}Column`)}`,
     );
   };
-  const consumptionIsLoad = has('import') || (has('pv') && !has('export'));
+  const [draw, feed] = (['consumption', 'export'] as const).map((wanted) =>
+    columns.find(({ role }) => role === wanted),
+  );
+  const goesOnAtNoon =
+    draw && feed && isSolar(inquiry.file, feed) && !isDisplacedBy(inquiry.file, draw, feed);
+  const consumptionIsLoad = has('import') || (has('pv') && (!has('export') || goesOnAtNoon));
   const load = consumptionIsLoad ? first('load', 'load', 'consumption') : first('load', 'load');
   const imports =
     load.length > 0

@@ -19,6 +19,8 @@ export interface Conversion extends Pick<ProfileSource, 'unit' | 'cumulative'> {
   readonly assumesStart?: boolean | undefined;
   /** Whether other columns are added to this one, so that its empty cells may be theirs. */
   readonly isSummand?: boolean;
+  /** Whether the user gave the file for this channel, which says that it holds energy. */
+  readonly isRequested?: boolean | undefined;
   notify(notice: string): void;
 }
 
@@ -36,7 +38,7 @@ function unitOf(
   file: ProfileFile,
   column: Column,
   cumulative: boolean,
-  { unit, notify }: Conversion,
+  { unit, notify, isRequested }: Conversion,
 ): ProfileUnit {
   if (unit !== undefined && column.unit !== undefined && unit !== column.unit) {
     notify(`"${column.name}" is read in ${unit} as requested, although the file suggests ${column.unit}`);
@@ -56,7 +58,10 @@ function unitOf(
   const isLarge = sizes.length > 0 && nearestRankQuantile(sizes, 0.5) > MAX_ASSUMED_KWH;
   const mayBePower =
     !cumulative && (file.layout.states || /power|leistung|potenza|puissance/i.test(column.name));
-  if (isLarge || mayBePower || column.role === 'other') {
+  // An unknown word without a unit may name anything, such as a temperature.
+  const mayBeOther =
+    !isRequested && column.role === 'unnamed' && column.meter === '' && /^\D+$/.test(column.owner);
+  if (isLarge || mayBePower || mayBeOther || column.role === 'other') {
     throw new TableError(file.headerLine, `the unit of "${column.name}" is unknown`, SET_UNIT, 'unit');
   }
   notify(`"${column.name}" names no unit and is read as kWh`);

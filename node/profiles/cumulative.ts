@@ -13,6 +13,18 @@ export function trendOf({ values }: Column) {
   return { known, rises, falls: changes.filter((change) => change < 0).length };
 }
 
+/** An inverter's yield of the day rises until it returns to zero. Energy per interval falls as often as it rises. */
+function restartsDaily(column: Column): boolean {
+  const { known, rises, falls } = trendOf(column);
+  const restarts = known.filter((value, i) => value >= 0 && value < 0.1 * known[i - 1]!).length;
+  const isNamed = /daily|today|tages|giornalier/i.test(column.name);
+  return (
+    falls === restarts &&
+    rises.length >= 6 * Math.max(1, falls) &&
+    (isNamed || (falls > 0 && rises.length >= 24))
+  );
+}
+
 function risesLikeRegister(column: Column, unit: ProfileUnit = 'kWh'): boolean {
   const { known, rises, falls } = trendOf(column);
   if (isPower(unit) || rises.length === 0 || 4 * falls > rises.length) return false;
@@ -25,7 +37,7 @@ function risesLikeRegister(column: Column, unit: ProfileUnit = 'kWh'): boolean {
 export function isCumulative(file: ProfileFile, column: Column, unit = column.unit): boolean {
   if (isPower(unit)) return false;
   if (file.layout.roles !== undefined) return file.layout.registers === true;
-  if (risesLikeRegister(column, unit)) return true;
+  if (risesLikeRegister(column, unit) || restartsDaily(column)) return true;
   const { rises, falls, known } = trendOf(column);
   if (file.layout.states) return 2 * falls <= rises.length;
   // A register that hardly moves, such as export in winter, is recognized by the ones beside it.

@@ -82,6 +82,12 @@ describe('a file that leaves something open', () => {
       { column: 'Usage kWh' },
       LOAD_ONLY,
     ],
+    [
+      'an unknown word without a unit',
+      dayTable('t,Aaa', (h) => [h.start, h.load / 1000]),
+      { unit: 'kWh' },
+      LOAD_ONLY,
+    ],
     ['large values without a unit', loads.replace('Wh', 'value'), { unit: 'Wh' }, LOAD_ONLY],
     [
       'an ambiguous date',

@@ -68,7 +68,7 @@ interface ChannelReading {
 
 interface Part {
   readonly file: ProfileFile;
-  readonly options: ProfileSource;
+  readonly options: ProfileSource & { readonly isRequested?: true };
   readonly columns: readonly Column[];
 }
 
@@ -112,7 +112,7 @@ export class ProfileReader {
   series(source: ProfileSource, channel: Channel, kwp?: number): ChannelReading {
     const parts = this.#open(source).map(({ file, options }) => ({
       file,
-      options,
+      options: { ...options, isRequested: true as const },
       columns: this.#within(file.path, () => findChannel(file, options, channel)),
     }));
     const notices = new Set<string>();

@@ -17,7 +17,7 @@ export interface RowGroup {
   readonly rows: Row[];
 }
 
-export interface ValueColumn {
+interface ValueColumn {
   readonly index: number;
   /** The column that holds its unit, or -1. */
   readonly unitColumn: number;

@@ -25,7 +25,7 @@ function excessWh(flow: Series | undefined, less: Series | undefined): number {
 
 /** Metered flows; without any, what load and PV leave for the grid. */
 function gridFlows({ channels }: Meter) {
-  if (channels.import ?? channels.export) {
+  if (channels.import || (channels.export && !(channels.load && channels.pv))) {
     return {
       importWh: excessWh(channels.import?.series, undefined),
       exportWh: excessWh(channels.export?.series, undefined),

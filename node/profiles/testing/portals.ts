@@ -188,6 +188,16 @@ export const PORTALS: readonly (readonly [name: string, text: string, summary: o
     BOTH,
   ],
   [
+    'load, PV and export',
+    dayTable('t,Consumption Wh,Production Wh,Export Wh', (h) => [h.start, h.load, h.pv, h.fed]),
+    BOTH,
+  ],
+  [
+    'a yield of the day',
+    dayTable('t,Daily yield Wh', (h) => [h.start, sumOf('fed', h.hour)]),
+    { importWh: 0, exportWh: sumOf('fed') },
+  ],
+  [
     'Sungrow',
     dayTable('Zeit,PV-Ertrag(W),Netz(W),Batterie(W),Gesamtverbrauch(W)', (h) => [
       h.start,
