@@ -1,12 +1,13 @@
 /** Billing periods, and members' activity in pages of blocks. */
+
+import { dataFolder } from '../config/data-folder.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import type { Chain } from '../core/chain.ts';
 import { calendarMs } from '../market/windows.ts';
 import { DEFAULT_LOCALE } from '../protocol/locale.ts';
 import { moneyToJson } from '../rpc/codec.ts';
-import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import { dataFolder } from '../config/data-folder.ts';
 import type { FinalSaving } from '../rpc/schema/billing.ts';
+import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { readFinalSavings } from '../services/chain/final-savings.ts';
 import { declaredLocale } from '../services/chain/locale.ts';
 import { genesisOf } from '../services/node-access.ts';

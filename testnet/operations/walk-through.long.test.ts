@@ -15,8 +15,8 @@ import { connectHome, finalBlocks, memberId, publishedMeter, succeed } from './t
 import {
   calculate,
   checkActivity,
-  checkNovember,
   checkInvoices,
+  checkNovember,
   previewNovember,
 } from './testing/statements.ts';
 

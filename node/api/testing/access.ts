@@ -37,13 +37,15 @@ export interface RpcFailure {
   data: { reason: string; hint: string } & Record<string, unknown>;
 }
 
+type Version = NonNullable<Parameters<typeof createSimCommunity>[0]['version']>;
+
 /** Every protocol version, oldest first. Tests of what members trade and pay run on each. */
-export const VERSIONS: number[] = [];
-for (let version = BASE_VERSION; isKnownVersion(version); version++) VERSIONS.push(version);
+export const VERSIONS: Version[] = [];
+for (let version = BASE_VERSION; isKnownVersion(version); version++) VERSIONS.push(version as Version);
 
 export interface FixtureOptions {
   /** Default: the newest. */
-  version?: number;
+  version?: Version;
   /** Regulators other than the one that every simulated community has. */
   regulators?: readonly Signer[];
   threshold?: number;

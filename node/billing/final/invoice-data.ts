@@ -1,7 +1,7 @@
 /** A chain month's final settlement as the input of invoices. */
 import { sum } from '../../market/sharing/keys.ts';
-import { stepsOfMonth } from '../../tariffs/periods.ts';
 import { createIncentiveTally } from '../../tariffs/italy.ts';
+import { stepsOfMonth } from '../../tariffs/periods.ts';
 import { localDateAt, localTimeAt } from '../../time/local-time.ts';
 import { type Activity, balancesOf } from '../activity.ts';
 import { centsOf, centsText } from '../cents.ts';

@@ -13,8 +13,8 @@ import { stepStartMs } from '../period.ts';
 import type { ChainMonth } from './chain-month.ts';
 import { commitTo } from './member-check.ts';
 import { NO_OFFICIAL_DATA, type OfficialFiles, officialData } from './official-steps.ts';
-import { type Booked, correction, type Posting, settlementReference, totalOf } from './postings.ts';
 import { bookedFor } from './outcome.ts';
+import { type Booked, correction, type Posting, settlementReference, totalOf } from './postings.ts';
 import type { SettlementRecord } from './records.ts';
 
 export interface SettledMember extends FinalMember {

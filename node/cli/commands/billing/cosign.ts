@@ -3,12 +3,10 @@ import { centsOf, centsText } from '../../../billing/cents.ts';
 import { readLedger } from '../../../billing/final/chain-month.ts';
 import { clearingOf } from '../../../billing/final/clearing.ts';
 import { invoiceData } from '../../../billing/final/invoice-data.ts';
+import { isClearingHash, MAX_POSTINGS_AT_ONCE, type Posting } from '../../../billing/final/postings.ts';
 import { prepareIssue } from '../../../billing/invoices/issue.ts';
 import { type Period, stepTime } from '../../../billing/period.ts';
 import { readCommunityFile } from '../../../community/file/read.ts';
-import { settleFromRecords } from './chain-invoices.ts';
-import { findRegister } from './register.ts';
-import { isClearingHash, MAX_POSTINGS_AT_ONCE, type Posting } from '../../../billing/final/postings.ts';
 import { referenceHex } from '../../../market/postings.ts';
 import { accountName } from '../../../protocol/accounts.ts';
 import { decode, kindOf, payloadOf } from '../../../protocol/codec.ts';
@@ -21,8 +19,10 @@ import type { NodeOptions } from '../../options.ts';
 import { printLine, printNote } from '../../output.ts';
 import { findNode, type Target } from '../../target.ts';
 import { printAct, transactionHex } from '../regulator/transactions.ts';
+import { settleFromRecords } from './chain-invoices.ts';
 import { billingDirOf, type OfficialOptions, requireBookable, settleFromFiles } from './official-input.ts';
 import { entriesOf, keepRecords, reportOf, requireNoPendingPostings, writeChecks } from './reconcile.ts';
+import { findRegister } from './register.ts';
 
 type Options = NodeOptions & OfficialOptions & { transaction: string; out: string | undefined };
 
