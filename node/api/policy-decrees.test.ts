@@ -147,3 +147,21 @@ it("refuses an earlier release's file that would undo a change or be undone, but
   await include();
   expect(await termsAt(start + 20)).toEqual([16, 50]);
 });
+
+it('neither shows nor signs a file whose parts were rearranged to hide a tariff', async () => {
+  await freshStart();
+  const visible = await propose(fee(77, start + 10));
+  const hidden = await propose(tariff(50, start + 10), visible);
+  const [[first], [second]] = [visible, hidden].map(
+    ({ transaction }) => decodeDecreeFile(transaction).transactions,
+  );
+  const files = [
+    { transactions: [second, first], earlier: [], basis: NO_BASIS },
+    { transactions: [second], earlier: [first], basis: NO_BASIS },
+  ];
+  for (const transaction of files.map(encodeDecreeFile)) {
+    for (const method of ['regulator_review', 'regulator_cosign']) {
+      expect((await regulator(1).fail(method, { transaction })).message).toContain('this file was altered');
+    }
+  }
+});

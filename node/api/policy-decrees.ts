@@ -2,6 +2,7 @@
 import { bodyRoot, createBody, kindOf, payloadOf } from '../protocol/codec.ts';
 import type { PendingPolicy } from '../protocol/state.ts';
 import { MAX_PENDING, type Transaction, type TransactionBody } from '../protocol/types.ts';
+import { rejected } from '../rpc/errors.ts';
 import { genesisOf, type NodeAccess, tipState } from '../services/node-access.ts';
 import { type PolicySchedule, scheduleOf } from '../services/policy/schedule.ts';
 import { equalBytes } from '../util/bytes.ts';
@@ -63,10 +64,27 @@ export function policyBodies(
 
 const stale = (message: string) => refusedAct({ code: 'POLICY_STALE', message });
 
-/** `schedule` is that before the file. Throws POLICY_STALE, ADMIN_FULL. */
+/** The schedule that signers see is true only of a file as `policyBodies` makes it. Throws TX_MALFORMED. */
+function checkShape(access: NodeAccess, { transactions, earlier, basis }: DecreeFile): void {
+  const isInOrder = transactions.slice(1).every(({ body }, i) => {
+    const before = transactions[i]!.body;
+    return (
+      turnsAhead(access, body.sequence) > turnsAhead(access, before.sequence) &&
+      entryOf(body).fromStep < entryOf(before).fromStep
+    );
+  });
+  if (isInOrder && (earlier.length === 0 || basis.length > 0)) return;
+  throw rejected(
+    { code: 'TX_MALFORMED', message: 'this file was altered: its changes would not give the schedule shown' },
+    'do not sign it; ask the proposer to propose the change again',
+  );
+}
+
+/** `schedule` is that before the file. Throws TX_MALFORMED, POLICY_STALE, ADMIN_FULL. */
 export function checkPolicyFile(access: NodeAccess, file: DecreeFile, schedule: PolicySchedule): void {
   const genesis = genesisOf(access);
   const change = entryOf(actionOf(file).body);
+  checkShape(access, file);
   if (file.basis.length > 0) {
     if (!equalBytes(file.basis, basisOf(schedule, change.fromStep)))
       throw stale('the schedule of tariffs and policies is not the one that this change was proposed for');
