@@ -2,7 +2,7 @@
 import { ChoiceError } from './choices.ts';
 import { type Inquiry, isDraw, keep, namesOf, withDirections } from './directions.ts';
 import type { Column } from './file.ts';
-import { namesPart, namesSubflow, namesTariff, type Role } from './headings.ts';
+import { namesPart, namesRegister, namesSubflow, namesTariff, type Role } from './headings.ts';
 import { countOf, formOf, isDisplacedBy, isSolar, isSumOf, isZero, takeTurns } from './relations.ts';
 import type { Channel } from './series.ts';
 
@@ -38,6 +38,14 @@ function prefer(
 function summands(inquiry: Inquiry, all: readonly Column[]): readonly Column[] | undefined {
   const { file } = inquiry;
   if (file.layout.summed || all.length < 2 || all.every(({ reason }) => reason === CHOSEN)) return all;
+  // Nothing is known about faulty values, so only a register or power is spare beside them.
+  if (
+    all.some(
+      (column) =>
+        column.values instanceof Error && !namesRegister(column.name) && formOf(file, column) === 'energy',
+    )
+  )
+    return undefined;
   const most = Math.max(...all.map(countOf));
   const isPart = ({ name }: Column) => namesPart(name);
   const fillsGaps = (column: Column) =>
@@ -103,10 +111,15 @@ export function channelsOf(inquiry: Inquiry, all: readonly Column[]): ChannelCol
     const isSpare = (channel === 'load' || channel === 'pv') && has('import') && has('export');
     if (inquiry.wanted === undefined ? isSpare : inquiry.wanted !== channel && columns.length > rivals.length)
       return keep(inquiry, rivals, () => `several columns could hold the ${channel}`);
-    throw new ChoiceError(
-      inquiry.file.headerLine,
-      `several columns could hold the ${channel}: ${namesOf(rivals)}`,
-      (nameOf) => `choose one, or several to be added, with ${nameOf(`${channel}Column`)}`,
+    // A faulty column cannot be compared, and its fault is the better explanation.
+    const fault = rivals.find(({ values }) => values instanceof Error)?.values;
+    throw (
+      fault ??
+      new ChoiceError(
+        inquiry.file.headerLine,
+        `several columns could hold the ${channel}: ${namesOf(rivals)}`,
+        (nameOf) => `choose one, or several to be added, with ${nameOf(`${channel}Column`)}`,
+      )
     );
   };
   const [draw, feed] = (['consumption', 'export'] as const).map((wanted) =>

@@ -155,6 +155,7 @@ describe('faults', () => {
       dayTable('start,end,Wh', (h) => [h.start, h.hour === 3 ? h.end.replace('25', '26') : h.end, 1]),
       'line 5: the interval lasts 365 days',
     ],
+    ['t,Import Wh,Import Wh\n2025-01-15 00:00,1,2\n2025-01-15 01:00,1,x', 'line 3: "x" is not a number'],
     [`${loads}\n,5`, 'line 26: "" is not a date'],
     [NEM12.replace('Wh,60', 'Wh,30'), 'line 3: the day does not have 48 values'],
     ['100,NEM13,1,A,B\n250,1,2', 'occasional readings'],
