@@ -5,8 +5,8 @@ import { localDateAt } from '../../time/local-time.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { addMonths } from '../period.ts';
 import { issueFolder, removeDrafts, writeDocuments } from './documents.ts';
-import { grossCents, type Issue } from './invoice.ts';
-import { type IssueRequest, latestInvoices } from './issue.ts';
+import type { Issue } from './invoice.ts';
+import type { IssueRequest } from './issue.ts';
 import { appendEntry, type Books, issuesOf, readBooks } from './journal.ts';
 import type { MonthData } from './totals.ts';
 
@@ -85,13 +85,6 @@ export async function commitIssue(request: IssueRequest, issue: Issue): Promise<
   await writeDocuments(dir, issue);
   removeDrafts(dir, issue);
   return books;
-}
-
-/** What each member was invoiced for a month, corrections and VAT included, in cents by member id. */
-export function invoicedCents(books: Books, month: string): Map<string, number> {
-  return new Map(
-    [...latestInvoices(books, month).values()].map(({ member, lines }) => [member, grossCents(lines)]),
-  );
 }
 
 const MAX_LISTED = 20;
