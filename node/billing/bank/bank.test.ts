@@ -14,10 +14,12 @@ describe('CSV statements', () => {
     'date,text,amount\n2027-03-02,a,1250.50\n2027-03-04,b,-12\nTotal,,1238.50',
     'Konto;123\n\nValuta;Buchungstag;Betrag (€);Info\n01.03.27;02.03.27;1.250,50;\n03.03.27;04.03.27;-12,00;\n;05.03.27;9,00;Umsatz vorgemerkt',
     'Data contabile;Causale;Dare;Avere\n02/03/2027;a;;1.250,50\n04/03/2027;b;12,00;',
+    'Datum;Art;Betrag\n02.03.2027;Gutschrift;1250,50\n04.03.2027;Belastung;12,00',
     'Datum;Af Bij;Bedrag (EUR)\n20270302;Bij;1250,50\n20270304;Af;12,00',
   ])('reads %j', (text) => expect(amounts(csv(text))).toEqual(EXPECTED));
 
   it.each([
+    ['date;S/H;amount\n2027-03-02;S;1\n2027-03-03;;0,00\n2027-03-04;;2', 'came in or went out'],
     ['date,balance\n2027-03-02,5.00', 'amount column'],
     ['date;amount\n2027-03-02;1.250', 'not a clear amount'],
     ['date,amount\n2027-03-02,12,50', 'more cells'],

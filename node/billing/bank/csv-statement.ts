@@ -25,8 +25,10 @@ const HEADINGS = {
   ],
   currency: [/^(?:currency|wa(?:e)?hrung|divisa|devise|munt)$/],
 };
-const IS_DEBIT = /^(?:s|soll|d|dr|debit|dbit|dare|af)$/i;
-const IS_CREDIT = /^(?:h|haben|c|cr|credit|crdt|a|avere|bij)$/i;
+const IS_DEBIT = /^(?:s|soll|d|dr|debit|dbit|dare|af|belastung|ausgang|addebito|uscita)$/i;
+/** Money out for the payer, but money in for the community that collects it. */
+const IS_UNCLEAR = /^lastschrift$/i;
+const IS_CREDIT = /^(?:h|haben|c|cr|credit|crdt|a|avere|bij|gutschrift|eingang|accredito|entrata)$/i;
 const NOT_BOOKED =
   /^(?:pending|reverted|declined|(?:umsatz )?vorgemerkt|non contabilizzato|da contabilizzare)$/i;
 const IBAN = /\b[A-Z]{2}\d\d(?: ?[A-Z\d]{4}){2,7}(?: ?[A-Z\d]{1,3})?\b/g;
@@ -47,11 +49,25 @@ function columnsIn({ cells }: Row): Columns {
 const isHeader = ({ date, amount, credit, debit }: Columns): boolean =>
   date >= 0 && (amount >= 0 || (credit >= 0 && debit >= 0));
 
-/** A column that marks unsigned amounts as credit or debit; -1 if there is none. */
-function directionColumn(header: Row, rows: readonly Row[], amount: number): number {
-  if (rows.some((row) => /[-−(]/.test(textAt(row, amount)))) return -1;
-  return header.cells.findIndex((_, column) =>
-    rows.every((row) => IS_DEBIT.test(textAt(row, column)) || IS_CREDIT.test(textAt(row, column))),
+/** A column that marks unsigned amounts as credit or debit; -1 if there is none. Throws if it marks only some. */
+function directionColumn(header: Row, all: readonly Row[], amount: number): number {
+  const rows = all.filter((row) => /[1-9]/.test(textAt(row, amount)));
+  if (rows.length === 0 || rows.some((row) => /[-−–(]/.test(textAt(row, amount)))) return -1;
+  const columns = [...header.cells.keys()];
+  const isMarked = (row: Row, column: number) =>
+    [IS_DEBIT, IS_CREDIT].some((mark) => mark.test(textAt(row, column)));
+  const has = (column: number, mark: RegExp) => rows.some((row) => mark.test(textAt(row, column)));
+  const complete = columns.filter((column) => rows.every((row) => isMarked(row, column)));
+  const decided = complete.find((column) => has(column, IS_DEBIT));
+  if (decided !== undefined) return decided;
+  const partial = columns.find(
+    (column) => has(column, IS_DEBIT) || (complete.length === 0 && has(column, IS_UNCLEAR)),
+  );
+  if (partial === undefined) return -1;
+  throw new TableError(
+    rows.find((row) => !isMarked(row, partial))!.line,
+    `no amount has a sign, and "${textAt(header, partial)}" does not say whether this one came in or went out`,
+    'write "credit" or "debit" in every row of that column, or download CAMT.053',
   );
 }
 

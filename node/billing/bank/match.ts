@@ -27,6 +27,10 @@ const BANK_ID = 'bank:';
 /** Booking and value dates of one transaction differ by a few days; a payment is booked by hand within weeks. */
 const SAME_PAYMENT_DAYS = { bank: 5, byHand: 45 };
 
+/** The hash keeps names out of ids, which become references on a chain. */
+const idStem = (date: string, cents: number, account: string): string =>
+  `${BANK_ID}${date}:${cents}:${createHash('sha256').update(account).digest('hex').slice(0, 12)}`;
+
 function indexOf(file: CommunityFile, books: Books) {
   const issues = issuesOf(books);
   const invoices = new Map(
@@ -73,7 +77,7 @@ function quotedInvoices(text: string, { invoices, batches }: Index): Invoice[] {
 }
 
 /** The member, or the reason why there is none. */
-function ownerOf({ text, ibans, cents }: BankTransaction, index: Index): Owner | string {
+function ownerOf({ text, ibans, cents, date }: BankTransaction, index: Index): Owner | string {
   if (cents === 0) return 'it has no amount';
   const quoted = quotedInvoices(text, index);
   const holders = [...new Set(ibans.flatMap((iban) => index.holders.get(iban) ?? []))];
@@ -89,6 +93,9 @@ function ownerOf({ text, ibans, cents }: BankTransaction, index: Index): Owner |
     return `it quotes ${number} of "${account}", whose amount due is ${centsText(dueCents)}`;
   }
   if (holders.length === 0) return 'no invoice number and no account of a member';
+  // The balance that once decided has changed since.
+  const booked = holders.find((key) => index.bookedIds.has(`${idStem(date, cents, key)}:1`));
+  if (booked !== undefined) return { account: booked, number: null };
   const fitting = holders.filter((key) => {
     const account = index.accounts.get(key);
     return (
@@ -137,7 +144,7 @@ export function matchTransactions(
         matches.unmatched.push({ ...transaction, reason: owner });
         return [];
       }
-      const key = `${BANK_ID}${date}:${cents}:${shortHash(owner.account)}`;
+      const key = idStem(date, cents, owner.account);
       counts.set(key, (counts.get(key) ?? 0) + 1);
       return [{ transaction, payment: { id: `${key}:${counts.get(key)}`, date, cents, ...owner } }];
     });
@@ -155,6 +162,3 @@ export function matchTransactions(
   }
   return matches;
 }
-
-/** Keeps names out of ids, which become references on a chain. */
-const shortHash = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 12);

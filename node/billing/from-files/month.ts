@@ -6,10 +6,10 @@ import { stepsOfMonth } from '../../tariffs/periods.ts';
 import { localDayStartUtcMs, nextDate } from '../../time/local-time.ts';
 import { MINUTE_MS } from '../../util/time.ts';
 import { usageError } from '../../util/usage-error.ts';
-import { accountsOf } from '../invoices/accounts.ts';
-import { type IssueRequest, termsOfMonth } from '../invoices/issue.ts';
+import { type IssueRequest, latestInvoices, termsOfMonth } from '../invoices/issue.ts';
 import { issuesOf } from '../invoices/journal.ts';
 import type { MonthData } from '../invoices/totals.ts';
+import { addMonths } from '../period.ts';
 import { allocationWarnings, checkData, missingLines } from './checks.ts';
 import { folderFlows, namedFlows } from './meters.ts';
 import { type Estimate, memberReadings } from './readings.ts';
@@ -65,8 +65,8 @@ export function monthFromFiles(request: IssueRequest, month: string, options: Fi
     throw usageError(`${source.path} has no member in ${month}`, 'check --month, "joined" and "left"');
   const warnings = new Set<string>();
   const warn = (warning: string) => void warnings.add(warning);
-  const { accounts } = accountsOf(books);
-  const hasExported = (member: MemberSection) => (accounts.get(accountKey(member))?.last?.exportWh ?? 0) > 0;
+  const earlier = new Map([...latestInvoices(books, addMonths(month, -1)), ...latestInvoices(books, month)]);
+  const hasExported = (member: MemberSection) => (earlier.get(accountKey(member))?.exportWh ?? 0) > 0;
   const flows =
     options.readings === undefined
       ? namedFlows(source, billed, warn)

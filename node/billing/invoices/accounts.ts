@@ -21,7 +21,7 @@ export const balanceCents = ({ invoicedCents, payments }: Account): number =>
   invoicedCents - sumOf(payments, ({ cents }) => cents);
 
 /**
- * A payment confirms the order of the same amount: that of the invoice it names, or else the oldest.
+ * A payment confirms the order of the invoice that it names, unless it is its return; else the oldest of the same amount.
  * A payment of zero records that the bank never executed the order.
  */
 export function applyPayment(
@@ -30,8 +30,8 @@ export function applyPayment(
 ): void {
   const { id, date, cents, number } = payment;
   if (cents !== 0) account.payments.push({ id, date, cents });
-  const index = account.pending.findIndex(
-    (order) => (number ?? order.number) === order.number && (cents === 0 || order.cents === cents),
+  const index = account.pending.findIndex((order) =>
+    number ? order.number === number && order.cents * cents >= 0 : order.cents === cents,
   );
   if (index >= 0) account.pending.splice(index, 1);
 }

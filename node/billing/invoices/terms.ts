@@ -39,11 +39,19 @@ export function billingTermsOf(file: CommunityFile): BillingTerms {
 
 /** What the operator should know about the billing section before invoices go out. */
 export function termsWarnings({ billing = {}, tariff }: CommunityFile): string[] {
-  const { model, issuer = {}, incentive } = billing;
+  const { model, issuer = {}, incentive, buyPerKwh, vatPercent = 0 } = billing;
+  const gridVatPercent = tariff.vatPercent ?? 0;
   const missing = (['address', 'iban'] as const).filter((key) => issuer[key] === undefined);
   return [
     model === undefined &&
       'billing.model is not set, so the invoices cover all energy. If members keep their own suppliers they would pay twice: set billing: { model: "own-suppliers" }, or "community" to confirm',
+    model === 'own-suppliers' &&
+      buyPerKwh === undefined &&
+      tariff.incentive === undefined &&
+      "shared energy is billed at the pool price, halfway between the tariff's purchase and feed-in prices: check the tariff, or set billing.buyPerKwh and sellPerKwh",
+    model !== 'own-suppliers' &&
+      vatPercent !== gridVatPercent &&
+      `grid energy carries ${gridVatPercent} % VAT (tariff.vatPercent), but shared energy ${vatPercent} % (billing.vatPercent): set both if that is not intended`,
     missing.length > 0 && `the invoices lack the issuer's ${missing.join(' and ')}: add billing.issuer`,
     tariff.incentive !== undefined &&
       incentive === undefined &&

@@ -49,7 +49,7 @@ it('bills all energy at the pool price without a model, and warns', async () => 
     amountDue: 213.9,
     saving: 9.3,
   });
-  expect(closed.err).toContain('billing.model is not set');
+  expect(closed.err).toMatch(/billing\.model is not set.*grid energy carries 20 % VAT/s);
 });
 
 it('prorates joining and leaving, passes a meter on, and applies VAT per line', async () => {
@@ -284,5 +284,6 @@ it("takes the README's five homes to invoices", async () => {
   );
   expect(code, err).toBe(0);
   expect(err).not.toContain('billing.model');
+  expect(err).toContain('billed at the pool price');
   expect(readdirSync(at('billing/2025-04')).filter((name) => name.endsWith('.pdf'))).toHaveLength(5);
 });

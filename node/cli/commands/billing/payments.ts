@@ -41,7 +41,8 @@ function byHand(
     const earlier =
       booked.find((other) => other.id === id) ??
       booked.find((other) => number !== null && other.number === number && other.cents === cents);
-    if (earlier !== undefined && (earlier.account !== account || earlier.cents !== cents)) {
+    const isOtherDay = earlier?.id === id && earlier.date !== date;
+    if (earlier !== undefined && (earlier.account !== account || earlier.cents !== cents || isOtherDay)) {
       throw new WattmeshError({
         code: 'POSTING_DUPLICATE',
         message: `this reference was used on ${earlier.date} for ${centsText(earlier.cents)} of "${earlier.account}"; nothing was booked`,

@@ -136,13 +136,32 @@ it('does not double a debt when only the return of its debit is booked', async (
   expect((await close('2027-02')).bills[2]).toMatchObject({ total: 38.09, amountDue: 80.07 });
 });
 
+it('confirms a debit that arrives less a fee, and recognises payments after the next close', async () => {
+  const { close, billing, write } = street(({ members }) =>
+    Object.assign(members[1], { iban: 'IT60X0542811101000000123456' }),
+  );
+  await close('2027-01');
+  const statement = camt([
+    ['2027-03-19', 41.68, purpose('2027-00003')],
+    ['2027-03-19', 15.19, purpose('no number', 'IT60X0542811101000000123456')],
+  ]);
+  await billing('pay', '--file', write('a.xml', statement));
+  expect((await close('2027-02')).bills.slice(1)).toMatchObject([{ amountDue: 13.9 }, { amountDue: 38.39 }]);
+  expect(await billing('pay', '--file', write('a.xml', statement))).toMatchObject({
+    payments: [],
+    unmatched: [],
+  });
+});
+
 it('collects a returned or unexecuted order again, and takes instalments by hand', async () => {
   const { close, billing, write, read } = street();
   await close('2027-01');
   const batch = /<PmtInfId>.*?<\/PmtInfId>/.exec(read('billing/2027-01/direct-debits.xml'))[0];
-  const byHand = (amount) => billing('pay', '--member', 'Flat 1', '--amount', amount, '--reference', 'Cash');
+  const byHand = (amount, ...rest) =>
+    billing('pay', '--member', 'Flat 1', '--amount', amount, '--reference', 'Cash', ...rest);
   expect(await byHand('5')).toMatchObject({ payments: [{ cents: 500 }] });
   expect(await byHand('5')).toMatchObject({ payments: [] });
+  expect((await byHand('5', '--date', '2027-04-05')).err).toContain('POSTING_DUPLICATE');
   expect((await byHand('6')).err).toContain('POSTING_DUPLICATE');
   const statement = camt([
     ['2027-03-01', 5, purpose('2027-00002')],
