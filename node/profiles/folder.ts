@@ -110,13 +110,17 @@ function directed(download: Download, siblings: readonly Download[], notices: Se
   return { ...download, channels: { [channel ?? 'import']: channels.import } };
 }
 
-/** Whether two downloads differ in more of their common intervals than corrections would explain. */
-function contradict(a: Download, b: Download): boolean {
+/**
+ * Whether two downloads differ in more of their common intervals than corrections would explain. `isExact`: or in any,
+ * if both end together, so that nothing shows which is the newer.
+ */
+function contradict(a: Download, b: Download, isExact: boolean): boolean {
   return CHANNELS.some((channel) => {
     const [x, y] = [a.channels[channel]?.series, b.channels[channel]?.series];
     if (x === undefined || y === undefined) return false;
     if (periodOf(x).endMs <= periodOf(y).startMs || periodOf(y).endMs <= periodOf(x).startMs) return false;
     const { conflicts, overlaps } = mergeSeries([x, y]);
+    if (isExact && conflicts > 0 && periodOf(x).endMs === periodOf(y).endMs) return true;
     return conflicts > 1 && 5 * conflicts > overlaps;
   });
 }
@@ -142,7 +146,11 @@ function groupBy(downloads: readonly Download[], key: (download: Download) => st
   return [...groups.values()];
 }
 
-function groupDownloads(downloads: readonly Download[], notices: Set<string>): Download[][] {
+function groupDownloads(
+  downloads: readonly Download[],
+  notices: Set<string>,
+  isExact: boolean,
+): Download[][] {
   const alike = groupBy(downloads, (download) =>
     download.isStated || !download.isAlone ? keyOf(download) : unnumbered(keyOf(download)),
   );
@@ -150,7 +158,7 @@ function groupDownloads(downloads: readonly Download[], notices: Set<string>): D
   return candidates.flatMap((siblings) => {
     const groups: Download[][] = [];
     for (const download of siblings.map((sibling) => directed(sibling, siblings, notices))) {
-      const group = groups.find((others) => !others.some((other) => contradict(download, other)));
+      const group = groups.find((others) => !others.some((other) => contradict(download, other, isExact)));
       if (group === undefined) groups.push([download]);
       else group.push(download);
     }
@@ -254,9 +262,14 @@ function unlessInvalid<T>(file: string, errors: Map<string, WattmeshError>, read
 
 /**
  * `reader` must resolve paths against `folder`. Files that cannot be read are in `leftOut`, each with a notice.
- * Throws PROFILE_FILE_MISSING, and PROFILE_FILE_INVALID if no file can be read.
+ * `isExact`, for invoices, never chooses between two versions of a download. Throws PROFILE_FILE_MISSING, and
+ * PROFILE_FILE_INVALID if no file can be read.
  */
-export function findFolderMeters(folder: string, reader: ProfileReader, options: ReadOptions = {}) {
+export function findFolderMeters(
+  folder: string,
+  reader: ProfileReader,
+  { isExact = false, ...options }: ReadOptions & { isExact?: boolean } = {},
+) {
   const missing = (problem: string) =>
     new WattmeshError({
       code: 'PROFILE_FILE_MISSING',
@@ -280,7 +293,7 @@ export function findFolderMeters(folder: string, reader: ProfileReader, options:
     });
   });
   if (downloads.length === 0) throw [...errors.values()][0] ?? missing('holds no meter exports');
-  const groups = groupDownloads(downloads, notices);
+  const groups = groupDownloads(downloads, notices, isExact);
   const names = namesOf(groups);
   const meters = groups.map((group, i): FoundMeter => {
     const { id, isStated, layout, file, isAlone } = group[0]!;

@@ -111,7 +111,7 @@ export function folderFlows(
   warn: Warn,
 ): MemberFlows {
   const reader = readerOf(source, folder);
-  const { meters, notices, leftOut } = findFolderMeters(folder, reader);
+  const { meters, notices, leftOut } = findFolderMeters(folder, reader, { isExact: true });
   for (const notice of notices) if (!leftOut.some(({ message }) => notice.includes(message))) warn(notice);
   const unused = new Set(meters);
   const flowsOf = (member: MemberSection, id: string | undefined): Flow[] => {

@@ -287,3 +287,12 @@ it("takes the README's five homes to invoices", async () => {
   expect(err).toContain('billed at the pool price');
   expect(readdirSync(at('billing/2025-04')).filter((name) => name.endsWith('.pdf'))).toHaveLength(5);
 });
+
+it('stops if an original and a revised download of one meter both lie in the folder', async () => {
+  const { read, write, download, close } = street();
+  write('downloads/AT0010002 (1).csv', read('downloads/AT0010002.csv'));
+  download('AT0010002', (_, time) => (time === '2027-01-20T11:00' ? 5 : 1));
+  const { code, out, err } = await close('2027-01');
+  expect(code).not.toBe(0);
+  expect(out + err).toContain('hold different readings for meter');
+});
