@@ -5,7 +5,7 @@ import type { Network } from '../../p2p/interface.ts';
 import { MAX_ANSWER_BYTES } from '../../protocol/wire.ts';
 import { WattmeshError } from '../../util/errors.ts';
 
-/** One request to one peer. Null: no answer. */
+/** Sends one request to one peer. Returns null if there is no response. */
 export type Ask = (protocol: string, bytes: Uint8Array) => Promise<Uint8Array | null>;
 
 const LIMITS = { timeoutMs: 15_000, maxResponseBytes: MAX_ANSWER_BYTES };

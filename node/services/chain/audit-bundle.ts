@@ -1,4 +1,4 @@
-/** The bundle of a step's predictions out of receipts and header: shared by the RPC and by lessons on a data folder. */
+/** Builds the audit bundle of a step's predictions from receipts and header. Used by the RPC and offline lessons. */
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { bundleText } from '../../market/prediction/bundle.ts';
 import { NOBODY } from '../../protocol/accounts.ts';
@@ -11,8 +11,9 @@ import { proveAuthors } from './author-proofs.ts';
 import { proveFinality } from './finality-proofs.ts';
 
 /**
- * Text of the bundle of the predictions after a settled step, and how many they are; with a member only the community's
- * and its own. Null: the block has not settled that step. With the main chain's `tip`, a final block is proven final.
+ * Returns the bundle text and the count of the predictions issued after a settled step; with a member, only the
+ * community's and that member's. Null if the block did not settle that step. Given the main chain's `tip`, includes a
+ * finality proof for a final block.
  */
 export function exportPredictions(
   chain: { genesis: Genesis; genesisRoot: Uint8Array },

@@ -1,4 +1,4 @@
-/** The chain of a data folder whose node is down, read from a copy: the folder itself stays as it is. */
+/** Reads a stopped node's chain from a temporary copy, leaving its data folder unchanged. */
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ const NO_LOG = { info: () => undefined, warn: () => undefined };
 
 export type CopiedChain = Awaited<ReturnType<typeof readChain>>;
 
-/** Runs `work` on the copy, which is gone afterwards. Throws GENESIS_MISSING and what the store throws. */
+/** Runs `work` on the copy, then deletes the copy. Throws GENESIS_MISSING and store errors. */
 export async function withChainCopy<T>(
   dataDir: string,
   work: (chain: CopiedChain, document: GenesisDocument) => Promise<T>,

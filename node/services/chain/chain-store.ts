@@ -1,4 +1,4 @@
-/** The chain on disk: what a core persists, and what a restart reads back, damage included. */
+/** The chain on disk: writes the core's batches, reads records back and reports corrupt ones. */
 import type { PersistBatch } from '../../core/events.ts';
 import { blockId, decode, encode, encodeOnce } from '../../protocol/codec.ts';
 import { Receipts, type Receipts as ReceiptsValue } from '../../protocol/receipts.ts';
@@ -29,19 +29,19 @@ import { createPruning, deletionsOf, type Pruning } from './pruning.ts';
 export interface ChainStore {
   /** Writes one batch, atomically and synced. */
   persist(batch: PersistBatch): Promise<void>;
-  /** Writes a block (and receipts, where made again) that was damaged. */
+  /** Replaces a corrupt block, regenerated receipts or both. */
   rewrite(given: { height: number; id: Uint8Array; block?: Block; receipts?: ReceiptsValue }): Promise<void>;
   /** A part of the state after a block, as `SnapshotAnswer`. Throws STORE_RECORD_DAMAGED. */
   snapshotPart(height: number, id: Uint8Array, offset: number): Promise<Uint8Array>;
   /** The state after a block; null: absent. Throws STORE_RECORD_DAMAGED. */
   snapshot(height: number, id: Uint8Array): Promise<Uint8Array | null>;
-  /** Removes a record that belongs to no block any more. */
+  /** Deletes an orphaned record. */
   discard(what: 'block' | 'header' | 'receipts', of: { height: number; id: Uint8Array }): Promise<void>;
   /** Waits for a write of the block under way. Null: absent. Throws STORE_RECORD_DAMAGED, or BLOCK_RECORD_WRONG when another block lies there. */
   block(height: number, id: Uint8Array): Promise<Block | null>;
-  /** Waits for a write of the block under way. Null: absent. Throws STORE_RECORD_DAMAGED. */
+  /** Waits for a pending write of the block. Null if absent. Throws STORE_RECORD_DAMAGED. */
   receipts(id: Uint8Array): Promise<ReceiptsValue | null>;
-  /** STORE_NO_SPACE while writes wait for space on the disk; null: they do not. */
+  /** STORE_NO_SPACE while writes wait for disk space, otherwise null. */
   waiting: Patience['waiting'];
   onWaiting: Patience['onWaiting'];
   giveUp: Patience['giveUp'];
@@ -52,15 +52,15 @@ export interface ChainStore {
   readonly isLight: boolean;
 }
 
-/** `sequence` goes on from the commit record that a restart found. */
+/** `sequence` is that of the commit record found at start-up; numbering continues from it. */
 export function createChainStore(store: Store & Partial<Patience>, sequence: bigint): ChainStore {
   let next = sequence + 1n;
   const index = createBlockIndex(store);
   const { prune, prunedHeight } = createPruning(store, index.isEnabled);
-  /** The state that was asked for last: peers ask for it part by part. */
+  /** Cache of the last requested state, because peers fetch it in parts. */
   let shared: { idHex: string; state: Uint8Array } | null = null;
   const underWay = new Map<string, Promise<void>>();
-  /** A failed write is its writer's to report; the reader sees what is on disk. */
+  /** The writer reports a failed write; the reader just sees what is on disk. */
   const settled = async (id: Uint8Array): Promise<void> => underWay.get(toHex(id))?.catch(() => undefined);
   return {
     raw: store,
@@ -147,7 +147,7 @@ function put(key: Uint8Array, value: Uint8Array): StoreOp {
 function blockOperations(height: number, id: Uint8Array, block: Block): readonly StoreOp[] {
   const known = operations.get(block);
   if (known !== undefined) return known;
-  // The header stands apart too: with it the chain above a damaged body still links.
+  // Store the header separately too, so that the chain above a corrupt body still links.
   const made = [
     put(blockKey(height, id), encodeOnce(Block, block)),
     put(headerKey(height, id), encodeOnce(SignedHeader, block.signedHeader)),
@@ -156,7 +156,7 @@ function blockOperations(height: number, id: Uint8Array, block: Block): readonly
   return made;
 }
 
-/** By block, which says its height and id: the nodes of a simulation store the same ones. */
+/** Cached by block, which determines its height and id: simulated nodes store the same blocks. */
 const operations = new WeakMap<Block, readonly StoreOp[]>();
 
 function receiptsOperation(id: Uint8Array, receipts: ReceiptsValue): StoreOp {

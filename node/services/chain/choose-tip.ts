@@ -7,10 +7,11 @@ import { toHex } from '../../util/bytes.ts';
 import type { Records } from './stored-records.ts';
 
 /**
- * Where the next start stands: of all branches that hold the final block and the highest justified one, the one whose
- * bodies reach furthest in work, as a running node chooses: its miner has perhaps signed there. The committed one among
- * equals. A batch that a crash tore may have left headers, or the commit, without bodies. With it the height of the
- * final block (null: no branch that is known here holds it) and the top of the branch that justifies most.
+ * Chooses the start-up tip as a running node would, because its miner may have signed on that branch. Among the
+ * branches that contain the final block and the highest justified one, picks the one with the most work in stored
+ * bodies; the committed branch wins ties. A batch torn by a crash may have left headers, or the commit, without bodies.
+ * Also returns the final height (null if no known branch contains that block) and the top of the branch with the
+ * highest justified block.
  */
 export function chooseTip(
   nodes: ReadonlyMap<string, HeaderNode>,
@@ -19,7 +20,7 @@ export function chooseTip(
 ): { tip: HeaderNode; finalHeight: number | null; justifier: HeaderNode } {
   const nodeOf = (id: Uint8Array | undefined) => (id === undefined ? undefined : nodes.get(toHex(id)));
   const committed = nodeOf(commit?.tipId);
-  // A record of before has no id: the committed tip says which block it is.
+  // Older commit records have no `finalId`: derive the final block from the committed tip.
   const final =
     nodeOf(commit?.finalId) ?? (committed === undefined ? null : ancestorAt(committed, commit!.finalHeight));
   const parents = new Set<HeaderNode | null>();
@@ -48,7 +49,8 @@ export function chooseTip(
 }
 
 /**
- * How far the bodies reach on the way from the snapshot to each block above it; older ones may come again from peers.
+ * Maps each block above the snapshot to the last block with contiguous bodies on the path to it. Older bodies can be
+ * refetched from peers.
  */
 function reachedWithBodies(
   nodes: ReadonlyMap<string, HeaderNode>,
@@ -66,7 +68,7 @@ function reachedWithBodies(
 
 interface Candidate {
   tip: HeaderNode;
-  /** The last block up to which every body that a start needs is here. */
+  /** The last block up to which all bodies needed at start-up are stored. */
   reached: HeaderNode;
 }
 

@@ -1,10 +1,10 @@
-/** Why transactions were dropped, across restarts: their owners may ask later. */
+/** Persists the reasons for dropped transactions across restarts, because their senders may query them later. */
 import { existsSync, readFileSync } from 'node:fs';
 import { appendFileAtomic, writeFileAtomic } from '../../files/atomic-write.ts';
 import type { Logger } from '../../log/logger.ts';
 import type { Violation } from '../../market/violation.ts';
 
-/** The newest are kept; the file holds up to twice as many before the oldest go. */
+/** Number of newest entries kept. The file grows to twice this before it is trimmed. */
 const MAX_KEPT = 4096;
 
 interface Dropped {
@@ -14,12 +14,12 @@ interface Dropped {
 }
 
 export interface DroppedFile {
-  /** What the node knew when it last ended, oldest first. */
+  /** Entries from previous runs, oldest first. */
   readonly before: readonly Dropped[];
   add(idHex: string, violation: Violation): void;
 }
 
-/** A line that a crash has cut off is none. */
+/** Returns null for a line truncated by a crash. */
 function parse(line: string): Dropped | null {
   try {
     const { id, code, message } = JSON.parse(line) as Partial<Dropped>;
@@ -30,7 +30,7 @@ function parse(line: string): Dropped | null {
   }
 }
 
-/** Opens the file, one JSON object a line. Where it cannot be written the node goes on, and forgets when it ends. */
+/** Opens the JSON Lines file. If a write fails, the node continues and the entry is lost on restart. */
 export function openDroppedFile(path: string, log: Pick<Logger, 'warn'>): DroppedFile {
   const write = (act: () => void): void => {
     try {

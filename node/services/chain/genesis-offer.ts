@@ -1,4 +1,4 @@
-/** The genesis document as a node gives it to who wants to join, and as that one reads it. */
+/** Encodes and parses the genesis document that a node sends to a joining peer. */
 import { checkGenesis } from '../../consensus/genesis.ts';
 import { MAX_GENESIS_BYTES } from '../../p2p/genesis-protocol.ts';
 import { type GenesisDocument, genesisFromJson, genesisToJson } from '../../protocol/genesis-file.ts';
@@ -6,7 +6,7 @@ import { PROTOCOL_VERSION } from '../../protocol/types.ts';
 import { genesisVersion, isKnownVersion } from '../../protocol/versions.ts';
 import { WattmeshError } from '../../util/errors.ts';
 
-/** The document with the version of its protocol; null: larger than peers take. */
+/** Encodes the document with its protocol version. Null if it exceeds the size that peers accept. */
 export function encodeOffer(document: GenesisDocument): Uint8Array | null {
   const text = JSON.stringify({
     protocolVersion: genesisVersion(document.genesis),
@@ -25,8 +25,8 @@ function versionOf(text: string): unknown {
 }
 
 /**
- * Reads what a stranger gave. Throws JOIN_GENESIS for anything that cannot start a chain, JOIN_VERSION for the genesis of
- * another protocol version. The nonce is not checked.
+ * Parses an untrusted offer. Throws JOIN_GENESIS if it cannot start a chain, JOIN_VERSION for the genesis of another
+ * protocol version. The nonce is not checked.
  */
 export function readOffer(bytes: Uint8Array, options: { development: boolean }): GenesisDocument {
   const text = new TextDecoder().decode(bytes);

@@ -1,4 +1,4 @@
-/** What a running node remembers of its own chain's life: reorganisations and where transactions went. */
+/** A running node's recent history: reorganisations, block arrivals and transaction statuses. */
 
 import type { Notice } from '../../core/events.ts';
 import type { Core } from '../../core/node.ts';
@@ -15,12 +15,12 @@ const MAX_TRANSACTIONS = 50_000;
 export interface History {
   onNotice(core: Core, notice: Notice, nowMs: number): void;
   reorgs(): readonly ReorgRecord[];
-  /** Of tips, newest first; not of blocks that a node catches up with. */
+  /** Arrivals of new tips, newest first. Excludes blocks received while catching up. */
   arrivals(): readonly ArrivalRecord[];
   status(core: Core, idHex: string): TransactionStatus;
 }
 
-/** Of what it tells, only why transactions were dropped outlives the node; without a file, nothing does. */
+/** Only the reasons for dropped transactions survive a restart, and only if `file` is given. */
 export function createHistory(file: DroppedFile | null = null): History {
   const reorgs: ReorgRecord[] = [];
   const arrivals: ArrivalRecord[] = [];
@@ -42,7 +42,7 @@ export function createHistory(file: DroppedFile | null = null): History {
     const left = notice.disconnected.flatMap((node) =>
       (core.chain.block(node.idHex)?.transactions ?? []).map(transactionIdHex),
     );
-    // Of those that may not wait again the core has told already.
+    // The core has already reported those that cannot re-enter the mempool as dropped.
     for (const idHex of left) {
       if (statuses.get(idHex)?.status !== 'dropped') statuses.set(idHex, { status: 'pending' });
     }
@@ -89,7 +89,7 @@ export function createHistory(file: DroppedFile | null = null): History {
   };
 }
 
-/** A reorganisation as this node lived it. */
+/** A reorganisation as this node observed it. */
 export interface ReorgRecord {
   atMs: number;
   depth: number;
@@ -102,7 +102,7 @@ export interface ReorgRecord {
   includedAgain: string[];
 }
 
-/** How long a block took from the time of its header until it was this node's tip. */
+/** Delay from a block's header timestamp until it became this node's tip. */
 export interface ArrivalRecord {
   height: number;
   hash: string;

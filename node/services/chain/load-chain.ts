@@ -1,4 +1,4 @@
-/** Start-up: reads back what a node stands on, checks every record of it, and says what is damaged. */
+/** Start-up: loads the records needed to resume the chain, checks them and reports damage. */
 
 import type { Finality } from '../../consensus/finality.ts';
 import { ancestorAt, type HeaderNode, linkHeader } from '../../consensus/header-chain.ts';
@@ -28,12 +28,12 @@ export interface LoadedChain {
   stored: StoredChain | null;
   snapshotHeights: number[];
   ownBlocks: OwnBlock[];
-  /** A miner that finds less than it had signs nothing up to here again. */
+  /** The miner must not sign up to this height again, even if the loaded chain is shorter. */
   signedUpTo: number;
   damage: Damage[];
-  /** Heights below the restart's snapshot whose body must come again from peers. */
+  /** Heights below the restart snapshot whose bodies must be refetched from peers. */
   damagedHeights: number[];
-  /** Blocks up to here, and all receipts, have yet to be read: `checkRecords`, while the node runs. */
+  /** Blocks up to this height, and all receipts, are unread; `checkRecords` reads them in the background. */
   unreadTo: number;
   /** Blocks up to here are not kept. */
   baseHeight: number;
@@ -44,29 +44,29 @@ export interface LoadedChain {
 export interface LoadOptions {
   /** Decides which branch is justified highest. */
   finality: Finality;
-  /** Whose blocks are guarded against a second one on their parent; null: of nobody. */
+  /** The member to guard against signing a second block on the same parent; null for none. */
   member: number | null;
   /** This node's mining keys: a member that a miner change gave one of them is guarded too. */
   keys?: readonly Uint8Array[];
-  /** The store lost records, or made itself anew, as it was opened. */
+  /** The store lost records, or was recreated, when it was opened. */
   hasLosses?: boolean;
   /** Absent: no header is archived. */
   archived?: Archived;
 }
 
 interface Archived {
-  /** Only what lies above it is read. */
+  /** Only records above this header are read. */
   top: HeaderNode;
   /** Used if the commit record is lost. */
   baseHeight: number;
-  /** Stores and returns the state after `top`, given the sound snapshots by height. */
+  /** Stores and returns the state after `top`, given the intact snapshots by height. */
   rebuildState(snapshots: ReadonlyMap<number, Uint8Array>): Promise<Uint8Array>;
 }
 
-/** So old, a community of several miners has blocks. */
+/** A chain with several miners is expected to have blocks by this age. */
 const FIRST_BLOCKS_MS = 60_000;
 
-/** Whether a miner may have signed blocks of which this start knows nothing: it has to hear of them from peers first. */
+/** Whether the miner may have signed blocks that are missing locally, so that it must sync from peers first. */
 export function mayHaveLost(
   { damage, stored }: Pick<LoadedChain, 'damage' | 'stored'>,
   { genesis, nowMs }: { genesis: Genesis; nowMs: number },
@@ -87,9 +87,9 @@ export function needsResync(
 }
 
 /**
- * Reads unarchived headers and the blocks above the snapshot that the commit record names: what a start stands on. Older
- * blocks are left for later where nothing is missing so far: a batch brings a block together with its header, so what
- * a torn or damaged log lost shows there. Throws what the archive throws, or the store for a folder it cannot use.
+ * Reads the unarchived headers and the blocks above the commit record's snapshot. If none is missing, older blocks are
+ * checked later: a batch writes a block with its header, so losses from a torn or corrupt log show in the headers.
+ * Throws archive errors, and store errors for an unusable folder.
  */
 export async function loadChain(
   store: Store,
@@ -109,7 +109,7 @@ export async function loadChain(
   let unreadTo = isSound ? commit.snapshotHeight : Math.max(committedBase, root.height);
   const { size } = records.headers;
   await readBodies(store, records, { above: unreadTo, upTo });
-  // Blocks that are to go may still be here, and hold the only record of a header; nothing else in them matters.
+  // Blocks awaiting pruning may hold the only copy of a header; only their headers are needed.
   const forHeaders = { ...records, bodies: new Map(), damage: [] };
   if (!isSound) await readBodies(store, forHeaders, { above: root.height, upTo: committedBase });
   if (records.headers.size > size) nodes = linkAll(root, records.headers);
@@ -131,7 +131,7 @@ export async function loadChain(
   const snapshots = await readSnapshots(store, tip);
   let start = startHeight(snapshots, { tip, commit, damage });
   if (start < root.height) start = await replaceSnapshot(snapshots, archived!, commit);
-  // Without the state after the last block that went, nothing above it can be executed: all comes again from peers.
+  // Without the state after the last pruned block, nothing above it can be executed: resync from peers.
   if (start < committedBase) return { ...NOTHING, ...signed, damage, sequence };
   const baseHeight = committedBase === 0 || snapshots.has(committedBase) ? committedBase : start;
   if (start < unreadTo) {
@@ -151,7 +151,7 @@ export async function loadChain(
       blocks,
       sideBlocks: replayable(witnessBranch(reached, justifier, { finality, snapshotHeight: start }), records),
       witness: await readWitness(store, damage),
-      // Nothing below a snapshot is undone; more is only sure of a branch that holds the committed final block.
+      // Nothing below a snapshot is reverted; a greater height requires the committed final block on this branch.
       finalHeight: finalHeight ?? Math.min(commit?.finalHeight ?? finality.finalHeight(root), start),
       snapshot: snapshots.get(start) ?? null,
       baseHeight,
@@ -174,7 +174,10 @@ const NOTHING = { stored: null, snapshotHeights: [], damagedHeights: [], unreadT
 const unguardedHeight = ({ finalHeight, tipHeight }: CommitRecord): number =>
   Math.max(finalHeight, tipHeight - HEADER_WINDOW);
 
-/** Guards are let go of 720 blocks below the final one: without a commit record, what the newest says of that height. */
+/**
+ * Estimates the final height from the newest signing guard when the commit record is lost. Guards are pruned 720 blocks
+ * below the final block.
+ */
 function highestFinal(ownBlocks: readonly OwnBlock[]): number {
   return Math.max(0, ...ownBlocks.map(({ height }) => height - MAX_REORG_DEPTH));
 }
@@ -214,7 +217,7 @@ async function readCommit(store: Store, damage: Damage[]): Promise<CommitRecord 
   }
 }
 
-/** Stands in a guard for the id that cannot be read. */
+/** Placeholder for a signing guard's unreadable block id. */
 const UNREADABLE = new Uint8Array(32);
 
 async function authored(store: Store, tipHeight: number): Promise<OwnBlock[]> {
@@ -223,7 +226,7 @@ async function authored(store: Store, tipHeight: number): Promise<OwnBlock[]> {
   for await (const entry of store.range(from, to)) {
     const parsed = parseKey(entry.key);
     if (parsed?.family !== 'authored') continue;
-    // The key alone is the guard: a damaged value still says that this parent was signed on, at some height.
+    // The key alone is the guard: even with a corrupt value, it shows that the miner signed on this parent.
     const signed = 'damaged' in entry ? null : decodeAuthored(entry.value);
     own.push({ parent: parsed.id, ...(signed ?? { id: UNREADABLE, height: tipHeight }) });
   }
@@ -231,8 +234,8 @@ async function authored(store: Store, tipHeight: number): Promise<OwnBlock[]> {
 }
 
 /**
- * A guard may be lost or damaged where its block is not: what is not final and signed by this member counts as well. It
- * comes after a damaged guard of the same parent, for the last one of a parent is what the miner goes by.
+ * Adds guards for this member's stored non-final blocks, because a guard may be lost or corrupt while its block
+ * survives. They follow any corrupt guard of the same parent, because the miner uses the last entry per parent.
  */
 function withOwn(
   guards: readonly OwnBlock[],
@@ -270,7 +273,7 @@ function pathTo(tip: HeaderNode, root: HeaderNode): HeaderNode[] {
   return path.reverse();
 }
 
-/** The sound states of a branch, by height. */
+/** The intact snapshots of a branch, by height. */
 async function readSnapshots(store: Store, tip: HeaderNode): Promise<Map<number, Uint8Array>> {
   const { from, to } = familyRange('snapshot');
   const states = new Map<number, Uint8Array>();
@@ -283,7 +286,7 @@ async function readSnapshots(store: Store, tip: HeaderNode): Promise<Map<number,
   return states;
 }
 
-/** Height of the state that a start begins from: the one that the commit record names, or that after the last block that went. */
+/** Height of the start-up state: the commit record's snapshot, else the state after the last pruned block. */
 function startHeight(
   states: ReadonlyMap<number, Uint8Array>,
   { tip, commit, damage }: { tip: HeaderNode; commit: CommitRecord | null; damage: Damage[] },
@@ -314,20 +317,23 @@ async function replaceSnapshot(
   return top.height;
 }
 
-/** Bodies from the start upwards until one is missing: what lies above comes again from peers. */
+/** The blocks of `path` up to the first missing body. The rest is refetched from peers. */
 function replayable(path: readonly HeaderNode[], records: Records): Block[] {
   const blocks: Block[] = [];
   for (const node of path) {
     const bytes = records.bodies.get(node.idHex);
     const block = bytes === undefined ? null : decode(Block, bytes);
-    // A record can be sound in itself and yet another block's.
+    // An intact record may still hold the wrong block.
     if (block === null || toHex(blockId(block.signedHeader.header)) !== node.idHex) break;
     blocks.push(block);
   }
   return blocks;
 }
 
-/** Blocks between the branch that links to genesis and what is left of the committed one: only the last has a known id. */
+/**
+ * Records as missing the blocks between the branch that links to genesis and the remains of the committed branch. Only
+ * the last has a known id.
+ */
 function noteGap(reached: HeaderNode, records: Records, commit: CommitRecord): void {
   let hash = toHex(commit.tipId);
   if (hash === reached.idHex) return;

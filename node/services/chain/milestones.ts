@@ -18,7 +18,7 @@ export interface Milestone {
 }
 
 /**
- * The highest sound milestone with `above < height <= upTo` on a branch; null if there is none, as in blocks stored by
+ * The highest intact milestone with `above < height <= upTo` on a branch; null if there is none, as in blocks stored by
  * release 0.1.0. Any snapshot height may hold one.
  */
 export async function findMilestone(

@@ -1,4 +1,4 @@
-/** What the next block would say of a transaction, before it holds it. */
+/** Validates a transaction against the next block before it is included. */
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import type { Core } from '../../core/node.ts';
 import { type BlockContext, createBlockContext } from '../../market/context.ts';
@@ -6,10 +6,10 @@ import { checkTransaction } from '../../market/transactions.ts';
 import type { Violation } from '../../market/violation.ts';
 import type { TransactionBody } from '../../protocol/types.ts';
 
-/** By core, for its tip: a step's book is read once per block, not once per transaction. */
+/** Cached per core for its tip, so that a step's book is read once per block, not once per transaction. */
 const unchanged = new WeakMap<Core, { tip: HeaderNode; context: BlockContext }>();
 
-/** Which rule a transaction would break in the next block, beside none that waits. */
+/** Returns the rule that a transaction would break in the next block, ignoring pending transactions. */
 export function checkNext(core: Core, body: TransactionBody): Violation | null {
   const tip = core.chain.tip();
   let next = unchanged.get(core);
@@ -20,7 +20,7 @@ export function checkNext(core: Core, body: TransactionBody): Violation | null {
   return checkTransaction(next.context, body);
 }
 
-/** On a copy of the state after the tip. */
+/** The next block's context, on a copy of the tip's state. */
 export function nextBlock(core: Core): BlockContext {
   const { chain } = core;
   const { genesis, genesisRoot } = chain.rules;

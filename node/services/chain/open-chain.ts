@@ -1,4 +1,4 @@
-/** From a data folder to a core that stands on its stored tip. */
+/** Opens a data folder and creates a core at its stored tip. */
 
 import type { DataFolder } from '../../config/data-folder.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
@@ -65,7 +65,7 @@ export function readGenesis(path: string, options: { development: boolean }): Ge
   return document;
 }
 
-/** What a store's chain is opened with. */
+/** Options for opening a store's chain. */
 export interface ReadOptions {
   rules: ChainRules;
   beginning: Beginning;
@@ -73,7 +73,7 @@ export interface ReadOptions {
   miner: (MinerKeys & { member: number | null }) | null;
   mining: boolean;
   randomSeed: bigint;
-  /** Absent: nobody has made blocks of this chain before. */
+  /** If absent, the chain is assumed to have no earlier blocks. */
   nowMs?: number;
   keepBlocks?: number | null;
   fromSnapshot?: boolean;
@@ -83,7 +83,7 @@ export interface ReadOptions {
 
 type RawStore = Store & Partial<Patience & Pick<LevelStore, 'losses'>>;
 
-/** Reads what a node stands on and executes the blocks after the last snapshot again. */
+/** Loads the stored chain and replays the blocks after the last snapshot. */
 export async function readChain(raw: RawStore, options: ReadOptions): Promise<Omit<OpenChain, 'document'>> {
   const { rules, beginning, keepBlocks, log } = options;
   const kind = keepBlocks == null ? 'full' : 'pruning';
@@ -135,7 +135,7 @@ async function readWindow(raw: RawStore, archive: Archive, options: ReadOptions)
   return { store: createChainStore(raw, sequence), core, damage, unreadTo };
 }
 
-/** The store of a folder, patient where the disk is full. */
+/** Opens a folder's store, which retries writes while the disk is full. */
 async function openStore(dir: string, log: StoreLog): Promise<RetryingStore & Pick<LevelStore, 'losses'>> {
   const first = await openLevelStore(dir, { log });
   const store = createRetryingStore(first, {
@@ -144,7 +144,7 @@ async function openStore(dir: string, log: StoreLog): Promise<RetryingStore & Pi
       const store = await openLevelStore(dir, { log });
       if (store.losses.length === 0) return store;
       await store.close();
-      // The core has seen the records that are gone: only a start looks for what is missing.
+      // The core still assumes that the lost records exist; only start-up detects missing ones.
       throw folderDamagedError(dir, 'records were lost at runtime');
     },
   });

@@ -113,7 +113,7 @@ async function removeSome(
   // In parallel: one read per turn of the event loop falls behind a sync.
   const entries = isIndexed ? await Promise.all(removed.map((block) => entriesOf(store, block))) : [];
   for (const { key } of entries.flat()) ops.push({ type: 'del', key });
-  // Synced before the blocks go: a crash may take a part of a batch.
+  // Synced before the blocks are deleted: a crash may lose part of a batch.
   await store.write(await lostHeaders(store, removed), { sync: true });
   await store.write(ops, { sync: true });
   return { removed, keys };
@@ -140,7 +140,7 @@ async function lostHeaders(store: Store, removed: readonly Removed[]): Promise<S
   });
 }
 
-/** Keys of the sound records of headers, as far as they can be read: the others are written anew. */
+/** Keys of the intact, readable header records. The caller rewrites the others. */
 async function headersBetween(store: Store, first: number, last: number): Promise<Set<string>> {
   const { from, to } = heightRange('header', first, last + 1);
   const keys = new Set<string>();

@@ -1,4 +1,4 @@
-/** What is damaged on disk, how it is mended while the node runs, and what verification has to say about it. */
+/** Tracks corrupt records, found at start-up or by verification, and repairs them while the node runs. */
 
 import type { CoreEvent } from '../../core/events.ts';
 import { ifReadable } from '../../core/header-archive.ts';
@@ -13,19 +13,19 @@ import { checkRecords, type Damage, type Unread, unreadOf } from './stored-recor
 import { type ChainVerification, regenerateReceipts, verifyChain } from './verify-chain.ts';
 
 export interface Repair {
-  /** Reads the records that start-up left unread, and mends what is damaged; returns at once. */
+  /** Checks the records that start-up skipped and repairs corrupt ones, in the background. */
   start(): void;
   /** Whether every record has been read since the start. */
   hasReadAll(): boolean;
-  /** A block came again from a peer and is on disk. */
+  /** Call when a block refetched from a peer has been stored. */
   onRepaired(height: number): void;
-  /** Executes the chain again from disk; a record that is found damaged is fetched or made again afterwards. */
+  /** Re-executes the chain from disk. A corrupt record is refetched or regenerated afterwards. */
   verify(options: { to: number }): Promise<ChainVerification>;
   damage(): readonly DamageRecord[];
   stop(): void;
 }
 
-/** Pause between two looks at whether the missing bodies have come. */
+/** Polling interval while waiting for missing bodies. */
 const RETRY_MS = 500;
 const BLOCK_RULES: ReadonlySet<string> = new Set([
   'STORE_RECORD_DAMAGED',
@@ -76,7 +76,7 @@ export function createRepair(
       readRest(repair)
         .then(() => scrub?.run(stopping.signal, { atOnce: !isShort }))
         .catch((error: unknown) => {
-          // The store closes under a node that ends; the next start reads them.
+          // Reads fail when the store closes at shutdown; the next start checks these records.
           if (!repair.isStopped) repair.log.error({ err: error }, 'records cannot be read');
         });
     },
@@ -94,7 +94,7 @@ export function createRepair(
     },
     damage() {
       for (const record of repair.records) {
-        // A block that was lost without a trace has its name again once it has come from peers.
+        // Fill in the unknown hash of a lost block once it has been refetched.
         if (record.what === 'block' && record.height !== null) {
           record.hash ??= ifReadable(() => chain.mainChainAt(record.height!))?.idHex ?? null;
         }
@@ -109,7 +109,7 @@ export function createRepair(
   };
 }
 
-/** What is found damaged now is as if start-up had found it. */
+/** Checks the unread records and handles their damage like damage found at start-up. */
 async function readRest(repair: RepairState): Promise<void> {
   takeUp(repair, repair.unread === null ? [] : await checkRecords(repair.store.raw, repair.unread));
 }
@@ -122,7 +122,7 @@ function takeUp(repair: RepairState, found: readonly Damage[]): void {
   const known = new Set(noted.map(({ what, hash }) => `${what} ${hash}`));
   const baseHeight = repair.core.chain.baseHeight();
   for (const damage of found) {
-    // A verification met it first, or it was let go of meanwhile.
+    // Already found by a verification, or pruned in the meantime.
     if (known.has(`${damage.what} ${damage.hash}`) || (damage.height ?? baseHeight + 1) <= baseHeight)
       continue;
     log.warn({ damage }, 'corrupt record');
@@ -139,7 +139,7 @@ function isReplaced({ what }: Damage): boolean {
   return what === 'tip' || what === 'snapshot';
 }
 
-/** Takes up a damaged record that a verification ended with; false when it ended with none. */
+/** Records the corrupt record that made a verification fail. Returns false if there is none. */
 function note(repair: RepairState, { firstFailure }: ChainVerification): boolean {
   if (firstFailure === null) return false;
   const { rule, height, hash, message: reason } = firstFailure;
@@ -180,12 +180,12 @@ function execute(
   return regenerateReceipts(chain, store, heights);
 }
 
-/** Writes anew what executing the chain again gives; true when there is nothing more that can be done. */
+/** Rewrites records by re-executing the chain. Returns true if there is nothing left to retry. */
 async function mend(repair: RepairState): Promise<boolean> {
   const { core, log, records } = repair;
   const open = records.filter((record) => !record.repaired);
   const highest = Math.max(0, ...open.map((record) => record.height ?? 0));
-  // Bodies are still on their way from peers.
+  // Bodies are still being fetched from peers.
   if (core.repairsLeft() > 0 || core.chain.tip().height < highest) return false;
   const result = await execute(repair, open);
   if (result?.ok === false) {
@@ -218,7 +218,7 @@ async function isBlockStored(
   return false;
 }
 
-/** What verification does not read: headers beside their blocks, and what belongs to abandoned branches. */
+/** Handles records that verification does not read: separate header records and those of abandoned branches. */
 async function settle({ core, store }: RepairState, { what, height, hash }: DamageRecord): Promise<void> {
   if (hash === null || what === 'tip' || what === 'snapshot') return;
   // By height first: the archive's id index may be corrupt too.

@@ -1,4 +1,4 @@
-/** What a core starts from, out of what a store holds. Shared by both hosts. */
+/** Builds a core's initial state from the stored chain. Shared by both hosts. */
 
 import type { Execution } from '../../consensus/apply-block.ts';
 import { createGenesisBlock, createGenesisState } from '../../consensus/genesis.ts';
@@ -20,7 +20,7 @@ export interface StoredChain {
   sideBlocks?: readonly Block[];
   /** The headers of a witness that forks too deep to be executed again. */
   witness?: readonly SignedHeader[];
-  /** Height at which this branch holds, or leads to, the final block; it may lie above the last of `blocks`. */
+  /** Height of the final block on this branch; it may be above the last of `blocks`. */
   finalHeight: number;
   /** State of the last of `headers`; null: begin at genesis. */
   snapshot: Uint8Array | null;
@@ -87,7 +87,7 @@ export function restoreChain(
   };
 }
 
-/** The execution of a block whose receipts are on disk only: what building on it needs. */
+/** The execution of a block without its receipts, which stay on disk. Sufficient to build on the block. */
 function executionOf(signed: SignedHeader, state: StateStore): Execution {
   const { transactionsRoot, receiptsRoot, stateRoot, minersRoot } = signed.header.body;
   return { state, receipts: emptyReceipts(), transactionsRoot, receiptsRoot, stateRoot, minersRoot };

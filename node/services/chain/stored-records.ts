@@ -1,4 +1,4 @@
-/** The records of headers, blocks and receipts as they lie on disk, and what is wrong with them. */
+/** Reads stored header, block and receipt records and detects damage. */
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import type { Chain } from '../../core/chain.ts';
 import { decode, decodeStoredHeader } from '../../protocol/codec.ts';
@@ -20,7 +20,7 @@ type Kind = 'block' | 'header' | 'receipts';
 
 export interface Records {
   headers: Map<string, SignedHeader>;
-  /** Ids of blocks whose own header records are sound. */
+  /** Ids of blocks whose separate header records are intact. */
   headersAlone: Set<string>;
   /** Encoded bodies by block id; only those above the snapshot are decoded. */
   bodies: Map<string, Uint8Array>;
@@ -60,11 +60,11 @@ export async function readBodies(
   });
 }
 
-/** What a start has not read. */
+/** The records that start-up did not read. */
 export interface Unread {
-  /** The kept blocks of the chain that it stands on, oldest first. */
+  /** The unpruned blocks of the main chain, oldest first. */
   path: readonly HeaderNode[];
-  /** Blocks up to here; and all receipts. */
+  /** Blocks up to this height are unread, as are all receipts. */
   upTo: number;
 }
 
@@ -76,7 +76,7 @@ export function unreadOf(chain: Chain, upTo: number): Unread {
   return { path, upTo };
 }
 
-/** Reads what a start has not read, and says what is damaged. Other work gets its turns meanwhile. */
+/** Checks the records that start-up skipped and returns the damage. Yields to the event loop. */
 export async function checkRecords(store: Store, { path, upTo }: Unread): Promise<Damage[]> {
   const damage: Damage[] = [];
   const old = path.filter(({ height }) => height <= upTo);
@@ -101,7 +101,7 @@ async function idsOf(
   return ids;
 }
 
-/** `take` keeps a record, or says what is wrong with it. */
+/** `take` consumes a record and returns null, or the reason why it is invalid. */
 async function readAll(
   store: Store,
   { what, range }: { what: Kind; range: KeyRange },
@@ -125,14 +125,14 @@ function damageOf(
   take: (id: Uint8Array, value: Uint8Array) => string | null,
 ): Damage | null {
   const parsed = parseKey(entry.key);
-  // Of no block: nothing that could be missed.
+  // The key belongs to no block, so no needed record is affected.
   if (parsed === null || !('id' in parsed)) return null;
   const reason = 'damaged' in entry ? 'checksum mismatch' : take(parsed.id, entry.value);
   if (reason === null) return null;
   return { what, height: 'height' in parsed ? parsed.height : null, hash: toHex(parsed.id), reason };
 }
 
-/** Damaged log and table pieces show by absence alone: `there` are the ids of the records that are sound. */
+/** Records lost in a corrupt log or table show only by their absence. `there` holds the ids of intact records. */
 export function noteMissing(
   damage: Damage[],
   path: readonly HeaderNode[],
@@ -142,14 +142,14 @@ export function noteMissing(
     const noted = new Map(damage.filter((found) => found.what === what).map((found) => [found.hash, found]));
     for (const { idHex: hash, height } of path) {
       const known = noted.get(hash);
-      // Receipts lie under the id of their block alone.
+      // Receipts are keyed by block id only, so their height is filled in here.
       if (known !== undefined) known.height ??= height;
       else if (!ids.has(hash)) damage.push({ what, height, hash, reason: 'it is missing' });
     }
   }
 }
 
-/** Damage found at start or later, and whether it was mended. */
+/** Damage found at start-up or later, and whether it was repaired. */
 export interface DamageRecord extends Damage {
   repaired: boolean;
 }

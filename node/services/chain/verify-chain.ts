@@ -24,10 +24,10 @@ export interface ChainVerification {
   firstFailure: { height: number; hash: string; rule: string; message: string } | null;
 }
 
-/** Blocks executed before other work gets a turn. */
+/** Blocks executed between yields to the event loop. */
 const BLOCKS_PER_TURN = 8;
 
-/** Genesis, or the state after the last block that this node did not keep. */
+/** The genesis state, or the state after the last pruned block. */
 async function beginningOf(chain: Chain, store: ChainStore): Promise<Milestone | string> {
   const node = chain.mainChainAt(chain.baseHeight())!;
   if (node.height === 0) return { state: createGenesisState(chain.rules.genesis), node };
@@ -43,8 +43,8 @@ async function beginningOf(chain: Chain, store: ChainStore): Promise<Milestone |
 }
 
 /**
- * Executes the kept part of the main chain again up to a height and reads every block from disk. With `mend`, receipts that are missing
- * or damaged are written anew: execution is what they come from.
+ * Re-executes the unpruned main chain up to a height, reading every block from disk. With `mend`, missing or corrupt
+ * receipts are rewritten from the execution result.
  */
 export async function verifyChain(
   chain: Chain,

@@ -1,4 +1,4 @@
-/** Reads stored predictions back, makes them again, and checks the receipts that hold them against their headers. */
+/** Recomputes stored predictions and checks their receipts against the block headers. */
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { byteOf } from '../../market/prediction/bundle.ts';
 import { checkPredictions } from '../../market/prediction/verify.ts';
@@ -9,7 +9,7 @@ import { equalBytes, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import type { ChainStore } from './chain-store.ts';
 
-/** A place where what is stored is not what was decided. */
+/** A stored prediction or receipt that is unreadable or differs from the consensus result. */
 export interface PredictionFailure {
   readonly blockHeight: number;
   readonly blockHash: string;
@@ -26,7 +26,7 @@ export interface PredictionFailure {
 }
 
 export interface CheckedBlock {
-  /** Settled steps whose predictions were made again, newest last. */
+  /** Settled steps whose predictions were recomputed, newest last. */
   readonly steps: number[];
   readonly predictions: number;
   readonly failures: PredictionFailure[];
@@ -34,7 +34,7 @@ export interface CheckedBlock {
 
 const NOWHERE = { receipt: null, member: null, field: null, byte: null, expected: null, found: null };
 
-/** The receipts of a block as they stand on disk; with what is wrong where they cannot be read. */
+/** Reads a block's stored receipts. Returns a failure if they are unreadable, null if they are absent. */
 async function stored(
   store: ChainStore,
   node: HeaderNode,
@@ -61,7 +61,7 @@ export async function verifyPredictions(
   return checkBlock(genesis, node, read.receipts);
 }
 
-/** The same for receipts that are at hand. */
+/** Like `verifyPredictions`, for receipts that are already loaded. */
 export function checkBlock(
   genesis: Pick<Genesis, 'params' | 'members' | 'policy'>,
   node: Pick<HeaderNode, 'height' | 'idHex' | 'signed'>,
@@ -105,7 +105,7 @@ export function checkBlock(
   return { steps, predictions: receipts.predictions.length, failures };
 }
 
-/** Whether a prediction belongs to a settled step, by its number or, where that may have been changed, its place. */
+/** Whether a prediction belongs to a settled step, by its step number or, if that may be altered, its position. */
 function isOf(prediction: Prediction, receipts: ReceiptsValue, index: number, step: number): boolean {
   const steps = receipts.predictionInputs.map(({ issuedStep }) => issuedStep);
   if (steps.includes(prediction.issuedStep)) return prediction.issuedStep === step;

@@ -104,7 +104,7 @@ export class Archive implements HeaderArchive {
     for (const node of nodes) this.#nodes.set(node.height, markArchived(node, this));
   }
 
-  /** Makes the next start derive the segments above a height anew. This object goes on serving the old ones. */
+  /** Makes the next start rebuild the segments above a height. This object keeps serving the old ones. */
   async truncate(height: number): Promise<void> {
     if (height >= this.#extent.top) return;
     const top = roundDown(height);

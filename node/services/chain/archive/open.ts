@@ -17,8 +17,8 @@ interface ArchiveOptions extends ArchiveOrigin {
 }
 
 /**
- * Runs `load` on the stored archive. If a record that it needs is unreadable, tries again with the segments derived
- * anew, and last with an empty archive, for which `load` reads everything that is left.
+ * Runs `load` on the stored archive. If a record that it needs is unreadable, retries with rebuilt segments, and
+ * finally with an empty archive, for which `load` reads all remaining records.
  */
 export async function loadWithArchive<T>(
   store: Store,

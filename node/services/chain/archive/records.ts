@@ -1,4 +1,4 @@
-/** Records of the header archive. Headers stay in their own records; a segment says which form the main chain. */
+/** Records of the header archive. Headers stay in their own records; a segment lists those of the main chain. */
 import { ContainerType, ListCompositeType, type ValueOf, VectorCompositeType } from '@chainsafe/ssz';
 import type { Finality } from '../../../consensus/finality.ts';
 import type { HeaderNode } from '../../../consensus/header-chain.ts';
@@ -16,7 +16,7 @@ export const SEGMENT_LENGTH = 64;
 export const segmentEnd = (height: number): number => Math.ceil(height / SEGMENT_LENGTH) * SEGMENT_LENGTH;
 export const roundDown = (height: number): number => Math.floor(height / SEGMENT_LENGTH) * SEGMENT_LENGTH;
 
-/** What only a header's ancestors determine. `inForce` and `decreed` count miner changes since the genesis. */
+/** Values derived from a header's ancestors. `inForce` and `decreed` count miner changes since the genesis. */
 const Entry = new ContainerType({
   id: Bytes32,
   work: Uint256,

@@ -31,7 +31,7 @@ interface Parts {
   peers(): Ask[];
 }
 
-/** Read from disk, past the cache. Undefined: the segment is unreadable. */
+/** Reads from disk, bypassing the cache. Undefined if the segment is unreadable. */
 export function blocksOfSegment(store: Store, end: number): BlockRef[] | undefined {
   const first = end - SEGMENT_LENGTH + 1;
   return ifReadable(() => Segment.deserialize(readSegment(store, end)))?.map(({ id }, i) => ({

@@ -1,4 +1,4 @@
-/** Reads the records that a start does not, slowly and once a week, and has the corrupt ones repaired. */
+/** Weekly, throttled scrub: reads the records that start-up skips and triggers the repair of corrupt ones. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Chain } from '../../../core/chain.ts';
 import type { Logger } from '../../../log/logger.ts';
@@ -22,9 +22,9 @@ export interface ScrubParts {
   readonly store: ChainStore;
   readonly log: Logger;
   peers(): Ask[];
-  /** A full node fetches blocks and regenerates receipts through its core. Empty: repairs that waited for a header may go on. */
+  /** Full nodes refetch blocks and regenerate receipts. An empty list resumes repairs that waited for a header. */
   onBodyDamage(found: Damage[]): void;
-  /** Replaces `onBodyDamage` on a light node. True: the block's record is sound again. */
+  /** Replaces `onBodyDamage` on a light node. Returns true if the block's record was repaired. */
   readonly refetchFacts?: ((block: BlockRef, ask: Ask) => Promise<boolean>) | undefined;
 }
 

@@ -26,12 +26,12 @@ import { Bundle, checkpointText } from './bundle.ts';
 
 interface Joiner {
   readonly store: Store;
-  /** Stands at the genesis; it must be opened again afterwards. */
+  /** Positioned at the genesis; it must be reopened after the join. */
   readonly chain: Pick<Chain, 'rules' | 'genesis' | 'checkpoints'>;
   readonly isLight: boolean;
 }
 
-/** Joins through one untrusted peer. Returns null on success, else why this peer did not suffice. */
+/** Joins through one untrusted peer. Returns null on success, otherwise the reason for the failure. */
 export async function joinFromCheckpoint(
   joiner: Joiner,
   checkpoint: string,

@@ -1,4 +1,4 @@
-/** What a node stores about deep forks (docs/adr/0039-deep-forks.md). */
+/** Stored records of deep forks (docs/adr/0039-deep-forks.md). */
 import { ContainerType, ListCompositeType } from '@chainsafe/ssz';
 import type { AbandonedBranch, PersistBatch } from '../../../core/events.ts';
 import { decode, encode } from '../../../protocol/codec.ts';

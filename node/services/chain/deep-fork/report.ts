@@ -80,7 +80,7 @@ export async function reportAbandoned(
   return summary;
 }
 
-/** A stop during an earlier attempt leaves its temporary file. */
+/** Removes the temporary file of an interrupted earlier attempt first. */
 function openAnew(path: string): AtomicFile {
   removeTemporaryFiles(path);
   return openAtomicFile(path);

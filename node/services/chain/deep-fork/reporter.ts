@@ -29,7 +29,7 @@ export async function openReporter(
 
   return {
     onTip() {
-      // Before a block made since the switch, the new branch may still come to hold any of the transactions.
+      // Until the tip postdates the switch, the new branch may still include any of the transactions.
       const tip = chain.tip();
       const isCaughtUp =
         chain.bestHeader() === tip && waiting.every(({ branch }) => tip.timestampMs >= (branch?.atMs ?? 0));

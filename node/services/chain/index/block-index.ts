@@ -40,7 +40,7 @@ export function indexEntries(height: number, { block, receipts }: Content): Stor
   return terms.map((term) => ({ type: 'put', key: indexKey(term, height), value: EMPTY }));
 }
 
-/** By block: the nodes of a simulation index the same ones. */
+/** Cached by block: simulated nodes index the same blocks. */
 const known = new WeakMap<Block, StoreOp[]>();
 
 function entriesOf(stored: PersistBatch['blocks'][number]): StoreOp[] {

@@ -14,7 +14,7 @@ const BATCH_SIZE = 10_000;
 interface Migration {
   store: ChainStore;
   chain: Chain;
-  /** What the store lost as it opened. */
+  /** Key ranges lost when the store was opened. */
   losses: readonly KeyRange[];
   log: StoreLog;
 }
