@@ -20,7 +20,7 @@ export interface BookEntry {
 
 interface Entry extends BookEntry {
   peerId: string | null;
-  /** A peer of our chain was reached here, or told this as its own address. */
+  /** A peer of our chain was reached here, or advertised this as its own address. */
   known: boolean;
   failures: number;
   nextDialMs: number;
@@ -31,12 +31,12 @@ export interface AddressBook {
   due(): BookEntry[];
   /** A peer's entries, seeds first, then by fewest failures. */
   entriesOf(peerId: string): BookEntry[];
-  /** Counts the attempt as failed until `settle`, so that a peer that drops us at once is not dialled in a tight loop. */
+  /** Counts the attempt as failed until `settle`, so a peer that drops us at once is not redialled in a tight loop. */
   attempt(entry: BookEntry): void;
   reached(entry: BookEntry, peerId: string): void;
-  /** A connected peer told its own addresses. */
+  /** Records the addresses that a connected peer advertised for itself. */
   own(peerId: string, addresses: readonly string[], fromLoopback: boolean): void;
-  /** A peer told addresses of others; returns how many were new. */
+  /** Records addresses of other peers that a peer shared; returns how many were new. */
   learn(addresses: readonly string[], fromLoopback: boolean): number;
   /** The peer has stayed connected: its address is good. */
   settle(peerId: string): void;
@@ -197,7 +197,7 @@ function loadSaved(port: AddressBookPort, log: Log, add: (address: DialAddress) 
   }
 }
 
-/** Makes room: an unknown address goes first, the one that failed most; a newcomer never displaces a better one. */
+/** Evicts unknown addresses first, then by most failures; a new address never displaces a better one. */
 function evict(entries: Map<string, Entry>, among: Entry[], newcomerKnown: boolean): boolean {
   const removable = among.filter((e) => !e.seed && (!e.known || newcomerKnown));
   removable.sort((a, b) => Number(a.known) - Number(b.known) || b.failures - a.failures);

@@ -1,12 +1,12 @@
 import { ByteListType, ListCompositeType } from '@chainsafe/ssz';
 import { equalBytes } from '../util/bytes.ts';
 
-/** Most addresses in one answer of the `peers` protocol. */
+/** Maximum number of addresses in a `peers` response. */
 export const MAX_TOLD_ADDRESSES = 32;
 
 const AddressList = new ListCompositeType(new ByteListType(256), MAX_TOLD_ADDRESSES);
 
-/** The answer of the `peers` protocol: SSZ `List[ByteList[256], 32]` of multiaddrs as text. */
+/** Encodes a `peers` response: SSZ `List[ByteList[256], 32]` of multiaddrs as text. */
 export function encodeAddresses(addresses: readonly string[]): Uint8Array {
   const encoder = new TextEncoder();
   return AddressList.serialize(addresses.slice(0, MAX_TOLD_ADDRESSES).map((text) => encoder.encode(text)));

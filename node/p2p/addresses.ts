@@ -11,7 +11,7 @@ export interface DialAddress {
   loopback: boolean;
 }
 
-/** Reads `/ip4|ip6|dns|dns4|dns6/HOST/tcp/PORT[/p2p/ID]`; `null` for anything else, and for hosts nobody can dial. */
+/** Parses `/ip4|ip6|dns|dns4|dns6/HOST/tcp/PORT[/p2p/ID]`; `null` for anything else, or an undialable host. */
 export function parseAddress(text: string): DialAddress | null {
   if (text.length > MAX_ADDRESS_CHARS) return null;
   try {
@@ -31,8 +31,8 @@ export function parseAddress(text: string): DialAddress | null {
 }
 
 /**
- * An address told by a peer: numeric host and peer id required, so that a stranger cannot make us look up names;
- * loopback only from a peer that is itself on this machine.
+ * Parses an address advertised by a peer. Requires a numeric host and a peer id, so that an untrusted peer cannot
+ * trigger DNS lookups. Loopback is accepted only from a peer on this machine.
  */
 export function parseAdvertisedAddress(text: string, fromLoopback: boolean): DialAddress | null {
   const address = parseAddress(text);

@@ -1,7 +1,7 @@
 import type { StreamMuxerFactory } from '@libp2p/interface';
 import { yamux } from '@libp2p/yamux';
 
-/** As libp2p's yamux is built: every frame of a connection goes through `sendFrame`, the end of a stream through `closeStream`. */
+/** Internals of libp2p's yamux: every frame goes through `sendFrame`, every stream close through `closeStream`. */
 interface YamuxMuxer {
   sendFrame(header: FrameHeader, data?: unknown): unknown;
   closeStream(streamId: number): void;
@@ -15,12 +15,12 @@ interface FrameHeader {
 }
 
 const WINDOW_UPDATE = 1;
-/** Half of the window with which a stream begins: the sender always has the other half. */
+/** Half of a stream's initial window, so the sender always has the other half available. */
 const WORTH_TELLING_BYTES = 128 * 1024;
 
 /**
- * Gives back the room in a stream's window in large pieces. The library does so after every frame, which doubles the frames
- * of a network whose messages are small; yamux asks for no more than that a sender never waits in vain.
+ * Batches window updates. The library sends one after every frame, which doubles the frame count when messages are
+ * small; yamux only requires that a sender is never blocked needlessly.
  */
 function tellRarely(muxer: YamuxMuxer): void {
   const untold = new Map<number, number>();
@@ -42,7 +42,7 @@ function tellRarely(muxer: YamuxMuxer): void {
   };
 }
 
-/** libp2p's yamux with fewer frames; it speaks to any other. */
+/** libp2p's yamux with batched window updates; compatible with any other yamux. */
 export function batchingYamux(): () => StreamMuxerFactory {
   return () => {
     const factory = yamux()();

@@ -20,7 +20,7 @@ const ASK_WHEN_ENOUGH_MS = 60_000;
 /** Keeps `targetPeers` connected for as long as it runs. */
 export interface Dialer {
   start(): void;
-  /** Looks again within a moment: a peer came or went, or links were healed. */
+  /** Schedules an early pass, after a peer connected or disconnected or links were restored. */
   wake(): void;
   stop(): Promise<void>;
 }
@@ -39,8 +39,8 @@ export interface DialerParts {
 }
 
 /**
- * A jittered loop: dials what is due while peers are missing, asks peers for addresses, and now and then one stranger
- * more, without which two halves that each have enough peers would never find each other after a partition.
+ * A jittered loop that dials due addresses while below the peer target and requests addresses from peers. It also dials
+ * an extra peer periodically; otherwise two halves that each have enough peers would never reconnect after a partition.
  */
 export function createDialer(parts: DialerParts): Dialer {
   const { settings, links, book, stopping } = parts;
@@ -63,7 +63,7 @@ export function createDialer(parts: DialerParts): Dialer {
     const peers = countDirectMembers(parts);
     const missing = settings.targetPeers - peers - dialling;
     const slots = Math.max(0, Math.min(missing, MAX_DIALS - dialling));
-    // Whom it could dial is a long list, and every second there is mostly nobody to look for.
+    // Listing candidates is expensive, and most passes have no free slot.
     for (const entry of slots === 0 ? [] : candidates(parts).slice(0, slots)) {
       dialling++;
       run(dial(parts, entry).finally(() => dialling--));
@@ -94,7 +94,7 @@ export function createDialer(parts: DialerParts): Dialer {
     wake() {
       if (links.upPeers().length < settings.targetPeers) next.askMs = settings.now();
       const delayMs = jitter(100);
-      // Only ever earlier: a stream of events must not put the loop off for good.
+      // Only reschedule to an earlier time: a stream of events must not postpone the loop indefinitely.
       if (timer !== null && performance.now() + delayMs < timerAtMs) schedule(delayMs);
     },
     async stop() {
@@ -110,7 +110,7 @@ function jitter(ms: number): number {
   return ms * (0.5 + Math.random());
 }
 
-/** As `getPeers`, which makes an identity out of every id anew. */
+/** Like `getPeers`, but avoids rebuilding a `PeerId` object for every id. */
 function connectedPeers(node: Node): Set<string> {
   return new Set(node.getConnections().map(({ remotePeer }) => remotePeer.toString()));
 }
@@ -127,7 +127,7 @@ function candidates(parts: DialerParts): BookEntry[] {
   for (const pending of node.getDialQueue())
     if (pending.peerId !== undefined) taken.add(pending.peerId.toString());
   const due = book.due();
-  // A book full of addresses that hang must not keep an isolated node from its seeds.
+  // An isolated node dials its seeds first, so that unresponsive addresses cannot starve them.
   if (taken.size === 0) due.sort((a, b) => Number(b.seed) - Number(a.seed));
   return due.filter(({ peerId }) => {
     if (peerId === null) return true;
@@ -172,7 +172,7 @@ async function askOne(parts: DialerParts): Promise<void> {
     settings.log('debug', 'addresses learnt', { peerId });
 }
 
-/** Dials one more peer; at twice the target a link outside every mesh makes room for it first. */
+/** Dials an extra peer. At twice the target, first closes an outbound link that is in no gossip mesh. */
 async function explore(parts: DialerParts, peers: number): Promise<void> {
   const { settings, links } = parts;
   const entry = candidates(parts)[0];

@@ -3,13 +3,13 @@ import type { LinkShape } from './interface.ts';
 import { createShapedLink, type ShapedLink } from './shaped-link.ts';
 import type { RawConnection } from './watched-tcp.ts';
 
-/** Faults on the bytes that this node sends, below encryption, so that gossip, requests and pings all feel them. */
+/** Injects faults into outgoing bytes below encryption, so they affect gossip, requests and pings alike. */
 export interface LinkFaults {
-  /** Puts a connection under the faults, before it is encrypted. */
+  /** Applies fault injection to a connection, before it is encrypted. */
   watch(connection: RawConnection): void;
-  /** An inbound connection says who it is only after its handshake. */
+  /** Records the peer id, which for an inbound connection is known only after the handshake. */
   onOpen(event: Libp2pEvents['connection:open']): void;
-  /** Ends connections out of which bytes have vanished and that may speak again. */
+  /** Aborts connections that lost bytes and are no longer set to discard them. */
   heal(): void;
 }
 
@@ -19,7 +19,7 @@ interface Watched {
   peerId: string | null;
 }
 
-/** `shape` is asked at every write; `null` lets the bytes through untouched. */
+/** `shape` is called on every write; `null` passes the bytes through unchanged. */
 export function createLinkFaults(shape: (peerId: string) => LinkShape | null): LinkFaults {
   const watched = new Set<Watched>();
   return {
@@ -55,13 +55,13 @@ function peerOf(connection: MultiaddrConnection): string | null {
   return /\/p2p\/([^/]+)$/.exec(connection.remoteAddr.toString())?.[1] ?? null;
 }
 
-/** Puts a link between the connection and its socket. */
+/** Inserts a shaped link between the connection and its socket. */
 function intercept(connection: RawConnection, shape: () => LinkShape | null): ShapedLink {
   const sendData = connection.sendData.bind(connection);
   const sendClose = connection.sendClose.bind(connection);
   const link = createShapedLink({
     shape,
-    // The socket buffers what it takes even when it asks for a pause; the link's own bound holds.
+    // The socket buffers writes even while it signals backpressure; the link's own limit applies.
     deliver(bytes) {
       if (connection.status === 'open') sendData(singleList(bytes));
     },
@@ -76,7 +76,7 @@ function intercept(connection: RawConnection, shape: () => LinkShape | null): Sh
   connection.sendData = (data) => {
     if (!link.isBusy() && shape() === null) return sendData(data);
     let canSendMore = true;
-    // Copied: the owner may use its buffers again once they count as sent.
+    // Copy the bytes: the caller may reuse its buffers once they count as sent.
     for (const bytes of data) canSendMore = link.send(bytes.slice());
     return { sentBytes: data.byteLength, canSendMore };
   };

@@ -1,4 +1,4 @@
-/** The guest's side of the genesis protocol: a short visit to one peer, whose chain is not known yet. */
+/** Client side of the genesis protocol: a short guest connection to one peer whose chain is not yet known. */
 import '../util/polyfill.ts';
 import { noise } from '@chainsafe/libp2p-noise';
 import { type Identify, identify } from '@libp2p/identify';
@@ -19,13 +19,13 @@ import { ask } from './streams.ts';
 const DEFAULT_TIMEOUT_MS = 30_000;
 const ASK_ADDRESS = 'on a community node, "wattmesh rpc node_info" shows the address as "listen"';
 
-/** What a peer said of itself and of its chain. Nothing in it has been checked. */
+/** A peer's unverified claims about itself and its chain. */
 export interface FetchedGenesis {
   bytes: Uint8Array;
-  /** The address with the peer's id, which the connection has proved. */
+  /** The address including the peer id, which the connection authenticated. */
   address: string;
   agent: string;
-  /** Whether the peer speaks the chain of this name, as `NetworkOptions.chain` has it. */
+  /** Whether the peer supports this chain, named as in `NetworkOptions.chain`. */
   speaks(chain: string): boolean;
 }
 
@@ -84,7 +84,7 @@ async function createGuest(timeoutMs: number): Promise<Guest> {
     streamMuxers: [yamux()],
     services: { identify: identify({ runOnConnectionOpen: false }) },
   })) as Guest;
-  // Before the first connection: the peer sees at once why this one speaks no chain.
+  // Register before connecting, so the peer sees at once that this is a guest without a chain.
   await guest.handle(GUEST_PROTOCOL_ID, (stream) => stream.abort(new Error('a guest serves no requests')));
   await guest.start();
   return guest;
@@ -98,7 +98,7 @@ async function dial(guest: Guest, address: string, timeoutMs: number): Promise<C
     // libp2p renames a timeout during the handshake and keeps only its message.
     if (/Timeout|Abort/.test(error.name) || /due to timeout/.test(error.message))
       throw unreachable(address, 'timed out', cause);
-    // Errors of the operating system have codes; all others come after something has answered.
+    // Operating system errors have a code; all others occur after the remote end has responded.
     if ((error as NodeJS.ErrnoException).code !== undefined) {
       throw unreachable(address, firstLine(error), cause);
     }
@@ -133,7 +133,7 @@ function askGenesis(connection: Connection, request: Uint8Array, timeoutMs: numb
     {
       protocolId: GENESIS_PROTOCOL_ID,
       stopping: new AbortController().signal,
-      // The visit is over anyway.
+      // The connection closes after this request anyway.
       penalise: () => {},
     },
   );

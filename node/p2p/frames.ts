@@ -13,7 +13,7 @@ export function frameStream(stream: Stream, maxReadBytes: number): LengthPrefixe
     maxBufferSize: maxReadBytes + READ_SLACK_BYTES,
     lengthEncoder: encodeLength,
     lengthDecoder: (data) => {
-      // A RangeError asks for another byte; a varint never stops asking, four bytes do.
+      // A RangeError makes the reader fetch another byte. Unlike a varint, the prefix ends after four.
       if (data.byteLength < 4) throw new RangeError('length incomplete');
       return data.getUint32(0, false);
     },
@@ -38,7 +38,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   UnsupportedProtocolError: 'unsupported',
 };
 
-/** Carries the fault out of a `withDeadline` whose time or network ended. */
+/** Thrown by `withDeadline` on a timeout or when the network stops. */
 class DeadlineError extends Error {
   readonly fault: 'timeout' | 'stopped';
 

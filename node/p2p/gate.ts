@@ -2,17 +2,17 @@ import type { ConnectionGater } from '@libp2p/interface';
 import type { LinkDirection, LinkPolicy, LinkShape, Log } from './interface.ts';
 import type { Penalties } from './penalties.ts';
 
-/** Decides about links, in the order: fault layer, admission, bans, number of connections. */
+/** Allows or denies links. Checks in order: link policy, admission, bans, connection limit. */
 export interface Gate {
   /** Not admitted, banned, or denied by the link policy. */
   denies(peerId: string, direction: LinkDirection): boolean;
-  /** What the link policy does to the bytes for a peer. */
+  /** Traffic shaping that the link policy applies to a peer. */
   shape(peerId: string): LinkShape | null;
   setPolicy(policy: LinkPolicy): void;
   readonly gater: ConnectionGater;
 }
 
-/** `connections` is asked at every inbound connection: libp2p's own limit does not hold for exempted hosts. */
+/** `connections` is called for every inbound connection: libp2p's own limit does not apply to exempted hosts. */
 export function createGate(options: {
   penalties: Penalties;
   policy: LinkPolicy;

@@ -1,11 +1,11 @@
-/** How a node that knows no chain yet gets one: the genesis document of a peer, under a name that is no chain's. */
+/** Lets a node without a chain fetch a peer's genesis document, using chain-independent protocol ids. */
 
-/** Asked by guests; an open chain answers with its genesis, a members-only one as `Membership.answerApplicant`. */
+/** Requested by guests. Open chains respond with the genesis, members-only ones via `Membership.answerApplicant`. */
 export const GENESIS_PROTOCOL_ID = '/wattmesh/genesis/1';
-/** Spoken by those who only come to ask: they belong to no chain, and are not cut off for that. */
+/** Marks a peer as a guest that only fetches the genesis, so it is not disconnected for having no chain. */
 export const GUEST_PROTOCOL_ID = '/wattmesh/guest/1';
 
-/** Largest genesis document that is served or taken. */
+/** Maximum size of a genesis document, served or accepted. */
 export const MAX_GENESIS_BYTES = 2_000_000;
 
 export const GENESIS_LIMITS = {

@@ -1,4 +1,4 @@
-/** Gossipsub drops a frame that it cannot read without a word about its sender; here the sender answers for it. */
+/** Penalises the senders of undecodable frames, which gossipsub drops without reporting the sender. */
 import type { PeerId } from '@libp2p/interface';
 import type { GossipRouter } from './gossip.ts';
 import type { Links } from './links.ts';
@@ -8,24 +8,24 @@ interface Frame {
   subarray(): Uint8Array;
 }
 
-/** What the router does with the bytes of a peer, which its exported type hides. */
+/** The router's methods for reading a peer's stream, which its exported type omits. */
 interface FrameReader {
-  /** Throws for bytes that are no frame, and for frames with more entries than our limits allow. */
+  /** Throws for an invalid frame, or one with more entries than our limits allow. */
   decodeRpc(bytes: Uint8Array): unknown;
   pipePeerReadStream(peerId: PeerId, frames: AsyncIterable<Frame>): Promise<void>;
   handlePeerReadStreamError(error: Error, peerId: PeerId): void;
 }
 
-/** Our limits are lower than what the same library sends on a busy node: no fault of the sender. */
+/** Not penalised: the same library can exceed our limits on a busy node. */
 const LIMIT_ERRORS = new Set(['MaxLengthError', 'MaxSizeError']);
-/** The stream cannot be read any further: the length of a frame is over the limit, or no length. */
+/** Errors that make the stream unreadable: a frame's length prefix is invalid or over the limit. */
 const LENGTH_ERRORS = new Set([
   'InvalidDataLengthError',
   'InvalidDataLengthLengthError',
   'InvalidMessageLengthError',
 ]);
 
-/** Penalises undecodable frames, and cuts off who announces one over the limit; called once, before the node starts. */
+/** Penalises undecodable frames and disconnects senders of oversized ones. Call once, before the node starts. */
 export function watchGossipFrames(router: GossipRouter, links: Pick<Links, 'penalise' | 'cut'>): void {
   const reader = router as unknown as FrameReader;
   const pipe = reader.pipePeerReadStream.bind(reader);

@@ -15,7 +15,7 @@ export interface GossipRouter extends GossipSub {
   getMeshPeers(topic: string): string[];
   getScore(peerId: string): number;
   readonly streamsOutbound: ReadonlyMap<string, { readonly rawStream: { readonly status: string } }>;
-  /** Replaced, not changed, by stopping, which leaves the timer of the old one running. */
+  /** Stopping replaces this object and leaves the old one's timer running. */
   readonly status: { readonly heartbeatTimeout?: NodeJS.Timeout };
 }
 
@@ -34,7 +34,7 @@ export function gossipService(options: {
   const { names, topics, maxMessageBytes, penalties, hasRelays } = options;
   const service = gossipsub({
     globalSignaturePolicy: StrictNoSign,
-    // With the topic: the bytes of a block, sent as a transaction, must not make the block a duplicate.
+    // Include the topic, so that a block's bytes sent as a transaction cannot mark the block as a duplicate.
     msgIdFn: ({ topic, data }) => createHash('sha256').update(topic).update('\0').update(data).digest(),
     msgIdToStrFn: toHex,
     asyncValidation: true,
@@ -43,7 +43,7 @@ export function gossipService(options: {
     fallbackToFloodsub: false,
     doPX: false,
     allowedTopics: topics.map(names.id),
-    // An answer to IWANT carries several messages in one frame.
+    // A response to IWANT carries several messages in one frame.
     maxInboundDataLength: 4 * maxMessageBytes + 65_536,
     maxOutboundBufferSize: 16 * maxMessageBytes + 1_048_576,
     maxTopicBytesPerPeer: 65_536,
@@ -56,7 +56,7 @@ export function gossipService(options: {
       maxControlMessages: 64,
       maxPeerInfos: 16,
     },
-    // A busy machine answers late: one broken promise must not cost the link.
+    // A busy machine responds late: one missed IWANT follow-up must not cost the link.
     gossipsubIWantFollowupMs: 10_000,
     scoreParams: {
       appSpecificScore: (peerId) => -penalties.points(peerId),
@@ -67,7 +67,7 @@ export function gossipService(options: {
       behaviourPenaltyWeight: -1,
       behaviourPenaltyThreshold: 6,
     },
-    // The ban at 100 points, not the gray list, ends a bad link: it has a reason and a log line.
+    // Bad links end by the ban at 100 points, not by the graylist, because a ban logs its reason.
     scoreThresholds: { gossipThreshold: -40, publishThreshold: -60, graylistThreshold: -200 },
   });
   return (components) => service(components) as GossipRouter;

@@ -28,7 +28,7 @@ export async function generateIdentity(): Promise<Identity> {
 /** The identity of a 32-byte seed: the same seed gives the same peer id. Errors: `P2P_BAD_KEY`. */
 export function identityFromSeed(seed: Uint8Array): Identity {
   if (seed.length !== 32) throw badKey(`a seed has 32 bytes, not ${seed.length}`);
-  // Node's own curve: the library's builds tables first, which costs a start 25 ms.
+  // Use Node's ed25519: the library's precomputes tables, which adds 25 ms to startup.
   const { publicKey } = signerFromSeed(seed);
   return toIdentity(privateKeyFromRaw(Buffer.concat([seed, publicKey])) as Ed25519PrivateKey);
 }

@@ -1,25 +1,25 @@
 import type { Signer, Verifier } from '../protocol/signing.ts';
 
-/** What the host says about a gossip message: forward it, drop it silently, or drop it and blame its sender. */
+/** The host's validation result for a gossip message: forward, drop silently, or drop and penalise the sender. */
 export type Verdict = 'accept' | 'ignore' | 'reject';
 
 export type LinkDirection = 'inbound' | 'outbound';
 
-/** What happens to the bytes that leave for a peer. */
+/** Traffic shaping for the bytes sent to a peer. */
 export interface LinkShape {
-  /** They vanish; the connection stays. */
+  /** Discard the bytes but keep the connection open. */
   swallow: boolean;
   delayMs: number;
-  /** A random part on top of the delay, 0..jitterMs. */
+  /** Random extra delay, 0..jitterMs. */
   jitterMs: number;
   /** `null`: unlimited. */
   bytesPerMs: number | null;
 }
 
-/** The port of a fault layer: a link it denies is refused, and closed where it is already open. */
+/** Fault injection interface: a denied link is refused, or closed if already open. */
 export interface LinkPolicy {
   denies(peerId: string, direction: LinkDirection): boolean;
-  /** Asked at every write, where `linkFaults` is on; `null`: the link is untouched. */
+  /** Called on every write if `linkFaults` is on; `null` means no shaping. */
   shape?(peerId: string): LinkShape | null;
 }
 
@@ -31,7 +31,7 @@ export interface PeerInfo {
   agent: string;
   /** Short names of the topics in whose gossip mesh the peer is. */
   meshTopics: string[];
-  /** The gossip score: 0 for a blameless peer, minus its penalty points otherwise. */
+  /** The gossip score: 0 for a peer without penalties, otherwise minus its penalty points. */
   score: number;
   /** `null` until the first ping has been answered. */
   rttMs: number | null;
@@ -52,24 +52,24 @@ export interface Traffic {
 export interface NetworkHandlers {
   /** A gossip message arrived; it is forwarded only once `report` accepts it, which must happen within 5 s. */
   onMessage(message: { topic: string; messageId: string; from: string; bytes: Uint8Array }): void;
-  /** A request of a peer: resolves with the answer, or `null` to reset the stream. */
+  /** Handles a peer's request: resolves with the response, or `null` to reset the stream. */
   onRequest(request: { protocol: string; from: string; bytes: Uint8Array }): Promise<Uint8Array | null>;
-  /** The peer is known to speak our chain; precedes every message and request of that peer. */
+  /** The peer is known to be on our chain; precedes every message and request from that peer. */
   onPeerUp(peerId: string): void;
   onPeerDown(peerId: string): void;
-  /** What a peer that is up answers to, by short name; told once it has introduced itself. Default: nobody listens. */
+  /** Optional. Reports the protocols that a connected peer serves, by short name, once it has identified itself. */
   onPeerIntroduced?(peerId: string, protocols: readonly string[]): void;
 }
 
 export interface RequestOptions {
-  /** From opening the stream to the last byte of the answer. */
+  /** From opening the stream to the last byte of the response. */
   timeoutMs: number;
   maxResponseBytes: number;
   /** Where the peer may be dialled when no connection to it is open. */
   addresses?: readonly string[];
 }
 
-/** Bytes between peers: topics, protocols and peer ids, without a word about their meaning. */
+/** Transports opaque bytes between peers, addressed by topic, protocol and peer id. */
 export interface Network {
   readonly peerId: string;
   /** Listening and relayed multiaddrs including `/p2p/<id>`; empty before `start`. */
@@ -91,13 +91,13 @@ export interface Network {
   publish(topic: string, bytes: Uint8Array): Promise<{ recipients: number; duplicate: boolean }>;
   report(messageId: string, from: string, verdict: Verdict): void;
   /**
-   * One request and one answer on a stream of its own.
-   * Errors: `P2P_UNKNOWN_PROTOCOL`, `P2P_NOT_CONNECTED`, `P2P_REQUEST_TOO_LARGE`, `P2P_REQUEST_TIMEOUT`,
-   * `P2P_REQUEST_REFUSED`, `P2P_PROTOCOL_UNSUPPORTED`, `P2P_RESPONSE_TOO_LARGE`, `P2P_RESPONSE_TRUNCATED`,
-   * `P2P_STREAM_FAILED`, `P2P_NOT_RUNNING`.
+   * Sends one request and reads one response on a dedicated stream. Errors: `P2P_UNKNOWN_PROTOCOL`,
+   * `P2P_NOT_CONNECTED`, `P2P_REQUEST_TOO_LARGE`, `P2P_REQUEST_TIMEOUT`, `P2P_REQUEST_REFUSED`,
+   * `P2P_PROTOCOL_UNSUPPORTED`, `P2P_RESPONSE_TOO_LARGE`, `P2P_RESPONSE_TRUNCATED`, `P2P_STREAM_FAILED`,
+   * `P2P_NOT_RUNNING`.
    */
   request(peerId: string, protocol: string, bytes: Uint8Array, options: RequestOptions): Promise<Uint8Array>;
-  /** Adds penalty points (they decay by one every 6 s); at 100 the peer is banned for `banMs` and cut off. */
+  /** Adds penalty points (they decay by one every 6 s); at 100 the peer is banned for `banMs` and disconnected. */
   penalise(peerId: string, points: number, reason: string): void;
   peers(): PeerInfo[];
   meshPeers(topic: string): string[];
@@ -114,7 +114,7 @@ export interface ProtocolLimits {
   maxResponseBytes: number;
 }
 
-/** Where addresses survive a restart. */
+/** Persists addresses across restarts. */
 export interface AddressBookPort {
   load(): string[];
   save(addresses: string[]): void;
@@ -155,7 +155,7 @@ export interface NetworkOptions {
   servesRelay?: boolean;
   /** Stay reachable through peers that relay. Default off. */
   usesRelays?: boolean;
-  /** Addresses to tell others instead of the listening ones (behind NAT, in containers). */
+  /** Addresses to advertise instead of the listening ones (behind NAT, in containers). */
   announce?: readonly string[];
   seeds: readonly string[];
   /** Part of every topic and protocol id, so that chains never mix: 1-63 of `a-z A-Z 0-9 . _ -`. */
@@ -168,11 +168,11 @@ export interface NetworkOptions {
   publishTopics?: readonly string[];
   /** Subscribed topics whose messages are relayed a moment later, and only to peers that do not have them by then. */
   delayedRelayTopics?: readonly string[];
-  /** Answered protocols, by short name; `peers` is built in and may not be named here. */
+  /** Served protocols, by short name; `peers` is built in and may not be named here. */
   protocols: readonly ProtocolLimits[];
-  /** Protocols that this node asks others by without answering them. */
+  /** Protocols that this node uses as a client but does not serve. */
   askedProtocols?: readonly ProtocolLimits[];
-  /** The genesis document, for whoever wants to join; at most 2 MB. Default: this node gives none. */
+  /** The genesis document served to joining nodes; at most 2 MB. Default: none is served. */
   genesis?: Uint8Array | null;
   maxMessageBytes: number;
   /** Connections the redial loop aims for; default 8. */
@@ -182,17 +182,17 @@ export interface NetworkOptions {
   addressBook: AddressBookPort;
   log: Log;
   now: () => number;
-  /** Name and version told to peers; default `wattmesh`. */
+  /** Name and version sent to peers; default `wattmesh`. */
   agent?: string;
   /** Default 10 minutes. */
   banMs?: number;
-  /** Peers that may be connected at all; default: everybody. */
+  /** Filters which peers may connect; default: all. */
   admits?: (peerId: string) => boolean;
-  /** Mean pause of the redial loop; default 1 000. */
+  /** Mean interval of the redial loop; default 1 000. */
   redialMs?: number;
-  /** Mean time between strangers that are dialled although there are enough peers; default 30 000. */
+  /** Mean interval between exploratory dials once there are enough peers; default 30 000. */
   exploreMs?: number;
-  /** Longest time the host may take over a request; default 30 000. */
+  /** Timeout for the host's request handler; default 30 000. */
   handlerTimeoutMs?: number;
   /** Default: no link is denied. */
   linkPolicy?: LinkPolicy;

@@ -1,19 +1,19 @@
 import type { LinkPolicy, LinkShape } from './interface.ts';
 
-/** What is wrong with the links to a named set of peers. */
+/** Faults to inject into the links to a set of peers. */
 export interface LinkRule {
-  /** Names the rule; two rules may not share a name. */
+  /** Must be unique among the rules. */
   name: string;
-  /** Peer ids; `*` stands for every peer. */
+  /** Peer ids; `*` matches every peer. */
   peers: readonly string[];
   /** The link is closed and refused in both directions. */
   drop: boolean;
-  /** Our bytes to the peer vanish while the connection stays: a partition in one direction. */
+  /** Discard outgoing bytes but keep the connection open: a one-way partition. */
   swallow: boolean;
   delayMs: number;
-  /** A random part on top of the delay, 0..jitterMs; the order of the bytes stays. */
+  /** Random extra delay, 0..jitterMs; byte order is preserved. */
   jitterMs: number;
-  /** Kilobits (1 000 bits) per second of what we send; `null`: unlimited. */
+  /** Outgoing bandwidth in kilobits (1 000 bits) per second; `null`: unlimited. */
   kbitPerSecond: number | null;
 }
 
@@ -21,7 +21,7 @@ interface Effect extends LinkShape {
   drop: boolean;
 }
 
-/** Several rules add up: any of them drops or swallows, the longest delay and the narrowest link count. */
+/** Merges rules: drops or discards if any rule does, with the longest delay and the lowest bandwidth. */
 function combine(rules: readonly LinkRule[]): Effect {
   const widths = rules.flatMap(({ kbitPerSecond }) => (kbitPerSecond === null ? [] : [kbitPerSecond]));
   return {
@@ -34,7 +34,7 @@ function combine(rules: readonly LinkRule[]): Effect {
   };
 }
 
-/** The policy that a list of rules stands for; without rules nothing is denied and nothing shaped. */
+/** Builds the link policy for a list of rules; without rules nothing is denied or shaped. */
 export function policyOf(rules: readonly LinkRule[]): LinkPolicy {
   if (rules.length === 0) return { denies: () => false };
   const effects = new Map<string, Effect | null>();

@@ -26,9 +26,9 @@ interface Link {
   gossipMissingSinceMs: number | null;
 }
 
-/** The connected peers: who speaks our chain, who is cut off and why. */
+/** Tracks connected peers that are on our chain, and disconnects peers. */
 export interface Links {
-  /** False when the peer must not be heard; otherwise the peer counts as up from now on. */
+  /** False if the peer must be ignored; otherwise marks the peer as up. */
   admit(peerId: string): boolean;
   isUp(peerId: string): boolean;
   upPeers(): string[];
@@ -39,7 +39,7 @@ export interface Links {
   /** Closes every connection that the gate denies now. */
   enforce(): void;
   cut(peerId: string, reason: string): void;
-  /** Cuts off links that never identified or whose gossip stream is gone; calms the address book about the others. */
+  /** Closes links that never identified or lost their gossip stream; resets the dial back-off of stable ones. */
   inspect(): void;
 }
 
@@ -57,7 +57,7 @@ export interface LinkParts {
   onIntroduced(introduction: { peerId: string; protocols: readonly string[] }): void;
 }
 
-/** Follows the node's events; `node` must not have been started yet. */
+/** Subscribes to the node's events; `node` must not have been started yet. */
 export function createLinks(parts: LinkParts): Links {
   const { settings, node, gate, admission, penalties } = parts;
   const { log, now } = settings;
@@ -147,7 +147,7 @@ function describe(parts: LinkParts, peerId: string, link: Link, connection?: Con
   ];
 }
 
-/** libp2p keeps a connection whose gossip stream could not be opened, and gossipsub never retries: start it afresh. */
+/** Forces a reconnect if the gossip stream failed to open: libp2p keeps the connection and gossipsub never retries. */
 function inspectLink(parts: LinkParts, peerId: string, link: Link, cut: Links['cut']): void {
   const { node, book, settings } = parts;
   const { now, log } = settings;
@@ -155,7 +155,7 @@ function inspectLink(parts: LinkParts, peerId: string, link: Link, cut: Links['c
     if (now() - link.connectedAtMs > IDENTIFY_WITHIN_MS) cut(peerId, 'not identified');
     return;
   }
-  // A peer that came back quickly may find the stream of its former life still listed, closed.
+  // After a quick reconnect, the closed stream of the previous connection may still be listed.
   const stream = node.services.gossip.streamsOutbound.get(peerId);
   if (stream?.rawStream.status === 'open') {
     link.gossipMissingSinceMs = null;
@@ -186,7 +186,7 @@ function followEvents(parts: LinkParts, state: LinkState): void {
   const onIdentify = (result: IdentifyResult): void => {
     const peerId = result.peerId.toString();
     if (result.protocols.includes(GUEST_PROTOCOL_ID)) {
-      // It leaves by itself; one that stays is cut off as a link that never identified.
+      // A guest disconnects by itself; one that stays is closed by the identify timeout.
       settings.log('debug', 'guest', { peerId, agent: printable(result.agentVersion) });
       return;
     }

@@ -11,11 +11,11 @@ import type { Settings } from './settings.ts';
 export interface Messages extends Pick<Network, 'publish' | 'report' | 'meshPeers'> {
   /** Subscribes; called once, after the node has started. */
   start(): void;
-  /** What waits to be relayed stays here. */
+  /** Discards pending delayed relays. */
   stop(): void;
 }
 
-/** Who has an unhurried message by then has said so, and is not sent it again. */
+/** Relay delay for `delayedRelayTopics`. Peers that have the message by then have announced it and are skipped. */
 const RELAY_DELAY_MS = 100;
 
 export interface MessageParts {
@@ -27,12 +27,12 @@ export interface MessageParts {
   onMessage: NetworkHandlers['onMessage'];
 }
 
-/** Gossip between the host and the router: names for topics, sizes, verdicts. */
+/** Adapts the gossip router for the host: topic names, size limits and verdicts. */
 export function createMessages(parts: MessageParts): Messages {
   const { settings, names, node, links } = parts;
   const { gossip } = node.services;
   watchGossipFrames(gossip, links);
-  /** Ids of unhurried messages that await their verdict, and the timers of those that were accepted. */
+  /** Ids of delayed-relay messages awaiting a verdict, and the relay timers of accepted ones. */
   const delayedRelay = new Set<string>();
   const relays = new Set<NodeJS.Timeout>();
   const report: Messages['report'] = (messageId, from, verdict) => {

@@ -86,7 +86,7 @@ export async function createNetwork(options: NetworkOptions, handlers: NetworkHa
   const peerId = identityFromBytes(settings.privateKey).peerId;
   const names = createNames(settings.chain);
   const stopping = new AbortController();
-  // Every open request listens to it; their number is bounded by the stream limits.
+  // Every open request adds a listener; the stream limits bound their number.
   setMaxListeners(0, stopping.signal);
   const penalties = createPenalties(settings);
   const { linkPolicy: policy, admits, maxConnections, log } = settings;
@@ -169,7 +169,7 @@ function lifeCycle(
     stop() {
       stopped ??= (async () => {
         stopping.abort();
-        // A node that is still starting cannot be stopped; whoever called `start` hears of its failure.
+        // A node cannot be stopped while starting. A start failure is reported to the caller of `start`.
         await starting?.catch(() => undefined);
         await dialer.stop();
         messages.stop();
@@ -186,7 +186,7 @@ interface HostCallbacks extends Pick<NetworkHandlers, 'onPeerUp' | 'onPeerDown' 
   onPeerIntroduced(introduction: { peerId: string; protocols: readonly string[] }): void;
 }
 
-/** An error thrown by the host must not end inside libp2p, where nobody would see it. */
+/** Catches and logs errors from the host's handlers, which libp2p would otherwise swallow. */
 function guarded(handlers: NetworkHandlers, settings: Settings, wake: () => void): HostCallbacks {
   const guard =
     <T>(what: string, callback: (value: T) => void) =>
@@ -255,7 +255,7 @@ async function answerProtocols(parts: Parts): Promise<void> {
   );
   const { genesis, membership } = settings;
   if (genesis !== null || membership !== null) {
-    // Guests are answered and do not count as peers of the chain.
+    // Guests are served but do not count as peers of the chain.
     const admit = (peerId: string) => !gate.denies(peerId, 'inbound');
     const answer = membership?.answerApplicant ?? (async () => genesis);
     await register(GENESIS_LIMITS, answer, { id: GENESIS_PROTOCOL_ID, admit });

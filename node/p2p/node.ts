@@ -54,7 +54,7 @@ export async function createNode(
 ): Promise<Node> {
   const { names, penalties, gater, traffic, faults, relay } = parts;
   const transport = watchedTcp((connection) => {
-    // First, so that what a fault swallows does not count as sent.
+    // Must come first, so that bytes discarded by a fault do not count as sent.
     traffic.watch(connection);
     faults?.watch(connection);
   });
@@ -82,7 +82,7 @@ export async function createNode(
       outboundStreamProtocolNegotiationTimeout: TIMEOUT_MS,
       inboundStreamProtocolNegotiationTimeout: TIMEOUT_MS,
     },
-    // Each ping opens a stream on either side, the dearest thing that an idle link can do.
+    // Each ping opens a stream on both sides, the largest cost of an idle link.
     connectionMonitor: { pingInterval: 60_000, pingTimeout: { minTimeout: 15_000 } },
     services: {
       ...relay?.services,

@@ -1,4 +1,4 @@
-/** Reaching a peer that a request is for: by the open connection, or by dialling the addresses that it has named. */
+/** Gets a connection for a request: an open one, or a new one dialled at the peer's advertised addresses. */
 import type { Connection } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import { parseAdvertisedAddress, relayOf } from './addresses.ts';
@@ -8,7 +8,7 @@ import type { Links } from './links.ts';
 import type { Node } from './node.ts';
 import type { RelayClient } from './relay.ts';
 
-/** How often a fresh connection is looked at until the peer is known to speak our chain. */
+/** Interval for polling a new connection until the peer is known to be on our chain. */
 const LOOK_MS = 10;
 
 interface ReachParts {
@@ -31,7 +31,7 @@ async function dialInTurn([route, ...rest]: readonly Route[], signal: AbortSigna
   }
 }
 
-/** The connection to a peer that speaks our chain; null when there is none within the time. Never throws. */
+/** Returns a connection to a peer on our chain, or null if there is none within the timeout. Never throws. */
 export async function reach(
   { node, links, gate, relays, stopping }: ReachParts,
   peerId: string,
@@ -39,11 +39,11 @@ export async function reach(
 ): Promise<Connection | null> {
   const known = links.admit(peerId) ? links.connection(peerId) : null;
   if (known !== null || given.addresses.length === 0 || gate.denies(peerId, 'outbound')) return known;
-  // What strangers name is dialled as what peers tell is: no names to look up, this machine only from this machine.
+  // Filter like any advertised address: no DNS names, and loopback only if a local peer is connected.
   const fromLoopback = links.upPeers().some(links.isLoopback);
   const targets = given.addresses
     .map((text) => parseAdvertisedAddress(text, fromLoopback))
-    // Only what ends in the wanted peer: the transport checks that it is this one that answers.
+    // Keep only addresses with the wanted peer id, which the transport then verifies.
     .flatMap((address) => (address?.peerId === peerId ? [multiaddr(address.text)] : []));
   // Relays first, connected ones before others: a direct dial to a home behind a router only times out.
   const routes: Route[] =
@@ -65,7 +65,7 @@ export async function reach(
       return links.connection(peerId);
     });
   } catch {
-    // Whoever asked hears that the peer is not connected.
+    // The caller reports the peer as not connected.
     return null;
   }
 }

@@ -17,7 +17,7 @@ const KEPT_CIRCUITS = 12;
 const MIN_CIRCUIT_MS = 120_000;
 
 export interface RelayClient {
-  /** Reserves a slot on every connected relay that lacks one; a restarted relay has forgotten them. Closes surplus circuits. */
+  /** Reserves a slot on each connected relay without one (a restart loses them). Closes surplus circuits. */
   maintain(): void;
   /** Where this node can be reached through relays, seeds first. */
   addresses(): string[];

@@ -1,27 +1,27 @@
 import type { LinkShape } from './interface.ts';
 
-/** Bytes that wait in one link before its writer is told to pause. */
+/** Queued bytes per link at which the writer must pause. */
 export const MAX_WAITING_BYTES = 1_048_576;
 
-/** One direction of one connection: what leaves us, when, or never. */
+/** The outgoing direction of one connection, which may delay or discard bytes. */
 export interface ShapedLink {
-  /** Takes bytes to send now or later. False: wait for `onRoom`. */
+  /** Sends or queues bytes. False signals backpressure: wait for `onRoom`. */
   send(bytes: Uint8Array): boolean;
-  /** Whether bytes still wait, so that later ones must queue behind them. */
+  /** Whether bytes are queued, so that later ones must queue behind them. */
   isBusy(): boolean;
-  /** Whether bytes vanished: the stream of the connection has a hole and cannot be mended. */
+  /** Whether bytes were discarded, which corrupts the connection's byte stream beyond repair. */
   hasHole(): boolean;
-  /** Sends what waits at once. */
+  /** Sends all queued bytes immediately. */
   flush(): void;
-  /** Forgets what waits. */
+  /** Discards all queued bytes. */
   clear(): void;
 }
 
 export interface ShapedLinkParts {
-  /** The rule of the moment; `null`: none. */
+  /** The current shaping rule, or `null` for none. */
   shape(): LinkShape | null;
   deliver(bytes: Uint8Array): void;
-  /** The queue has room again after `send` said no. */
+  /** Called when the queue has room again after `send` returned false. */
   onRoom(): void;
   nowMs(): number;
   /** 0 to 1. */
@@ -34,13 +34,13 @@ interface Waiting {
   dueMs: number;
 }
 
-/** Delays, narrows or swallows bytes in order; without a rule and with nothing waiting it delivers at once. */
+/** Delays, throttles or discards bytes, preserving order. With no rule and an empty queue it delivers at once. */
 export function createShapedLink(parts: ShapedLinkParts): ShapedLink {
   const queue: Waiting[] = [];
   let waitingBytes = 0;
   let hole = false;
   let blocked = false;
-  /** When the narrow link has sent what was given to it; when the last bytes are due. */
+  /** When the throttled link finishes sending its backlog, and when the last queued bytes are due. */
   let freeMs = 0;
   let lastDueMs = 0;
   let timer: { cancel(): void } | null = null;

@@ -1,4 +1,4 @@
-/** Names of errors that say that one stream or connection has ended while the library was still writing to it. */
+/** Names of the errors thrown when a stream or connection closes while the library is still writing to it. */
 const ENDED = new Set([
   'StreamStateError',
   'StreamResetError',
@@ -9,8 +9,8 @@ const ENDED = new Set([
 ]);
 
 /**
- * Whether an error that nobody caught belongs to one ended link: libp2p throws such from its own timers and listeners,
- * and the rest of the node is none the worse for it.
+ * Whether an uncaught error only concerns one closed link. libp2p throws these from its own timers and listeners, and
+ * they do not affect the rest of the node.
  */
 export function isEndedLink(error: unknown): boolean {
   return error instanceof Error && ENDED.has(error.name);

@@ -13,13 +13,13 @@ export interface Answering {
   handlerTimeoutMs: number;
   stopping: AbortSignal;
   log: Log;
-  /** False where the peer may not talk to us: the stream is reset. */
+  /** False if the peer is not allowed; the stream is then reset. */
   admit(peerId: string): boolean;
   answer(from: string, request: Uint8Array, connection: Connection): Promise<Uint8Array | null>;
   penalise(peerId: string, points: number, reason: string): void;
 }
 
-/** A stream handler: reads one request, writes one answer; a fault of the peer costs it points and the stream. */
+/** A stream handler that reads one request and writes one response. A peer's fault resets it and is penalised. */
 export function createAnswerer(
   options: Answering,
 ): (stream: Stream, connection: Connection) => Promise<void> {
@@ -70,11 +70,11 @@ function blame(options: Answering, connection: Connection, fault: Fault): void {
 export interface Asking {
   protocolId: string;
   stopping: AbortSignal;
-  /** Told when the answer breaks the limits, with the points it costs. */
+  /** Called with the penalty points when the response exceeds the limits. */
   penalise(points: number, reason: string): void;
 }
 
-/** Sends one request and reads one answer. Errors: see `Network.request`. */
+/** Sends one request and reads one response. Errors: see `Network.request`. */
 export async function ask(
   connection: Connection,
   bytes: Uint8Array,

@@ -1,9 +1,9 @@
 import type { Traffic } from './interface.ts';
 import type { RawConnection } from './watched-tcp.ts';
 
-/** Counts what connections carry. */
+/** Counts the bytes sent and received over connections. */
 export interface TrafficCounter {
-  /** Of a connection that has carried nothing yet. */
+  /** Call before the connection has carried any data. */
   watch(connection: RawConnection): void;
   total(): Traffic;
 }

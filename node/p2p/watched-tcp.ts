@@ -1,7 +1,7 @@
 import type { MultiaddrConnection, Upgrader } from '@libp2p/interface';
 import { tcp } from '@libp2p/tcp';
 
-/** As libp2p's TCP connection is built: bytes leave through `sendData` and arrive in `onData`. */
+/** Internals of libp2p's TCP connection: bytes leave through `sendData` and arrive in `onData`. */
 export interface RawConnection extends MultiaddrConnection {
   sendData(data: Iterable<Uint8Array> & { byteLength: number }): {
     sentBytes: number;
@@ -12,7 +12,7 @@ export interface RawConnection extends MultiaddrConnection {
   safeDispatchEvent(type: 'drain'): boolean;
 }
 
-/** libp2p's TCP transport with every connection shown before it is encrypted. */
+/** libp2p's TCP transport, passing every connection to `watch` before it is encrypted. */
 export function watchedTcp(watch: (connection: RawConnection) => void): ReturnType<typeof tcp> {
   const wrap = (upgrader: Upgrader): Upgrader => {
     const wrapped = Object.create(upgrader) as Upgrader;

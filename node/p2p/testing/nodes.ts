@@ -36,7 +36,7 @@ export interface TestOptions extends Partial<NetworkOptions> {
 /** Starts networks on loopback and stops every one of them in `stopAll`. */
 export interface TestCluster {
   node(options?: TestOptions): Promise<TestNode>;
-  /** A libp2p node that speaks the chain's protocols by hand; returns its connection to `target`. */
+  /** Starts a bare libp2p node for driving the chain's protocols manually; returns its connection to `target`. */
   raw(target: TestNode, chain?: string): Promise<{ peer: Libp2p; connection: Connection }>;
   stopAll(): Promise<void>;
 }
