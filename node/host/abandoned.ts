@@ -4,7 +4,9 @@ import { kindOf } from '../protocol/codec.ts';
 import { openReporter, type Reporter } from '../services/chain/deep-fork/reporter.ts';
 import type { LiveNode } from './assembly.ts';
 
-/** Dropped transactions of other senders that `tx_get` is told of; each costs a synced write. The report lists all. */
+/**
+ * Maximum dropped transactions of other senders recorded for `tx_get`; each costs a synced write. The report lists all.
+ */
 const MAX_OTHERS = 1024;
 
 export async function startReporter(node: LiveNode): Promise<Reporter> {

@@ -1,4 +1,4 @@
-/** Who may be a peer, according to the genesis and the configuration. */
+/** Peer admission rules, derived from the genesis and the configuration. */
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Membership, NetworkOptions } from '../p2p/interface.ts';
 import { Genesis } from '../protocol/types.ts';
@@ -9,7 +9,7 @@ import { membershipSigners } from '../services/admission/signers.ts';
 import { MINUTE_MS } from '../util/time.ts';
 import { isLight, type LiveNode } from './assembly.ts';
 
-/** What is left out keeps the network's defaults. */
+/** Omitted settings keep the network's defaults. */
 export function admissionOf({ p2p }: NodeConfig): Pick<NetworkOptions, 'admits' | 'banMs'> {
   const { allowedPeers, banMinutes } = p2p;
   const allowed = new Set(allowedPeers);
@@ -46,7 +46,7 @@ function membershipOf(node: AdmittingNode, peerId: string, offer: Uint8Array | n
   };
 }
 
-/** Who gets the chain and its encoded genesis (`offer`), and whether this node serves or uses relays. */
+/** Network options for access to the chain and its encoded genesis (`offer`), and for serving or using relays. */
 export function accessOf(
   node: AdmittingNode,
   peerId: string,

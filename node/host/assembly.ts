@@ -16,15 +16,15 @@ export interface StartOptions {
   workerUrl: URL;
   /** Folder of the built dashboard; absent: none is served. */
   pagesDir?: string;
-  /** Of the command line: negotiates instead of what the configuration says. */
+  /** From the command line: overrides the configured negotiation strategy. */
   strategyFile?: string | undefined;
-  /** Of the command line, `NAME=VALUE` each: before environment and file. */
+  /** From the command line, each `NAME=VALUE`; they override the environment and the file. */
   settings?: readonly string[];
   /** Progress of a node that waits for its admission or its checkpoint. */
   onWaiting?: (message: string) => void;
-  /** An operator asked this node to end. */
+  /** Called when an operator requests a shutdown. */
   onShutdown: () => void;
-  /** Called when the node cannot go on, after it has stopped. */
+  /** Called on a fatal error, after the node has stopped. */
   onFatal: (error: unknown) => void;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Entry of the daemon's bundle: `node dist/node.mjs start --data-dir DIR [--strategy FILE] [--set NAME=VALUE]
- * [--die-with-parent]`. With several `--data-dir` the process is as many nodes, which share nothing but it.
+ * Entry point of the daemon's bundle: `node dist/node.mjs start --data-dir DIR [--strategy FILE] [--set NAME=VALUE]
+ * [--die-with-parent]`. Each `--data-dir` runs an independent node in the same process.
  */
 import '../util/polyfill.ts';
 import { fileURLToPath } from 'node:url';
@@ -56,7 +56,7 @@ async function main(): Promise<void> {
     report(error);
     void stop(EXIT.failed);
   };
-  /** The process goes with its last node. */
+  /** Stops one node; the process exits after the last one. */
   const end = async (dataDir: string, code: number): Promise<void> => {
     const node = nodes.get(dataDir);
     nodes.delete(dataDir);
@@ -72,7 +72,7 @@ async function main(): Promise<void> {
   process.on('uncaughtException', uncaught);
   process.on('unhandledRejection', uncaught);
   if (values['die-with-parent']) {
-    // The parent holds the other end of this pipe: it ends with the parent, however that dies.
+    // The parent holds the other end of this pipe, so it closes however the parent exits.
     process.stdin.on('end', () => void stop(EXIT.ok));
     process.stdin.on('error', () => void stop(EXIT.ok));
     process.stdin.resume();

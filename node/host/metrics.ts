@@ -1,4 +1,4 @@
-/** The node's figures for a scrape. Loaded at the first one: a node that nobody scrapes does not pay for it. */
+/** Prometheus metrics of the node. Loaded lazily on the first scrape, so an unscraped node pays nothing. */
 
 import { createMetrics, type MetricValues } from '../metrics/registry.ts';
 import { accountName, FUND } from '../protocol/accounts.ts';
@@ -21,7 +21,7 @@ function activeByCode(
   return Object.fromEntries(codes.map((code) => [code, Number(active.some((entry) => entry.code === code))]));
 }
 
-/** NaN, which Prometheus takes for unknown, for what a light node does not hold. */
+/** Returns NaN, which Prometheus treats as unknown, for state that a light node does not hold. */
 function held(read: () => number): number {
   try {
     return read();

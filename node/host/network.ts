@@ -16,7 +16,7 @@ import { VERSION } from '../util/version.ts';
 import { accessOf, admissionOf } from './admission.ts';
 import { type LiveNode, wallMs } from './assembly.ts';
 
-/** The genesis for who wants to join; a community that is too large for it is joined with a copy of the file. */
+/** The encoded genesis served to joining nodes. Null if too large; joining then needs a copy of the file. */
 function offerOf({ assembly, chain }: LiveNode): Uint8Array | null {
   const offer = encodeOffer(chain.document);
   if (offer === null) assembly.log.warn('the genesis is too large to serve to peers');

@@ -1,4 +1,4 @@
-/** What a node is to its peers: a full one and a light one hear, answer and ask different things. */
+/** Peer-facing topics, protocols and handlers, which differ between full and light nodes. */
 
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Logger } from '../log/logger.ts';
@@ -11,7 +11,7 @@ import type { OpenChain } from '../services/chain/open-chain.ts';
 import { createLightServer, type LightServer } from '../services/light/light-server.ts';
 import { MAX_RESPONSE_BYTES, type Runtime } from './runtime.ts';
 
-/** Full nodes look for strangers, so that halves of a network find each other again; light ones need not. */
+/** Full nodes dial new peers at this interval to recover from partitions; light nodes do so far less often. */
 const EXPLORE_MS = 30_000;
 
 /** Requests are small: a locator, a list of ids. */
@@ -21,7 +21,7 @@ export interface PeerSide {
   /** Topics and protocols of the chain. */
   readonly options: Required<Pick<NetworkOptions, 'topics' | 'protocols' | 'askedProtocols' | 'exploreMs'>>;
   readonly handlers: Pick<NetworkHandlers, 'onPeerUp' | 'onPeerDown' | 'onPeerIntroduced' | 'onRequest'>;
-  /** The chain has moved. */
+  /** Call on every new tip. */
   onTip(): void;
   stop(): void;
 }
@@ -45,10 +45,10 @@ interface SideParts {
   readonly config: NodeConfig;
   readonly chain: OpenChain;
   readonly log: Logger;
-  /** It exists once the node is assembled. */
+  /** Available once the node is assembled. */
   readonly runtime: () => Runtime;
   readonly network: () => Pick<Network, 'request'>;
-  /** How often a light node looks whether it has a full one to follow; left out: every 10 s. */
+  /** Interval at which a light node checks that it has a full node to follow; default 10 s. */
   readonly lookMs?: number;
 }
 
@@ -76,7 +76,7 @@ function fullSide({ chain, log, runtime }: SideParts): PeerSide {
       onPeerUp: (peer) => runtime().dispatch({ type: 'peerUp', peer }),
       onPeerDown: (peer) => runtime().dispatch({ type: 'peerDown', peer }),
       onPeerIntroduced(peer, protocols) {
-        // A light node has nothing that sync could ask for.
+        // A light node serves nothing that sync could request.
         if (!protocols.includes('headers')) runtime().dispatch({ type: 'peerDown', peer });
       },
       async onRequest({ protocol, from, bytes }) {
@@ -95,7 +95,7 @@ const NOTHING = encode(TransactionBatch, []);
 
 function lightSide({ config, runtime, network, log, lookMs = LOOK_MS }: SideParts): PeerSide {
   const full = new Set<string>();
-  /** Enough light neighbours keep the network from dialling anybody: a request reaches the seeds all the same. */
+  /** Light peers can fill the peer target and stop the dialler; a request forces a connection to the seeds. */
   const look = (): void => {
     if (full.size > 0) return;
     for (const seed of config.p2p.seeds) {

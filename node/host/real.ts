@@ -49,12 +49,15 @@ import { startVersionGuard } from './version-guard.ts';
 export interface RunningNode {
   /** As of the first start: with port 0, a restart after a deep fork changes it. */
   readonly url: string;
-  /** Writes into the node's log, with its stack, what ends the process. */
+  /** Logs the error that ends the process, with its stack, to the node's log. */
   logFatal(error: unknown): void;
   stop(): Promise<void>;
 }
 
-/** Starts a node from its data folder. Throws WattmeshErrors that name cause and remedy; what was started is stopped. */
+/**
+ * Starts a node from its data folder. On failure, stops the started parts and throws a WattmeshError with cause and
+ * remedy.
+ */
 export async function startNode(options: StartOptions): Promise<RunningNode> {
   const folder = dataFolder(options.dataDir);
   const given = { dataDir: folder.root, file: options.strategyFile };
@@ -226,7 +229,7 @@ function startClocks(
   return { clock, peerClock };
 }
 
-/** Null: this node signs for nobody. */
+/** Returns null if this node has no account to sign for. */
 async function takeAccount({ keys, stack }: Assembly, core: OpenChain['core']): Promise<Signer | null> {
   const next = signerFromHex(keys.nextAccount ?? null);
   const { account, release } = await holdAccount(core, signerFromHex(keys.account), next);
@@ -234,7 +237,7 @@ async function takeAccount({ keys, stack }: Assembly, core: OpenChain['core']): 
   return account;
 }
 
-/** Null: this node is no oracle. */
+/** Returns null if this node is not an oracle. */
 function openFeeds({ config, folder, log, stack }: Assembly, { document }: OpenChain) {
   const looking = new AbortController();
   stack.push({ name: 'feeds', stop: () => looking.abort() });

@@ -14,7 +14,7 @@ import type { ChainStore } from '../services/chain/chain-store.ts';
 import { stateAfter } from '../services/chain/rebuild-state.ts';
 import type { WattmeshError } from '../util/errors.ts';
 
-/** Largest answer that is read from a peer, its framing included. */
+/** Maximum size of a peer's response, including framing. */
 export const MAX_RESPONSE_BYTES = MAX_ANSWER_BYTES + 65_536;
 
 export interface RuntimeParts {
@@ -23,13 +23,13 @@ export interface RuntimeParts {
   network: Network;
   miner: Miner | null;
   log: Logger;
-  /** UTC ms, where development skews the clock; absent: the system's. */
+  /** Wall clock in UTC ms, for skewing in development; default: the system clock. */
   wallMs?: () => number;
   onNotice(notice: Notice): void;
   onRepaired(height: number): void;
-  /** The store holds another main chain than the core: the node must start again. */
+  /** The store's main chain differs from the core's, so the node must restart. */
   onRestart(): void;
-  /** A write failed: what the core believes durable is not. */
+  /** A write failed, so data that the core assumes durable is not. */
   onFatal(error: unknown): void;
 }
 
@@ -38,13 +38,13 @@ export interface Runtime {
   submit(transaction: Transaction): Promise<{ idHex: string; violation: Violation | null }>;
   /** Full nodes only. */
   setUpgradeFile: Runtime['submit'];
-  /** A peer's request; the answer, or null to reset the stream. */
+  /** Handles a peer's request; resolves with the response, or null to reset the stream. */
   answer(request: { from: string; protocol: Protocol; bytes: Uint8Array }): Promise<Uint8Array | null>;
-  /** Stops timers and waits for writes under way. */
+  /** Stops timers and waits for pending writes. */
   stop(): Promise<void>;
 }
 
-/** The runtime's own memory: who waits for what. */
+/** The runtime's mutable state: pending submissions, requests and writes. */
 interface RuntimeState {
   readonly parts: RuntimeParts;
   readonly submissions: Map<number, (result: { idHex: string; violation: Violation | null }) => void>;
@@ -55,7 +55,7 @@ interface RuntimeState {
   isStopped: boolean;
   /** The core's latest job, for a miner that had to pause. */
   job: Extract<Effect, { type: 'mine' }> | null;
-  /** Blocks that are not asked for before there is space on the disk. */
+  /** Block requests deferred until there is disk space. */
   readonly unasked: Extract<Effect, { type: 'request' }>[];
 }
 
@@ -160,7 +160,7 @@ function setWake(runtime: RuntimeState, atMonoMs: number): void {
   runtime.wake = setTimeout(() => dispatch(runtime, { type: 'wake' }), delayMs);
 }
 
-/** On a full disk the node takes no more blocks than it has to hold, its own included, until there is space. */
+/** Pauses mining while the disk is full; resumes it and the deferred block requests once there is space. */
 function onWaiting(runtime: RuntimeState, cause: WattmeshError | null): void {
   const { log, miner } = runtime.parts;
   if (cause === null) {
@@ -174,7 +174,7 @@ function onWaiting(runtime: RuntimeState, cause: WattmeshError | null): void {
   miner?.cancel();
 }
 
-/** What a node does not take while its writes wait for space: it would make more of them. Sync brings those blocks again. */
+/** Events ignored while the disk is full, since they would queue more writes. Sync refetches those blocks. */
 export function isMoreToWrite(event: CoreEvent): boolean {
   return event.type === 'mined' || (event.type === 'gossip' && event.topic === 'block');
 }
@@ -185,10 +185,10 @@ function isHeldBack({ parts }: RuntimeState, event: CoreEvent): boolean {
   return true;
 }
 
-/** Writes one after the other; one that fails, except for lack of space, ends the node: the core believes it durable. */
+/** Writes in order. Any failure except a full disk is fatal, because the core assumes the write is durable. */
 function write(runtime: RuntimeState, effect: Extract<Effect, { type: 'persist' | 'repaired' }>): void {
   const { store, onRepaired, onFatal, log } = runtime.parts;
-  // Begun at once, for the store keeps their order: who reads a block now waits for it.
+  // Start immediately: the store orders the writes, and a read of the block then waits for this one.
   const perform = async (): Promise<void> => {
     if (effect.type === 'persist') {
       await store.persist(effect.batch);
@@ -241,7 +241,7 @@ async function request(
   if (!isUnasked(runtime, effect)) dispatch(runtime, { type: 'answer', requestId: effect.requestId, bytes });
 }
 
-/** On a full disk the answer has to wait: without one, the core would take the blocks for ones that nobody gives. */
+/** Defers a block request while the disk is full; failing it would make the core treat the blocks as unavailable. */
 function isUnasked(
   { parts, unasked }: RuntimeState,
   effect: Extract<Effect, { type: 'request' | 'askFull' }>,
@@ -298,14 +298,14 @@ async function publish(runtime: RuntimeState, effect: Extract<Effect, { type: 'p
   const { network, log } = runtime.parts;
   try {
     const { recipients } = await network.publish(effect.topic, effect.bytes);
-    // Peers that come later find blocks by sync; transactions wait in the mempool for a template.
+    // Peers that connect later get blocks by sync; transactions stay in the mempool for a template.
     if (recipients === 0) log.debug({ topic: effect.topic }, 'no peers to publish to');
   } catch (error) {
     log.warn({ topic: effect.topic, err: error }, 'a message cannot be published');
   }
 }
 
-/** A prefix of the blocks asked for that fits one answer. */
+/** Encodes the longest prefix of the requested blocks that fits in one response. */
 async function readBlocks(
   store: ChainStore,
   wanted: Extract<Effect, { type: 'respondBlocks' }>['blocks'],

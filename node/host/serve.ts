@@ -1,4 +1,4 @@
-/** What a running node offers to others on its machine: the RPC with its subscriptions, the dashboard, the running file. */
+/** A running node's local interfaces: the RPC server with its subscriptions, the dashboard and the running file. */
 
 import { rmSync } from 'node:fs';
 import { evccRates } from '../api/evcc.ts';
@@ -20,7 +20,7 @@ import { startWarningMonitor, withWarnings } from '../services/warnings/monitor.
 
 export interface Served {
   url: string;
-  /** To be told of every new tip. */
+  /** Call on every new tip. */
   onTip: ReturnType<typeof createEvents>['onTip'];
   stop(): Promise<void>;
 }
@@ -68,7 +68,7 @@ export async function serveRpc(given: {
   return {
     url,
     onTip(notice) {
-      // A light node could not say what else is in a block.
+      // A light node does not know a block's full contents.
       if (!isLight) events.onTip(notice);
       void totals.update();
       showFigures(access);
@@ -83,7 +83,7 @@ export async function serveRpc(given: {
   };
 }
 
-/** Tells Home Assistant the member's own figures, where the configuration asks for it. */
+/** Publishes the member's own figures to Home Assistant, if configured. */
 function showFigures(access: NodeAccess): void {
   const { metering, config } = access;
   if (metering === undefined || config.metering?.homeAssistant == null || config.member === null) return;

@@ -1,4 +1,4 @@
-/** For tests only: damages a real LevelDB at random and says what became of the node on top of it. */
+/** For tests only: corrupts a real LevelDB at random and classifies how the node recovers. */
 import { cp, mkdtemp, readdir, readFile, rename, rm, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,8 +21,9 @@ import type { Life } from './crash-world.ts';
 import { createTestPeer, SILENT, startTestNode, type TestNode, until } from './node.ts';
 
 /**
- * harmless: nothing is missing and nothing was noticed. healed: it was noticed, or blocks were missing, and all came
- * again. refused: a named error at start whose remedy works. silent: a wrong record is believed. stuck: none of these.
+ * harmless: nothing is missing and no damage was detected. healed: damage was detected or blocks were missing, and
+ * everything was restored. refused: startup fails with a named error whose remedy works. silent: a wrong record is
+ * accepted. stuck: none of these.
  */
 export type Outcome = 'harmless' | 'healed' | 'refused' | 'silent' | 'stuck';
 
@@ -31,12 +32,12 @@ export interface Trial {
   what: string;
   outcome: Outcome;
   detail: string;
-  /** Own blocks above the final one that a start with the damage did not know of. */
+  /** Number of own blocks above the final height whose signing records were lost to the damage. */
   guardsLost: number;
   healMs: number;
 }
 
-/** A folder that every trial starts from, and what it holds. */
+/** The intact folder that every trial copies, and its contents. */
 export interface Specimen {
   life: Life;
   dir: string;
@@ -45,12 +46,12 @@ export interface Specimen {
 
 const HEAL_LIMIT_MS = 60_000;
 
-/** Writes a life into a LevelDB with several tables and a log. */
+/** Writes a recorded run into a LevelDB with several tables and a log. */
 export async function createSpecimen(life: Life): Promise<Specimen> {
   const dir = await mkdtemp(join(tmpdir(), 'wattmesh-specimen-'));
   const parts = 4;
   for (let part = 0; part < parts; part++) {
-    // Every opening turns the log of the one before into a table.
+    // Each reopening converts the previous log into a table.
     const store = await openLevelStore(dir, { log: SILENT });
     const size = Math.ceil(life.batches.length / parts);
     for (const batch of life.batches.slice(part * size, (part + 1) * size)) {
@@ -78,7 +79,7 @@ async function contentOf(store: Store): Promise<Map<string, Uint8Array>> {
 
 const KINDS = [/\.log$/, /\.ldb$/, /^MANIFEST-/, /^CURRENT$/];
 
-/** Damages one file: each kind of file is as likely, and each kind of damage. */
+/** Damages one file, choosing the kind of file and the kind of damage uniformly. */
 async function corrupt(data: string, rng: Rng): Promise<string> {
   const kind = KINDS[rng.below(KINDS.length)]!;
   const names = (await readdir(data)).filter((name) => kind.test(name)).sort();
@@ -107,7 +108,7 @@ async function corrupt(data: string, rng: Rng): Promise<string> {
   return `${name} ${what}`;
 }
 
-/** One damaged copy of the specimen: started, healed from a peer, compared, and started again. */
+/** Runs one trial on a damaged copy of the specimen: start, repair from a peer, compare, restart. */
 export async function tryCorruption(
   specimen: Specimen,
   seed: number,
@@ -155,7 +156,7 @@ async function live(specimen: Specimen, dir: string): Promise<Result> {
   return first;
 }
 
-/** Starts, heals and stops a node; compares before and after. */
+/** Starts, repairs and stops a node, checking its data before and after the repair. */
 async function run({ life, records }: Specimen, dir: string): Promise<Result> {
   const raw = await openLevelStore(dir, { log: SILENT });
   try {
@@ -189,7 +190,7 @@ function isWhole(node: TestNode, life: Life): boolean {
   return isThere && node.repair.hasReadAll() && node.repair.damage().every(({ repaired }) => repaired);
 }
 
-/** Own blocks above the final one that a start no longer knows of. */
+/** Counts own blocks above the final height whose signing records are missing at startup. */
 async function lostGuards(
   raw: Store,
   { options }: Life,
@@ -210,7 +211,7 @@ async function lostGuards(
   return lost;
 }
 
-/** What the node would serve, or stands on, that is not of the original life. */
+/** Describes the first served block or tip state that differs from the recorded run; null if none does. */
 async function wrongBlocks(life: Life, store: ChainStore, core: Core): Promise<string | null> {
   const tip = core.chain.tip();
   for (let node = tip; node.parent !== null; node = node.parent) {
@@ -229,7 +230,7 @@ async function wrongBlocks(life: Life, store: ChainStore, core: Core): Promise<s
   return null;
 }
 
-/** After healing, what belongs to the main chain is there as it was. */
+/** Describes the first main chain record that is missing or changed after the repair; null if none is. */
 function wrongRecords(
   life: Life,
   records: ReadonlyMap<string, Uint8Array>,
@@ -255,7 +256,7 @@ export interface Figures extends Record<Outcome, number> {
   healMsP99: number;
 }
 
-/** So many trials, some at a time; each kind of outcome counted. */
+/** Runs `trials` trials, `atOnce` at a time, and counts the outcomes. */
 export async function corruptAtRandom(
   life: Life,
   given: { trials: number; seed: number; atOnce: number; onTrial?: (trial: Trial) => void },

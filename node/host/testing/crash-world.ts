@@ -1,4 +1,4 @@
-/** For tests only: a node's life with reorganisations on a simulated disk, and all that a crash of it can leave. */
+/** For tests only: records a node's run with reorganisations on a simulated disk, and every possible crash state. */
 import { createHash } from 'node:crypto';
 import { createGenesisBlock } from '../../consensus/genesis.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
@@ -29,7 +29,7 @@ export interface Boundary {
   pending: readonly (readonly StoreOp[])[];
   /** Tip of the last commit that was synced, in hex; null before the first. */
   syncedTip: string | null;
-  /** Parents, in hex, whose guard was synced. */
+  /** Hex ids of the parents whose signing record was synced. */
   guards: readonly string[];
   announced: readonly BlockAnnouncement[];
   /** Best block that the network had by then. */
@@ -42,7 +42,7 @@ export interface WorldBlock {
   state: StateStore;
 }
 
-/** A recorded life. */
+/** A recorded run of a node. */
 export interface Life {
   options: ReadOptions;
   /** All batches in the order in which they were written. */
@@ -53,14 +53,16 @@ export interface Life {
   stats: Readonly<CoreStats>;
 }
 
-/** Three miners are the quorum: while the one that is tested is silent, nothing is justified and all may change. */
+/**
+ * The quorum is all three miners: while the tested one is silent, nothing is justified and any block can be reverted.
+ */
 const MINERS = 3;
-/** Blocks of one period; the last is the tested node's own, and ends what may change. */
+/** Blocks per period. The last is the tested node's own, and ends the range that can be reorganised. */
 const PERIOD = 10;
 const DEEPEST = 8;
 const MAX_UNDER_WAY = 3;
 
-/** Does the work of the present job for a block of this time. */
+/** Finds a nonce for the current job at the given timestamp. */
 export type HandMiner = (timestampMs: number) => { jobId: number; timestampMs: number; nonce: Uint8Array };
 
 interface Recorder {
@@ -72,7 +74,7 @@ interface Recorder {
   readonly find: HandMiner;
 }
 
-/** A life of at least so many blocks, with one reorganisation of depth 1 to 8 in every ten. */
+/** Records a run of at least `blocks` blocks, with one reorganisation of depth 1 to 8 in every ten. */
 export async function recordLife(given: { blocks: number; seed: bigint }): Promise<Life> {
   const { rules, genesisState, genesisNode } = createTestChain({ members: 4, miners: MINERS });
   const options: ReadOptions = {
@@ -131,7 +133,7 @@ async function livePeriod(recorder: Recorder, from: WorldBlock, period: number):
   return mineOwn(recorder, await extend(fork, depth + 1));
 }
 
-/** A block of another miner comes by gossip. */
+/** Mines a block as another miner and delivers it by gossip. */
 async function hear(recorder: Recorder, on: WorldBlock, author: number): Promise<WorldBlock> {
   const { node, rng, options } = recorder;
   // Two branches on one parent differ by their timestamps.
@@ -141,7 +143,7 @@ async function hear(recorder: Recorder, on: WorldBlock, author: number): Promise
   recorder.blocks.set(heard.node.idHex, heard);
   const bytes = encode(BlockAnnouncement, announce(heard.block));
   node.runtime.dispatch({ type: 'gossip', topic: 'block', messageId: heard.node.idHex, from: 'peer', bytes });
-  // The address book: never synced for itself.
+  // Address book writes never trigger a sync of their own.
   const saved = { type: 'put', key: addressesKey(), value: heard.node.id } as const;
   if (rng.below(4) === 0) await node.store.raw.write([saved], { sync: false });
   await finishSyncs(recorder, rng.below(MAX_UNDER_WAY + 1));
@@ -169,13 +171,13 @@ async function mineOwn(recorder: Recorder, on: WorldBlock): Promise<WorldBlock> 
   return own;
 }
 
-/** Lets the disk sync all but the last writes. */
+/** Completes pending disk syncs, except the last `underWay`. */
 async function finishSyncs({ syncs }: Recorder, underWay: number): Promise<void> {
   while (syncs.length > underWay) syncs.shift()!();
   await settle();
 }
 
-/** A miner that works when the test says so. */
+/** A miner that mines only when the test calls `find`. */
 export function createHandMiner(): { miner: Miner; find: HandMiner } {
   let job: MiningJob | null = null;
   const miner = {
@@ -198,7 +200,7 @@ export function createHandMiner(): { miner: Miner; find: HandMiner } {
   return { miner, find };
 }
 
-/** Calls `onBegin` as each operation begins, with the batches that are not synced and what the synced ones promise. */
+/** Calls `onBegin` as each operation begins, with the unsynced batches and the synced tip and signing records. */
 function recordingStore(
   store: Store,
   onBegin: (promises: Pick<Boundary, 'pending' | 'syncedTip' | 'guards'>) => void,

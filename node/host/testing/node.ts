@@ -126,12 +126,12 @@ export function startTestNode(
   };
 }
 
-/** Lets everything that is under way without a timer happen. */
+/** Lets pending asynchronous work run, except timers. */
 export async function settle(): Promise<void> {
   for (let i = 0; i < 3; i++) await new Promise(setImmediate);
 }
 
-/** Waits for a condition; the words say what did not come. */
+/** Waits for a condition; `what` names it in the timeout error. */
 export async function until(what: string, isTrue: () => boolean, limitMs = 60_000): Promise<void> {
   const end = performance.now() + limitMs;
   while (!isTrue()) {
