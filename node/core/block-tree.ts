@@ -9,13 +9,13 @@ import { getOrInsert } from '../util/maps.ts';
 import type { HeaderArchive } from './header-archive.ts';
 import { MAX_REORG_DEPTH } from './limits.ts';
 
-/** Executed states kept below the tip; older ones are made again from the nearest kept one. */
+/** Executed states cached below the tip; older ones are recomputed from the nearest cached ancestor. */
 const RECENT_STATES = 64;
 const KEPT_STATE_INTERVAL = 64;
-/** What has grown old is looked for once in so many blocks. */
+/** Interval in blocks between scans for prunable data. */
 export const FORGOTTEN_AT_ONCE = 16;
 
-/** What a chain starts from: genesis, or what a restart loaded. */
+/** A chain's starting point: genesis, or the data loaded at a restart. */
 export interface ChainStart {
   genesis: Block;
   /** Absent: all headers stay in memory. */
@@ -24,7 +24,7 @@ export interface ChainStart {
   headers: SignedHeader[];
   /** Executed state of the last of these headers (of genesis when there are none). */
   execution: Execution;
-  /** Final before the start; it may lie above what is here: what leads to a final block is final too. */
+  /** Final height before the start. It may exceed the loaded headers: ancestors of a final block are final too. */
   finalHeight: number;
   /** Blocks up to here have no body on this node; absent: it has every block. */
   baseHeight?: number;
@@ -37,13 +37,13 @@ export interface BlockTree {
   readonly nodes: Map<string, HeaderNode>;
   readonly children: Map<HeaderNode, HeaderNode[]>;
   readonly leaves: Set<HeaderNode>;
-  /** The leaves that may be better than the tip: few, even where a flood of headers ended thousands of branches. */
+  /** Leaves that may beat the tip. The set stays small even if a header flood creates thousands of branches. */
   readonly rivals: Set<HeaderNode>;
   readonly invalid: Set<string>;
-  /** Blocks whose bodies nobody gives: branches through them are of no use for now. */
+  /** Blocks whose bodies no peer serves; branches through them are temporarily unusable. */
   readonly withheld: Set<string>;
   readonly bodies: Map<string, Block>;
-  /** No block above has a body here, nor is on the main chain: what saves a walk over headers that are far ahead. */
+  /** No higher block has a body here or is on the main chain. Avoids walking headers that are far ahead. */
   highestBody: number;
   readonly executions: Map<string, Execution>;
   /** Main chain from the root (the highest archived header, or the genesis) to the tip. */
@@ -62,9 +62,9 @@ export interface BlockTree {
   bodilessHeight: number;
   /** Every leaf builds on this final block. */
   trimmedTo: HeaderNode;
-  /** Grows with every change that may move the best branch. */
+  /** Incremented by every change that may affect the best branch. */
   version: number;
-  /** The version at which the tip was found to be the best that can be executed. */
+  /** The version at which the tip was last found to be the best executable block. */
   restedVersion: number;
 }
 
@@ -159,7 +159,7 @@ export function switchTo(tree: BlockTree, tip: HeaderNode, fork: HeaderNode): vo
   tree.main.length = fork.height - rootOf(tree).height + 1;
   for (const node of branch(tip, fork).reverse()) tree.main.push(node);
   tree.highestBody = Math.max(tree.highestBody, tip.height);
-  // Of a tip that has at least as much to offer, no other leaf becomes a rival.
+  // If the new tip has at least as much work and justified height, no other leaf becomes a rival.
   const isNoLess =
     tip.work >= before.work && finality.justifiedHeight(tip) >= finality.justifiedHeight(before);
   const candidates = isNoLess ? [...rivals] : leaves;
@@ -168,7 +168,7 @@ export function switchTo(tree: BlockTree, tip: HeaderNode, fork: HeaderNode): vo
   tree.version++;
 }
 
-/** Blocks from a node down to above its ancestor. */
+/** Blocks from `from` down to, but excluding, its ancestor `to`. */
 export function branch(from: HeaderNode, to: HeaderNode): HeaderNode[] {
   const nodes: HeaderNode[] = [];
   for (let node = from; node !== to; node = node.parent!) nodes.push(node);
@@ -176,8 +176,8 @@ export function branch(from: HeaderNode, to: HeaderNode): HeaderNode[] {
 }
 
 /**
- * Adds a header whose parent is in the tree. Where there are too many beside the main chain, those of who sent most go:
- * false when the new one is among them.
+ * Adds a header whose parent is in the tree. Above the side-header limit, evicts headers of the author with the most
+ * leaves. Returns false if the new header was evicted.
  */
 export function addNode(tree: BlockTree, node: HeaderNode): boolean {
   const parent = node.parent!;
@@ -192,12 +192,12 @@ export function addNode(tree: BlockTree, node: HeaderNode): boolean {
   return tree.nodes.has(node.idHex);
 }
 
-/** Share of the bound that goes at once: a flood must not cost a look at all leaves for each of its headers. */
+/** Share of the limit evicted at once, so that a flood does not cost a scan of all leaves per header. */
 const DROPPED_SHARE = 1 / 64;
 
 /**
- * Removes the weakest side branches of the author who ends most of them: a flood displaces itself, and never the branch
- * of others that is still being fetched. Who ends one branch only is left alone.
+ * Evicts the weakest leaves of the author with the most leaves, so a flood displaces only itself and never another
+ * author's branch that is still downloading. An author's only leaf is never evicted.
  */
 function dropWeakest(tree: BlockTree): boolean {
   const byAuthor = new Map<number, HeaderNode[]>();
@@ -268,8 +268,8 @@ export function evictBelow(tree: BlockTree, root: HeaderNode): void {
 }
 
 /**
- * The block under the signature that was checked with its header. The id does not cover the signature: whoever gives the
- * body of a known header may give any other with it.
+ * Returns the block with the signature that was verified with its header. The id does not cover the signature, so a
+ * peer could send the body of a known header with any other signature.
  */
 export function underChecked({ signed }: HeaderNode, block: Block): Block {
   const isSame = equalBytes(block.signedHeader.signature, signed.signature);
@@ -288,7 +288,7 @@ export function hasChildBy(tree: BlockTree, parent: HeaderNode, author: number):
   return tree.children.get(parent)?.some((child) => child.author === author) ?? false;
 }
 
-/** Marks a block and all that builds on it. */
+/** Marks a block and all its descendants as invalid. */
 export function invalidate(tree: BlockTree, bad: HeaderNode): void {
   for (const leaf of tree.leaves) {
     if (ancestorAt(leaf, bad.height) !== bad) continue;
@@ -299,13 +299,13 @@ export function invalidate(tree: BlockTree, bad: HeaderNode): void {
   tree.version++;
 }
 
-/** Prunes what no reorganisation in memory needs: branches that fork too low, and old bodies and states. */
+/** Prunes data that no in-memory reorganisation needs: branches that fork too low, and old bodies and states. */
 export function forget(tree: BlockTree): void {
   const { final, bodies, executions, nodes, leaves } = tree;
   const tipHeight = tipOf(tree).height;
   const oldest = tipHeight - MAX_REORG_DEPTH - RECENT_STATES;
   const kept = lastKeptHeight(tree, Math.max(oldest, Math.min(final.height, tipHeight - RECENT_STATES)));
-  // What lies above the lowest kept state may have to be executed again.
+  // Blocks above the lowest kept state may have to be re-executed.
   if (kept >= tree.bodilessHeight + FORGOTTEN_AT_ONCE) {
     for (const [idHex, { signedHeader }] of bodies) {
       if (signedHeader.header.body.height <= kept) bodies.delete(idHex);

@@ -1,4 +1,4 @@
-/** Blocks from peers: by gossip, by sync, and those that came before their time. */
+/** Handles blocks from peers: gossiped, synced, and deferred because of a future timestamp. */
 
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { violation } from '../market/violation.ts';
@@ -25,8 +25,8 @@ export function onBlockGossip(
 }
 
 /**
- * Header and body of a block. The verdict needs no execution, so that relay does not wait for it; where transactions are
- * unknown here it waits for the body, which whoever relays a block has.
+ * Adds a block's header and body. The verdict needs no execution, so relay is not delayed. If transactions are unknown,
+ * the verdict waits for the body, which any relaying peer has.
  */
 function addBlock(machine: Machine, announcement: BlockAnnouncement, from: string): Verdict | 'incomplete' {
   const { chain, sync, later } = machine;
@@ -47,15 +47,15 @@ function addBlock(machine: Machine, announcement: BlockAnnouncement, from: strin
     case 'stale':
       return 'ignore';
     case 'invalid':
-      // Blocks are relayed before they are executed: the sender need not know yet what is wrong with the parent.
+      // Blocks are relayed before execution, so the sender may not know yet that the parent is invalid.
       if (result.violation.code === 'BLOCK_PARENT_INVALID') return 'ignore';
       penalise(machine, from, 100, result.violation);
       return 'reject';
     default: {
-      // What is on the main chain was executed: its body is on disk, or not kept.
+      // A main-chain block is already executed: its body is on disk or pruned.
       const isOld = chain.mainChainAt(result.node.height) === result.node;
       if (isOld || chain.block(result.node.idHex) !== undefined) return 'ignore';
-      // An author has one block to give on a parent: others are kept, for somebody may build on them, but not spread.
+      // Relay one block per author and parent. Further ones are only stored, since others may build on them.
       const isSpread = result.outcome === 'added' && !hasSibling;
       const block = announcedBlock(announcement, machine.mempool.find);
       if (block === null) {
@@ -79,7 +79,7 @@ function addHeader({ chain, producer, now }: Machine, signed: SignedHeader): Hea
   return result;
 }
 
-/** Keeps an announcement that lacks transactions until its body has come from somebody; the oldest goes first. */
+/** Holds an announcement with missing transactions until its body arrives; evicts the oldest first. */
 function keepIncomplete(machine: Machine, incomplete: Incomplete): void {
   const { incompletes, limits } = machine;
   incompletes.set(toHex(blockId(incomplete.announcement.signedHeader.header)), incomplete);
@@ -89,7 +89,7 @@ function keepIncomplete(machine: Machine, incomplete: Incomplete): void {
   emit(machine, { type: 'verdict', messageId, from, verdict: 'ignore' });
 }
 
-/** The body is here: an announcement that told of other transactions must not be spread in this node's name. */
+/** Validates a held announcement against the body, so that one listing other transactions is not relayed. */
 function judgeIncomplete(machine: Machine, node: HeaderNode, { transactions }: Block): void {
   const incomplete = machine.incompletes.get(node.idHex);
   if (incomplete === undefined) return;
@@ -119,7 +119,7 @@ export function onBlocksAnswer(
   advance(machine);
 }
 
-/** A block that is still in memory is written anew; any other must come from a peer. */
+/** Rewrites a damaged block from memory if possible; otherwise queues it for download from a peer. */
 export function onDamaged(machine: Machine, height: number): void {
   const { chain, repairs } = machine;
   const node = ifReadable(() => chain.mainChainAt(height));
@@ -129,7 +129,7 @@ export function onDamaged(machine: Machine, height: number): void {
   else repairs.set(node.idHex, node);
 }
 
-/** Hands a block that is damaged on disk to the host; its header, and so its body's root, was checked long ago. */
+/** Passes the replacement of a damaged block to the host. Its header, and so its body root, is already verified. */
 function repair(machine: Machine, block: Block): boolean {
   const node = machine.repairs.get(toHex(blockId(block.signedHeader.header)));
   if (node === undefined) return false;
@@ -156,7 +156,7 @@ export function onHeadersAnswer(
       penalise(machine, peer, 100, violation('BLOCK_PARENT_INVALID', 'peer chain contains an invalid block'));
       break;
     }
-    // What the locator named may have been let go of since.
+    // A block named in the locator may have been pruned since the request.
     if (result.outcome === 'orphan' && !asked.includes(toHex(signed.header.body.parent))) {
       penalise(machine, peer, 20, violation('PEER_HEADERS', 'the headers do not follow the locator'));
     }
@@ -170,7 +170,7 @@ export function onHeadersAnswer(
   advance(machine);
 }
 
-/** Tries again the blocks whose time has come. */
+/** Retries deferred blocks that are now due. */
 export function retryLater(machine: Machine): void {
   if (machine.later.length === 0) return;
   const { wallMs } = machine.now;

@@ -49,11 +49,11 @@ export interface Chain {
   tip(): HeaderNode;
   /** Highest final block; genesis until there is a quorum. */
   final(): HeaderNode;
-  /** Highest final block that a restart would know: what others are told, so that nobody has to take it back. */
+  /** Highest durable final block. Reported to others, so that a restart never retracts finality. */
   finalOnDisk(): HeaderNode;
-  /** A batch that holds what is final now is on its way to the disk. */
+  /** Records that a batch containing the current final block is being written. */
   persisting(batch: number): void;
-  /** It has arrived; of a batch that is unknown here: all that is final was read from there. */
+  /** Records that a batch is durable. An unknown batch means that the current final block was loaded from disk. */
   persisted(batch: number): void;
   /** Height of the highest justified block on the branch of a node. */
   justifiedHeight(node: HeaderNode): number;
@@ -75,15 +75,15 @@ export interface Chain {
   isInvalid(idHex: string): boolean;
   block(idHex: string): Block | undefined;
   execution(node: HeaderNode): Execution;
-  /** The best branch by headers alone whose bodies may come: what sync should bring bodies for. */
+  /** The best branch by headers alone, excluding withheld bodies: the target of body downloads. */
   bestHeader(): HeaderNode;
   /** The executed block that justifies most of the main chain: the tip, or a side block that peers may lack. */
   witness(): HeaderNode;
   /** The same by headers alone, for the branch of `bestHeader`. */
   headerWitness(): HeaderNode;
-  /** Says that nobody gives the body of a block, or that somebody may after all. */
+  /** Marks a block's body as unavailable from peers, or clears the mark. */
   setWithheld(idHex: string, isWithheld: boolean): void;
-  /** Grows with every change that may move the best branch. */
+  /** Incremented by every change that may affect the best branch. */
   version(): number;
   /** Headers above the executed part of the best branch whose bodies are missing, lowest first. */
   missingBodies(limit: number): HeaderNode[];
@@ -97,17 +97,17 @@ export interface Chain {
   ): Execution | Violation;
   /** Makes an executed side branch the witness, by its headers, if it still forks off the main chain and justifies more. */
   pinWitness(headers: readonly SignedHeader[]): void;
-  /** Adds the body of a known header; a body that is not the header's is refused without harm to the header. */
+  /** Adds the body of a known header. A mismatched body is rejected without invalidating the header. */
   addBody(node: HeaderNode, block: Block): Violation | null;
   /** Adds the result of an execution that the caller made itself (its own block). */
   addExecution(node: HeaderNode, execution: Execution): void;
-  /** Stands on a final block whose state was not executed here: nothing was executed before. */
+  /** Starts from a final block whose state was not computed locally. The tip must still be genesis. */
   adopt(node: HeaderNode, execution: Execution): void;
-  /** Moves to the best executable branch; says what changed. */
+  /** Moves to the best executable branch and returns the change. */
   advance(isKnown: KnownSignatures): TipChange;
-  /** What was final before a start is final, as far as the main chain reaches: it leads there. */
+  /** Restores the final height from before a restart, capped at the tip: ancestors of a final block are final. */
   keepFinal(height: number): void;
-  /** Lets go of what no allowed reorganisation needs; after the blocks that `advance` connected have been dealt with. */
+  /** Prunes data that no allowed reorganisation needs. Call it after processing the blocks that `advance` connected. */
   forget(): void;
   /** Whether a block of this author on this parent is known. */
   hasChildBy(parent: HeaderNode, author: number): boolean;
@@ -179,7 +179,7 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
     addBody: (node, block) => addBody(tree, node, block),
     addExecution(node, execution) {
       tree.executions.set(node.idHex, execution);
-      // A light node is told what a block decided, and never has its body.
+      // A light node receives a block's results from peers and never has its body.
       tree.highestBody = Math.max(tree.highestBody, node.height);
       tree.version++;
     },

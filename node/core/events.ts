@@ -1,4 +1,4 @@
-/** The core's boundary: events go in, effects come out. Everything else of the world stays outside. */
+/** The core's interface: events in, effects out. All I/O is left to the host. */
 
 import type { Execution } from '../consensus/apply-block.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
@@ -17,13 +17,13 @@ export interface Now {
 }
 
 export type CoreEvent =
-  /** The time asked for by a `wake` effect has come (or any other time: harmless). */
+  /** The time requested by a `wake` effect has arrived. Spurious wake-ups are harmless. */
   | { type: 'wake' }
   | { type: 'peerUp'; peer: string }
   | { type: 'peerDown'; peer: string }
   | { type: 'gossip'; topic: Topic; messageId: string; from: string; bytes: Uint8Array }
   | { type: 'request'; requestId: number; from: string; protocol: Protocol; bytes: Uint8Array }
-  /** The answer to a `request` or `loadState` effect; null: none came. */
+  /** The response to a `request` or `loadState` effect; null: no response. */
   | { type: 'answer'; requestId: number; bytes: Uint8Array | null }
   | { type: 'mined'; jobId: number; timestampMs: number; nonce: Uint8Array }
   | { type: 'persisted'; batch: number }
@@ -35,7 +35,7 @@ export type CoreEvent =
   /** `once`: until the next own block, or until it is set again. */
   | { type: 'setMining'; on: boolean | 'once' };
 
-/** A block to be written, with what its execution gave. */
+/** A block to be written, with its receipts. */
 export interface StoredBlock {
   node: HeaderNode;
   block: Block;
@@ -47,7 +47,7 @@ export interface AbandonedBranch {
   forkHeight: number;
   tipHeight: number;
   tipId: Uint8Array;
-  /** Of its block after the fork. */
+  /** Id of the first abandoned block. */
   firstId: Uint8Array;
   /** Wall time of the switch. */
   atMs: number;
@@ -75,7 +75,7 @@ export interface PersistBatch {
   };
   /** Durable guard: the block that this node signed on a parent. */
   authored: OwnBlock | null;
-  /** Parents of own blocks that no branch leads to again: their guards may go. */
+  /** Parents of own blocks that no branch can reach any more; their guards can be deleted. */
   forgetAuthored: Uint8Array[];
   /** The witness's side branch, oldest first, once a restart could not execute it. No `block`: it is on disk. */
   witness?: { node: HeaderNode; block: Block | undefined }[];
@@ -83,7 +83,7 @@ export interface PersistBatch {
   abandoned?: AbandonedBranch;
 }
 
-/** What the rest of the node wants to know. */
+/** Notifications for the rest of the node. */
 export type Notice =
   | {
       type: 'tip';
@@ -95,9 +95,9 @@ export type Notice =
     }
   /** `receivedMs`: wall time at which an expired transaction entered a light node's mempool. */
   | { type: 'dropped'; transaction: Transaction; violation: Violation; receivedMs?: number }
-  /** A block with good work and signature whose execution breaks a rule. */
+  /** A block with valid proof of work and signature whose execution breaks a rule. */
   | { type: 'invalid'; node: HeaderNode; violation: Violation }
-  /** The node stands on a block whose state came from peers; it has none of the bodies up to there. */
+  /** The node now starts from a block whose state came from peers; it has no bodies up to that block. */
   | { type: 'adopted'; node: HeaderNode }
   /** The headers of a peer's deep fork are better than the main chain; its blocks are now downloaded. */
   | { type: 'deepFork'; peer: string; forkHeight: number }
@@ -122,29 +122,29 @@ export type Effect =
       timeoutMs: number;
     }
   | { type: 'respond'; requestId: number; bytes: Uint8Array | null }
-  /** Answer with blocks: those in memory are given, the others are read from disk by height and id. */
+  /** Respond with blocks: those in memory are included, the others are read from disk by height and id. */
   | {
       type: 'respondBlocks';
       requestId: number;
       blocks: ({ block: Block } | { height: number; id: Uint8Array })[];
     }
-  /** Answer with a part of the state after a block, where it is on disk. */
+  /** Respond with part of the state after a block, if it is on disk. */
   | { type: 'respondSnapshot'; requestId: number; height: number; id: Uint8Array; offset: number }
-  /** Answer with the serialised state after a main-chain block, executing stored blocks as needed. */
+  /** Load the serialised state after a main-chain block, executing stored blocks as needed. */
   | { type: 'loadState'; requestId: number; height: number }
-  /** The store holds another main chain than this core: stop the node and start it again. */
+  /** The stored main chain differs from this core's: restart the node. */
   | { type: 'restart' }
   | { type: 'publish'; topic: Topic; bytes: Uint8Array }
   | { type: 'verdict'; messageId: string; from: string; verdict: 'accept' | 'ignore' | 'reject' }
-  /** A hundred points end in a ban. */
+  /** A peer is banned at 100 points. */
   | { type: 'penalise'; peer: string; points: number; reason: string }
   | { type: 'persist'; batch: PersistBatch }
-  /** The body of a block whose record is damaged, to be written anew. */
+  /** The body of a block whose record is damaged, to be rewritten. */
   | { type: 'repaired'; node: HeaderNode; block: Block }
   /** Search a nonce for this header; the timestamp may be refreshed, never below `earliestMs`. */
   | { type: 'mine'; jobId: number; body: HeaderBody; earliestMs: number }
   | { type: 'stopMining' }
-  /** Wake the core at this monotonic time; replaces an earlier wish. */
+  /** Wake the core at this monotonic time; replaces any earlier request. */
   | { type: 'wake'; atMonoMs: number }
   | { type: 'submitted'; requestId: number; idHex: string; violation: Violation | null }
   | { type: 'notify'; notice: Notice };

@@ -48,7 +48,7 @@ export interface Executor {
   readonly execute: ExecuteBlock;
 }
 
-/** The kept execution of a node, made again from the nearest kept ancestor when it was let go. */
+/** The cached execution of a node, recomputed from the nearest cached ancestor if it was pruned. */
 export function executionOf(data: Executor, node: HeaderNode): Execution {
   const kept = lastExecuted(data.tree, node);
   if (kept === null) throw new Error('no executed ancestor is kept');
@@ -61,7 +61,7 @@ export function executionOf(data: Executor, node: HeaderNode): Execution {
   return execution;
 }
 
-/** The nearest block from a node down whose execution is kept; null: this node began at a state further up. */
+/** The nearest block at or below `node` with a cached execution; null: this node started from a later state. */
 function lastExecuted(tree: BlockTree, node: HeaderNode): HeaderNode | null {
   let at: HeaderNode | null = node;
   while (at !== null && !tree.executions.has(at.idHex)) at = at.source === null ? at.parent : null;
@@ -114,7 +114,7 @@ function adoptWitness(
   const executed = witness && lastExecuted(tree, witness);
   if (witness === null || executed === null) return null;
   const path = branch(witness, executed).reverse();
-  // A light node has no bodies, and serves nobody.
+  // A light node has no bodies and serves no peers.
   if (path.some((node) => !tree.bodies.has(node.idHex))) return null;
   const side = path.filter((node) => !isOnMain(tree, node));
   const failure = executePath(data, side, isKnown);
@@ -130,7 +130,7 @@ export function advance(data: Executor, isKnown: KnownSignatures): TipChange {
   const invalid: InvalidBlock[] = [];
   const isMissing = (node: HeaderNode) => !tree.bodies.has(node.idHex);
   for (let moves = 0; ; moves++) {
-    // Each move is to a better branch, and each failure takes a block away.
+    // Terminates: each move reaches a better branch, and each failure invalidates a block.
     assert(moves <= 2 * tree.nodes.size, 'the fork choice does not come to an end');
     const { best, witness } = chooseBranch(tree, isMissing, tree.highestBody);
     const tip = tipOf(tree);
@@ -143,7 +143,7 @@ export function advance(data: Executor, isKnown: KnownSignatures): TipChange {
     const fork = commonAncestor(best, tip);
     const path = branch(best, fork).reverse();
     const failure = executePath(data, path, isKnown);
-    // An invalid block further up may leave a branch that is no better than where we stand.
+    // An invalid block may leave a valid prefix that is no better than the current tip.
     if (failure === null) switchTo(tree, best, fork);
     else invalid.push(failure);
   }

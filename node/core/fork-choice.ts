@@ -1,4 +1,4 @@
-/** Which branch a node follows. */
+/** Fork choice: selects the branch that a node follows. */
 import { ancestorAt, type HeaderNode } from '../consensus/header-chain.ts';
 import { type BlockTree, forksTooDeep, heldWitness, isOnMain, tipOf } from './block-tree.ts';
 
@@ -9,9 +9,9 @@ export interface ForkChoice {
 }
 
 /**
- * The leaf with most work among those that hold the highest justified block of all; the present tip wins ties: first
- * seen. Whoever signs only on this one keeps the promise that finality rests on. Asked again after a move, it may have
- * more to say. A block that `isMissing` is of no use, nor is what builds on it, nor anything above `highest`.
+ * Selects the leaf with most work among those that contain the highest justified block; the current tip wins ties
+ * (first seen). Finality relies on miners signing only on this branch. Calling it again after a move may give a
+ * different result. Blocks that are `isMissing`, their descendants and blocks above `highest` are excluded.
  */
 export function chooseBranch(
   tree: BlockTree,
@@ -25,7 +25,7 @@ export function chooseBranch(
   const anchor = justifiedOf(tree, justifier);
   let best: HeaderNode | null = holds(tip, anchor) ? tip : null;
   for (const leaf of tree.rivals) {
-    // An ancestor has no more to offer than its leaf.
+    // An ancestor has no more work than its leaf.
     if (best !== null && leaf.work <= best.work) continue;
     const node = partOf(leaf);
     if (node === tip || (best !== null && node.work <= best.work)) continue;
@@ -43,7 +43,7 @@ function highestJustifier(tree: BlockTree, partOf: (leaf: HeaderNode) => HeaderN
   let justifier = heldWitness(tree) ?? tip;
   let anchor = justifiedOf(tree, justifier);
   for (const leaf of tree.rivals) {
-    // A block justifies only what lies below it, and no less than its ancestors do.
+    // A block justifies only its ancestors, and at least as much as they do.
     if (leaf.height <= anchor.height || justifiedHeight(leaf) <= anchor.height) continue;
     const node = partOf(leaf);
     const justified = justifiedOf(tree, node);
@@ -68,15 +68,15 @@ function holds(branch: HeaderNode, node: HeaderNode): boolean {
 }
 
 /**
- * Gives the highest block of a branch below which, down to an executed one, none is invalid or missing. Thousands of
- * branches may share most of their blocks: each is looked at once.
+ * Returns a function that finds a branch's highest block with no invalid or missing block between it and an executed
+ * one. Results are memoised, because thousands of branches may share most of their blocks.
  */
 function usableParts(
   tree: BlockTree,
   isMissing: (node: HeaderNode) => boolean,
 ): (top: HeaderNode) => HeaderNode {
   const known = new Map<HeaderNode, HeaderNode>();
-  // The only branch of a first sync is long, and asked for at each message: keeping account would cost more than it saves.
+  // An initial sync has one long branch, queried on every message: memoising would cost more than it saves.
   const isShared = tree.rivals.size > 1;
   return (top) => {
     const path: HeaderNode[] = [];
@@ -116,7 +116,7 @@ function missingOnBranch(tree: BlockTree, top: HeaderNode, limit: number): Heade
   return missing.length === 0 ? missing : missing.reverse().slice(0, limit);
 }
 
-/** The choice by headers alone, among branches whose bodies may still come. Cached until the tree changes. */
+/** Fork choice by headers alone, excluding withheld bodies. Cached until the tree changes. */
 export function createHeaderChoice(tree: BlockTree): () => ForkChoice {
   let version = -1;
   let choice: ForkChoice = { best: tipOf(tree), witness: null };

@@ -1,4 +1,4 @@
-/** Transactions whose block left the main chain and that may not wait again: their owners hear of it. */
+/** Tracks transactions of disconnected blocks that cannot re-enter the mempool, to notify their owners. */
 import { violation } from '../market/violation.ts';
 import { transactionIdHex } from '../protocol/codec.ts';
 import type { Transaction } from '../protocol/types.ts';
@@ -6,9 +6,9 @@ import type { Notice } from './events.ts';
 import type { Admission } from './mempool.ts';
 
 export interface LeftChain {
-  /** What came of its way back to those that wait. */
+  /** Records the result of re-adding a transaction to the mempool. */
   readmitted(transaction: Transaction, admission: Admission): void;
-  /** Another block holds it. */
+  /** Records that another block includes the transaction. */
   included(transaction: Transaction): void;
   notices(): Notice[];
 }

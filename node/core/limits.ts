@@ -5,20 +5,20 @@ export const MAX_REORG_DEPTH = 720;
 export interface CoreLimits {
   /** At most `MAX_REORG_DEPTH`. */
   readonly reorgDepth: number;
-  /** Transactions that wait, and their encoded size. */
+  /** Maximum number and encoded size of pending transactions. */
   readonly mempoolCount: number;
   readonly mempoolBytes: number;
   /** Verified transaction ids remembered, so that a signature is checked once. */
   readonly knownTransactions: number;
-  /** Blocks from the future that wait; the oldest goes first. */
+  /** Deferred blocks with a future timestamp; the oldest is evicted first. */
   readonly laterBlocks: number;
-  /** Announced blocks that wait for transactions unknown here; the oldest goes first. */
+  /** Announced blocks with missing transactions; the oldest is evicted first. */
   readonly incompleteBlocks: number;
-  /** Headers beside the main chain; whoever ends most branches loses the weakest first. */
+  /** Side-branch headers; the author with the most leaves loses the weakest first. */
   readonly sideHeaders: number;
   /** Headers fetched ahead of the tip while catching up. */
   readonly headersAhead: number;
-  /** The body of a template is made anew on the same tip at most this often. */
+  /** Minimum interval between rebuilds of a template's body on the same tip. */
   readonly rebuildMs: number;
   /** A peer is asked for its status again after this long, or after the spacing of blocks if that is longer. */
   readonly statusMs: number;

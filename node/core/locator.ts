@@ -1,4 +1,4 @@
-/** Which headers a peer is asked for: those after the first of our ids that lies on its chain. */
+/** Block locators: a peer returns the headers after the first listed id that is on its chain. */
 
 import { ancestorAt, type HeaderNode } from '../consensus/header-chain.ts';
 import { MAX_LOCATOR } from '../protocol/wire.ts';
@@ -22,8 +22,8 @@ export function locatorOf(chain: Pick<Chain, 'genesis'>, tip: HeaderNode): Uint8
 }
 
 /**
- * The header that a peer's next headers are to follow: the best one here, or the last that the peer gave of another
- * branch. An answer holds few headers, and asked from our own branch it would be the same again and again.
+ * The header after which to request a peer's headers: our best, or the last that the peer sent of another branch.
+ * Responses are limited in size, so requesting from our own branch would return the same headers every time.
  */
 export function askFrom(chain: Pick<Chain, 'bestHeader' | 'node'>, reached: HeaderNode | null): HeaderNode {
   const best = chain.bestHeader();

@@ -1,4 +1,4 @@
-/** What the parts of the core share while an event is handled. */
+/** State shared by the parts of the core while an event is handled. */
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { marketClockMs } from '../consensus/header-chain.ts';
 import { type Violation, violation } from '../market/violation.ts';
@@ -28,10 +28,10 @@ export function noStats(): CoreStats {
   return { blocksMined: 0, blocksStale: 0, blocksReplaced: 0, reorganisations: 0, deepestReorganisation: 0 };
 }
 
-/** What gossip does with a message. */
+/** Gossip validation result. */
 export type Verdict = 'accept' | 'ignore' | 'reject';
 
-/** A message of gossip that awaits its verdict. */
+/** A gossip message that awaits its verdict. */
 export interface Incomplete {
   readonly announcement: BlockAnnouncement;
   readonly messageId: string;
@@ -43,7 +43,7 @@ export interface Machine extends Persister {
   readonly mempool: Mempool;
   readonly sync: Sync;
   readonly deepForks: DeepForks;
-  /** A state that is to come from peers: until then no bodies are asked for; null: none, or no more. */
+  /** The snapshot download in progress, during which no bodies are requested; null: none. */
   transfer: Transfer | null;
   readonly omissions: Omissions;
   readonly stats: CoreStats;
@@ -51,14 +51,14 @@ export interface Machine extends Persister {
   mining: boolean;
   /** Mining ends with the next own block. */
   minesOnce: boolean;
-  /** Mining waits until peers have told what this node may have lost, or until nobody is there to tell. */
+  /** Mining is paused until peers have supplied any blocks this node may have lost, or the wait times out. */
   listening: boolean;
   listenUntilMs: number;
   /** Height downloaded so far by a node that started empty on an existing chain; null for any other. */
   resyncedHeight: number | null;
-  /** It was said that an operator must decide. */
+  /** Whether the safe-mode notice has been emitted. */
   notifiedSafeMode: boolean;
-  /** Grows when the pending transactions change. */
+  /** Incremented when the pending transactions change. */
   poolVersion: number;
   /** The signed upgrade of a version 5 chain; never gossiped. */
   upgradeFile: Transaction | null;
@@ -66,9 +66,9 @@ export interface Machine extends Persister {
   outbox: Transaction[];
   outboxDueMs: number;
   outboxSentMs: number;
-  /** Blocks from the future that wait for their time. */
+  /** Blocks deferred because of a future timestamp. */
   later: { announcement: BlockAnnouncement; from: string; dueWallMs: number }[];
-  /** Announced blocks that lack transactions, by id: each waits for its body before it is spread. */
+  /** Announced blocks with missing transactions, by id; each is relayed only after its body arrives. */
   readonly incompletes: Map<string, Incomplete>;
   /** The batch that switches to a deep fork. Once set, the node neither moves its tip nor mines. */
   switchBatch: number | null;
@@ -85,7 +85,7 @@ export function penalise(machine: Machine, peer: string, points: number, broken:
   emit(machine, { type: 'penalise', peer, points, reason: `${broken.code}: ${broken.message}` });
 }
 
-/** Says once that an operator must decide: the tip may never move again. */
+/** Emits the safe-mode notice once: without the operator, the tip may never move again. */
 export function tellSafeMode(machine: Machine): void {
   const reason = machine.chain.safeMode();
   if (reason === null || machine.notifiedSafeMode) return;
@@ -111,13 +111,13 @@ export function admit(machine: Machine, transaction: Transaction): Admission {
   return admission;
 }
 
-/** Moves to the best branch and tells the world what changed; the batch that makes it durable, or null. */
+/** Moves to the best branch and notifies listeners. Returns the batch that persists the change, or null. */
 export function advance(machine: Machine, authored: PersistBatch['authored'] = null): number | null {
   const { chain, mempool, stats, sealed } = machine;
   if (machine.switchBatch !== null) return null;
   const { connected, disconnected, invalid } = chain.advance(mempool.isKnown);
   for (const { node, violation: broken } of invalid) {
-    // Blocks are relayed before they are executed, so whoever sent this one need not have known.
+    // Blocks are relayed before execution, so the sender may not have known that this one is invalid.
     emit(machine, { type: 'notify', notice: { type: 'invalid', node, violation: broken } });
   }
   if (connected.length === 0 && disconnected.length === 0) return null;
@@ -146,7 +146,7 @@ export function advance(machine: Machine, authored: PersistBatch['authored'] = n
   return batch;
 }
 
-/** What left the chain waits again; what entered it waits no more; what is too late goes. */
+/** Re-adds the transactions of disconnected blocks to the mempool, and removes included and expired ones. */
 function updatePool(
   machine: Machine,
   connected: readonly HeaderNode[],

@@ -1,4 +1,4 @@
-/** Transactions that wait for a block: verified once at the door, bounded, and dropped when their window is over. */
+/** The bounded pool of pending transactions: verified once on admission, and dropped when their window closes. */
 import { checkSignatures, type KnownSignatures, transactionBytes } from '../consensus/apply-block.ts';
 import type { ChainRules } from '../consensus/header.ts';
 import { signersName } from '../consensus/signers.ts';
@@ -23,24 +23,24 @@ export interface PendingTransaction {
 export type Admission =
   | { outcome: 'added'; entry: PendingTransaction }
   | { outcome: 'known' }
-  /** Harmless, and signed by who must sign: late, early, full or a second transaction for a taken slot. */
+  /** Harmless and not penalised: for example late, early, pool full, or a second transaction for a taken slot. */
   | { outcome: 'refused'; violation: Violation }
-  /** Nobody honest sends this. */
+  /** No honest peer sends this. */
   | { outcome: 'invalid'; violation: Violation };
 
 export interface Mempool {
   add(transaction: Transaction, at: { state: StateStore; clockMs: number; nowMs: number }): Admission;
   get(idHex: string): PendingTransaction | undefined;
-  /** A transaction whose signatures were checked here, whether it waits or not; of old ones the latest are known. */
+  /** A transaction whose signatures were verified here, pending or not; only recent ones are cached. */
   find(idHex: string): Transaction | undefined;
   /** Whether the signatures of this transaction were checked here, against these keys (`signersName`). */
   isKnown: KnownSignatures;
   remove(idHex: string): void;
-  /** A block of the main chain holds it: it waits no more, and its slot is taken until its window closes. */
+  /** Records inclusion in the main chain: the transaction is removed, and its slot is taken until its window closes. */
   include(transaction: Transaction): void;
-  /** Its block left the main chain. */
+  /** Frees the slot of a transaction whose block left the main chain. */
   release(transaction: Transaction): void;
-  /** Drops what no block can include any more; says what went. */
+  /** Drops and returns the transactions whose window has closed. */
   expire(clockMs: number): PendingTransaction[];
   list(): PendingTransaction[];
   stats(): { count: number; bytes: number };
@@ -67,14 +67,14 @@ const SLOT_INCLUDED = violation('TX_DUPLICATE', 'this slot is already used on th
 export function createMempool(rules: ChainRules, limits: CoreLimits = DEFAULT_LIMITS): Mempool {
   const entries = new Map<string, PendingTransaction>();
   const slots = new Map<string, string>();
-  /** What was checked, and against which keys. */
+  /** Verified transactions, and the keys they were verified against. */
   const known = createLru<string, { transaction: Transaction; signers: string }>(limits.knownTransactions);
-  /** End of the window by slot, of what the main chain holds. */
+  /** Window end by slot, for transactions on the main chain. */
   const included = new Map<string, number>();
   /** Nothing here has a window that ends before this. */
   let earliestEndMs = Number.POSITIVE_INFINITY;
   let bytes = 0;
-  /** What waited at the last `list`, in its order. */
+  /** The sorted result of the last `list`. */
   let listed: PendingTransaction[] = [];
 
   const remove = (idHex: string): void => {
@@ -96,7 +96,7 @@ export function createMempool(rules: ChainRules, limits: CoreLimits = DEFAULT_LI
       if (entries.has(idHex)) return { outcome: 'known' };
       const tooNew = checkTransactionVersion(state, transaction.body);
       if (tooNew) return { outcome: 'refused', violation: tooNew };
-      // What every node would refuse comes first: a peer that relays the rest of a batch must not answer for it.
+      // Check validity first: a peer that relays the rest of a batch must not be penalised for an invalid entry.
       const signers = signersName(rules.genesis, state, transaction.body);
       const isChecked = known.get(idHex)?.signers === signers || wasChecked(rules, transaction, signers);
       const forged = forgery(rules, transaction, isChecked ? null : state);
@@ -153,7 +153,7 @@ export function createMempool(rules: ChainRules, limits: CoreLimits = DEFAULT_LI
   };
 }
 
-/** What waits now, in canonical order: most of it was sorted before, which makes sorting quick. */
+/** The pending transactions in canonical order. Starting from the previous order makes the sort fast. */
 function sortAgain(
   before: readonly PendingTransaction[],
   entries: Iterable<PendingTransaction>,
@@ -163,7 +163,7 @@ function sortAgain(
   return [...sorted, ...waiting].sort((a, b) => compareTransactions(a.transaction, b.transaction));
 }
 
-/** By transaction: nodes of one process that share it share what its signatures were found to be. */
+/** Signature verification cache by transaction object, shared by all nodes in one process. */
 const checked = new WeakMap<Transaction, { rules: ChainRules; signers: string }>();
 
 function wasChecked(rules: ChainRules, transaction: Transaction, signers: string): boolean {
@@ -171,7 +171,7 @@ function wasChecked(rules: ChainRules, transaction: Transaction, signers: string
   return before !== undefined && before.rules === rules && before.signers === signers;
 }
 
-/** What no node of this chain accepts at any time; signatures against the keys of a state, null: checked before. */
+/** Checks for violations that every node rejects at any time. A null `state` skips the signatures, verified earlier. */
 function forgery(rules: ChainRules, transaction: Transaction, state: StateStore | null): Violation | null {
   const { body } = transaction;
   const quota = quotaOf(rules, kindOf(body));
@@ -184,7 +184,7 @@ function forgery(rules: ChainRules, transaction: Transaction, state: StateStore 
 /** Members that a sender may know of before this node does: its chain may be some blocks ahead. */
 const MEMBERS_AHEAD = 16;
 
-/** Whether the sender may be right on a chain that is some blocks ahead: of new members and of keys about to change. */
+/** Whether the transaction may be valid on a chain a few blocks ahead, given new members or pending key changes. */
 function mayBeAhead(state: StateStore, body: TransactionBody): boolean {
   const kind = kindOf(body);
   // Authority keys change without notice in the state.

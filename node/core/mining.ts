@@ -1,4 +1,4 @@
-/** From pending transactions to a published block of one's own. */
+/** Mining: from pending transactions to a published own block. */
 
 import { checkSignatures } from '../consensus/apply-block.ts';
 import { earliestTimestampMs, latestTimestampMs } from '../consensus/header.ts';
@@ -13,7 +13,7 @@ import type { Chain } from './chain.ts';
 import { MAX_REORG_DEPTH } from './limits.ts';
 import { advance, emit, type Machine, nextClockMs } from './machine.ts';
 
-/** Its window may open soon, or a step be settled; what is too late is dropped by the clock. */
+/** Violations that may clear once a window opens or a step settles. Late transactions expire by the clock instead. */
 const MAY_PASS_LATER: ReadonlySet<string> = new Set([
   'TX_WINDOW_CLOSED',
   'TX_STEP_TOO_FAR',
@@ -73,12 +73,12 @@ export function setUpgradeFile(machine: Machine, upgrade: Transaction): Violatio
 const LISTEN_MS = 60_000;
 
 /**
- * Until a peer has told its status and nothing that it knows is missing here: neither work nor a justified block, which
- * this node's own lost blocks may have been built on.
+ * Whether mining must wait. It waits until a peer has reported its status and this node lacks neither work nor a
+ * justified block, on which its own lost blocks may have been built.
  */
 function isListening(machine: Machine): boolean {
   const { chain, sync, now } = machine;
-  // Before a state has come there is nothing to build on.
+  // There is nothing to build on until the snapshot has arrived.
   if (machine.transfer !== null) return true;
   if (!machine.listening) return false;
   if (machine.listenUntilMs === Number.POSITIVE_INFINITY) machine.listenUntilMs = now.monoMs + LISTEN_MS;
@@ -97,8 +97,8 @@ function isListening(machine: Machine): boolean {
 }
 
 /**
- * Whether a block on the tip would still lie in the future for everybody, as before a genesis that is yet to come: who
- * signed it would have spent the one signature that it has for this parent on a block that nobody takes.
+ * Whether a block on the tip would have a future timestamp for all peers, as before the genesis time. Signing it would
+ * spend the miner's only signature for this parent on a block that no peer accepts.
  */
 function isTooEarly({ chain, now }: Machine): boolean {
   const { spacingMs } = chain.rules.genesis.params;
@@ -134,14 +134,14 @@ export function onMined(
   stats.blocksMined++;
   if (machine.minesOnce) setMining(machine, false);
   const { id, height } = added.node;
-  // Before the chain holds its transactions: then they wait no more.
+  // Build the announcement first: advancing removes the block's transactions from the mempool.
   const announcement = announce(block, isHeardOf(machine));
   const batch = advance(machine, { parent: job.parent.id, id, height });
   // Published only once it is on disk: a crash must not make this node sign a second block on the same parent.
   if (batch !== null) machine.unpublished.set(batch, announcement);
 }
 
-/** Peers are taken to hold a transaction after this long; who does not asks for the block. */
+/** Peers are assumed to have a transaction after this long; a peer that lacks it requests the block. */
 const HEARD_MS = 1000;
 
 /** Transactions that peers should hold by now. */
@@ -152,7 +152,7 @@ function isHeardOf({ mempool, now }: Machine): (transaction: Transaction) => boo
   };
 }
 
-/** The oldest own block is forgotten first: no reorganisation reaches that far back. */
+/** Evicts the oldest own block first: no reorganisation reaches that far back. */
 function rememberSealed({ sealed }: Machine, idHex: string): void {
   sealed.add(idHex);
   if (sealed.size > MAX_REORG_DEPTH) sealed.delete(sealed.values().next().value!);

@@ -53,11 +53,11 @@ export interface CoreOptions {
   damagedHeights?: readonly number[];
   miner: (Signed & MinerKeys) | null;
   mining: boolean;
-  /** Records were lost: this node may have signed what it no longer knows, so it listens before it mines. */
+  /** Records were lost: this node may have signed blocks it no longer knows, so it syncs before it mines. */
   isDamaged?: boolean;
   /** With `isDamaged`: the whole chain is missing, so only a recent tip shows that the node has caught up. */
   isResyncing?: boolean;
-  /** At least so many blocks below the tip are kept; null, the default: all. */
+  /** Minimum number of blocks kept below the tip; null, the default: all. */
   keepBlocks?: number | null;
   /** A node without blocks asks peers for the state after a final one instead of executing the chain from genesis. */
   fromSnapshot?: boolean;
@@ -79,12 +79,12 @@ export interface Core {
   mining(): boolean;
   /** The member as which this node may author the next block, if any. */
   author(): number | null;
-  /** Blocks of the main chain whose body has yet to come again from a peer. */
+  /** Number of damaged main-chain blocks still to be downloaded again. */
   repairsLeft(): number;
   stats(): Readonly<CoreStats>;
-  /** What the authors of the main chain left out although it was here `toleranceMs` before, since the start. */
+  /** Per main-chain author since startup: omitted transactions that were received `toleranceMs` before the block. */
   omissions(): { toleranceMs: number; authors: AuthorOmissions[] };
-  /** Entries of everything that could grow; each has a bound. */
+  /** Sizes of all collections that can grow; each is bounded. */
   sizes(): Readonly<Record<string, number>>;
 }
 
@@ -134,7 +134,7 @@ function createMachine(options: CoreOptions): Machine {
   const chain = createChain(options.rules, options.start, { limits, execute: options.execute });
   replay(chain, options.replay);
   restoreWitness(chain, options);
-  // A branch that justifies more may have settled less: that takes nothing back.
+  // A branch that justifies more may have finalised less; finality is never reverted.
   chain.keepFinal(options.start.finalHeight);
   chain.persisted(FROM_DISK);
   chain.forget();
@@ -201,7 +201,7 @@ function replay(chain: Chain, blocks: readonly Block[]): void {
     const refused = chain.addBody(added.node, block);
     if (refused) throw new Error(`a stored block is corrupt: ${refused.message}`);
   }
-  // What is on disk was executed before it was written there: its signatures are known.
+  // Stored blocks were executed before they were written, so their signatures are already verified.
   const { invalid } = chain.advance(() => true);
   if (invalid.length > 0) throw new Error(`a stored block is invalid: ${invalid[0]!.violation.message}`);
 }

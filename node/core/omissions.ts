@@ -1,7 +1,7 @@
 /**
- * What miners leave out. A block omits a transaction that this node held long before the block's time, that the block
- * had room for, and that is valid right after the block's own transactions. One such case says little: the miner may
- * have been new or cut off. Totals that keep growing for one author and not for others say that it chooses.
+ * Detects censorship by miners. A block omits a transaction if this node held it long before the block's time, the
+ * block had room for it, and it is valid right after the block's own transactions. A single omission proves little: the
+ * miner may have been new or disconnected. Totals that keep growing for only one author indicate censorship.
  */
 import { bodyBytes, checkSignatures } from '../consensus/apply-block.ts';
 import type { ChainRules } from '../consensus/header.ts';
@@ -16,10 +16,10 @@ import type { PendingTransaction } from './mempool.ts';
 
 /** Spacings within which a transaction may still be unknown to an honest miner. */
 const TOLERANCE_SPACINGS = 2;
-/** Transactions tried per block; what a censor leaves out beyond them is not counted. */
+/** Transactions tried per block; further omissions are not counted. */
 const MAX_TRIED = 256;
 
-/** Of one author, since this node started. */
+/** Totals for one author since this node started. */
 export interface AuthorOmissions {
   readonly author: number;
   /** Blocks of the main chain. */
@@ -32,7 +32,7 @@ export interface AuthorOmissions {
 export interface Omissions {
   /** How long before a block's time a transaction must have been here, ms. */
   readonly toleranceMs: number;
-  /** A block that has joined the main chain, before what it includes leaves the pending transactions. */
+  /** Records a new main-chain block. Call it before the block's transactions leave the mempool. */
   note(
     node: HeaderNode,
     block: { transactions: readonly Transaction[]; state: StateStore },
@@ -73,7 +73,7 @@ export function createOmissions(rules: ChainRules): Omissions {
   };
 }
 
-/** How many of the transactions could all have stood in the block besides its own. */
+/** How many of the candidates the block could have included together, in addition to its own transactions. */
 function countOmitted(
   rules: ChainRules,
   node: HeaderNode,
@@ -83,7 +83,7 @@ function countOmitted(
   const { genesis, genesisRoot } = rules;
   const included = new Set(block.transactions.map(transactionIdHex));
   const left = candidates.filter(({ idHex }) => !included.has(idHex)).slice(0, MAX_TRIED);
-  // The usual case: the block holds all that was old enough.
+  // The usual case: the block includes every transaction that was old enough.
   if (left.length === 0) return 0;
   let transactions = genesis.params.maxBlockTransactions - block.transactions.length;
   let bytes = genesis.params.maxBlockBytes - bodyBytes(block.transactions);

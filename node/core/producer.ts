@@ -18,7 +18,7 @@ import type { Chain } from './chain.ts';
 import { type CoreLimits, DEFAULT_LIMITS, MAX_REORG_DEPTH } from './limits.ts';
 import { type MinerKeys, type Seat, seatAfter, seatAmong } from './seat.ts';
 
-/** A template of so many transactions is made anew half as often as an empty one: making it takes longer. */
+/** A template with this many transactions is rebuilt half as often as an empty one, because building takes longer. */
 const REBUILD_TRANSACTIONS = 128;
 
 export interface Job {
@@ -38,16 +38,16 @@ export interface OwnBlock {
   readonly height: number;
 }
 
-/** What a node knows of the blocks that it signed before. */
+/** The record of blocks that this node has signed. */
 export interface Signed {
   readonly ownBlocks: readonly OwnBlock[];
-  /** Nothing is signed up to this height: guards of older blocks are gone, and what was final stays so. Absent: 0. */
+  /** Nothing is signed up to this height: older guards are deleted, and finality is never reverted. Absent: 0. */
   readonly signedUpTo?: number;
 }
 
 export interface Producer {
   author(): number | null;
-  /** A new job when the tip or the pending transactions changed; null to go on with the present one. */
+  /** A new job if the tip or the pending transactions changed; null to continue the current one. */
   refresh(given: {
     candidates: () => readonly Transaction[];
     isKnown: KnownSignatures;
@@ -57,10 +57,10 @@ export interface Producer {
   }): { job: Job; refused: { transaction: Transaction; violation: Violation }[] } | null;
   /** Signs the block of a found nonce; null when the job is stale or this parent was signed before. */
   seal(found: { jobId: number; timestampMs: number; nonce: Uint8Array }): { job: Job; block: Block } | null;
-  /** A block came from a peer: one of this node's own, lost with its disk, counts as signed again. */
+  /** Restores the guard if a block from a peer is this node's own, lost with its disk. */
   recall(node: HeaderNode): void;
   job(): Job | null;
-  /** Forget the present job, as when mining stops. */
+  /** Discards the current job, for example when mining stops. */
   cancel(): void;
   /**
    * Prunes own blocks far below either height from memory. Returns the parents of those below the final one, whose guards
@@ -147,7 +147,7 @@ export function createProducer(
   };
 }
 
-/** What a block on the tip has to say of own blocks on other branches. */
+/** The `conflicts` field for a block on the tip, from this node's own blocks on other branches. */
 function conflicts(chain: Chain, ownBlocks: Iterable<OwnBlock>): Uint8Array {
   const tip = chain.tip();
   const against: SignedAgainst[] = [];
@@ -155,7 +155,7 @@ function conflicts(chain: Chain, ownBlocks: Iterable<OwnBlock>): Uint8Array {
     if (height + VOICE_REACH <= tip.height) continue;
     const held = chain.mainChainAt(height);
     if (held !== null && equalBytes(held.id, id)) continue;
-    // Of a branch that is not known here any more, nobody can say where it left.
+    // The fork point of a pruned branch is unknown.
     const left = chain.node(toHex(parent));
     against.push({ after: left === undefined ? 0 : commonAncestor(tip, left).height, upTo: height });
     // After a deep fork thousands may follow, and none could add a bit.
@@ -189,7 +189,7 @@ function build(
     author: member,
   };
   const { transactions, execution, refused } = buildBody(rules, input, candidates, isKnown);
-  // An author that must leave blocks to others waits for its turn, or for the waiver: it may be the last one.
+  // Author spacing delays an author until its turn or the waiver, which is needed if it is the only miner left.
   const authorMs = authorSpacing === 1 ? earliestAuthorMs(parent, member, { minerCount, spacingMs }) : 0;
   const earliestMs = Math.max(earliestTimestampMs(parent, spacingMs), authorMs);
   const body: HeaderBody = {

@@ -1,29 +1,29 @@
 /**
- * Bodies that peers do not give. One that nobody gives must not keep this node from the best branch that it can have: its
- * branch is left out until the body comes, or until somebody may have it.
+ * Tracks bodies that peers fail to serve. An unavailable body must not keep this node from the best available branch,
+ * so its branch is excluded until the body arrives or a peer may have it.
  */
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import type { Chain } from './chain.ts';
 import type { Pending } from './sync-messages.ts';
 
-/** A peer has refused a body when it answered without it, or failed to answer twice. */
+/** Score at which a peer has refused a body: one response without it, or two failed requests. */
 export const REFUSED = 2;
-/** Somebody may have the body after all by then. */
+/** Retry an unavailable body after this delay. */
 const WITHHELD_MS = 60_000;
 const MAX_REFUSALS = 256;
 
 export interface Refusals {
-  /** A peer did not give the first body that it was asked for; `score` adds up to `REFUSED`. */
+  /** Records that a peer did not serve the first requested body; `score` accumulates towards `REFUSED`. */
   note(request: Pending, score: number): void;
   hasRefused(peer: string, idHex: string): boolean;
-  /** Leaves out what is hopeless now, and takes back what no longer is. */
+  /** Marks unavailable bodies as withheld, and clears the mark of those that may be available again. */
   review(monoMs: number, isBodyUnavailable: (node: HeaderNode) => boolean): void;
 }
 
-/** How often a body was asked for in vain, by peer. */
+/** Refusal scores for one body, by peer. */
 interface Refusal {
   readonly byPeer: Map<string, number>;
-  /** When everybody had refused; null: not yet. */
+  /** When the body became unavailable from all peers; null: not yet. */
   sinceMs: number | null;
 }
 
@@ -52,7 +52,7 @@ export function createRefusals(chain: Chain): Refusals {
         }
         const isLost = isBodyUnavailable(node);
         if (isLost === (refusal.sinceMs !== null)) continue;
-        // Whoever has come since may have it.
+        // A newly connected peer may have it.
         refusal.sinceMs = isLost ? monoMs : null;
         chain.setWithheld(idHex, isLost);
       }

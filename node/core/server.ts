@@ -1,4 +1,4 @@
-/** Answers to peers' requests. */
+/** Responses to peers' requests. */
 
 import { ancestorAt, type HeaderNode } from '../consensus/header-chain.ts';
 import { decode, encodeShared } from '../protocol/codec.ts';

@@ -1,6 +1,6 @@
 /**
- * The state after a final block, taken from peers in parts: a new node goes on from there instead of executing all that
- * led to it. What makes the block final are signed headers; what makes the state right is the root in its header.
+ * Snapshot sync: a new node downloads the state after a final block in parts instead of executing the chain up to it.
+ * Signed headers prove that the block is final; the state root in its header authenticates the state.
  */
 
 import { ancestorAt, type HeaderNode } from '../consensus/header-chain.ts';
@@ -16,12 +16,12 @@ import { advance, emit, type Machine, penalise } from './machine.ts';
 import type { SnapshotRequestPlan, Transfer } from './snapshot-transfer.ts';
 import { SNAPSHOT_INTERVAL } from './snapshots.ts';
 
-/** Largest state that is taken from a peer. */
+/** Largest state accepted from a peer. */
 export const MAX_STATE_BYTES = 256 * 1024 * 1024;
-/** A node that gets no state for so long executes the chain from its beginning. */
+/** After this long without snapshot data, the node executes the chain from genesis. */
 const GIVE_UP_MS = 60_000;
 
-/** The next part to ask for; ends the transfer where a state would save nothing, or nobody gives one. */
+/** The next part to request. Ends the transfer if a snapshot would save nothing or no peer serves one. */
 export function nextPart(machine: Machine): SnapshotRequestPlan | null {
   const { transfer, chain, sync, now } = machine;
   if (transfer === null) return null;
@@ -63,7 +63,7 @@ function restart(transfer: Transfer): void {
   transfer.sources.clear();
 }
 
-/** Null: no answer came. */
+/** A null `answer` means no response. */
 export function onSnapshotAnswer(machine: Machine, peer: string, answer: SnapshotAnswer | null): void {
   const { transfer } = machine;
   if (transfer?.target == null) return;
@@ -76,7 +76,7 @@ export function onSnapshotAnswer(machine: Machine, peer: string, answer: Snapsho
   const expected = Math.min(SNAPSHOT_PART_BYTES, size - transfer.receivedBytes);
   const isOfOne = transfer.sizeBytes === 0 || transfer.sizeBytes === size;
   if (!isOfOne || size > MAX_STATE_BYTES || part.length !== expected) {
-    // Either of two that disagree on the size may be wrong.
+    // If two peers disagree on the size, either may be wrong.
     transfer.refused.add(peer);
     if (!isOfOne) transfer.isStrict = true;
     return restart(transfer);
@@ -106,7 +106,7 @@ function finish(machine: Machine, transfer: Transfer, target: HeaderNode): void 
   restart(transfer);
 }
 
-/** Stands on the block from now on, and says so to the disk: with all headers, and no body up to here. */
+/** Makes the block the chain's base and persists it, with all headers and no bodies up to it. */
 function adopt(machine: Machine, node: HeaderNode, state: StateStore): void {
   const { chain } = machine;
   const { transactionsRoot, receiptsRoot, stateRoot, minersRoot } = node.signed.header.body;

@@ -1,18 +1,18 @@
 /** State of a snapshot download. */
 import type { HeaderNode } from '../consensus/header-chain.ts';
 
-/** A state on its way. */
+/** A snapshot download in progress. */
 export interface Transfer {
   target: HeaderNode | null;
   parts: Uint8Array[];
   receivedBytes: number;
-  /** Of the whole state; 0: nobody has said. */
+  /** Size of the whole state; 0: not yet reported. */
   sizeBytes: number;
-  /** Who gave parts. */
+  /** Peers that supplied parts. */
   sources: Set<string>;
-  /** Who has nothing to give of this target. */
+  /** Peers that failed to serve this target. */
   refused: Set<string>;
-  /** Parts of several peers made a wrong state once: from now on all are of one, who answers for them. */
+  /** Set after an inconsistent download: all parts must then come from one peer, which can be held responsible. */
   isStrict: boolean;
   giveUpMs: number;
 }
@@ -25,7 +25,7 @@ export function createTransfer(): Transfer {
   };
 }
 
-/** What peers are to be asked for now; null: nothing yet. */
+/** The next snapshot request, and the peers eligible for it. */
 export interface SnapshotRequestPlan {
   bytes: Uint8Array;
   mayGive(peer: string): boolean;

@@ -1,4 +1,4 @@
-/** Which states are written out, so that a restart replays a bounded number of blocks, and which blocks may go. */
+/** Decides which states to write, so that a restart replays a bounded number of blocks, and which blocks to prune. */
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import type { Chain } from './chain.ts';
 
@@ -7,7 +7,7 @@ export const SNAPSHOT_INTERVAL = 64;
 /** Heights between the states kept in held history, which can span years. */
 const HELD_INTERVAL = 4096;
 
-/** Blocks by which the base advances: what a node holds beyond `keepBlocks`. */
+/** Blocks by which the base advances, and so the excess that a node holds beyond `keepBlocks`. */
 const pruningStep = (keepBlocks: number): number => Math.min(keepBlocks, Math.max(4096, keepBlocks / 16));
 
 export interface SnapshotPlan {
@@ -15,7 +15,7 @@ export interface SnapshotPlan {
   drop: HeaderNode[];
   /** Where a restart begins: the highest snapshot that no reorganisation in memory can undo. */
   restart: HeaderNode;
-  /** Blocks up to here may go: the state after it is kept, from which all later ones can be executed again. */
+  /** Blocks up to here can be pruned: the state at this height is kept, so later blocks can be re-executed. */
   baseHeight: number;
 }
 
@@ -23,15 +23,15 @@ export interface Snapshots {
   /** Blocks with a timestamp from `fromMs` on are not pruned; null: `keepBlocks` alone decides. */
   hold(fromMs: number | null): void;
   plan(chain: Chain, connected: readonly HeaderNode[]): SnapshotPlan;
-  /** A state that came from peers is written. */
+  /** Records a snapshot downloaded from peers as written. */
   adopt(node: HeaderNode): void;
   /** The snapshots on disk above a height. */
   above(height: number): HeaderNode[];
 }
 
 /**
- * Keeps account of the snapshots on disk, `initial` being those that a restart found. With `keepBlocks` at least so
- * many blocks are kept and one state per `pruningStep` stays until it is the base.
+ * Tracks the snapshots on disk; `initial` lists those found at startup. With `keepBlocks`, at least that many blocks
+ * are kept, and one state per `pruningStep` is retained until it becomes the base.
  */
 export function createSnapshots(initial: readonly HeaderNode[], keepBlocks: number | null): Snapshots {
   let written: HeaderNode[] = [...initial];
@@ -47,7 +47,7 @@ export function createSnapshots(initial: readonly HeaderNode[], keepBlocks: numb
       const write = connected.filter((node) => node.height % SNAPSHOT_INTERVAL === 0);
       written.push(...write);
       const tipHeight = chain.tip().height;
-      // A node that lost blocks may stand less than the bound above its base: it begins there all the same.
+      // After losing blocks, the tip may be within the reorganisation depth of the base; restart from the base anyway.
       const floor = Math.max(chain.final().height, chain.lowestFork(), chain.baseHeight());
       let restart = chain.genesis;
       let baseHeight = chain.baseHeight();

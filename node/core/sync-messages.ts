@@ -1,4 +1,4 @@
-/** What a node says of its chain, and what its peers answer. */
+/** Encodes the node's status and parses peers' responses. */
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { decode, encode } from '../protocol/codec.ts';
 import type { Block, SignedHeader } from '../protocol/types.ts';
@@ -8,9 +8,9 @@ import type { Chain } from './chain.ts';
 export interface Pending {
   peer: string;
   protocol: Protocol;
-  /** Ids asked for, when bodies; the locator, when headers. */
+  /** The requested ids for bodies; the locator for headers. */
   ids: string[];
-  /** Another peer may be asked for the same. */
+  /** The request may be repeated to another peer. */
   isSlow?: boolean;
 }
 
@@ -52,7 +52,7 @@ export function ownStatus(chain: Chain): Uint8Array {
   return bytes;
 }
 
-/** What a peer said to a request; null: nothing came. */
+/** Parses a peer's response; null `bytes`: no response. */
 export function parseAnswer(request: Pending, bytes: Uint8Array | null): Answer {
   const { peer, protocol } = request;
   if (bytes === null) return { kind: 'failed', peer, protocol };

@@ -28,13 +28,13 @@ export interface PeerState {
   statusAskedMs: number;
   /** One request of each protocol at a time. */
   pending: Set<Protocol>;
-  /** Requests in vain since the last that brought something: others are asked first. */
+  /** Failed requests since the last useful response; peers with fewer are preferred. */
   failures: number;
-  /** The last header that it gave: on a long branch of its own there are more above it. */
+  /** The last header that it sent; on a long branch of its own, more follow. */
   reached: HeaderNode | null;
-  /** New headers in the answer that ended with `reached`. */
+  /** New headers in the response that ended with `reached`. */
   addedHeaders: number;
-  /** The last block that it told of without all transactions: it has them. */
+  /** The last block that it announced with transactions unknown here; it has the body. */
   announced: HeaderNode | null;
 }
 
@@ -49,7 +49,7 @@ export interface OutgoingRequest {
 export interface SyncTargets {
   /** Blocks of the main chain that are damaged on disk. */
   damaged: ReadonlyMap<string, HeaderNode>;
-  /** False: bodies wait for a state. */
+  /** False: body requests wait for a snapshot. */
   bodies: boolean;
   snapshot: SnapshotRequestPlan | null;
 }
@@ -64,11 +64,11 @@ export interface SyncState {
   readonly pending: Map<number, Pending>;
   readonly wantHeaders: Set<string>;
   nextRequestId: number;
-  /** When peers were asked for their status last. */
+  /** Time of the last status requests. */
   askedMs: number;
-  /** When the next status is due; null: to be found out anew. */
+  /** When the next status request is due; null: must be recomputed. */
   statusDueMs: number | null;
-  /** Version of the chain that the peers' statuses were compared with; null: they say something new. */
+  /** Chain version that the peers' statuses were last compared with; null: compare again. */
   comparedVersion: number | null;
 }
 
@@ -87,21 +87,21 @@ function ask(
   return { requestId, peer: peer.peer, protocol, bytes: message.bytes, timeoutMs: REQUEST_TIMEOUT_MS };
 }
 
-/** No sooner than a block is expected: until then a status says what it said before. */
+/** At least one block spacing: a status is unlikely to change sooner. */
 function statusIntervalMs({ chain, limits }: SyncState): number {
   return Math.max(limits.statusMs, chain.rules.genesis.params.spacingMs);
 }
 
-/** Who has not been asked since the link opened. */
+/** Marks a peer that has not been queried since it connected. */
 export const NEVER_MS = Number.MIN_SAFE_INTEGER;
-/** Old peers asked together. What a few say is what all say; and whoever asks tells its own status. */
+/** Established peers queried per round. A few are representative, and each request carries the sender's status. */
 const ASKED_AT_ONCE = 3;
 
-/** A new peer is asked at once, of the others those whose status is oldest. */
+/** Queries new peers immediately, then those with the oldest status. */
 function statusRequests(sync: SyncState, monoMs: number): readonly OutgoingRequest[] {
   if (monoMs < nextStatusMs(sync)) return NONE;
   const soonMs = statusIntervalMs(sync) / 2;
-  // When one is due, those that soon will be are asked along with it.
+  // When one request is due, batch it with those that are due soon.
   const due = [...sync.peers.values()]
     .filter((peer) => !peer.pending.has('status') && monoMs >= peer.statusAskedMs + soonMs)
     .sort((a, b) => a.statusAskedMs - b.statusAskedMs);
@@ -124,14 +124,14 @@ export function nextStatusMs(sync: SyncState): number {
   return sync.statusDueMs;
 }
 
-/** Peers asked at once for the headers of a longer chain: most have the same ones to give. */
+/** Concurrent header requests for a longer chain; most peers would send the same headers. */
 const HEADER_REQUESTS = 3;
 
 function isFarAhead({ chain, limits }: SyncState): boolean {
   return chain.bestHeader().height - chain.tip().height >= limits.headersAhead;
 }
 
-/** More than two answers of blocks behind what a peer claims. Only then is a slow request repeated elsewhere. */
+/** More than two block responses behind a peer's claimed tip. Only then is a slow request repeated elsewhere. */
 function isBulk({ chain, peers }: SyncState): boolean {
   const height = chain.tip().height + 2 * MAX_BLOCKS;
   for (const { status } of peers.values()) if (status !== null && status.tipHeight > height) return true;
@@ -186,12 +186,12 @@ function headerRequests(sync: SyncState): readonly OutgoingRequest[] {
   return out;
 }
 
-/** Its last answer was full and led to the best header, and it has not been slow or failed since its last blocks. */
+/** Its last response was full and led to the best header, and it has not been slow or failed since its last blocks. */
 function isDelivering({ chain }: SyncState, { reached, addedHeaders, failures }: PeerState): boolean {
   return failures === 0 && addedHeaders === MAX_HEADERS && reached === chain.bestHeader();
 }
 
-/** By what a peer says of its chain, or of this very block. */
+/** Whether a peer should have the body, judging by its status or its announcement of this block. */
 function hasBody({ status, announced }: PeerState, node: HeaderNode): boolean {
   if (announced === node) return true;
   return status !== null && status.work >= node.work && status.baseHeight < node.height;
@@ -225,7 +225,7 @@ function bodyRequests(sync: SyncState, damaged: SyncTargets['damaged']): readonl
   return out;
 }
 
-/** One part at a time: its size is not known before. */
+/** Requests one part at a time, because the size is not known in advance. */
 function snapshotRequests(sync: SyncState, { bytes, mayGive }: SnapshotRequestPlan): OutgoingRequest[] {
   const peers = [...sync.peers.values()];
   if (peers.some(({ pending }) => pending.has('snapshot'))) return [];
@@ -242,7 +242,7 @@ function mostReliable(peers: readonly PeerState[], rng: Rng): PeerState {
   return best[rng.below(best.length)]!;
 }
 
-/** Whether no peer can be hoped to give the body of a block. */
+/** Whether every peer has refused the block's body or is known to lack it. */
 function isBodyUnavailable({ peers, refusals }: SyncState, node: HeaderNode): boolean {
   return [...peers.values()].every(
     (peer) => refusals.hasRefused(peer.peer, node.idHex) || (peer.status !== null && !hasBody(peer, node)),

@@ -1,4 +1,4 @@
-/** Headers-first synchronisation: what peers have said and answered. */
+/** Headers-first synchronisation: tracks peers' statuses and responses. */
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import type { Status } from '../protocol/wire.ts';
 import { equalBytes } from '../util/bytes.ts';
@@ -23,23 +23,23 @@ export interface Sync {
   peerDown(peer: string): void;
   peerCount(): number;
   pendingRequests(): number;
-  /** Most work and the highest justified height that peers told of; null: none has told. */
+  /** The most work and highest justified height reported by peers; null: no status yet. */
   bestPeerStatus(): { work: bigint; justifiedHeight: number } | null;
-  /** Whether most of those who told their status know no longer chain than the best headers here. */
+  /** Whether most peers with a known status report no more work than the best local header has. */
   hasMostHeaders(): boolean;
-  /** What to ask now; call after every event that may change the answer. */
+  /** The requests to send now; call after every event that may change them. */
   requests(monoMs: number, targets: SyncTargets): readonly OutgoingRequest[];
-  /** A peer that asks for the status tells its own. */
+  /** Records the status that a peer sends with its status request. */
   onStatus(peer: string, status: Status, monoMs: number): void;
-  /** The peer's answer brought nothing: leave it alone until it tells its status again. */
+  /** The peer's response had nothing new: skip the peer until it reports its status again. */
   unhelpful(peer: string): void;
-  /** The peer's answer was worse than none. */
+  /** The peer's response was invalid: counts a failure and discards its status. */
   failed(peer: string): void;
-  /** The last header of the peer's answer that is in the tree, and how many were new. */
+  /** Records the last header of the peer's response that is in the tree, and how many were new. */
   reached(peer: string, node: HeaderNode, added: number): void;
-  /** The peer told of a block some of whose transactions are unknown here. */
+  /** The peer announced a block with transactions that are unknown here. */
   announced(peer: string, node: HeaderNode): void;
-  /** The peer told of a block whose parent is unknown here: ask it for headers. */
+  /** The peer announced a block with an unknown parent: request its headers. */
   askHeaders(peer: string): void;
   onAnswer(requestId: number, bytes: Uint8Array | null, monoMs: number): Answer;
   /** When `requests` should be called again without an event. */
@@ -166,7 +166,7 @@ export function createSync(chain: Chain, rng: Rng, limits: CoreLimits = DEFAULT_
       const known = peers.get(peer);
       if (known === undefined || !equalBytes(status.genesisId, chain.genesis.id)) return;
       hear(sync, known, status);
-      // Who asks tells its own status: it need not be asked as well.
+      // A status request carries the sender's status, so the sender need not be queried too.
       if (known.pending.has('status')) return;
       known.statusAskedMs = monoMs;
       sync.statusDueMs = null;

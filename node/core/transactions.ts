@@ -4,9 +4,9 @@ import type { Transaction } from '../protocol/types.ts';
 import { MAX_BATCH, TransactionBatch } from '../protocol/wire.ts';
 import { admit, emit, type Machine, penalise } from './machine.ts';
 
-/** Local transactions are gathered this long and published together: a gossip message is dear, bytes are not. */
+/** Local transactions are batched for this long: gossip costs far more per message than per byte. */
 export const PUBLISH_DELAY_MS = 50;
-/** And so long after those before them: a busy client's go in few messages. */
+/** Minimum interval between batches, so that a busy client's transactions need few messages. */
 const PUBLISH_SPACING_MS = 250;
 
 export function onTransactionGossip(

@@ -9,7 +9,7 @@ export type Call =
   | { type: 'request'; protocol: Protocol; bytes: Uint8Array }
   | { type: 'loadState'; height: number };
 
-/** A coroutine that yields calls and receives their answers; null: none came. */
+/** A coroutine that yields calls and receives their responses; null: no response. */
 export type Task<T> = Generator<Call, T, Uint8Array | null>;
 
 /** The peer under examination. */

@@ -14,7 +14,7 @@ import type { Chain } from '../chain.ts';
 import { ifReadable } from '../header-archive.ts';
 import type { HeaderRefusal } from '../headers.ts';
 
-/** Covers one answer (512) and the reach of a vote below it (720). */
+/** Covers one response (512) and the vote window below it (720). */
 const KEPT_HEADERS = 1536;
 
 export interface Rival {

@@ -21,7 +21,7 @@ export interface Branch {
   readonly limit: number;
 }
 
-/** Whether an answer of main-chain headers ends too low to have reached the place where its sender forks. */
+/** Whether a response of main-chain headers ends too low to have reached its sender's fork point. */
 export function endsBelowDeepFork(
   chain: Chain,
   headers: readonly SignedHeader[],
@@ -32,7 +32,7 @@ export function endsBelowDeepFork(
   return chain.final().height < lowest && last.height < lowest;
 }
 
-/** Null: no answer, or a malformed one. */
+/** Null: no response, or a malformed one. */
 export function* ask<T>(
   source: Source,
   protocol: Protocol,
@@ -53,7 +53,7 @@ export function askStatus(source: Source): Task<Status | null> {
   return ask(source, 'status', ownStatus(source.chain), Status);
 }
 
-/** Follows the branch and yields to `visit` after each answer, until it returns true or the branch ends or cannot win. */
+/** Follows the branch, calling `visit` after each response, until it returns true or the branch ends or cannot win. */
 export function* walk(
   source: Source,
   { claim, limit }: Branch,

@@ -14,7 +14,7 @@ export interface Executed {
   readonly state: StateStore;
 }
 
-/** The blocks from `fork` to `tip` must be on their way to the disk. */
+/** The blocks from `fork` to `tip` must already be queued for writing. */
 export function switchBranch(
   machine: Machine,
   { fork, tip, restart }: { fork: HeaderNode; tip: HeaderNode; restart: Executed },
@@ -22,7 +22,7 @@ export function switchBranch(
   const { chain } = machine;
   const final = chain.final();
   const { height, id } = restart.node;
-  // A miner must go on holding every justified block that it has signed on (ADR 14).
+  // A miner must retain every justified block that it has built on (ADR 14).
   const justifiesLess = chain.justifiedHeight(tip) < ownJustified(chain);
   machine.switchBatch = machine.nextBatch++;
   machine.effects.push({

@@ -1,4 +1,4 @@
-/** What a full node tells a light one, out of blocks that it has executed. */
+/** Builds a full node's responses to light nodes from executed blocks. */
 
 import { Tree } from '@chainsafe/persistent-merkle-tree';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
@@ -15,12 +15,12 @@ import type { Chain } from '../chain.ts';
 import { ifReadable } from '../header-archive.ts';
 import { concerns, NO_ACCOUNT } from './scope.ts';
 
-/** A block with what is needed to prove its parts, made once for all who ask. */
+/** A block with the data needed to prove its parts, built once for all requests. */
 export interface ServedBlock {
   readonly receipts: BlockFacts['receipts'];
   readonly transactions: readonly Transaction[];
   readonly tree: Tree;
-  /** Size of the receipts in an answer. */
+  /** Size of the receipts in a response. */
   readonly bytes: number;
 }
 
@@ -43,7 +43,7 @@ export function servedBlock(given: {
   };
 }
 
-/** Generalised index of a transaction under the root of all of a block. */
+/** Generalised index of a transaction under a block's transactions root. */
 export function transactionGindex(index: number): bigint {
   return Transactions.getPathInfo([index]).gindex;
 }

@@ -1,4 +1,4 @@
-/** Whether what a full node tells of a block is what the block's header says. */
+/** Verifies the block data that a full node reports against the block's header. */
 import type { Execution } from '../../consensus/apply-block.ts';
 import { type Violation, violation } from '../../market/violation.ts';
 import { transactionId } from '../../protocol/codec.ts';
@@ -26,16 +26,16 @@ export function checkOwn(
   return null;
 }
 
-/** Null: the facts are the header's. Receipts are told whole, so none can be left out. */
+/** Null: the facts match the header. Receipts are sent in full, so none can be omitted. */
 export function checkFacts({ header }: SignedHeader, facts: BlockFacts, account: number): Violation | null {
-  // The container has the fields of the receipts, with the root where a list is left out: so it has their root.
+  // The container mirrors the receipts, with omitted lists replaced by their roots, so its root is the same.
   if (!equalBytes(ReceiptFacts.hashTreeRoot(facts.receipts), header.body.receiptsRoot)) {
     return violation('PEER_PROOF', 'the receipts do not match the header');
   }
   return checkOwn(header.body, facts.own, account);
 }
 
-/** Of a block that others executed: the roots are the header's word, the rest is proven against them. */
+/** The execution of a block run by other nodes: roots are taken from the header, the rest is proven against them. */
 export function executionOf({ header }: SignedHeader, facts: BlockFacts, state: StateStore): Execution {
   const { transactionsRoot, receiptsRoot, stateRoot, minersRoot } = header.body;
   const { predictionsRoot: _, predictionInputsRoot: __, ...receipts } = facts.receipts;

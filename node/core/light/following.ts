@@ -1,4 +1,4 @@
-/** Following the chain: one full node is asked at a time, each block's own transactions by two. */
+/** Follows the chain by querying one full node at a time. Two peers report each block's own transactions. */
 import type { ChainRules } from '../../consensus/header.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { violation } from '../../market/violation.ts';
@@ -23,7 +23,7 @@ import { notHeld, provenState } from './proven-state.ts';
 import { isAvoided } from './rewind.ts';
 import { NO_ACCOUNT, scopeAfter } from './scope.ts';
 
-/** A full node waits so long for a new block before it answers that there is none. */
+/** Long-poll timeout: how long a full node waits for a new block before responding that there is none. */
 export function followWaitMs({ genesis }: Pick<ChainRules, 'genesis'>): number {
   return Math.min(3 * genesis.params.spacingMs, 20_000);
 }
@@ -34,7 +34,7 @@ const REST_WITHOUT_NEWS_MS = 500;
 
 type Following = Extract<Asked, { kind: 'follow' }>;
 
-/** Asks the next peer in turn, unless one is asked already. */
+/** Queries the next peer in round-robin order, unless a follow request is pending. */
 export function followNext(machine: LightMachine, peers: readonly FullPeer[]): void {
   const { chain, now } = machine;
   if ([...machine.asked.values()].some(({ kind }) => kind === 'follow')) return;
@@ -62,7 +62,7 @@ export function hasState({ blocks }: LightMachine, node: HeaderNode): boolean {
   return blocks.get(node.idHex)?.hasState === true;
 }
 
-/** Blocks of which only another peer has told so far. */
+/** Blocks reported so far only by a different peer. */
 function unconfirmed({ blocks }: LightMachine, peer: string, account: number): HeaderNode[] {
   return [...blocks.values()]
     .filter(
@@ -72,7 +72,7 @@ function unconfirmed({ blocks }: LightMachine, peer: string, account: number): H
     .map(({ node }) => node);
 }
 
-/** Learns what an answer proves; whoever gave one that proves nothing is banned. */
+/** Applies the proven contents of a response. A peer that sends an invalid proof is banned. */
 export function onFollowAnswer(machine: LightMachine, asked: Following, bytes: Uint8Array | null): void {
   const peer = machine.peers.get(asked.peer);
   const { monoMs } = machine.now;
@@ -86,7 +86,7 @@ export function onFollowAnswer(machine: LightMachine, asked: Following, bytes: U
     return penalise(machine, asked.peer, 50, violation('PEER_MALFORMED', 'malformed follow response'));
   }
   const before = machine.blocks.size;
-  // Until the answer has been read to its end: what cannot be learnt now is not asked for at once again.
+  // Back off unless the whole response is processed, so that unusable data is not requested again at once.
   if (peer !== undefined) peer.restUntilMs = monoMs + REST_WITHOUT_NEWS_MS;
   for (const [i, signed] of answer.headers.entries()) {
     if (!learn(machine, asked, { signed, facts: answer.facts[i]! })) return;
@@ -101,12 +101,12 @@ export function onFollowAnswer(machine: LightMachine, asked: Following, bytes: U
   const last = answer.headers.at(-1);
   if (last !== undefined) peer.reached = machine.chain.node(toHex(blockId(last.header))) ?? null;
   if (endsBelowDeepFork(machine.chain, answer.headers, peer.reached)) machine.deepForks.examine(peer.peer);
-  // It may stand on another branch, or be behind: the others have their turn.
+  // The peer may be on another branch or behind: let the others take their turn.
   const isStuck = machine.blocks.size === before && !hasState(machine, machine.chain.bestHeader());
   if (!isStuck) peer.restUntilMs = monoMs;
 }
 
-/** A header with its facts; false ends the reading of this answer. */
+/** Adds a header with its facts; false stops processing of this response. */
 function learn(
   machine: LightMachine,
   { peer, account }: Following,
@@ -147,7 +147,7 @@ function learnState(machine: LightMachine, { peer, account }: Following, facts: 
   const { chain, blocks, accountKey } = machine;
   const { genesis, genesisRoot } = chain.rules;
   const known = blocks.get(toHex(facts.block));
-  // Of a block from the future, or of one that was let go of.
+  // The block may have a future timestamp or have been pruned.
   if (known === undefined || known.hasState) return true;
   const { version, stateRoot } = known.node.signed.header.body;
   const scope = scopeAfter(genesis, known.node, account);
@@ -170,7 +170,7 @@ function learnState(machine: LightMachine, { peer, account }: Following, facts: 
   return true;
 }
 
-/** Two peers must say the same of a block: whoever left out what the other proves has lied. */
+/** Cross-checks two peers' reports of a block, and penalises a peer that omitted a transaction the other proves. */
 function compare(
   machine: LightMachine,
   { peer, account }: Following,

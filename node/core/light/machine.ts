@@ -1,4 +1,4 @@
-/** What the parts of the light core share while an event is handled. */
+/** State shared by the parts of the light core while an event is handled. */
 import type { Execution } from '../../consensus/apply-block.ts';
 import { type HeaderNode, marketClockMs } from '../../consensus/header-chain.ts';
 import type { Violation } from '../../market/violation.ts';
@@ -12,39 +12,39 @@ import type { AbandonedBranch, Effect, Now } from '../events.ts';
 import type { CoreStats } from '../machine.ts';
 import type { Mempool } from '../mempool.ts';
 
-/** What is known of a block. `execution.state` is a state of which nothing is told until `hasState`. */
+/** The known data of a block. `execution.state` is a placeholder until `hasState`. */
 export interface LightBlock {
   readonly node: HeaderNode;
-  /** Null: of the block that a restart begins from, whose facts are on disk. */
+  /** Null for the block that a restart begins from, whose facts are on disk. */
   readonly facts: BlockFacts | null;
   /** The header with this node's own transactions. */
   readonly block: Block;
   readonly execution: Execution;
   hasState: boolean;
-  /** The peer that told of it, and as whom it was asked; null once another peer has said the same. */
+  /** The reporting peer and the account queried; null once a second peer has confirmed the report. */
   reportedBy: { readonly peer: string; readonly account: number } | null;
 }
 
-/** A full node that answers. */
+/** A full node that serves this light node. */
 export interface FullPeer {
   readonly peer: string;
-  /** The tip that it told last. */
+  /** The tip that it last reported. */
   told: Uint8Array;
-  /** The last header that it gave. */
+  /** The last header that it sent. */
   reached: HeaderNode | null;
-  /** Not asked before this monotonic time: it could not answer, or had nothing to say. */
+  /** Monotonic time until which it is not queried, after a failure or a response without new data. */
   restUntilMs: number;
 }
 
-/** An own transaction on its way into a block. */
+/** An own transaction awaiting inclusion. */
 export interface Sending {
   readonly transaction: Transaction;
-  /** Who waits to hear whether it was taken; null: has heard. */
+  /** The submit request awaiting the result; null once answered. */
   requestId: number | null;
-  /** Who has taken or refused it, or failed to answer. */
+  /** Peers that it has been sent to, whatever their response. */
   readonly asked: Set<string>;
   refusals: number;
-  /** Sent again when no block holds it by then. */
+  /** Time at which it is resent if no block includes it. */
   againAtMs: number;
 }
 
@@ -65,10 +65,10 @@ export interface LightMachine {
   readonly blocks: Map<string, LightBlock>;
   readonly sending: Map<string, Sending>;
   readonly asked: Map<number, Asked>;
-  /** Blocks of which a second peer has proven more than the first. */
+  /** Blocks for which a second peer proved transactions that the first omitted. */
   readonly corrected: LightBlock[];
   members: KnownMembers;
-  /** This node's member number by the members known; null: none yet. */
+  /** This node's index among the known members; null: none yet. */
   account: number | null;
   /** The peer that was asked last. */
   lastPeer: string;
@@ -94,7 +94,7 @@ export function clockMs({ chain }: LightMachine): number {
   return marketClockMs(chain.tip());
 }
 
-/** Registers a request, to be recognised by its answer. */
+/** Sends a request and records it, so that its response can be matched. */
 export function ask(
   machine: LightMachine,
   asked: Asked,

@@ -1,6 +1,6 @@
 /**
- * The core of a light node: headers, work and finality as on a full one, the same fork choice, but what blocks decided is
- * told by full nodes and proven against the headers. It answers to the same events with the same effects.
+ * The core of a light node. Headers, work, finality and fork choice are as on a full node, but block results come from
+ * full nodes and are verified against the headers. It uses the same events and effects.
  */
 
 import type { ChainRules } from '../../consensus/header.ts';
@@ -40,7 +40,7 @@ export interface LightCoreOptions {
   /** The main chain as stored, after the archive's top or the genesis, oldest first. */
   headers: SignedHeader[];
   finalHeight: number;
-  /** Public key of the account; null: this node is nobody's. */
+  /** Public key of the account; null: this node has no account. */
   accountKey: Uint8Array | null;
   rng: Rng;
   limits?: Partial<CoreLimits>;
@@ -48,13 +48,13 @@ export interface LightCoreOptions {
 }
 
 export interface LightCore extends Core {
-  /** What was proven of a block that was learnt lately. */
+  /** The proven facts of a recently received block. */
   facts(idHex: string): BlockFacts | undefined;
   /** `NO_ACCOUNT` until the node's key is known to be a member's. */
   account(): number;
 }
 
-/** Blocks below the tip of which everything is at hand; the store has the facts of the others. */
+/** Blocks below the tip that are kept in memory; the store has the facts of older ones. */
 const RECENT_BLOCKS = 128;
 
 const never = (): never => {
@@ -149,7 +149,7 @@ function createMachine(options: LightCoreOptions): LightMachine {
   return machine;
 }
 
-/** The chain as queries see it: what was not told is not held, and nothing is executed again. */
+/** The chain as seen by queries: only reported data is available, and nothing is re-executed. */
 function lightChain({ chain, blocks }: LightMachine): Chain {
   return {
     ...chain,
@@ -189,7 +189,7 @@ function handle(machine: LightMachine, event: CoreEvent): void {
     case 'request':
       return emit(machine, { type: 'respond', requestId: event.requestId, bytes: null });
     default:
-      // Time that passed, and what only a full node has to do with.
+      // Wake-ups, and events that concern only full nodes.
       return;
   }
 }
@@ -209,7 +209,7 @@ function catchUp(machine: LightMachine): void {
   persist(machine, blocks);
 }
 
-/** Moves to the best branch once the state after its last block is known, and tells what has changed. */
+/** Moves to the best branch once the state after its last block is known, and notifies listeners. */
 function advance(machine: LightMachine): void {
   const { chain, stats } = machine;
   const corrected = machine.corrected.splice(0).filter(({ node }) => chain.mainChainAt(node.height) === node);
@@ -230,7 +230,7 @@ function advance(machine: LightMachine): void {
   expire(machine);
 }
 
-/** What entered the chain waits no more; what left it is sent again. */
+/** Removes included transactions from the mempool, and resends those of disconnected blocks. */
 function settle(
   machine: LightMachine,
   connected: readonly LightBlock[],

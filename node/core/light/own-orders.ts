@@ -2,7 +2,7 @@ import { kindOf, payloadOf } from '../../protocol/codec.ts';
 import type { OrderEntry } from '../../protocol/state.ts';
 import type { LightMachine } from './machine.ts';
 
-/** The orders of this node's member in a step's book, out of the transactions that blocks were proven to hold. */
+/** The orders of this node's member in a step's book, rebuilt from transactions with inclusion proofs. */
 export function ownOrders({ blocks, chain, account }: LightMachine, step: number): OrderEntry[] {
   const orders = new Map<number, OrderEntry>();
   if (account === null) return [];

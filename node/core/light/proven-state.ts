@@ -1,4 +1,4 @@
-/** The state as a light node has it: what full nodes proved, and nothing else. */
+/** A light node's view of the state: only the parts that full nodes have proven. */
 
 import { GENESIS_AUTHORITIES } from '../../protocol/authority-types.ts';
 import { NO_UPGRADES } from '../../protocol/state.ts';
@@ -21,7 +21,7 @@ export function notHeld(what: string): WattmeshError {
   });
 }
 
-/** A state of which only some methods answer; the others throw LIGHT_DISABLED, with `when` behind what is not held. */
+/** A state with only some methods; the others throw LIGHT_DISABLED, with `when` appended to the message. */
 function partial(known: Partial<StateStore>, when = ''): StateStore {
   return new Proxy(known as StateStore, {
     get(target, name, receiver) {
@@ -32,7 +32,7 @@ function partial(known: Partial<StateStore>, when = ''): StateStore {
   });
 }
 
-/** What is known before a full node has told anything: who the members are. */
+/** The state before any full node has responded: only the member list. */
 export function memberState({ members }: KnownMembers, genesisRoot: Uint8Array): StateStore {
   return partial(
     {

@@ -1,14 +1,14 @@
-/** Which facts are a member's: the same answer on the node that asks and on the one that proves. */
+/** Defines the facts that belong to a member, identically for the requesting and the proving node. */
 import { type HeaderNode, marketClockMs } from '../../consensus/header-chain.ts';
 import { openSteps } from '../../market/windows.ts';
 import { kindOf, payloadOf } from '../../protocol/codec.ts';
 import type { StateScope } from '../../protocol/state-parts.ts';
 import type { Genesis, TransactionBody } from '../../protocol/types.ts';
 
-/** An account that is nobody's in a request. */
+/** Stands for "no account" in a request. */
 export const NO_ACCOUNT = 0xffff_ffff;
 
-/** What is told of the state after a block: the books of the steps that take orders, and of the one before them. */
+/** The reported scope of the state after a block: the books of the steps open for orders and of the step before. */
 export function scopeAfter(genesis: Genesis, node: HeaderNode, account: number): StateScope {
   const { first, end } = openSteps(genesis, marketClockMs(node));
   return { account: account === NO_ACCOUNT ? null : account, steps: { first: Math.max(0, first - 1), end } };

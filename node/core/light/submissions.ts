@@ -1,4 +1,4 @@
-/** A light node's own transactions: given to a full node, to others as long as no block is proven to hold them. */
+/** Submits a light node's own transactions to a full node, and retries with others until inclusion is proven. */
 import { type Violation, violation } from '../../market/violation.ts';
 import { decode, encode, transactionIdHex } from '../../protocol/codec.ts';
 import { SubmitAnswer } from '../../protocol/follow-wire.ts';
@@ -8,13 +8,13 @@ import type { ErrorCode } from '../../util/error-codes/registry.ts';
 import { REQUEST_TIMEOUT_MS } from '../sync-requests.ts';
 import { type Asked, ask, clockMs, emit, type FullPeer, type LightMachine, penalise } from './machine.ts';
 
-/** Spacings of blocks after which a transaction that no block holds is given to another peer. */
+/** Block spacings after which a transaction that is not yet included is sent to another peer. */
 const AGAIN_SPACINGS = 4;
 /** Two full nodes must refuse: one alone may lie, or be behind. */
 const REFUSALS = 2;
 const RETRY_MS = 1000;
 
-/** The chain or a full node's mempool holds it, or another of its slot: a block will tell. */
+/** The transaction, or another for its slot, is already on the chain or in a full node's mempool: await a block. */
 const IS_THERE: ReadonlySet<string> = new Set(['TX_DUPLICATE']);
 
 export function onSubmit(machine: LightMachine, requestId: number, transaction: Transaction): void {
@@ -30,13 +30,13 @@ export function onSubmit(machine: LightMachine, requestId: number, transaction: 
   emit(machine, { type: 'submitted', requestId, idHex, violation: refused });
 }
 
-/** Takes up a transaction again whose block left the chain. */
+/** Requeues a transaction whose block left the main chain. */
 export function sendAgain({ sending, now }: LightMachine, transaction: Transaction): void {
   const entry = { transaction, requestId: null, asked: new Set<string>(), refusals: 0 };
   sending.set(transactionIdHex(transaction), { ...entry, againAtMs: now.monoMs });
 }
 
-/** Gives what is due to one peer, all in one message. */
+/** Sends the due transactions to one peer in a single message. */
 export function submitDue(machine: LightMachine, peers: readonly FullPeer[]): void {
   const { sending, now, chain, rng } = machine;
   const due = [...sending].filter(([, entry]) => entry.againAtMs <= now.monoMs).slice(0, MAX_BATCH);
@@ -98,7 +98,7 @@ function refused(machine: LightMachine, idHex: string, broken: Violation): void 
     emit(machine, { type: 'notify', notice: { type: 'dropped', transaction, violation: broken } });
 }
 
-/** Tells who submitted a transaction what became of it, once. */
+/** Reports the result to the transaction's submitter, at most once. */
 function heard(machine: LightMachine, idHex: string, broken: Violation | null): void {
   const entry = machine.sending.get(idHex)!;
   if (entry.requestId === null) return;
@@ -106,7 +106,7 @@ function heard(machine: LightMachine, idHex: string, broken: Violation | null): 
   entry.requestId = null;
 }
 
-/** A block is proven to hold it. */
+/** Handles a transaction whose inclusion is proven. */
 export function included(machine: LightMachine, transaction: Transaction): void {
   const idHex = transactionIdHex(transaction);
   if (machine.sending.has(idHex)) heard(machine, idHex, null);
@@ -114,7 +114,7 @@ export function included(machine: LightMachine, transaction: Transaction): void 
   machine.mempool.include(transaction);
 }
 
-/** Drops what no block can include any more. */
+/** Drops transactions whose window has closed. */
 export function expire(machine: LightMachine): void {
   for (const { transaction, idHex, receivedMs } of machine.mempool.expire(clockMs(machine))) {
     const late = violation('TX_EXPIRED', 'its window closed before a block included it');
