@@ -29,7 +29,7 @@ import type { ChainRules } from './header.ts';
 import { signersName, signersOf } from './signers.ts';
 import { FLOOR_TARGET, isBelowTarget } from './target.ts';
 
-/** What executing a body on a parent state gives. */
+/** The result of executing a body on a parent state. */
 export interface Execution {
   readonly state: StateStore;
   readonly receipts: ReceiptsValue;
@@ -39,7 +39,7 @@ export interface Execution {
   readonly minersRoot: Uint8Array;
 }
 
-/** What a body is executed on, and for whom. */
+/** The parent state and block context for executing a body. */
 export interface ExecutionInput {
   parentState: StateStore;
   clockMs: number;
@@ -50,7 +50,7 @@ export interface ExecutionInput {
 /** Whether the signatures of a transaction were checked before against these keys (`signersName`). */
 export type KnownSignatures = (idHex: string, signers: string) => boolean;
 
-/** The signatures of the keys before the block; what was checked against the same keys is not checked again. */
+/** Verifies signatures against the keys before the block, unless already verified against the same keys. */
 function checkSigned(
   rules: ChainRules,
   parentState: StateStore,
@@ -97,7 +97,7 @@ export function checkSignatures(
   const message = transactionMessage(rules.genesisRoot, body);
   let next = 0;
   for (const [i, signature] of signatures.entries()) {
-    // Of more keys than signatures each may be left out, in their order.
+    // With more keys than signatures, any key may be skipped, but the order must match.
     const spare = keys.length - needed + i;
     let found = false;
     while (!found && next <= spare) {
@@ -131,7 +131,9 @@ function checkEvidence(
   return null;
 }
 
-/** The rules of a body that need no execution: limits, canonical order, signatures of the keys before the block. */
+/**
+ * The body checks that need no execution: limits, canonical order, and signatures against the keys before the block.
+ */
 function checkBody(
   rules: ChainRules,
   parentState: StateStore,
@@ -180,8 +182,8 @@ export function executeBody(
 }
 
 /**
- * Picks from candidates, in canonical order, what fits the limits and breaks no rule, and executes it. `refused` names
- * what no longer fits, for the mempool to drop: also what a key signed that has been replaced since.
+ * Selects, in canonical order, the candidates that fit the limits and break no rule, and executes them. `refused` lists
+ * those that break a rule, for the mempool to drop, including any signed by a key that has since been replaced.
  */
 export function buildBody(
   rules: ChainRules,
@@ -230,7 +232,7 @@ export function transactionBytes(transaction: Transaction): number {
   return bytes;
 }
 
-/** By transaction: the mempool, the template and the block each ask for it. */
+/** Size cache by transaction: the mempool, the template and the block each need it. */
 const sizes = new WeakMap<Transaction, number>();
 
 /** Size of a block of these transactions, as the limit counts it. */

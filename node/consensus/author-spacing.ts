@@ -3,9 +3,9 @@ import type { HeaderNode } from './header-chain.ts';
 
 /** Blocks whose distinct authors set the spacing. */
 export const AUTHOR_WINDOW = 60;
-/** After this many spacings without a block anybody may author: most miners may be dead. */
+/** After this many spacings without a block, any miner may author: most miners may be offline. */
 export const WAIVER_SPACINGS = 9;
-/** Spacings of real silence that the waiver of `admittedSpacing` asks for: e^-6 = 0.25 % of the gaps are as long. */
+/** Spacings without a block required for the waiver of `admittedSpacing`: e^-6 = 0.25 % of gaps are this long. */
 const SILENT_SPACINGS = 6;
 
 /** Heights that an author must leave between its blocks on this branch: max(1, floor(recent authors / 3)). */
@@ -18,20 +18,20 @@ export function requiredSpacing(parent: HeaderNode): number {
   return spacingOf(authors.size);
 }
 
-/** Heights that an author must leave between its blocks among so many miners. */
+/** Heights that an author must leave between its blocks, given the number of miners. */
 export function spacingOf(miners: number): number {
   return Math.max(1, Math.floor(miners / 3));
 }
 
-/** Heights between two blocks of an author, and the silence in ms by timestamps that waives them. */
+/** Heights between two blocks of an author, and the timestamp gap in ms that waives them. */
 export interface AuthorSpacing {
   readonly spacing: number;
   readonly waiverMs: number;
 }
 
 /**
- * Author spacing by the admitted miners, whoever was seen of late: an author that is alone for a while gains nothing.
- * The waiver is what a timestamp may lie ahead (`latestTimestampMs`) and six spacings of real silence on top.
+ * Author spacing based on the admitted miners rather than the recently active ones, so mining alone for a while gains
+ * nothing. The waiver is the future-timestamp tolerance (`latestTimestampMs`) plus six spacings without a block.
  */
 export function admittedSpacing(minerCount: number, spacingMs: number): AuthorSpacing {
   const futureMs = Math.max(2 * spacingMs, 10_000);

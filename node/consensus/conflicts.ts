@@ -1,13 +1,13 @@
 /**
- * What a header says of its author's other branches. An author has signed against a block when it signed another one, as
- * high or higher, that does not descend from it.
+ * A header's declaration of its author's blocks on other branches. An author has signed against a block if it signed
+ * another one, at the same height or higher, that does not descend from it.
  */
 
 import { signalOf } from '../protocol/miner-signal.ts';
 import { Conflicts } from '../protocol/types.ts';
 import type { HeaderNode } from './header-chain.ts';
 
-/** Blocks below its own that an author can speak for. */
+/** Vote window: the number of ancestors that a block can vote for. */
 export const VOICE_REACH = 8 * Conflicts.lengthBytes;
 
 export const NO_CONFLICTS = new Uint8Array(Conflicts.lengthBytes);
@@ -28,7 +28,7 @@ export function conflictsAt(height: number, against: Iterable<SignedAgainst>): U
   return bits;
 }
 
-/** Whether the author of a block speaks for the one at `height` below it. */
+/** Whether the author of a block votes for its ancestor at `height`. */
 export function speaksFor(block: HeaderNode, height: number): boolean {
   const i = block.height - 1 - height;
   if (i < 0 || i >= VOICE_REACH || signalOf(block.signed.header.body) !== null) return false;

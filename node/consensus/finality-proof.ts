@@ -18,7 +18,7 @@ import { FLOOR_TARGET, isBelowTarget } from './target.ts';
 export function proofRulesWith(verifier: Verifier, checkpoints: readonly string[] = []): ProofRules {
   return {
     verifier,
-    // A header is held to its own target, which no rule lets rise above the floor.
+    // A header is checked against its own target, which may never exceed the floor.
     hasWork: ({ body }, id) => body.target <= FLOOR_TARGET && isBelowTarget(id, body.target),
     checkFinality: (proof, genesisRoot, rules) => checkFinality(proof, { genesisRoot, rules, checkpoints }),
   };

@@ -1,8 +1,8 @@
 /**
- * Finality by two quorums of authors. A signed block speaks for its ancestors, except for those that its author has
- * signed against on another branch (`conflicts`). A block is justified when a quorum speaks for it, and
- * final when a quorum has built on a branch on which it, or a block above it, was justified already. Who follows the
- * highest justified block never helps two conflicting blocks to become final (docs/adr/0014-finality-by-two-quorums.md).
+ * Finality by two quorums of authors. A signed block votes for its ancestors, except those that its author has signed
+ * against on another branch (`conflicts`). A block is justified when a quorum votes for it, and final when a quorum has
+ * built on a branch on which it, or a descendant, was already justified. A miner that follows the highest justified
+ * block never helps to finalise two conflicting blocks (docs/adr/0014-finality-by-two-quorums.md).
  */
 
 import { NO_KEY } from '../protocol/authorities.ts';
@@ -12,12 +12,12 @@ import { speaksFor, VOICE_REACH } from './conflicts.ts';
 import type { HeaderNode } from './header-chain.ts';
 import { heightOf, initialSchedule, type MinerSchedule, nextSchedule, recoveredSet } from './miner-set.ts';
 
-/** Distinct authors that must speak for a block: more than 2/3 of the admitted miners. */
+/** Distinct authors that must vote for a block: more than 2/3 of the admitted miners. */
 export function quorumOf(minerCount: number): number {
   return Math.floor((2 * minerCount) / 3) + 1;
 }
 
-/** What a branch has settled; both heights only grow along a branch. */
+/** The justified and final heights of a branch; neither decreases along it. */
 export interface Finality {
   /** Height of the highest justified block of the branch of `tip`. */
   justifiedHeight(tip: HeaderNode): number;
@@ -33,12 +33,12 @@ export interface Finality {
 /** A function of the parent's standing and of at most `VOICE_REACH` headers with their parents' standings. */
 interface Standing {
   readonly justified: number;
-  /** Final but for the depth. */
+  /** The final height before the finality depth is applied. */
   readonly settled: number;
   readonly schedule: MinerSchedule;
 }
 
-/** An author's newest block on a branch, and how high it may speak. */
+/** An author's newest block on a branch, and the greatest height it may vote for. */
 interface Voice {
   readonly block: HeaderNode;
   readonly upTo: number;
@@ -109,7 +109,7 @@ export function createFinality(given: { depth: number; miners: readonly Miner[] 
     const quorum = quorumOf(minerCount);
     // Only blocks authored under the set in force vote.
     const lowest = Math.max(before.settled + 1, schedule.sinceHeight + 1, tip.height - VOICE_REACH);
-    // The newest block of each author speaks: what it says of its author's other branches holds for the older ones.
+    // Each author's newest block votes: its declared conflicts also cover the author's older blocks.
     const newest = newestByAuthor(tip, lowest, minerCount);
     const justifying = newest.map((block) => ({ block, upTo: block.height - 1 }));
     const settling = newest.map((block) => ({ block, upTo: standings.get(block.parent!)!.justified }));
@@ -142,8 +142,9 @@ export function newestByAuthor(tip: HeaderNode, lowest: number, minerCount: numb
 }
 
 /**
- * The greatest height above `floor` that a quorum of voices speaks for, the highest given first; else `floor`. Below the
- * reach of the first, the tip's, a quorum would have been one at the tip's parent, and `floor` no lower.
+ * The greatest height above `floor` that a quorum votes for, or else `floor`. `voices` is ordered highest first.
+ * Heights below the vote window of the first (the tip's) are skipped: a quorum there would already have existed at the
+ * tip's parent, so `floor` would be at least that high.
  */
 function highestSpokenFor(voices: readonly Voice[], quorum: number, floor: number): number {
   const highest = voices[quorum - 1]?.upTo ?? floor;

@@ -112,7 +112,7 @@ function checkPrediction({ params }: GenesisValue): Violation | null {
   return wrong === null ? null : violation('GENESIS_PREDICTION', wrong);
 }
 
-/** What blocks must keep up with, and what the state must keep open. */
+/** Checks that the windows and steps leave enough time for blocks, and that the open steps fit in the state. */
 function checkWindows({ params, members }: GenesisValue): Violation | null {
   if (params.orderWindowMs < 12 * params.spacingMs || params.readingWindowMs < 6 * params.spacingMs) {
     return violation('GENESIS_WINDOWS', 'the order window needs 12 spacings, the reading window 6');
@@ -140,7 +140,7 @@ function checkWindows({ params, members }: GenesisValue): Violation | null {
   return null;
 }
 
-/** Numbers that would not fit what the market writes of them. */
+/** Rejects values that would overflow the fields the market derives from them. */
 function checkRanges(genesis: GenesisValue): Violation | null {
   const { params, members, grantNanoEur } = genesis;
   const { defaultWholesaleMicroEurPerKwh: price, defaultTemperatureCentiC: centiC } = params;
@@ -172,12 +172,12 @@ export function requireGenesis(genesis: GenesisValue, options: { development: bo
   });
 }
 
-/** One key in two places would be one voice with two votes. */
+/** A duplicate key would give one holder two votes. */
 function hasDuplicates(keys: readonly Uint8Array[]): boolean {
   return new Set(keys.map(toHex)).size !== keys.length;
 }
 
-/** Choices that no rule knows, and sealed orders without the time to seal and to reveal them. */
+/** Rejects unknown rules, sealed-order windows that do not fit, and an invalid regulator threshold. */
 function checkChoices({ params, regulators, regulatorThreshold }: GenesisValue): Violation | null {
   if (params.clearingRule >= Object.keys(AUCTION_RULES).length) {
     return violation('GENESIS_RULE', `unknown clearing rule ${params.clearingRule}`);
@@ -198,7 +198,7 @@ function checkChoices({ params, regulators, regulatorThreshold }: GenesisValue):
   return null;
 }
 
-/** What a block may hold must fit the lists of state and receipts. */
+/** Checks that the maximum contents of a block fit the lists of the state and the receipts. */
 function checkSizes({ params, members }: GenesisValue): Violation | null {
   if (!fitsStep(params, members.length)) {
     return violation('GENESIS_SIZE', `members x quotas exceeds the ${MAX_STEP_ENTRIES} entries of a step`);
@@ -279,7 +279,7 @@ export function createGenesisBlock(genesis: GenesisValue, state: StateStore, kno
   return { signedHeader: { header, signature: new Uint8Array(64) }, transactions: [] };
 }
 
-/** The id is the hash of the body's root and the nonce, so the body is hashed once for all that are tried. */
+/** The id is the hash of the body root and the nonce, so the body is hashed once for all attempts. */
 function leastNonce(body: HeaderBodyValue): Uint8Array {
   const hashed = new Uint8Array(64);
   hashed.set(HeaderBody.hashTreeRoot(body));

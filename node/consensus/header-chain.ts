@@ -1,4 +1,4 @@
-/** A header with what the rules need to know of its branch. */
+/** A header with the branch data that the rules need. */
 import { blockId } from '../protocol/codec.ts';
 import type { SignedHeader } from '../protocol/types.ts';
 import { toHex } from '../util/bytes.ts';
@@ -27,7 +27,7 @@ export interface HeaderSource {
   at(height: number): HeaderNode;
 }
 
-/** By header, for the parent that it was linked to last: nodes of one process that share headers share their branches. */
+/** Cache by header, for its most recent parent, so that nodes in one process that share headers share branches. */
 const linked = new WeakMap<SignedHeader, HeaderNode>();
 
 /** Links a header that passed the rules to its parent. */
@@ -71,7 +71,7 @@ export function archivedNode(source: HeaderSource, signed: SignedHeader, work: b
   return markArchived({ ...newNode(null, signed, blockId(signed.header)), work }, source);
 }
 
-/** Where a child of this node jumps to: two jumps of one length become one of both and a step. */
+/** The jump target for a child of `parent`: two consecutive jumps of equal length merge into one, plus one step. */
 function jumpOf(parent: HeaderNode): HeaderNode {
   const { jump } = parent;
   if (jump?.jump == null) return parent;
@@ -118,7 +118,7 @@ export function marketClockMs(parent: HeaderNode): number {
   return clockMs;
 }
 
-/** By parent: every transaction that comes in asks for it. */
+/** Cache by parent: every incoming transaction needs the clock. */
 const clocks = new WeakMap<HeaderNode, number>();
 
 function medianBefore(parent: HeaderNode): number {

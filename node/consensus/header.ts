@@ -1,4 +1,4 @@
-/** The rules of a header: everything that can be checked before the body is seen. */
+/** Header validation: all checks that need no body. */
 
 import { type Violation, violation } from '../market/violation.ts';
 import { blockId } from '../protocol/codec.ts';
@@ -12,19 +12,19 @@ import type { HeaderNode } from './header-chain.ts';
 import { authorsOf, checkSignal } from './miner-set.ts';
 import { isBelowTarget, minSpacingMs, nextTarget } from './target.ts';
 
-/** What holds for a whole chain. */
+/** Constants and services shared by a whole chain. */
 export interface ChainRules {
   readonly genesis: Genesis;
   readonly genesisRoot: Uint8Array;
   readonly verifier: Verifier;
-  /** Replaces the check of the work: a simulation may stand in for it. */
+  /** Overrides the proof-of-work check, for simulations. */
   readonly hasWork?: (header: Header, id: Uint8Array) => boolean;
 }
 
-/** Least tolerance for clocks that run ahead. */
+/** Minimum tolerance for clocks that run ahead. */
 const FUTURE_TOLERANCE_MS = 10_000;
 
-/** A header with a later timestamp than this waits until its time comes; it is never invalid. */
+/** A header with a later timestamp is deferred until it is due; it is never invalid for that reason. */
 export function latestTimestampMs(nowMs: number, spacingMs: number): number {
   return nowMs + Math.max(2 * spacingMs, FUTURE_TOLERANCE_MS);
 }
@@ -43,7 +43,7 @@ export function targetAfter(parent: HeaderNode, spacingMs: number): bigint {
   return target;
 }
 
-/** By parent: a miner and whoever checks its block ask for the same. */
+/** Cache by parent: mining and validation need the same target. */
 const targets = new WeakMap<HeaderNode, { spacingMs: number; target: bigint }>();
 
 /** The cheap rules, work before signature, so that a flood costs its sender more than us. Null: the header is valid. */

@@ -59,7 +59,7 @@ export function recoveredSet(schedule: MinerSchedule, body: HeaderBody): Changed
   return pendingSets(schedule).find(({ signed }) => equalBytes(blockId(signed.header), signal.checkpoint));
 }
 
-/** Who may author this header, given the schedule after its parent. */
+/** The miners that may author this header, given the schedule after its parent. */
 export function authorsOf(schedule: MinerSchedule, body: HeaderBody): readonly Miner[] {
   return (recoveredSet(schedule, body) ?? schedule.inForce).miners;
 }

@@ -1,4 +1,4 @@
-/** Whose signatures a transaction needs. */
+/** Determines the signatures that a transaction needs. */
 import { NETWORK_OPERATOR } from '../protocol/accounts.ts';
 import { authoritiesOf, oracleKey } from '../protocol/authorities.ts';
 import { kindOf, payloadOf } from '../protocol/codec.ts';
@@ -6,7 +6,7 @@ import type { StateStore } from '../protocol/state-store.ts';
 import type { Genesis, TransactionBody } from '../protocol/types.ts';
 import { toHex } from '../util/bytes.ts';
 
-/** Keys in the order of the signatures; where fewer are needed than there are keys, any of them in that order. */
+/** Keys in signature order. If fewer signatures are needed than there are keys, any subset in that order is valid. */
 export interface Signers {
   readonly keys: readonly Uint8Array[];
   readonly needed: number;
@@ -16,7 +16,7 @@ function all(...keys: (Uint8Array | undefined)[]): Signers | null {
   return keys.every((key) => key !== undefined) ? { keys: keys as Uint8Array[], needed: keys.length } : null;
 }
 
-/** Names of single signers by key: most transactions have one, and each is asked for again and again. */
+/** Cache of single-signer names by key: most transactions have one signer, and lookups repeat often. */
 const names = new WeakMap<Uint8Array, string>();
 
 function nameOf(key: Uint8Array): string {
@@ -28,7 +28,7 @@ function nameOf(key: Uint8Array): string {
   return name;
 }
 
-/** Names the keys that must sign as of a state: checked signatures hold as long as it stays the same. */
+/** Identifies the keys that must sign in a state. Verified signatures stay valid while this name is unchanged. */
 export function signersName(genesis: Genesis, state: StateStore, body: TransactionBody): string {
   const signers = signersOf(genesis, state, body);
   if (signers === null) return 'nobody';

@@ -2,9 +2,9 @@
 
 /** Easiest target: a block hash always starts with at least three zeros in hex (4 096 hashes on average). */
 export const FLOOR_TARGET = 2n ** 244n - 1n;
-/** Blocks over which the exponential average forgets. */
+/** Window of the exponential moving average, in blocks. */
 export const RETARGET_WINDOW = 30;
-/** While young, the average follows faster. */
+/** Minimum window: early in the chain, the average adapts faster. */
 const WARM_UP_WINDOW = 4;
 /** A spacing counts at most this many nominal spacings, so that a pause does not collapse the difficulty. */
 const SPACING_CLAMP = 12;
@@ -20,7 +20,7 @@ export function workOf(target: bigint): bigint {
   return 2n ** 256n / (target + 1n);
 }
 
-/** Least distance between a block's timestamp and its parent's, in ms. */
+/** Minimum gap between a block's timestamp and its parent's, in ms. */
 export function minSpacingMs(spacingMs: number): number {
   return Math.ceil(spacingMs / 10);
 }

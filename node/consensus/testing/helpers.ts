@@ -58,7 +58,7 @@ export function createTestChain(given: TestCommunity = {}): TestChain {
   };
 }
 
-/** Who signs a body; of the regulators the first that are needed. */
+/** The signers of a body; for regulators, the first `regulatorThreshold` of them. */
 function signersOf({ genesis }: ChainRules, body: TransactionBody): Signer[] {
   const { account } = body;
   switch (kindOf(body)) {
@@ -84,7 +84,7 @@ function signersOf({ genesis }: ChainRules, body: TransactionBody): Signer[] {
   }
 }
 
-/** The transaction signed by `signers`, or by those who must sign it; a registration names its own. */
+/** Signs with `signers`, by default the required ones; a registration must pass its own. */
 export function signTransaction(
   rules: ChainRules,
   body: TransactionBody,
@@ -219,26 +219,26 @@ export function describeRules(part: string, rows: readonly RuleRow[]): void {
   });
 }
 
-/** The circumstances of a market transaction. */
+/** The context of a market transaction. */
 export interface MarketCase {
   community?: TestCommunity;
   account?: TestAccount;
   /** Clock relative to the start of step 0; just before it. */
   atMs?: number;
   height?: number;
-  /** What the state holds besides. */
+  /** Additional state setup. */
   prepare?(state: StateStore): void;
-  /** Accepted before. */
+  /** Transactions applied first, which must be accepted. */
   before?: readonly TransactionBody[];
 }
 
-/** A body, or what makes one from the genesis root, and its circumstances. */
+/** A body, or a function that builds one from the genesis root, and its context. */
 export type Case = readonly [
   body: TransactionBody | ((genesisRoot: Uint8Array) => TransactionBody),
   given?: MarketCase,
 ];
 
-/** What the rules of transactions say; due phases are left out. */
+/** Applies the transaction rules to a case, without running due phases. */
 function marketIs([body, given = {}]: Case): Violation | null {
   const genesis = createTestGenesis({ members: 3, miners: 1, ...given.community });
   const { startMs } = createTestMarket(genesis);
