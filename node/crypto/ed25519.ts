@@ -7,7 +7,7 @@ import { WattmeshError } from '../util/errors.ts';
 
 const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
 const SPKI_PREFIX = Buffer.from('302a300506032b6570032100', 'hex');
-/** Parsed public keys kept: parsing costs as much as a third of a verification. */
+/** Size of the parsed public key cache: parsing costs as much as a third of a verification. */
 const KEY_CACHE_MAX = 4096;
 
 let signingLibrary: 'sodium' | 'node' | undefined;

@@ -6,7 +6,7 @@ import { assert } from '../util/errors.ts';
 
 export type HasherName = 'hashtree' | 'as-sha256';
 
-/** Native where it is installed and right, WebAssembly otherwise; both give the same roots. */
+/** Uses the native hasher if it is installed and correct, otherwise WebAssembly; both give the same roots. */
 export async function installHasher(only?: HasherName): Promise<HasherName> {
   if (only !== 'as-sha256') {
     try {
@@ -22,7 +22,7 @@ export async function installHasher(only?: HasherName): Promise<HasherName> {
   return 'as-sha256';
 }
 
-/** Every root rests on it, so it must first agree with Node's own SHA-256, on two chunks in a tree of four. */
+/** Every root depends on the hasher, so first test it against Node's SHA-256, on two chunks in a tree of four. */
 function install(hasher: Hasher): void {
   const sha256 = (...parts: Uint8Array[]) => {
     const hash = createHash('sha256');
