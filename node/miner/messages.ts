@@ -1,6 +1,6 @@
 import type { HasherName } from './native-hash.ts';
 
-/** What a worker is started with. */
+/** A worker's startup settings. */
 export interface WorkerSettings {
   readonly hasher: HasherName | null;
   /** null: no cap. */
@@ -10,7 +10,7 @@ export interface WorkerSettings {
 }
 
 export interface WorkerJob {
-  /** Counts the calls of `mine`: tells a stale result from a current one even if job ids repeat. */
+  /** Counts calls of `mine`, to distinguish stale results even if job ids repeat. */
   readonly generation: number;
   readonly timestampMs: number;
   readonly bodyRoot: Uint8Array;

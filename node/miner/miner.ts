@@ -15,7 +15,7 @@ export interface MiningJob {
   rootAt(timestampMs: number): Uint8Array;
   /** A block id is a hit when it is at most this; 0..2^256 - 1. */
   readonly target: bigint;
-  /** The least timestamp the block may carry. */
+  /** The earliest timestamp the block may carry. */
   readonly earliestMs: number;
   /** Idle until the clock reaches `earliestMs`, instead of dating the block ahead. */
   readonly waitsForClock?: boolean;
@@ -56,7 +56,7 @@ export interface MinerStats {
   readonly declaredHashesPerSecond: number | null;
   /** The hasher in use; null until the worker is ready. */
   readonly hasher: HasherName | null;
-  /** Why faster hashers were passed over, in words. */
+  /** Human-readable reasons why faster hashers were skipped. */
   readonly hashersPassedOver: readonly string[];
 }
 
@@ -65,7 +65,7 @@ export interface Miner {
   start(): Promise<void>;
   /** Drops the job; resolves when no worker thread is left. A stopped miner may be started again. */
   stop(): Promise<void>;
-  /** Replaces the job at once; the replaced one is never reported. Before `start` it waits for it. */
+  /** Replaces the job immediately; the old one is never reported. Before `start`, the job is queued. */
   mine(job: MiningJob): void;
   cancel(): void;
   /** Positive, or null for no cap; otherwise throws `MINER_INVALID_RATE`. */

@@ -17,13 +17,13 @@ export interface MiningLoopDeps {
 }
 
 export interface MiningLoop {
-  /** Replaces whatever was searched before; null idles. */
+  /** Replaces the current job; null idles. */
   setJob(job: WorkerJob | null): void;
   /** Searches at most one slice; the delay in ms until the next step, or null when there is no job (left). */
   step(): number | null;
 }
 
-/** What the worker does between messages, without its timers. A found nonce ends the job. */
+/** The worker's search loop, without its timers. A found nonce ends the job. */
 export function createMiningLoop(deps: MiningLoopDeps): MiningLoop {
   const { searcher, bucket, now } = deps;
   let job: WorkerJob | null = null;

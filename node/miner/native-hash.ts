@@ -11,7 +11,7 @@ export type HashInto = (input: Uint8Array, output: Uint8Array) => void;
 export interface BatchHasher {
   readonly name: HasherName;
   readonly hashInto: HashInto;
-  /** Why each faster implementation was passed over, in words; empty when the fastest one loaded. */
+  /** Human-readable reasons why faster implementations were skipped; empty if the fastest one loaded. */
   readonly passedOver: readonly string[];
 }
 

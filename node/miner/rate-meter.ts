@@ -11,7 +11,7 @@ export function createRateMeter(windowMs: number): RateMeter {
 
   const prune = (nowMs: number): void => {
     let keep = 0;
-    // The newest sample outside the window stays: it is where the window begins.
+    // Keep the newest sample outside the window as the baseline.
     while (keep + 1 < samples.length && samples[keep + 1]!.atMs <= nowMs - windowMs) keep++;
     if (keep > 0) samples = samples.slice(keep);
   };

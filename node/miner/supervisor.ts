@@ -4,7 +4,7 @@ import type { FromWorker, ToWorker, WorkerSettings } from './messages.ts';
 
 export interface SupervisorOptions {
   readonly workerUrl: URL;
-  /** Read at every start of a worker, so that a restarted one gets the settings of now. */
+  /** Read at every worker start, so that a restarted worker gets the current settings. */
   readonly settings: () => WorkerSettings;
   readonly onMessage: (message: FromWorker) => void;
   readonly onError: (error: WattmeshError) => void;
@@ -16,15 +16,15 @@ export interface Supervisor {
   start(): Promise<void>;
   /** Resolves when no worker thread is left. */
   stop(): Promise<void>;
-  /** Dropped unless a ready worker is there: whoever posts repeats itself on `ready`. */
+  /** Dropped unless a worker is ready; the caller must resend on `ready`. */
   post(message: ToWorker): void;
 }
 
 const FIRST_RESTART_MS = 250;
 const LAST_RESTART_MS = 30_000;
-/** A worker that lived this long owes nothing to the crashes before it. */
+/** A worker that ran this long resets the crash count. */
 const HEALTHY_MS = 60_000;
-/** The search allocates next to nothing; small heaps keep a community of processes on one machine. */
+/** The search allocates almost nothing; small heaps let a whole community's processes fit on one machine. */
 const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 4, maxOldGenerationSizeMb: 64 };
 
 interface SupervisorState {
@@ -105,7 +105,7 @@ function spawn(state: SupervisorState, options: SupervisorOptions): void {
   });
 }
 
-/** The worker ended although nobody stopped it. */
+/** Handles an unexpected worker exit. */
 function ended(
   state: SupervisorState,
   options: SupervisorOptions,

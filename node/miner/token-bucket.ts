@@ -1,18 +1,18 @@
 /** A regular slice of work: the worker wakes about this often. */
 export const SLICE_MS = 25;
 
-/** The most allowance that ever accumulates: late timers of a busy machine are made up for, a sleep is not. */
+/** Maximum accumulated allowance: compensates for late timers on a busy machine, but not for a system sleep. */
 export const MAX_SLICE_MS = 250;
 
 /** An allowance of hashes that grows with time: a pure function of the times and amounts given to it. */
 export interface TokenBucket {
   /** Whole hashes allowed now; `Infinity` without a cap. */
   available(nowMs: number): number;
-  /** Takes hashes that were really performed. */
+  /** Deducts the hashes actually performed. */
   spend(hashes: number): void;
   /** Milliseconds until a regular slice is allowed (at least one hash); 0 when it is allowed already. */
   waitMs(nowMs: number): number;
-  /** Changes the cap: what accumulated at the old one stays, within the bound of the new one. */
+  /** Changes the cap. The accumulated allowance is kept, up to the new capacity. */
   setRate(hashesPerSecond: number | null, nowMs: number): void;
 }
 
