@@ -1,4 +1,4 @@
-/** Accounts that only rules move. Members have the numbers below; these stand at the top of the number space. */
+/** System accounts, changed only by ledger rules, occupy the top of the number range; members are numbered below. */
 export const SYSTEM_ACCOUNT_BASE = 0xffff_fff0;
 export const AGGREGATOR = SYSTEM_ACCOUNT_BASE + 0;
 export const NETWORK_OPERATOR = SYSTEM_ACCOUNT_BASE + 1;
@@ -27,7 +27,7 @@ export function accountName(account: number): string {
   return SYSTEM_NAMES[account] ?? `p-${String(account).padStart(4, '0')}`;
 }
 
-/** The account behind a name, a bare member number included; `null` if it is neither. */
+/** Parses an account name or a bare member number; `null` if it is neither. */
 export function accountFromName(name: string): number | null {
   const match = /^(?:p-)?(\d{1,5})$/.exec(name);
   return match ? Number(match[1]) : (SYSTEM_ACCOUNTS.get(name) ?? null);

@@ -1,4 +1,4 @@
-/** Blocks as gossip tells of them: who holds their transactions already need not get them again. */
+/** Compact block announcements for gossip: transactions that peers already hold are not sent again. */
 import type { ValueOf } from '@chainsafe/ssz';
 import { ContainerType, ListCompositeType } from '@chainsafe/ssz';
 import { toHex } from '../util/bytes.ts';
@@ -12,23 +12,23 @@ import {
   Transactions,
 } from './types.ts';
 
-/** The transactions of the block are those of both lists, in the canonical order of a block. */
+/** The block's transactions are the union of both lists, in canonical block order. */
 export const BlockAnnouncement = new ContainerType(
   {
     signedHeader: SignedHeader,
-    /** Ids of transactions that peers should have heard of. */
+    /** Ids of transactions that peers should already have received. */
     knownIds: new ListCompositeType(Bytes32, MAX_TRANSACTIONS),
-    /** The others, whole. */
+    /** The remaining transactions, in full. */
     transactions: Transactions,
   },
   { typeName: 'BlockAnnouncement' },
 );
 export type BlockAnnouncement = ValueOf<typeof BlockAnnouncement>;
 
-/** Announcements are never changed: nodes of one process that share one share its block. */
+/** Announcements are immutable, so nodes in one process that share an announcement also share its block. */
 const blocks = new WeakMap<BlockAnnouncement, Block>();
 
-/** `isHeard`: whether peers should hold a transaction; absent: they get all of them. */
+/** `isHeard`: whether peers should already hold a transaction; by default all are sent in full. */
 export function announce(
   block: Block,
   isHeard: (transaction: Transaction) => boolean = () => false,
@@ -45,8 +45,8 @@ export function announce(
 }
 
 /**
- * The block of an announcement, whose transactions nobody has compared with its header yet; null where `find`, by id in
- * hex, lacks one.
+ * Reconstructs an announced block without checking its transactions against the header. Null if `find`, a lookup by hex
+ * id, misses a transaction.
  */
 export function announcedBlock(
   announcement: BlockAnnouncement,

@@ -16,7 +16,7 @@ import {
   type TransactionKind,
 } from './types.ts';
 
-/** What SSZ types of any shape share; the library's own alias is not generic over the value. */
+/** Any composite SSZ type; the library's own alias is not generic over the value. */
 // biome-ignore lint/suspicious/noExplicitAny: view types play no part in plain values
 export type AnyType<V> = CompositeType<V, any, any>;
 
@@ -32,13 +32,12 @@ export function encodeTree<V>(type: AnyType<V>, node: Node): Uint8Array {
   return bytes;
 }
 
-/** Encodings by object: blocks, headers and receipts are never changed after they were decoded or made. */
+/** Encoding cache: blocks, headers and receipts are immutable once decoded or created. */
 const encodings = new WeakMap<object, Uint8Array>();
 
 /**
- * As `encode`, once per object: a block is published, stored and given to peers. The bytes are shared: not to be
- * changed. Who decodes these very bytes in this process gets the very object, once a decoding has shown that the bytes
- * say the same.
+ * Memoised `encode`: the same block is published, stored and served to peers. The bytes are shared; do not modify them.
+ * Decoding this same array in this process returns the original object, once one decoding has validated the bytes.
  */
 export function encodeOnce<V extends object>(type: AnyType<V>, value: V): Uint8Array {
   const known = encodings.get(value);
@@ -49,17 +48,17 @@ export function encodeOnce<V extends object>(type: AnyType<V>, value: V): Uint8A
   return bytes;
 }
 
-/** What bytes of `encodeOnce` were made from. */
+/** The source value of each `encodeOnce` result. */
 const origins = new WeakMap<Uint8Array, { type: unknown; value: unknown }>();
-/** What was decoded from bytes that are shared between nodes of one process. */
+/** Decoding cache for bytes shared between nodes in one process. */
 const decodings = new WeakMap<Uint8Array, Map<unknown, unknown>>();
 
-/** Says that these bytes never change: `decode` gives each node of this process the same value. */
+/** Marks the bytes as immutable, so `decode` returns the same value to every node in this process. */
 export function shareDecoded(bytes: Uint8Array): void {
   if (!decodings.has(bytes)) decodings.set(bytes, new Map());
 }
 
-/** As `encode`, for bytes that stay in this process and never change: who decodes them gets the very value. */
+/** Like `encode`, for immutable bytes that stay in this process: decoding them returns the original value. */
 export function encodeShared<V>(type: AnyType<V>, value: V): Uint8Array {
   const bytes = type.serialize(value);
   decodings.set(bytes, new Map([[type, value]]));
@@ -67,14 +66,14 @@ export function encodeShared<V>(type: AnyType<V>, value: V): Uint8Array {
 }
 
 /**
- * Decodes bytes and checks that they are the one canonical encoding of what they say.
- * Returns `null` for anything else; never throws on foreign input.
+ * Decodes bytes and checks that they are the canonical encoding of the value. Returns `null` otherwise; never throws on
+ * untrusted input.
  */
 export function decode<V>(type: AnyType<V>, bytes: Uint8Array): V | null {
   return decodings.has(bytes) ? madeOnce(type, bytes, decodeShared) : decodeAnew(type, bytes);
 }
 
-/** What `make` makes of bytes as `what`: of shared ones only once, one value for all who ask. */
+/** Calls `make`; for shared bytes the result is memoised per `what`, and all callers get the same value. */
 export function madeOnce<W, V>(what: W, bytes: Uint8Array, make: (what: W, bytes: Uint8Array) => V): V {
   const shared = decodings.get(bytes);
   if (shared === undefined) return make(what, bytes);
@@ -82,7 +81,7 @@ export function madeOnce<W, V>(what: W, bytes: Uint8Array, make: (what: W, bytes
   return shared.get(what) as V;
 }
 
-/** One value for all nodes: the one that the bytes were made from, where there is one and they decode. */
+/** Decodes one value for all nodes: the original object, if it is known and the bytes are valid. */
 function decodeShared<V>(type: AnyType<V>, bytes: Uint8Array): V | null {
   const value = decodeAnew(type, bytes);
   const origin = origins.get(bytes);
@@ -91,7 +90,7 @@ function decodeShared<V>(type: AnyType<V>, bytes: Uint8Array): V | null {
 
 function decodeAnew<V>(type: AnyType<V>, bytes: Uint8Array): V | null {
   try {
-    // The library copies what it keeps, as the class that it is given: no value may hold a Buffer, whose `slice` shares.
+    // // The library's copies keep the input's class. No value may hold a Buffer, whose `slice` shares memory.
     const value = type.deserialize(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
     return equalBytes(type.serialize(value), bytes) ? value : null;
   } catch {
@@ -99,7 +98,7 @@ function decodeAnew<V>(type: AnyType<V>, bytes: Uint8Array): V | null {
   }
 }
 
-/** Ids and roots by object: nothing is changed after it was decoded or made. */
+/** Caches of ids and roots: objects are immutable once decoded or created. */
 const blockIds = new WeakMap<Header, Uint8Array>();
 const bodyRoots = new WeakMap<TransactionBody, Uint8Array>();
 const transactionIds = new WeakMap<Transaction, Uint8Array>();
@@ -116,8 +115,8 @@ export function blockId(header: Header): Uint8Array {
 }
 
 /**
- * The header out of a record that this node stored under the block's id, and whose checksum over both holds: neither its
- * encoding nor its id is made again, which is most of what reading it costs. Null: it is no header.
+ * Decodes a header that this node stored under its block id, with a verified checksum over both. Skips re-encoding and
+ * hashing, which dominate the cost of a read. Null if the bytes are not a header.
  */
 export function decodeStoredHeader(bytes: Uint8Array, id: Uint8Array): SignedHeader | null {
   if (decodings.has(bytes)) return decode(SignedHeader, bytes);
@@ -149,7 +148,7 @@ export function transactionId(transaction: Transaction): Uint8Array {
   return id;
 }
 
-/** The id in hex, made once: it is the key of every table of transactions. */
+/** The id in hex, cached because it is the key of every transaction map. */
 export function transactionIdHex(transaction: Transaction): string {
   const known = idTexts.get(transaction);
   if (known !== undefined) return known;
@@ -189,7 +188,7 @@ export function createBody<K extends TransactionKind>(fields: {
   return { step, account, sequence, payload: { selector: TRANSACTION_KINDS.indexOf(kind), value: payload } };
 }
 
-/** The key under which a transaction is unique for ever: kind, step, account, sequence. */
+/** A transaction's permanently unique key: kind, step, account, sequence. */
 export function slotKey(body: TransactionBody): string {
   let key = slotKeys.get(body);
   if (key === undefined) {
@@ -199,7 +198,7 @@ export function slotKey(body: TransactionBody): string {
   return key;
 }
 
-/** By body: from the mempool's door to the block every table of slots asks for it. */
+/** Cached by body: every slot lookup needs the key, from mempool admission to block inclusion. */
 const slotKeys = new WeakMap<TransactionBody, string>();
 
 /** Canonical order inside a block: ascending (kind, step, account, sequence). */

@@ -1,4 +1,4 @@
-/** What a light node asks of a full one, and what it is told: headers, and facts that the headers prove. */
+/** Light node requests and full node responses: headers, and data proven against them. */
 import type { ValueOf } from '@chainsafe/ssz';
 import { ByteListType, ContainerType, ListCompositeType } from '@chainsafe/ssz';
 import { Receipts } from './receipts.ts';
@@ -9,11 +9,11 @@ import { MAX_BATCH, MAX_LOCATOR } from './wire.ts';
 export const LIGHT_PROTOCOLS = ['follow', 'submit'] as const;
 export type LightProtocol = (typeof LIGHT_PROTOCOLS)[number];
 
-/** Blocks in one answer. */
+/** Maximum blocks per response. */
 export const MAX_FOLLOWED = 64;
-/** Blocks of whose transactions another peer is asked again. */
+/** Maximum blocks whose transactions are cross-checked with a second peer. */
 export const MAX_RECHECKED = 8;
-/** A light node's own transactions in one block. */
+/** Maximum number of a light node's own transactions per block. */
 const MAX_OWN = 256;
 const MAX_PARTS = 128;
 
@@ -22,17 +22,17 @@ const Hashes = new ListCompositeType(Bytes32, 4096);
 
 export const FollowRequest = new ContainerType(
   {
-    /** Whose transactions and account; 2^32 - 1: nobody's yet. */
+    /** The account whose transactions and state are requested; 2^32 - 1: none yet. */
     account: Uint32,
     /** As in a request for headers. */
     locator: new ListCompositeType(Bytes32, MAX_LOCATOR),
-    /** The tip that this peer told last; zeros: none. An answer waits for another one, some time. */
+    /** The tip that this peer last reported; zeros: none. The response waits a limited time for a new tip. */
     told: Bytes32,
-    /** 1: the state after the peer's tip is wanted even if that is the locator's first. */
+    /** 1: requests the state after the peer's tip even if that tip is the locator's first entry. */
     wantsState: Uint8,
-    /** Root of the members as they are known: they are told only when they have changed. */
+    /** Root of the requester's member list; members are sent only if they have changed. */
     membersRoot: Bytes32,
-    /** Blocks whose own transactions another peer has told. */
+    /** Blocks to cross-check: another peer has already reported the account's transactions in them. */
     again: new ListCompositeType(Bytes32, MAX_RECHECKED),
   },
   { typeName: 'FollowRequest' },
@@ -40,7 +40,7 @@ export const FollowRequest = new ContainerType(
 
 const { trades, clearings, settlements, feederChecks, actions, emptyRanges } = Receipts.fields;
 
-/** The receipts of a block but for the predictions, of which the root stands. */
+/** A block's receipts, with the predictions replaced by their roots. */
 export const ReceiptFacts = new ContainerType(
   {
     trades,
@@ -55,14 +55,14 @@ export const ReceiptFacts = new ContainerType(
   { typeName: 'ReceiptFacts' },
 );
 
-/** A transaction with its place in the block and the way to the transactions' root. */
+/** A transaction with its index in the block and its Merkle branch to the transactions root. */
 export const ProvenTransaction = new ContainerType(
   { index: Uint32, transaction: Transaction, branch: new ListCompositeType(Bytes32, 64) },
   { typeName: 'ProvenTransaction' },
 );
 const OwnTransactions = new ListCompositeType(ProvenTransaction, MAX_OWN);
 
-/** What a peer says of a block that another one has told of already. */
+/** A peer's report on a block that another peer has already reported. */
 const Recheck = new ContainerType(
   {
     /** 0: the block is not on its chain. */
@@ -77,7 +77,7 @@ export const BlockFacts = new ContainerType(
   { typeName: 'BlockFacts' },
 );
 
-/** Parts of the state after a block (`state-parts.ts`) and the hashes beside them. */
+/** Parts of the state after a block (`state-parts.ts`) and their sibling hashes. */
 export const StateFacts = new ContainerType(
   { block: Bytes32, parts: new ListCompositeType(Bytes, MAX_PARTS), hashes: Hashes },
   { typeName: 'StateFacts' },
@@ -88,17 +88,17 @@ export const FollowAnswer = new ContainerType(
     /** The tip of the peer, whether its header is in this answer or not. */
     tip: Bytes32,
     headers: new ListCompositeType(SignedHeader, MAX_FOLLOWED),
-    /** Of each header. */
+    /** One entry per header. */
     facts: new ListCompositeType(BlockFacts, MAX_FOLLOWED),
-    /** After the tip: one entry once the headers reach it, none before. */
+    /** State after the tip: one entry if the headers reach the tip, otherwise none. */
     state: new ListCompositeType(StateFacts, 1),
-    /** Of each block asked for again. */
+    /** One entry per cross-checked block. */
     again: new ListCompositeType(Recheck, MAX_RECHECKED),
   },
   { typeName: 'FollowAnswer' },
 );
 
-/** Why a transaction was refused, both in UTF-8; an empty code: it waits for a block. */
+/** Rejection code and message per transaction, in UTF-8; an empty code means that it awaits inclusion. */
 export const SubmitAnswer = new ListCompositeType(
   new ContainerType({ code: new ByteListType(64), message: new ByteListType(512) }, { typeName: 'Refusal' }),
   MAX_BATCH,

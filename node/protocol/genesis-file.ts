@@ -1,4 +1,4 @@
-/** The genesis as a JSON document that people can read and every node of a chain holds. */
+/** The genesis as a human-readable JSON document, held by every node of a chain. */
 import { fromHex, toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { Genesis, type Genesis as GenesisValue } from './types.ts';

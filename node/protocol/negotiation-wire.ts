@@ -1,11 +1,11 @@
-/** What members say to each other before a step, as bytes: gossiped intents and frames of direct dialogues. */
+/** Wire types for negotiation before a step: gossiped intents and frames of direct dialogues. */
 import type { ValueOf } from '@chainsafe/ssz';
 import { ByteListType, ContainerType, ListCompositeType } from '@chainsafe/ssz';
 import { rememberedMessage, type Signer, signingMessage, type Verifier, verifySignature } from './signing.ts';
 import { Int32, Uint8, Uint16, Uint32, Uint53 } from './ssz-basic.ts';
 import { Signature } from './types.ts';
 
-/** Where a member's node can be reached, for those that are not linked to it yet. */
+/** Limits on the addresses that a member's node advertises to peers not yet connected to it. */
 const MAX_ADDRESSES = 4;
 const MAX_ADDRESS_BYTES = 256;
 
@@ -46,7 +46,7 @@ export const FrameBody = new ContainerType(
     expiryHeight: Uint32,
     sequence: Uint16,
     reason: Uint8,
-    /** Of an accept: over the contract. */
+    /** In an accept: the signature over the contract. */
     contractSignature: Signature,
   },
   { typeName: 'FrameBody' },
@@ -61,10 +61,10 @@ export type SignedIntent = ValueOf<typeof SignedIntent>;
 export type FrameBody = ValueOf<typeof FrameBody>;
 export type SignedFrame = ValueOf<typeof SignedFrame>;
 
-/** Most bytes of an encoded intent and of an encoded frame. */
+/** Maximum encoded sizes of an intent and a frame. */
 export const MAX_INTENT_BYTES = 2048;
 export const MAX_FRAME_BYTES = 512;
-/** Direct dialogues: one frame per request; the answer is empty. */
+/** Direct dialogues: one frame per request; the response is empty. */
 export const NEGOTIATE_PROTOCOL = 'negotiate';
 
 /** Gossip topic of a neighbourhood's intents. */

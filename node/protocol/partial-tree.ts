@@ -1,6 +1,6 @@
 /**
- * Parts of a Merkle tree with the hashes beside them: whoever has a root puts the tree together again as far as it was
- * told, and knows by the root that nothing in it was changed. One walk gives many parts at once.
+ * Merkle multiproofs: subtrees plus their sibling hashes. A verifier rebuilds the partial tree and compares its root
+ * with a known one to detect tampering. One traversal covers many parts.
  */
 import { BranchNode, LeafNode, type Node } from '@chainsafe/persistent-merkle-tree';
 
@@ -13,9 +13,7 @@ function waysTo(parts: Iterable<bigint>): Set<bigint> {
   return ways;
 }
 
-/**
- * Hashes of what stands beside the parts at these generalised indices, from left to right. No part lies within another.
- */
+/** Sibling hashes of the parts at these generalised indices, from left to right. Parts must not be nested. */
 export function hashesBeside(root: Node, parts: readonly bigint[]): Uint8Array[] {
   const ways = waysTo(parts);
   const wanted = new Set(parts);
@@ -33,7 +31,7 @@ export function hashesBeside(root: Node, parts: readonly bigint[]): Uint8Array[]
   return hashes;
 }
 
-/** The tree of parts and of the hashes beside them; null when there are too few hashes or too many. */
+/** Rebuilds a tree from parts and sibling hashes; null if there are too few or too many hashes. */
 export function joinParts(parts: ReadonlyMap<bigint, Node>, hashes: readonly Uint8Array[]): Node | null {
   const ways = waysTo(parts.keys());
   let next = 0;

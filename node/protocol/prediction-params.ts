@@ -10,14 +10,14 @@ export const MAX_PRICE_ROWS = 2048;
 /** Forecasts kept until their targets are settled, in a ring: slot = first target mod 64. */
 export const FORECAST_RING = 64;
 
-/** Of a table's bands the last whose `from` is at most the value holds; below the first: 1.00. */
+/** The last band whose `from` is at most the value applies; below the first band the factor is 1.00. */
 export const FactorBand = new ContainerNodeStructType(
   { from: Int32, factorBps: Uint16 },
   { typeName: 'FactorBand' },
 );
 const FactorBands = new ListCompositeType(FactorBand, 16);
 
-/** White-box factors. A value that a table does not name has the factor 1.00. */
+/** White-box factors. A value missing from a table has the factor 1.00. */
 export const FactorTables = new ContainerType(
   {
     /** By neighbourhood. */
@@ -29,7 +29,7 @@ export const FactorTables = new ContainerType(
     yearBuilt: FactorBands,
     /** Import of the settled step, in Wh per hour. */
     consumptionWhPerHour: FactorBands,
-    /** By month, and by hour of the day, in local time of central Europe: the shape of prices before any was seen. */
+    /** By month and by hour of the day, in Central European local time: the prior price profile. */
     season: new ListBasicType(Uint16, 12),
     hour: new ListBasicType(Uint16, 24),
     temperatureCentiC: FactorBands,
@@ -39,26 +39,26 @@ export const FactorTables = new ContainerType(
 
 export const PredictionParams = new ContainerType(
   {
-    /** Past days that the usual value of a time of day is made of. */
+    /** Number of past days in the baseline for a time of day. */
     windowDays: Uint8,
-    /** Weight of a day beside the next later one. */
+    /** Weight of a day relative to the following day. */
     dayDecayBps: Uint16,
     /** Weight of a day of the other kind (workday, weekend). */
     otherKindBps: Uint16,
-    /** Weight of the shape in genesis; the newest day has 10 000. */
+    /** Weight of the prior profile in the genesis; the newest day has 10 000. */
     priorBps: Uint16,
-    /** Newest steps whose mean deviation from the usual is the level. */
+    /** Number of recent steps whose mean deviation from the baseline is the level. */
     levelSteps: Uint8,
-    /** What a step leaves of the level, of the last deviation from it, and of the last deviation of the share. */
+    /** Fraction retained per step of the level, the last deviation from it, and the last deviation of the share. */
     levelDecayBps: Uint16,
     lastDecayBps: Uint16,
     shareDecayBps: Uint16,
-    /** Rise of the share when demand is twice the usual. */
+    /** Increase of the share when demand is twice the baseline. */
     demandBps: Uint16,
     /** Weight of a purchase in a household's own factor, and of an error in measured errors. */
     ownBps: Uint16,
     errorBps: Uint16,
-    /** Error before any was measured. */
+    /** Initial error, used until one is measured. */
     startErrorBps: Uint16,
     factors: FactorTables,
   },

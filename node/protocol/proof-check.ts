@@ -1,4 +1,4 @@
-/** Checks a file of proofs from its headers alone: who signed, with which work, and whether every branch leads there. */
+/** Verifies a proof file from its headers alone: signatures, proof of work and every Merkle branch. */
 import { concatBytes, equalBytes, toHex } from '../util/bytes.ts';
 import { accountName, SYSTEM_ACCOUNT_BASE } from './accounts.ts';
 import { blockId, decode } from './codec.ts';
@@ -37,7 +37,7 @@ import { isKnownVersion, rulesOfVersion } from './versions.ts';
 
 export interface ProofRules {
   verifier: Verifier;
-  /** Whether a header's id meets the header's own target, and that target the floor. */
+  /** Whether a header's id meets its own target, and that target is within the floor. */
   hasWork(header: Header, id: Uint8Array): boolean;
   /** Supplied by `consensus`, which owns the rules of finality. */
   checkFinality(
@@ -56,7 +56,7 @@ export interface CheckedFinality {
 export interface ProofFinality {
   /** Every fact is in a block that the file shows to be final. */
   final: boolean;
-  /** The miners of whom each alone vouches for some fact; empty if `final`. */
+  /** Miners whose signature is the only support for some fact; empty if `final`. */
   vouchedBy: number[];
   /** Recovery checkpoints that the file cites and the reader does not trust. No later header counts. */
   untrustedCheckpoints: Uint8Array[];
@@ -81,13 +81,13 @@ const TYPES = {
 
 type ValueBySubject = { [S in ProofSubject]: ReturnType<(typeof TYPES)[S]['defaultValue']> };
 
-/** What a file has proven: the value stands in this place of the block, or stood in the state after it. */
+/** A proven value, located in the block or in the state after it. */
 export type ProvenFact = {
   [S in ProofSubject]: {
     subject: S;
     height: number;
     blockId: Uint8Array;
-    /** Place in its list; of balances the account, of a step's book its slot in the ring. */
+    /** Index in its list; the account for a balance, the ring slot for a step book. */
     index: number;
     value: ValueBySubject[S];
     /** Root of the value: the id of a trade or a transaction. */
@@ -129,9 +129,9 @@ interface CheckedHeader extends ProvenHeader {
 const NO_FINALITY: CheckedFinality = { finalIds: new Set(), untrustedCheckpoints: [] };
 
 /**
- * Checks a file of proofs; never throws on foreign input. What holds afterwards holds in the community of the file's
- * genesis root, which the reader compares with one that it trusts. One miner can sign any header, so only a fact
- * marked `final` is known to be on the chain.
+ * Verifies a proof file; never throws on untrusted input. The result applies to the chain with the file's genesis root,
+ * which the caller must compare with a trusted one. One miner can sign any header, so only a fact marked `final` is
+ * known to be on the chain.
  */
 export function checkProofText(text: string, rules: ProofRules): ProvenFile | ProofFailure {
   const file = proofFileFromText(text);
@@ -272,7 +272,7 @@ function checkHeaders(
   return headers;
 }
 
-/** Neighbours are parent and child; with a tip, all headers are. */
+/** Checks that headers at consecutive heights are parent and child; with a tip, all must be consecutive. */
 function checkLinks(file: ProofFile, headers: readonly CheckedHeader[]): ProofFailure | null {
   for (const [i, header] of headers.entries()) {
     const before = headers[i - 1];
@@ -319,7 +319,7 @@ function checkProof(
   } as unknown as ProvenFact;
 }
 
-/** Bytes of a proof besides the headers and the keys of their authors. */
+/** Size of a proof in bytes, excluding headers and their authors' keys. */
 export function proofBytes({ encoded, branch }: ProofEntry): number {
   return concatBytes(encoded, ...branch).length;
 }

@@ -1,6 +1,6 @@
 /**
- * The file of proofs that anybody can check with no node: the genesis root, the keys of the authors under it, signed
- * headers, and a branch for everything that is proven. Its text is canonical, so no byte of it may change unnoticed.
+ * A proof file, verifiable without a node: the genesis root, the authors' keys proven under it, signed headers, and a
+ * Merkle branch per proven value. The text is canonical, so any changed byte is detected.
  */
 import { concatBytes, fromHex, toHex } from '../util/bytes.ts';
 import { PROOF_SUBJECTS, type ProofSubject } from './proof.ts';
@@ -15,14 +15,14 @@ export interface ProofFile {
   minerChanges?: Uint8Array[];
   /** SSZ bytes of signed headers, by ascending height. */
   headers: Uint8Array[];
-  /** Id of the last header, when the headers are one unbroken chain; null: each stands for itself. */
+  /** Id of the last header if the headers form an unbroken chain; null if they are independent. */
   tip: Uint8Array | null;
   proofs: ProofEntry[];
   /** Without it, each proof rests on the signature of one miner. */
   finality?: FinalityProof;
 }
 
-/** What shows blocks to be final (docs/protocol/finality-proofs.md). Branches lead to the genesis root. */
+/** Evidence that blocks are final (docs/protocol/finality-proofs.md). Branches lead to the genesis root. */
 export interface FinalityProof {
   /** SSZ bytes of all founding miners. */
   miners: Uint8Array;
@@ -61,7 +61,7 @@ export const PROOF_CHECKS = [
 ] as const;
 export type ProofCheck = (typeof PROOF_CHECKS)[number];
 
-/** Which check failed, at which place of the file, and why. */
+/** The failed check, its location in the file and the reason. */
 export interface ProofFailure {
   ok: false;
   check: ProofCheck;
@@ -106,7 +106,7 @@ export function proofFileToText(file: ProofFile): string {
   return `${JSON.stringify(json, null, 2)}\n`;
 }
 
-/** Thrown while a file is read, and caught where its reading began. */
+/** Internal parse error, caught by `proofFileFromText`. */
 class Misread extends Error {
   readonly where: string;
 
@@ -229,7 +229,7 @@ function read(text: string): ProofFile {
   };
 }
 
-/** Reads the text of a file of proofs; never throws on foreign input. */
+/** Parses a proof file; never throws on untrusted input. */
 export function proofFileFromText(text: string): ProofFile | ProofFailure {
   try {
     return read(text);

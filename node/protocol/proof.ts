@@ -1,4 +1,4 @@
-/** Merkle proofs of what a block decided or left behind, up to the block hash: a signed header alone verifies them. */
+/** Merkle proofs from a block's contents, receipts or state to the block hash; a signed header alone verifies them. */
 import { concatGindices, digest64, type Node, Tree } from '@chainsafe/persistent-merkle-tree';
 import { equalBytes } from '../util/bytes.ts';
 import { Receipts, type Receipts as ReceiptsValue } from './receipts.ts';
@@ -19,9 +19,9 @@ import {
 } from './types.ts';
 
 /**
- * What a proof may speak of. Trades, one or all of a block, clearings, settlement lines, actions, predictions, their inputs
- * and transactions stand in one block for good; balances (of a member or of a system account), the policy in force, all
- * members, the book of a step and where the market stands are those after the block, no later.
+ * Provable subjects. Trades (one or all of a block), clearings, settlement lines, actions, predictions, their inputs
+ * and transactions belong to one block permanently. Balances (member or system), the policy in force, the member list,
+ * a step book and the market scalars are proven only as of the state after that block.
  */
 export const PROOF_SUBJECTS = [
   'trade',
@@ -53,7 +53,7 @@ export type ReceiptSubject =
 /** Subjects under `stateRoot`. */
 export type StateSubject = 'balance' | 'system-balance' | 'policy' | 'members' | 'step-book' | 'market';
 
-/** A leaf, its generalised index under the root, and the sibling of every node on the way, from the leaf up. */
+/** A leaf, its generalised index under the root, and the sibling hashes on its path, from the leaf up. */
 export interface BranchProof {
   leaf: Uint8Array;
   gindex: bigint;
@@ -64,10 +64,10 @@ const RECEIPTS_ROOT = Header.getPathInfo(['body', 'receiptsRoot']).gindex;
 const STATE_ROOT = Header.getPathInfo(['body', 'stateRoot']).gindex;
 const TRANSACTIONS_ROOT = Header.getPathInfo(['body', 'transactionsRoot']).gindex;
 
-/** Where the entries of a subject stand: under a root of the header, one after the other. */
+/** Location of a subject's entries: consecutive indices under one of the header's roots. */
 interface Place {
   outer: bigint;
-  /** Of entry 0, under the outer root. */
+  /** Generalised index of entry 0 under the outer root. */
   inner: bigint;
   count: number;
 }
@@ -127,7 +127,7 @@ const FIRST_ENTRIES = PROOF_SUBJECTS.map((subject) => {
   return { subject, first: concatGindices([outer, inner]), count };
 });
 
-/** What stands at a generalised index, and as which entry; null: nothing that a proof could speak of. */
+/** The subject and entry number at a generalised index; null if no provable subject is there. */
 export function placeAt(gindex: bigint): { subject: ProofSubject; index: number } | null {
   for (const { subject, first, count } of FIRST_ENTRIES) {
     const offset = gindex - first;
@@ -136,7 +136,7 @@ export function placeAt(gindex: bigint): { subject: ProofSubject; index: number 
   return null;
 }
 
-/** What stands at a generalised index; null: nothing that a proof could speak of, so a proof there says nothing. */
+/** The subject at a generalised index; null if there is none, in which case a proof for that index is meaningless. */
 export function subjectAt(gindex: bigint): ProofSubject | null {
   return placeAt(gindex)?.subject ?? null;
 }
@@ -151,7 +151,7 @@ export function proveReceipts(
   return wanted.map(({ subject, index }) => joined(header, subject, { node, index }));
 }
 
-/** Proof of one receipt of the block with this header; `index` is its place in the block's receipts. */
+/** Proof of one receipt of the block with this header; `index` is its position in the block's receipts. */
 export function proveReceipt(
   header: HeaderValue,
   receipts: ReceiptsValue,
@@ -175,8 +175,8 @@ export function proveTransaction(
 }
 
 /**
- * Proof of a part of the state after the block with this header, out of the state's tree; `index` is the member, the number
- * of the system account, the slot of the step in the ring, or 0 for what there is one of.
+ * Proof of a part of the state after the block with this header, built from the state tree. `index` is the member, the
+ * system account's number, the step's ring slot, or 0 for a single-valued subject.
  */
 export function proveState(
   header: HeaderValue,
@@ -211,7 +211,7 @@ export function minerGindex(index: number): bigint | null {
 
 const genesisTrees = new WeakMap<GenesisValue, Tree>();
 
-/** Proof of the miner at `index` of the genesis under the genesis root: whose key may sign headers. */
+/** Proof under the genesis root of the genesis miner at `index`, whose key may sign headers. */
 export function proveMiner(genesis: GenesisValue, index: number): BranchProof {
   return proveGenesis(genesis, minerGindex(index)!);
 }
@@ -227,8 +227,8 @@ export function proveGenesis(genesis: GenesisValue, gindex: bigint): BranchProof
 }
 
 /**
- * Whether the branch leads from the leaf to the root. Never throws. Whoever relies on it also recomputes the leaf from
- * the subject's bytes, and checks with `placeAt` what the index is one of.
+ * Whether the branch leads from the leaf to the root. Never throws. Callers must also recompute the leaf from the
+ * subject's bytes and check the index with `placeAt`.
  */
 export function verifyBranch(proof: BranchProof & { root: Uint8Array }): boolean {
   const { leaf, branch, gindex, root } = proof;

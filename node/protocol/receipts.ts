@@ -1,4 +1,4 @@
-/** What a block decides: receipts, under `receiptsRoot`. */
+/** Receipts: the results of executing a block, under `receiptsRoot`. */
 
 import type { ValueOf } from '@chainsafe/ssz';
 import { ContainerNodeStructType, ContainerType, ListBasicType, ListCompositeType } from '@chainsafe/ssz';
@@ -21,7 +21,7 @@ export const Trade = new ContainerType(
     seller: Uint32,
     buyer: Uint32,
     energyWh: Uint32,
-    /** What the seller gets per kWh, before its bonus; the buyer pays this plus the fee. */
+    /** The seller's price per kWh, before its bonus; the buyer pays this plus the fee. */
     priceMicroEurPerKwh: Int32,
     feeNanoEur: Uint64,
     sellerBonusNanoEur: Uint64,
@@ -38,7 +38,7 @@ export const ClearingReceipt = new ContainerType(
     step: Uint32,
     /** The reference price: observed, or forecast where the genesis says so. */
     wholesaleMicroEurPerKwh: Int32,
-    /** The oracles' median, or what holds without enough reports. */
+    /** The oracles' median, or the fallback if there are too few reports. */
     observedMicroEurPerKwh: Int32,
     temperatureCentiC: Int32,
     /** Bit 0: price stale or default; bit 1: temperature stale or default. */
@@ -101,7 +101,7 @@ export const SettlementLine = extensible(
     exportWh: Uint53,
     boughtWh: Uint53,
     soldWh: Uint53,
-    /** Import that earlier substitutions had settled already and this reading takes back. */
+    /** Import already settled by earlier substitutions, which this reading reverses. */
     correctedWh: Uint53,
     /** Bit 0: no reading, substituted. */
     flags: Uint8,
@@ -109,14 +109,14 @@ export const SettlementLine = extensible(
     gridSteps: Uint32,
     bonusBps: Uint16,
     penaltyBps: Uint16,
-    /** Why counts moved, as bits (docs/protocol.md, section 12). */
+    /** Reasons for counter changes, as bit flags (docs/protocol.md, section 12). */
     reasons: Uint32,
   },
   { sharing: Sharing },
   { typeName: 'SettlementLine' },
 );
 
-/** The sum of the members' meters beside the feeder's. */
+/** Comparison of the sum of the members' meters with the feeder meter. */
 export const FeederCheck = new ContainerNodeStructType(
   {
     step: Uint32,
@@ -126,7 +126,7 @@ export const FeederCheck = new ContainerNodeStructType(
     membersExportWh: Uint53,
     /** Members whose reading was substituted. */
     substituted: Uint32,
-    /** 1: further apart than the tolerance. */
+    /** 1: the difference exceeds the tolerance. */
     isOutside: Uint8,
   },
   { typeName: 'FeederCheck' },
@@ -151,7 +151,7 @@ export const FACTOR_NAMES = [
 ] as const;
 export type FactorName = (typeof FACTOR_NAMES)[number];
 
-/** What the price of the coming steps will be, for the community or for one household. */
+/** Predicted prices of the coming steps, for the community or for one household. */
 export const Prediction = new ContainerType(
   {
     /** The step that was settled. */
@@ -162,14 +162,14 @@ export const Prediction = new ContainerType(
     pricesMicroEurPerKwh: new ListBasicType(Int32, PREDICTION_STEPS),
     /** 10 000 less the measured error of this horizon. */
     confidencesBps: new ListBasicType(Uint16, PREDICTION_STEPS),
-    /** In the order of `FACTOR_NAMES`; those of the community's price are of the first target. */
+    /** In the order of `FACTOR_NAMES`; the community's price factors refer to the first target. */
     factorsBps: new ListBasicType(Uint32, 16),
     inputsRoot: Bytes32,
   },
   { typeName: 'Prediction' },
 );
 
-/** All that the community's prediction follows from, besides the genesis. Lists are by target. */
+/** All inputs of the community's prediction besides the genesis. Lists are indexed by target. */
 export const PredictionInputs = new ContainerType(
   {
     issuedStep: Uint32,
@@ -181,16 +181,16 @@ export const PredictionInputs = new ContainerType(
     newestStep: Uint32,
     newestMicroEurPerKwh: Int32,
     newestTemperatureCentiC: Int32,
-    /** Mean deviation of the newest observations from the usual, and that of the last from this level. */
+    /** Mean deviation of recent observations from the baseline, and the last one's deviation from that level. */
     levelMicroEurPerKwh: Int32,
     lastMicroEurPerKwh: Int32,
     usualMicroEurPerKwh: new ListBasicType(Int32, PREDICTION_STEPS),
     /** Bit h: enough oracles have reported on target h already. */
     reportedTargets: Uint32,
     referencesMicroEurPerKwh: new ListBasicType(Int32, PREDICTION_STEPS),
-    /** What the aggregator would ask at these references. */
+    /** The aggregator's selling prices at these reference prices. */
     askedMicroEurPerKwh: new ListBasicType(Int32, PREDICTION_STEPS),
-    /** The usual share of it that members pay; of the settled step last deviations from its usual values. */
+    /** Baseline share of that price paid by members; then recent deviation and baselines for the settled step. */
     usualShareBps: new ListBasicType(Uint16, PREDICTION_STEPS),
     recentShareBps: Int32,
     usualDemandWh: Uint53,
@@ -207,7 +207,7 @@ export const RegulatorAction = extensible(
   { typeName: 'RegulatorAction' },
 );
 
-/** All that a block decided: under `receiptsRoot`, never sent, re-made by whoever executes the block. */
+/** All results of a block, under `receiptsRoot`. Never sent: each node recomputes them by executing the block. */
 export const Receipts = new ContainerType(
   {
     trades: new ListCompositeType(Trade, MAX_STEP_ENTRIES),

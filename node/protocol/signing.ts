@@ -1,4 +1,4 @@
-/** Domain-separated ed25519: a signature made for one chain, one purpose, never serves another. */
+/** Domain-separated ed25519: a signature is valid for only one chain and one purpose. */
 import { concatBytes, equalBytes, fromHex } from '../util/bytes.ts';
 import { blockId, bodyRoot, kindOf } from './codec.ts';
 import type { Header, TransactionBody } from './types.ts';
@@ -47,7 +47,7 @@ export function transactionMessage(genesisRoot: Uint8Array, body: TransactionBod
   });
 }
 
-/** By what is signed, which is never changed: a signature is checked at the mempool's door and in the block. */
+/** Cached by the immutable signed object: a signature is checked on mempool admission and again in the block. */
 const messages = new WeakMap<object, { genesisRoot: Uint8Array; message: Uint8Array }>();
 
 export function rememberedMessage(
@@ -94,7 +94,7 @@ function hasSmallOrder(point: Uint8Array): boolean {
   return candidates.some((small) => equalBytes(small, y));
 }
 
-/** y < 2^255 - 19 and not of small order: what a key must be to be admitted. */
+/** Whether a key may be admitted: y < 2^255 - 19 and not of small order. */
 export function isAcceptableKey(publicKey: Uint8Array): boolean {
   if (publicKey.length !== 32 || hasSmallOrder(publicKey)) return false;
   const top = publicKey[31]! & 0x7f;
@@ -102,7 +102,7 @@ export function isAcceptableKey(publicKey: Uint8Array): boolean {
   return !(full && publicKey[0]! >= 0xed);
 }
 
-/** The one signature check of the protocol: refuses small-order points, then asks the host's library. */
+/** The protocol's only signature check: rejects small-order points, then calls the host's library. */
 export function verifySignature(
   verifier: Verifier,
   signed: { publicKey: Uint8Array; message: Uint8Array; signature: Uint8Array },

@@ -1,4 +1,4 @@
-/** What the rules may read and write of the ledger's state. */
+/** The interface through which rules read and write the ledger state. */
 
 import type { Node } from '@chainsafe/persistent-merkle-tree';
 import type { Authorities } from './authority-types.ts';
@@ -53,11 +53,11 @@ export interface StateStore extends ExtensionMethods {
   readonly genesisRoot: Uint8Array;
   /** An independent copy. */
   fork(): StateStore;
-  /** Root over all that was written. */
+  /** State root, including all writes so far. */
   root(): Uint8Array;
-  /** The bytes are shared: not to be changed. */
+  /** The bytes are shared; do not modify them. */
   serialize(): Uint8Array;
-  /** The Merkle tree over all that was written, for proofs; never changed afterwards. */
+  /** An immutable Merkle tree of the current state, for proofs. */
   tree(): Node;
 
   market(): Readonly<MarketScalars>;
@@ -87,7 +87,7 @@ export interface StateStore extends ExtensionMethods {
   setPendingPolicies(pending: PendingPolicy[]): void;
   pendingChanges(): readonly Readonly<PendingChange>[];
   setPendingChanges(pending: PendingChange[]): void;
-  /** What evidence has shown, in its order. */
+  /** Offences proven by evidence, in order of inclusion. */
   offences(): readonly Readonly<Offence>[];
   pushOffence(offence: Offence): void;
   dropOffences(author: number): void;
@@ -122,7 +122,7 @@ export interface StateStore extends ExtensionMethods {
   priceRows(): readonly Readonly<PriceRow>[];
   /** The list grows by empty rows up to the index. */
   setPriceRow(index: number, row: PriceRow): void;
-  /** The price of target `index` of the forecast with this first target; null when nothing is kept of it. */
+  /** The price of target `index` of the forecast with this first target; null if that forecast is not stored. */
   forecastPrice(firstTarget: number, index: number): number | null;
   setForecast(firstTarget: number, pricesMicroEurPerKwh: readonly number[]): void;
   /** Mean errors by horizon; a copy. */

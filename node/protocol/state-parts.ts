@@ -1,4 +1,4 @@
-/** The parts of the state that a member's node needs, as a light node asks for them: each checked against `stateRoot`. */
+/** The parts of the state that a light node requests for its member, each verified against `stateRoot`. */
 import { getNode, LeafNode, type Node } from '@chainsafe/persistent-merkle-tree';
 import type { CompositeType } from '@chainsafe/ssz';
 import { equalBytes } from '../util/bytes.ts';
@@ -20,7 +20,7 @@ interface Place {
 
 const known = new Map<string, Place>();
 
-/** `name` is the path; a basic value within a packed chunk is told as the chunk. */
+/** `name` is the path; a basic value within a packed chunk is sent as the whole chunk. */
 function placeOf(...path: (string | number)[]): Place {
   const name = path.join('.');
   let place = known.get(name);
@@ -44,9 +44,9 @@ const FOR_ALL = [
   placeOf('prediction', 'referencesMicroEurPerKwh'),
 ];
 
-/** Whose account and which steps' books are told besides what everybody needs. */
+/** The account and step books to send in addition to the parts that every node needs. */
 export interface StateScope {
-  /** Null: nobody's. */
+  /** Null: no account. */
   readonly account: number | null;
   /** Steps as [first, end). */
   readonly steps: { readonly first: number; readonly end: number };
@@ -85,7 +85,7 @@ export function tellState(
   return { block: given.block, parts, hashes };
 }
 
-/** The members, with the root that says that they have not changed. */
+/** The member list and its root, used to detect changes. */
 export interface KnownMembers {
   readonly members: readonly Member[];
   readonly root: Uint8Array;
@@ -99,7 +99,7 @@ export interface ProvenParts {
   get<V>(...path: (string | number)[]): V | undefined;
 }
 
-/** Puts the parts together under a state root; null when they are not those of the scope, or of another state. */
+/** Verifies the parts against a state root; null if they do not match the scope or the root. */
 export function readState(
   facts: StateFacts,
   scope: StateScope,
@@ -130,7 +130,7 @@ export function readState(
 
 export type StepParts = { observations: ObservationEntry[]; sealed: SealedEntry[] };
 
-/** What was told of a step's book; null: nothing, or the slot is another step's. */
+/** The received parts of a step's book; null if there are none or the slot holds another step. */
 export function stepParts(parts: ProvenParts, step: number): StepParts | null {
   const slot = step % STEP_RING;
   const chunk = parts.get<Uint8Array>('steps', slot, 'step');

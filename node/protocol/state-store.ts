@@ -1,8 +1,7 @@
 /**
- * The ledger's state. Only this module and `state-extension.ts` touch mutable SSZ views:
- * every method fetches its child view anew from the root, none leaves a method, and `fork` commits before it
- * clones. (A child view written after a commit,
- * obtained read-only, or held across a clone is read back changed while the root is not.)
+ * The ledger's state. Only this module and `state-extension.ts` touch mutable SSZ views: every method refetches its
+ * child view from the root, no view escapes a method, and `fork` commits before it clones. (A child view that is
+ * written after a commit, obtained read-only or held across a clone shows the change while the root does not.)
  */
 import type { CompositeViewDU, ValueOf } from '@chainsafe/ssz';
 import { SYSTEM_ACCOUNT_BASE } from './accounts.ts';
@@ -38,22 +37,22 @@ export type { StateStore } from './state-interface.ts';
 type StateView = CompositeViewDU<typeof State.extended>;
 const EMPTY_STEP = StepBook.defaultValue();
 
-/** The tree keeps the very object it is given, so it gets one of its own; what it hands out is read-only by its type. */
+/** Shallow copy, because the tree retains the object passed to it. Values read from the tree are typed read-only. */
 function own<V extends object>(value: V): V {
   return { ...value };
 }
 
-/** What a first state says; no step has a book yet. */
+/** Contents of the initial state; no step has a book yet. */
 export type InitialState = Omit<
   ValueOf<typeof State.base>,
   'steps' | 'usageWh' | 'registrations' | 'pendingPolicies' | 'pendingChanges' | 'prediction' | 'offences'
 > & {
-  /** Nothing is remembered yet; errors before any was measured, by horizon. */
+  /** No history yet: only the initial errors by horizon, used until some are measured. */
   prediction: { errorsBps: readonly number[] };
 };
 
 export function createStateStore(initial: InitialState): StateStore {
-  // From the default's shared nodes: the empty step books are one tree, hashed once.
+  // // Reuses the default's shared nodes: the empty step books are one tree, hashed once.
   const view = State.extended.getViewDU(State.defaultViewDU().node);
   view.genesisRoot = new Uint8Array(initial.genesisRoot);
   view.market = MarketScalars.toViewDU(own(initial.market));
@@ -67,7 +66,7 @@ export function createStateStore(initial: InitialState): StateStore {
   return wrap(view);
 }
 
-/** `null` unless the bytes are a canonical state. A state of shared bytes is shared: to be forked, not written. */
+/** `null` unless the bytes are a canonical state. Shared bytes yield a shared state: fork it before writing. */
 export function deserializeState(bytes: Uint8Array): StateStore | null {
   return madeOnce(State, bytes, () => deserializeAnew(bytes));
 }
@@ -83,7 +82,7 @@ function deserializeAnew(bytes: Uint8Array): StateStore | null {
   }
 }
 
-/** Values read before, kept until one is written: a block reads most members, and views cost more than values. */
+/** Read cache, invalidated on write: a block reads most members, and views cost more than values. */
 interface Known {
   authorities: Readonly<Authorities> | null;
   members: readonly Member[] | null;
@@ -193,7 +192,7 @@ type PredictionMethods = Pick<
   | 'setReferenceForecast'
 >;
 
-/** What the price prediction remembers. */
+/** Accessors for the price prediction's state. */
 function predictions(view: StateView, known: Known): PredictionMethods {
   const { errorsBps, referencesMicroEurPerKwh } = PredictionState.fields;
   return {
@@ -253,7 +252,7 @@ type GovernanceMethods = Pick<
   | 'setMiners'
 >;
 
-/** Who mines, which policy holds, and what waits for the regulator or for its step. */
+/** Accessors for miners, policy, offences, and pending registrations and changes. */
 function governance(view: StateView, known: Known): GovernanceMethods {
   return {
     miners: () => all<Miner>(view.miners),
@@ -261,7 +260,7 @@ function governance(view: StateView, known: Known): GovernanceMethods {
       view.miners = Miners.toViewDU(miners.map(own));
     },
     minersRoot() {
-      // Of the tree, whose nodes remember their hashes: the set of miners hardly ever changes.
+      // // Uses the tree, whose nodes cache their hashes: the miner set rarely changes.
       const { miners } = view;
       miners.commit();
       return miners.hashTreeRoot();
@@ -295,7 +294,7 @@ function governance(view: StateView, known: Known): GovernanceMethods {
   };
 }
 
-/** By the root of the tree, which is never changed: nodes of one process write the same snapshots. */
+/** Cached by the immutable root node: nodes in one process write the same snapshots. */
 const serialized = new WeakMap<object, Uint8Array>();
 
 function wrap(view: StateView, known: Known = { ...NOTHING_KNOWN }): StateStore {

@@ -29,7 +29,7 @@ import {
   USAGE_SLOTS,
 } from './types.ts';
 
-/** Blocks of so many authors must have had room for reveals before a step of sealed orders clears. */
+/** Number of distinct authors whose blocks must have had room for reveals before a sealed-order step clears. */
 export const REVEAL_AUTHORS = 3;
 
 /** Balance is credit minus debit; both only grow. */
@@ -48,7 +48,7 @@ export const Account = new ContainerNodeStructType(
     gridSteps: Uint32,
     bonusBps: Uint16,
     penaltyBps: Uint16,
-    /** Agreements broken in a row. */
+    /** Consecutive broken agreements. */
     brokenSteps: Uint8,
     /** Registers up to which energy has been settled, and the energy settled by substitution since then. */
     importRegisterWh: Uint53,
@@ -56,11 +56,11 @@ export const Account = new ContainerNodeStructType(
     substitutedWh: Uint53,
     /** First step that no reading has settled yet. */
     nextMeteredStep: Uint32,
-    /** Prices of the steps since then at which the energy that is still unknown settles: never the owner's gain. */
+    /** Worst prices since then, at which unmetered energy settles: never in the owner's favour. */
     worstBuyMicroEurPerKwh: Int32,
     worstSellMicroEurPerKwh: Int32,
     worstRefundMicroEurPerKwh: Int32,
-    /** What the household pays beside the community's price and its genesis factors, and how far off that was. */
+    /** The household's price factor on top of the community price and its genesis factors, and its error. */
     ownFactorBps: Uint16,
     ownErrorBps: Uint16,
   },
@@ -83,12 +83,12 @@ export const ReadingEntry = new ContainerNodeStructType(
 export const ContractEntry = new ContainerNodeStructType(
   {
     seller: Uint32,
-    /** The seller's and the buyer's own numbers of it. */
+    /** The contract's sequence numbers for the seller and the buyer. */
     sequence: Uint16,
     buyer: Uint32,
     buyerSequence: Uint16,
     energyWh: Uint32,
-    /** What the seller gets; the buyer pays this plus the fee, which was fixed at inclusion. */
+    /** The seller's price; the buyer pays this plus the fee, which was fixed at inclusion. */
     priceMicroEurPerKwh: Int32,
     feeMicroEurPerKwh: Uint32,
   },
@@ -99,13 +99,13 @@ export const SealedEntry = new ContainerNodeStructType(
   { account: Uint32, sequence: Uint16, commitment: Bytes32 },
   { typeName: 'SealedEntry' },
 );
-/** What a member agreed to for a step, between members. */
+/** A member's agreed trades with other members in a step. */
 export const Position = new ContainerNodeStructType(
   {
     account: Uint32,
     boughtWh: Uint53,
     soldWh: Uint53,
-    /** What its purchases cost: prices, fees and rests less bonuses; one of the two is 0. */
+    /** Net cost of its purchases: prices, fees and remainders minus bonuses; one of the two fields is 0. */
     paidNanoEur: Uint64,
     returnedNanoEur: Uint64,
   },
@@ -117,7 +117,7 @@ export const StepBook = new ContainerType(
     step: Uint32,
     /** Running number for trade ids. */
     trades: Uint32,
-    /** The reference price, and what was observed; -2^31 before the step is cleared. */
+    /** The reference price and the observed price; -2^31 before the step is cleared. */
     wholesaleMicroEurPerKwh: Int32,
     observedMicroEurPerKwh: Int32,
     temperatureCentiC: Int32,
@@ -138,7 +138,7 @@ export const Registration = new ContainerType(
   { id: Bytes32, step: Uint32, member: Member },
   { typeName: 'Registration' },
 );
-/** A regulator's change that waits for its step. */
+/** A policy change scheduled for a later step. */
 export const PendingPolicy = new ContainerType(
   { fromStep: Uint32, policy: Policy },
   { typeName: 'PendingPolicy' },
@@ -157,9 +157,9 @@ export const PendingChange = new ContainerNodeStructType(
   { typeName: 'PendingChange' },
 );
 
-/** Of each miner so many offences are kept: more would show nothing new. */
+/** Offences kept per miner; more would add no information. */
 export const MAX_OFFENCES_OF_ONE = 8;
-/** Two blocks of an author on one parent, as evidence has shown. */
+/** A proven equivocation: two blocks by one author on the same parent. */
 export const Offence = new ContainerNodeStructType(
   { author: Uint32, parent: Bytes32 },
   { typeName: 'Offence' },
@@ -184,16 +184,16 @@ export const MarketScalars = new ContainerNodeStructType(
   { typeName: 'MarketScalars' },
 );
 
-/** What the price prediction remembers of a settled step. */
+/** The price prediction's record of a settled step. */
 export const PriceRow = new ContainerNodeStructType(
   {
-    /** 0: nothing stands here yet. */
+    /** 0: the row is empty. */
     stepPlus1: Uint32,
     observedMicroEurPerKwh: Int32,
     temperatureCentiC: Int32,
-    /** What buying members paid per kWh. */
+    /** Price per kWh paid by buying members. */
     priceMicroEurPerKwh: Int32,
-    /** That price as a share of what the aggregator asked; 0: none. */
+    /** That price as a share of the aggregator's selling price; 0: none. */
     shareBps: Uint16,
     /** Import of all settled members. */
     demandWh: Uint53,
@@ -201,12 +201,12 @@ export const PriceRow = new ContainerNodeStructType(
   { typeName: 'PriceRow' },
 );
 
-/** What the price prediction knows and how well it did (docs/protocol.md, section 11.2). */
+/** History and measured errors of the price prediction (docs/protocol.md, section 11.2). */
 export const PredictionState = new ContainerType(
   {
     /** A ring over past steps. */
     rows: new ListCompositeType(PriceRow, MAX_PRICE_ROWS),
-    /** A ring over forecasts that wait for their targets: the first target plus 1, and the prices. */
+    /** Ring of forecasts whose targets are not yet settled: the first target plus 1, and the prices. */
     firstTargetsPlus1: new VectorBasicType(Uint32, FORECAST_RING),
     pricesMicroEurPerKwh: new VectorBasicType(Int32, FORECAST_RING * PREDICTION_STEPS),
     /** Mean error of past forecasts by horizon. */
@@ -277,7 +277,7 @@ export const State = extensible(
     market: MarketScalars,
     members: new ListCompositeType(Member, MAX_MEMBERS),
     accounts: new ListCompositeType(Account, MAX_MEMBERS),
-    /** Per member, the worst-case cost of open orders and contracts: packed, for every order changes it. */
+    /** Per member, the worst-case cost of open orders and contracts; packed because every order changes it. */
     reservedNanoEur: new ListBasicType(Uint64, MAX_MEMBERS),
     systemBalances: new VectorCompositeType(Balance, SYSTEM_ACCOUNT_COUNT),
     steps: new VectorCompositeType(StepBook, STEP_RING),

@@ -34,10 +34,10 @@ export const MAX_ZONES = 32;
 export const MAX_SIGNATURES = 4;
 /** Open steps kept in the state, in a ring: slot = step mod 64. */
 export const STEP_RING = 64;
-/** Registrations that wait for the regulator, and changes that wait for their step. */
+/** Maximum registrations awaiting the regulator, and maximum scheduled changes. */
 export const MAX_REGISTRATIONS = 64;
 export const MAX_PENDING = 64;
-/** Acts of the regulator and its policy in one block: a suspension per member and line, and all that waited. */
+/** Maximum regulator and policy actions per block: a suspension per member and line, plus all pending changes. */
 export const MAX_ACTIONS = 16_384;
 /** Import maxima kept per member: 24 hours of the day x 4 weeks. */
 export const USAGE_SLOTS = 96;
@@ -140,10 +140,10 @@ export const SharingTerms = new ContainerType(
   { typeName: 'SharingTerms' },
 );
 
-/** What the aggregator asks and pays, where it does not follow the reference price. */
+/** The aggregator's import and export prices, unless it follows the reference price. */
 export const Tariff = extensible(
   {
-    /** The first band that holds a step's begin counts. No bands: the reference price and the aggregator's margin. */
+    /** The first band containing a step's start applies. No bands: the reference price and the aggregator's margin. */
     bands: new ListCompositeType(TariffBand, 16),
     /** Per kWh from the aggregator, on top of the band: network charge and levies; then VAT on all of it. */
     networkMicroEurPerKwh: Uint32,
@@ -182,7 +182,7 @@ export const Params = new ContainerType(
     confirmationDepth: Uint32,
     /** 0 off, 1 on: an author waits a third of the recent authors (docs/protocol.md, section 5). */
     authorSpacing: Uint8,
-    /** Hashes per second of a miner with hash power 1.0 (a courtesy, not a rule). */
+    /** Hashes per second of a miner with hash power 1.0 (advisory, not enforced). */
     hashUnit: Uint32,
     stepMs: Uint32,
     /** Length of a step in the calendar of loads, weather and prices. */
@@ -202,20 +202,20 @@ export const Params = new ContainerType(
     /** Fewer members than this on a side of a step's book: the posted mid-market rate instead of the rule; 0: never. */
     thinMarketMembers: Uint8,
     sealedOrders: new BooleanType(),
-    /** Sealed orders are revealed in the last part of the order window, so long; 0 without sealed orders. */
+    /** Length of the reveal window at the end of the order window; 0 without sealed orders. */
     revealWindowMs: Uint32,
-    /** What a sealed order that is not revealed costs. */
+    /** Amount forfeited for a sealed order that is not revealed. */
     depositNanoEur: Uint64,
-    /** Steps between a regulator's transaction and its effect, at least. */
+    /** Minimum steps between a regulator transaction and its effect. */
     timeLockSteps: Uint16,
-    /** How far the members' sum may lie from the feeder's, as a share of the larger. */
+    /** Maximum difference between the members' sum and the feeder meter, as a share of the larger. */
     feederToleranceBps: Uint16,
     maxBlockBytes: Uint32,
     maxBlockTransactions: Uint16,
     /** Reference price and temperature before any observation was accepted. */
     defaultWholesaleMicroEurPerKwh: Int32,
     defaultTemperatureCentiC: Int32,
-    /** Steps after which a last accepted observation gives way to the default. */
+    /** Steps after which the default replaces the last accepted observation. */
     observationMaxAgeSteps: Uint16,
     /** Where the reference price comes from: 0 the oracles' median, 1 the chain's own forecast of it. */
     referencePrice: Uint8,

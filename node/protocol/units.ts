@@ -22,7 +22,7 @@ export function ceilDiv(dividend: bigint, divisor: bigint): bigint {
   return -floorDiv(-dividend, divisor);
 }
 
-/** `price x factorBps / 10 000`, towards plus infinity: for what somebody pays. */
+/** `price x factorBps / 10 000`, rounded towards plus infinity; used for amounts payable. */
 export function scalePriceUp(priceMicroEurPerKwh: number, factorBps: number): number {
   return Math.ceil((priceMicroEurPerKwh * factorBps) / BPS_ONE);
 }

@@ -1,19 +1,19 @@
-/** What peers say to each other over streams and gossip, each with a hard bound. */
+/** Peer-to-peer messages for streams and gossip, each with a hard size limit. */
 import type { ValueOf } from '@chainsafe/ssz';
 import { ByteListType, ContainerType, ListCompositeType } from '@chainsafe/ssz';
 import { Uint16, Uint32, Uint256 } from './ssz-basic.ts';
 import { Block, Bytes32, SignedHeader, Transaction } from './types.ts';
 
-/** Headers in one answer. */
+/** Maximum headers per response. */
 export const MAX_HEADERS = 512;
-/** Blocks asked for at once; an answer may hold fewer, a prefix. */
+/** Maximum blocks per request; a response may hold only a prefix of them. */
 export const MAX_BLOCKS = 64;
 export const MAX_LOCATOR = 64;
 /** Transactions in one gossip message. */
 export const MAX_BATCH = 256;
-/** Bytes of a state in one answer. */
+/** Maximum state bytes per response. */
 export const SNAPSHOT_PART_BYTES = 16_384;
-/** Bytes of block bodies in one answer. */
+/** Maximum bytes of block bodies per response. */
 export const MAX_ANSWER_BYTES = 1_048_576;
 
 export const Status = new ContainerType(
@@ -23,13 +23,13 @@ export const Status = new ContainerType(
     tipHeight: Uint32,
     finalHeight: Uint32,
     justifiedHeight: Uint32,
-    /** Blocks up to here are no longer to be had of the sender; 0: it has them all. */
+    /** The sender cannot serve blocks up to this height; 0: it has them all. */
     baseHeight: Uint32,
     work: Uint256,
   },
   { typeName: 'Status' },
 );
-/** Ids of the asker's branch, newest first, with growing gaps; the answer goes on after the first one known. */
+/** Ids of the requester's branch, newest first, with growing gaps; the response starts after the first known id. */
 export const HeadersRequest = new ContainerType(
   { locator: new ListCompositeType(Bytes32, MAX_LOCATOR), limit: Uint16 },
   { typeName: 'HeadersRequest' },
@@ -41,7 +41,7 @@ export const LIMIT_ALONG_WITNESS = MAX_HEADERS + 2;
 export const HeadersAnswer = new ListCompositeType(SignedHeader, MAX_HEADERS);
 export const BlocksRequest = new ListCompositeType(Bytes32, MAX_BLOCKS);
 export const BlocksAnswer = new ListCompositeType(Block, MAX_BLOCKS);
-/** A part of the state after a block, from a byte on. */
+/** Requests a part of the state after a block, starting at a byte offset. */
 export const SnapshotRequest = new ContainerType(
   { blockId: Bytes32, offset: Uint32 },
   { typeName: 'SnapshotRequest' },

@@ -1,12 +1,12 @@
 import type { Params, Policy } from '../types.ts';
 import type { Neighbourhood } from './neighbourhoods.ts';
 
-/** Ranges from which a community is drawn, by seed, when a manifest is made. */
+/** Ranges from which a community is sampled, by seed, when a manifest is created. */
 export interface CommunityRanges {
   prosumers: number;
   miners: number;
   oracles: number;
-  /** So many of the pool are drawn; members spread over them. */
+  /** Number of neighbourhoods sampled from `pool`; members are spread over them. */
   neighbourhoods: number;
   /** A member's neighbourhood is a position in this list. */
   pool: readonly Neighbourhood[];
@@ -17,7 +17,7 @@ export interface CommunityRanges {
   creditLimitNanoEur: bigint;
 }
 
-/** How the agents of a community decide, unless a node's configuration says otherwise. */
+/** Default strategies of a community's agents; a node's configuration can override them. */
 export interface HouseholdChoices {
   pricing: 'zero-intelligence' | 'truthful' | 'seed';
   battery: 'look-ahead' | 'greedy';
@@ -25,11 +25,11 @@ export interface HouseholdChoices {
   negotiation: 'concession' | 'best-response' | 'zero-intelligence' | 'off';
 }
 
-/** What a study of the market alone assumes instead of what nodes do; nothing of it can be had on a node. */
+/** Idealised assumptions for a market-only study; not available on real nodes. */
 export interface StudyMode {
   /** Named in the study's summary. */
   label: string;
-  /** 'perfect': members know their load and PV of the steps to come. */
+  /** 'perfect': members know their future load and PV. */
   forecast: 'own' | 'perfect';
   /** Round-trip efficiency of the batteries, 1..10 000. */
   batteryEfficiencyBps: number;
@@ -37,7 +37,7 @@ export interface StudyMode {
   isBatteryPowerLimited: boolean;
 }
 
-/** A named community: everything of a genesis that is not a key or a date of its own. */
+/** A named community: all genesis settings except its keys and creation time. */
 export interface Preset {
   name: string;
   description: string;
@@ -46,17 +46,17 @@ export interface Preset {
   params: Params;
   policy: Policy;
   community: CommunityRanges;
-  /** Left out: as the configuration of a node has it by default. */
+  /** Absent: the node configuration's defaults. */
   household?: HouseholdChoices;
-  /** Left out: studies assume what nodes do. */
+  /** Absent: studies use the behaviour of real nodes. */
   study?: StudyMode;
   grantNanoEur: bigint;
   /**
-   * In a testnet the miners stand apart from the households, which are light nodes, so many to a process. Left out: every
-   * node holds the whole chain, alone in its process.
+   * Light nodes per process in a testnet whose miners are separate from the households. Absent: every node is a full
+   * node in its own process.
    */
   nodesPerProcess?: number;
-  /** Stale blocks, of all that were mined, that a run of its testnet may have, bps; left out: not judged. */
+  /** Maximum share of stale blocks among those mined in a testnet run, in bps; absent: not checked. */
   maxStaleBps?: number;
   /** Steps that `testnet run` trades by default. */
   steps: number;

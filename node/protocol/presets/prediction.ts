@@ -2,10 +2,10 @@
 import type { FactorTables, PredictionParams } from '../prediction-params.ts';
 
 /**
- * Factors as measured. Households: what they paid beside the community's price in a market-only year of turin-100
- * (seed 7), weighted equally by step; neighbourhoods and buildings' years differ by less than the third digit. Hour and
- * season: shape of the Italian wholesale price (PUN) 2023-01 to 2025-04, as in `feeds/synthetic-year.ts`. Temperature
- * moved the share by less than the third digit.
+ * Measured factors. Households: price paid relative to the community price in a market-only year of turin-100 (seed 7),
+ * weighted equally by step; neighbourhoods and construction years differ by less than the third digit. Hour and season:
+ * profile of the Italian wholesale price (PUN) 2023-01 to 2025-04, as in `feeds/synthetic-year.ts`. Temperature changed
+ * the share by less than the third digit.
  */
 export const MEASURED_FACTORS: FactorTables = {
   region: [],
@@ -41,10 +41,10 @@ const quarterly = (winter: number, summer: number): number[] => [
 ];
 
 /**
- * The factors of the EnergyPulse project (its `internal/ml/model.go`), as they stand there: hand-set, fitted to
- * nothing. Its volatility came from the wall clock and has no place here; its region was a city's name and is the one
- * of Turin. For a genesis that wants them; no shipped one does: in 960 steps of polito-2025 (seed 42) households' prices
- * were off by 16.5 instead of 10.5 EUR/MWh.
+ * The factors of the EnergyPulse project (its `internal/ml/model.go`), unchanged: hand-set, not fitted to data. Its
+ * volatility came from the wall clock and is omitted; its region was a city name, here Turin. Available to a custom
+ * genesis, but no preset uses them: over 960 steps of polito-2025 (seed 42) the error of household prices was 16.5
+ * instead of 10.5 EUR/MWh.
  */
 export const SEED_FACTORS: FactorTables = {
   region: [],
@@ -100,7 +100,7 @@ export const HOURLY_PREDICTION: PredictionParams = {
   factors: MEASURED_FACTORS,
 };
 
-/** The same for steps of a quarter of an hour: what fades in an hour fades in four steps. */
+/** The same weights for 15-minute steps, with decay rates scaled so that four steps equal one hour. */
 export const QUARTER_HOURLY_PREDICTION: PredictionParams = {
   ...HOURLY_PREDICTION,
   levelSteps: 96,

@@ -47,7 +47,7 @@ export const BASE_PARAMS: Params = {
   prediction: HOURLY_PREDICTION,
 };
 
-/** Light nodes in one process of a testnet: fewer would cost memory, more would let them wait for each other. */
+/** Light nodes per testnet process: fewer would cost memory, more would make them block each other. */
 const NODES_PER_PROCESS = 20;
 
 const TURIN_COMMUNITY = {
@@ -69,12 +69,12 @@ const SUNDAY = 0b100_0000;
 const hour = (of: number): number => of * 60;
 
 /**
- * A household's tariff of the Italian form, in three bands. Illustrative figures, of the order of those of 2025 and
- * rounded: nobody's price list. Bands F1, F2, F3 as ARERA defines them (resolution 181/06), but public holidays count
- * as the day of the week that they fall on. Form and order of magnitude after ARERA's quarterly terms for vulnerable
- * customers (energy; network charge; levies: system charges ASOS and ARIM, and excise), VAT of 10 % for households,
- * feed-in after GSE's dedicated withdrawal, incentive on shared energy after the decree on energy communities of
- * 7 December 2023.
+ * An Italian-style household tariff with three bands. The figures are illustrative, rounded and of the order of 2025
+ * prices; they are not a real price list. Bands F1, F2, F3 follow ARERA (resolution 181/06), except that public
+ * holidays count as their ordinary weekday. Structure and magnitudes follow ARERA's quarterly terms for vulnerable
+ * customers (energy; network charge; levies: system charges ASOS and ARIM, and excise), the household VAT of 10 %,
+ * GSE's dedicated withdrawal for feed-in, and the decree on energy communities of 7 December 2023 for the incentive on
+ * shared energy.
  */
 const PILOT_TARIFF: Tariff = {
   bands: [
@@ -120,7 +120,7 @@ const VERSION_5_PRESETS: readonly Preset[] = [
     },
     policy: SEED_POLICY,
     community: { ...TURIN_COMMUNITY, prosumers: 12, neighbourhoods: 3 },
-    // A demonstration shows trades in its first minutes, before anybody has learnt how good forecasts are.
+    // // A demo must show trades in its first minutes, before households have learnt their forecast errors.
     household: {
       pricing: 'zero-intelligence',
       battery: 'look-ahead',
@@ -151,10 +151,10 @@ const VERSION_5_PRESETS: readonly Preset[] = [
     params: { ...BASE_PARAMS, clearingRule: 1, referencePrice: 1 },
     // 2 % of the price on each side; the policy counts both legs together.
     policy: { ...SEED_POLICY, networkFeeBps: 400 },
-    // numpy.random.randint(0, 20), with which that project draws, never gives 20.
+    // // That project samples with numpy.random.randint(0, 20), which excludes 20.
     community: { ...TURIN_COMMUNITY, panels: { min: 0, max: 19 } },
     household: { pricing: 'seed', battery: 'greedy', sizing: 'point', negotiation: 'off' },
-    // That project's forecast is also what then happens, and its batteries lose nothing.
+    // // That project assumes perfect forecasts and lossless batteries.
     study: {
       label: 'seed parity',
       forecast: 'perfect',
@@ -186,7 +186,7 @@ const VERSION_5_PRESETS: readonly Preset[] = [
     },
     policy: { ...SEED_POLICY, objective: 0, tariff: PILOT_TARIFF },
     community: { ...TURIN_COMMUNITY, prosumers: 20 },
-    // The incentive on shared energy is paid out of the fund; the state pays it in arrears. An advance.
+    // // An advance: the fund pays the incentive on shared energy, which the state reimburses in arrears.
     grantNanoEur: 200n * EUR,
     steps: 96,
   },
@@ -194,7 +194,7 @@ const VERSION_5_PRESETS: readonly Preset[] = [
 
 const { networkMicroEurPerKwh, leviesMicroEurPerKwh, vatBps } = PILOT_TARIFF;
 
-/** What differs under version 6. `polito-2025` stays at version 5, which has the rules of the Prosumers project. */
+/** Overrides for version 6. `polito-2025` stays at version 5, which has the rules of the Prosumers project. */
 const VERSION_6_CHANGES: Readonly<Record<string, Partial<Preset>>> = {
   // A household tariff without subsidy; shared energy pays the network charge but no levies.
   demo: {
