@@ -13,7 +13,7 @@ const BASE_HEIGHT_AT = 52;
 export const COMMIT_BYTES = 52;
 const BYTES_WITH_BASE = 56;
 
-/** What the store says of itself: neither the final block nor the restart's snapshot is above the tip. */
+/** The store's chain position. The final block and the restart snapshot are never above the tip. */
 export type CommitRecord = {
   /** Counts the batches that carried a commit record; u64, larger is newer. */
   sequence: bigint;
@@ -23,11 +23,11 @@ export type CommitRecord = {
   tipHeight: number;
   /** u32. */
   finalHeight: number;
-  /** 32 bytes; absent in records of before, which leave it to the tip to say which block it is. */
+  /** 32 bytes; absent in older records, where the final block is derived from the tip. */
   finalId?: Uint8Array;
-  /** u32: the height of the state that a restart begins from; 0: genesis. */
+  /** u32: height of the state from which a restart begins; 0: genesis. */
   snapshotHeight: number;
-  /** u32: blocks up to here have no body on this node, and the state after them is kept; absent: it has every block. */
+  /** u32: bodies up to this height are not stored, but the state after them is; absent: all blocks are stored. */
   baseHeight?: number;
 };
 
@@ -42,7 +42,7 @@ function heightsAgree(commit: Omit<CommitRecord, 'sequence' | 'tipId' | 'finalId
 
 /**
  * Sequence u64, tipId, tipHeight u32, finalHeight u32, snapshotHeight u32 and, unless 0, baseHeight u32, little-endian;
- * then, where it is given, the id of the final block.
+ * then the final block's id, if present.
  */
 export function encodeCommit(commit: CommitRecord): Uint8Array {
   assert(commit.sequence >= 0n && commit.sequence <= MAX_U64, 'a commit sequence is a u64');
@@ -68,7 +68,7 @@ export function encodeCommit(commit: CommitRecord): Uint8Array {
   return bytes;
 }
 
-/** The record of these bytes; `null` unless `encodeCommit` could have made them. */
+/** `null` unless the bytes are a valid `encodeCommit` result. */
 export function decodeCommit(bytes: Uint8Array): CommitRecord | null {
   const hasId = bytes.length >= COMMIT_BYTES + ID_BYTES;
   const heightBytes = bytes.length - (hasId ? ID_BYTES : 0);

@@ -1,9 +1,9 @@
 export type StoreOp = { type: 'put'; key: Uint8Array; value: Uint8Array } | { type: 'del'; key: Uint8Array };
 
-/** One entry of a range: a record that proved itself, or the key of one that did not. */
+/** One entry of a range: a record with a valid checksum, or the key of a corrupt one. */
 export type StoreEntry = { key: Uint8Array; value: Uint8Array } | { key: Uint8Array; damaged: true };
 
-/** Why a compaction did not run to its end. */
+/** Why a compaction did not complete. */
 export type CompactionSkip = { reason: 'no-space' | 'damaged' } | { reason: 'failed'; error: unknown };
 
 /**
@@ -29,9 +29,9 @@ export interface Store {
   getSync(key: Uint8Array): Uint8Array | null;
 
   /**
-   * Ascending keys in [from, to) as they stand at the first pull, at most `limit`. A damaged record is an
-   * entry of its own. Where not even the keys can be read, STORE_DAMAGED is thrown: after the last readable
-   * entry, or in place of the entry that would fill the limit.
+   * Ascending keys in [from, to), at most `limit`, from a snapshot taken at the first iteration. A damaged record
+   * yields a `damaged` entry. If the keys themselves are unreadable, throws STORE_DAMAGED: after the last readable
+   * entry, or in place of the entry that would reach the limit.
    */
   range(from: Uint8Array, to: Uint8Array, limit?: number): AsyncIterable<StoreEntry>;
 
@@ -41,9 +41,9 @@ export interface Store {
    */
   compact?(from: Uint8Array, to: Uint8Array): Promise<CompactionSkip | null>;
 
-  /** Why a compaction since the opening is still outstanding. Absent where skipped ones are not repeated. */
+  /** Why a compaction requested since opening is still outstanding. Absent if skipped ones are not retried. */
   skippedCompaction?(): CompactionSkip | null;
 
-  /** Waits for the writes and compactions under way, then releases the store; calling it again is harmless. */
+  /** Waits for pending writes and compactions, then releases the store. Idempotent. */
   close(): Promise<void>;
 }

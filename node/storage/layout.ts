@@ -12,21 +12,21 @@ const NAME = /^[a-z0-9-]{1,64}$/;
 type Shape = 'nothing' | 'name' | 'id' | 'height-id' | 'term-height' | 'opaque';
 
 /**
- * The whole layout on disk: every key is one prefix byte of this table and what `shape` says; heights are u32
- * big-endian, so that keys sort by height. A prefix is never reused. Every value is framed by `encodeRecord`.
+ * The on-disk layout: every key is a prefix byte from this table followed by the fields of its `shape`. Heights are u32
+ * big-endian, so keys sort by height. A prefix is never reused. Every value is framed by `encodeRecord`.
  */
 export const FAMILIES = {
-  /** `meta/<name>`: small facts about the store, such as the layout version and the genesis id. */
+  /** `meta/<name>`: store metadata, such as the layout version and the genesis id. */
   meta: { prefix: 0x01, shape: 'name' },
-  /** `tip`: the commit record, written in the same batch as what it speaks of. */
+  /** `tip`: the commit record, written in the same batch as the data it describes. */
   tip: { prefix: 0x02, shape: 'nothing' },
   /** `addresses`: the peer address book. */
   addresses: { prefix: 0x03, shape: 'nothing' },
   /** `block/<height><block id>`: the encoded block, of any branch. */
   block: { prefix: 0x10, shape: 'height-id' },
-  /** `header/<height><block id>`: a signed header whose body is not here yet. */
+  /** `header/<height><block id>`: a signed header whose body is not stored yet. */
   header: { prefix: 0x11, shape: 'height-id' },
-  /** `receipts/<block id>`: the receipts that executing the block gave. */
+  /** `receipts/<block id>`: the receipts from executing the block. */
   receipts: { prefix: 0x12, shape: 'id' },
   /** `snapshot/<height><block id>`: the serialised state after a final block. */
   snapshot: { prefix: 0x13, shape: 'height-id' },
@@ -56,7 +56,7 @@ type FamilyOf<S extends Shape> = {
 type HeightFamily = FamilyOf<'height-id'>;
 type IdFamily = FamilyOf<'id'>;
 
-/** A key taken apart. */
+/** A parsed key. */
 export type ParsedKey =
   | { family: HeightFamily; height: number; id: Uint8Array }
   | { family: 'index'; term: Uint8Array; height: number }
@@ -64,7 +64,7 @@ export type ParsedKey =
   | { family: FamilyOf<'name'>; name: string }
   | { family: FamilyOf<'nothing'> };
 
-/** Bounds of a walk, `from` included, `to` not. */
+/** Iteration bounds: `from` inclusive, `to` exclusive. */
 export type KeyRange = { from: Uint8Array; to: Uint8Array };
 
 function heightKey(family: HeightFamily, height: number, id: Uint8Array): Uint8Array {
@@ -168,7 +168,7 @@ export function addressesKey(): Uint8Array {
   return Uint8Array.of(FAMILIES.addresses.prefix);
 }
 
-/** Key of a named fact; the name has 1 to 64 characters of a-z, 0-9 and hyphen. */
+/** Key of a metadata record; the name has 1 to 64 characters of a-z, 0-9 and hyphen. */
 export function metaKey(name: string): Uint8Array {
   assert(NAME.test(name), `invalid meta record name '${name}'`);
   const key = new Uint8Array(1 + name.length);
@@ -189,7 +189,7 @@ export function heightRange(family: HeightFamily, fromHeight: number, toHeight: 
   return { from: heightPrefix(family, fromHeight), to };
 }
 
-/** Takes a key apart (ids are copies); `null` for opaque keys and for bytes that no builder of this file makes. */
+/** Parses a key (ids are copies); `null` for opaque or malformed keys. */
 export function parseKey(key: Uint8Array): ParsedKey | null {
   const family = FAMILY_BY_PREFIX.get(key[0] ?? -1);
   if (family === undefined) return null;
@@ -209,7 +209,7 @@ export function parseKey(key: Uint8Array): ParsedKey | null {
   if (key.length !== idAt + ID_BYTES) return null;
   const id = Uint8Array.prototype.slice.call(key, idAt);
   if (shape === 'id') return { family, id } as ParsedKey;
-  // A start takes every key apart: big-endian u32, without a view of its own.
+  // // Startup parses every key, so read the big-endian u32 without allocating a DataView.
   const height = key[1]! * 0x100_0000 + ((key[2]! << 16) | (key[3]! << 8) | key[4]!);
   return { family, height, id } as ParsedKey;
 }
@@ -218,7 +218,7 @@ const FAMILY_BY_PREFIX: ReadonlyMap<number, Family> = new Map(
   (Object.keys(FAMILIES) as Family[]).map((family) => [FAMILIES[family].prefix, family]),
 );
 
-/** A key in words for messages: `block 12 00ab…`, `receipts 00ab…`, `meta genesis`, `tip`, or `key <hex>`. */
+/** A readable key for messages: `block 12 00ab…`, `receipts 00ab…`, `meta genesis`, `tip`, or `key <hex>`. */
 export function describeKey(key: Uint8Array): string {
   const parsed = parseKey(key);
   if (parsed === null) return `key ${toHex(key)}`;

@@ -1,4 +1,4 @@
-/** How every LevelDB folder is opened: locked, checked and, where damaged, recovered before LevelDB reads it. */
+/** Opens every LevelDB folder: locks it, checks it and recovers from any damage before LevelDB reads it. */
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, realpath, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { recoverTables, type StoreFolders, salvage } from './level-recovery.ts';
 import { type Db, openDb } from './level-walk.ts';
 import { lockedError, storeError } from './store-errors.ts';
 
-/** What a store needs of a logger. */
+/** The logger methods that a store uses. */
 export type StoreLog = {
   info(fields: object, message: string): void;
   warn(fields: object, message: string): void;
@@ -17,7 +17,7 @@ export type StoreLog = {
 export type GuardedDb = {
   /** Closing it releases the lock. */
   db: Db;
-  /** Key ranges, ends included, in which records were lost or may be older than they were. */
+  /** Inclusive key ranges in which records were lost or may have reverted to older values. */
   losses: KeyRange[];
 };
 
@@ -38,7 +38,7 @@ export async function openGuardedDb(
   const root = await prepareFolder(dir, foldersOf);
   if (openFolders.has(root)) throw lockedError(dir);
   openFolders.add(root);
-  // In the order of closing: the lock last.
+  // // In closing order: the lock is last.
   const closers: (() => Promise<void>)[] = [];
   async function release(): Promise<void> {
     for (const close of closers) await close();
@@ -100,7 +100,7 @@ async function openRecovered(folders: StoreFolders, log: StoreLog): Promise<Guar
   }
 }
 
-/** An empty LevelDB held for its lock alone, as the tables are checked and replaced before their own is opened. */
+/** An empty LevelDB used only as a lock: tables are checked and replaced before the real database is opened. */
 async function openLock(dir: string): Promise<Db> {
   try {
     return await openDb(dir);

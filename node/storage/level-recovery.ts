@@ -18,7 +18,7 @@ export type StoreFolders = {
   data: string;
   /** An empty LevelDB that serves as the lock. */
   lock: string;
-  /** A LevelDB under construction that is to replace a damaged one. */
+  /** A LevelDB being built to replace a damaged one. */
   rebuilt: string;
   /** The damaged one, between its replacement and its removal. */
   damaged: string;
@@ -29,10 +29,9 @@ export type StoreFolders = {
 };
 
 /**
- * Checks the tables of a closed LevelDB and, where one is damaged, replaces the whole by what can be read of it.
- *
- * Returns the key ranges whose records may be gone or older than they were; empty when all is well. A kill at any
- * moment loses nothing more: the next call starts again. Fails with STORE_DAMAGED and the errors of the file system.
+ * Checks the tables of a closed LevelDB and, if one is damaged, rebuilds the database from the readable records.
+ * Returns the key ranges whose records may be lost or stale; empty if there are none. Crash-safe: after a kill the next
+ * call starts again without further loss. Fails with STORE_DAMAGED or a file system error.
  */
 export async function recoverTables(folders: StoreFolders): Promise<KeyRange[]> {
   await finishReplacement(folders);
@@ -75,10 +74,9 @@ async function requireCurrentManifest(data: string, names: readonly string[]): P
 }
 
 /**
- * Replaces a LevelDB whose CURRENT or MANIFEST is damaged, or which lacks a file, by the records of its tables and
- * logs. The original stays until its replacement is complete, so a kill or a full disk loses nothing more.
- *
- * Nothing tells which records are missing, so the range of losses that it returns holds all keys.
+ * Rebuilds a LevelDB from its tables and logs when CURRENT or MANIFEST is damaged or a file is missing. The original is
+ * kept until its replacement is complete, so a kill or a full disk causes no further loss. The missing records cannot
+ * be identified, so the returned loss range covers all keys.
  */
 export async function salvage(folders: StoreFolders): Promise<KeyRange[]> {
   await finishReplacement(folders);
@@ -156,7 +154,7 @@ async function seal(path: string, damages: readonly TableDamage[]): Promise<void
   }
 }
 
-/** A LevelDB with an unreadable block stops to write at its next compaction, so a sound one takes its place. */
+/** A LevelDB with an unreadable block rejects writes after its next compaction, so it is replaced by a clean copy. */
 async function rebuild(folders: StoreFolders, suspects: readonly string[]): Promise<KeyRange[]> {
   const source = await openDb(folders.data);
   let damages: TableDamage[];
@@ -174,7 +172,7 @@ async function rebuild(folders: StoreFolders, suspects: readonly string[]): Prom
   return damages.flatMap(({ lost }) => (lost === null ? [] : [lost]));
 }
 
-/** A table that a killed process left half-written belongs to nothing: LevelDB removed or rewrote it as it opened. */
+/** Ignores a table left half-written by a killed process: LevelDB removed or rewrote it on opening. */
 async function damagesLeft(path: string): Promise<TableDamage[]> {
   try {
     const bytes = await readFile(path);
@@ -220,7 +218,7 @@ async function copyReadable(source: Db, target: Db): Promise<void> {
       bytes = 0;
     }
   } catch (error) {
-    if (!isCorruption(error)) throw error; // the sealed blocks, known already
+    if (!isCorruption(error)) throw error; // // the sealed blocks, already recorded
   }
   await writeBatch(target, batch, { sync: true });
 }

@@ -17,17 +17,16 @@ import {
 } from './store-errors.ts';
 import { createTableScrub, type ScrubLimits } from './table-scrub.ts';
 
-/** A store on disk, and what its opening found. */
+/** An on-disk store, with the losses detected on opening. */
 export type LevelStore = Store & {
-  /** Key ranges, ends included, in which records were lost or may be older than they were; empty when all is well. */
+  /** Inclusive key ranges in which records were lost or may have reverted to older values; normally empty. */
   readonly losses: readonly KeyRange[];
 };
 
 /**
- * Opens, or creates, a folder as a `Store` over LevelDB. Fails like `openGuardedDb`.
- *
- * A damaged table is dropped block by block (`losses`); after a salvage all keys are in `losses`. A damaged log shows
- * by missing records only: compare with the commit record.
+ * Opens or creates a folder as a `Store` over LevelDB. Fails like `openGuardedDb`. A damaged table is dropped block by
+ * block (`losses`); after a salvage all keys are in `losses`. A damaged log is detectable only by missing records:
+ * compare with the commit record.
  */
 export async function openLevelStore(
   dir: string,
@@ -91,7 +90,7 @@ function createQueue() {
   let last: Promise<unknown> = Promise.resolve();
   return <T>(task: () => Promise<T>): Promise<T> => {
     const done = last.then(task);
-    last = done.catch(() => null); // the caller of this task has the error
+    last = done.catch(() => null); // // the task's caller receives the error
     return done;
   };
 }
@@ -110,7 +109,7 @@ function createStore(db: Db, dir: string, log: StoreLog, onDamage: () => void) {
     try {
       await writeBatch(db, batch, { sync });
     } catch (error) {
-      // LevelDB would append behind a half-written record, and lose it all at the next start.
+      // // LevelDB would append after a half-written record and lose those writes at the next start.
       if (isCorruption(error)) onDamage();
       failure = storeError(error, dir);
       log.warn({ dir, code: failure.code }, 'write failed; the store rejects further writes');

@@ -7,7 +7,7 @@ import { isCorruption } from './store-errors.ts';
 /** A LevelDB of bytes, without the framing of records. */
 export type Db = Level<Uint8Array, Uint8Array>;
 
-/** Bounds of a walk. */
+/** Iteration bounds. */
 export type Bounds = { gte: Uint8Array; lt: Uint8Array };
 
 type Entry = [Uint8Array, Uint8Array];
@@ -21,7 +21,7 @@ export async function openDb(dir: string): Promise<Db> {
   const db: Db = new Level(dir, {
     keyEncoding: 'view',
     valueEncoding: 'view',
-    // A damaged compressed block takes all its records along; ids and signatures hardly compress.
+    // // One damaged compressed block loses all its records; ids and signatures hardly compress.
     compression: false,
     // LevelDB maps every open table into memory. These are its minimums: 64 open tables of 1 MiB.
     maxOpenFiles: 74,
@@ -73,8 +73,8 @@ export async function repairDb(dir: string): Promise<void> {
 }
 
 /**
- * Entries in order, page by page, at most `limit` in all, as they stand at the first pull. LevelDB skips a block that it
- * cannot read and says so only at the end of a walk, hence the check before the entry that fills the limit.
+ * Yields pages of entries in order, at most `limit` in total, from a snapshot taken at the first iteration. LevelDB
+ * skips an unreadable block and reports it only at the end, hence the check before the entry that reaches the limit.
  */
 export async function* walk(db: Db, bounds: Bounds, limit: number): AsyncGenerator<Entry[]> {
   if (limit <= 0) return;

@@ -41,7 +41,7 @@ export function encodeRecord(
   return bytes;
 }
 
-/** The payload (a view into `bytes`) of what `encodeRecord` made for this key; `null` for anything else. */
+/** The payload (a view into `bytes`) of a valid `encodeRecord` frame for this key; otherwise `null`. */
 export function decodeRecord(key: Uint8Array, bytes: Uint8Array): Uint8Array | null {
   if (bytes.length < PAYLOAD_AT || bytes[0] !== VERSION) return null;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);

@@ -1,4 +1,4 @@
-/** A store that waits out a full disk: synced writes are held and done again, in order, once there is space. */
+/** A store that survives a full disk: synced writes are queued and retried in order once there is space. */
 import { open, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { WattmeshError } from '../util/errors.ts';
@@ -6,40 +6,40 @@ import { createCompactionRetry } from './compaction-retry.ts';
 import type { CompactionSkip, Store, StoreOp } from './interface.ts';
 import { closedError, storeError } from './store-errors.ts';
 
-/** Bytes of held writes; what comes on top is refused. */
+/** Maximum bytes of queued writes; further writes are rejected. */
 export const MAX_HELD_BYTES = 64 * 1024 * 1024;
 /** Opening a LevelDB turns its log (4 MiB) into a table and begins another. */
 const REOPEN_BYTES = 8 * 1024 * 1024;
-/** Free space that a compaction asks for. */
+/** Free space required for a compaction. */
 const COMPACTION_BYTES = 64 * 1024 * 1024;
 const RETRY_MS = 1000;
 const NO_SPACE: CompactionSkip = { reason: 'no-space' };
 
-/** What is known of a store that may wait. */
+/** Status and control of a store that may wait for disk space. */
 export interface Patience {
-  /** STORE_NO_SPACE while writes wait for space; null: they do not. */
+  /** STORE_NO_SPACE while writes are waiting for space; otherwise null. */
   waiting(): WattmeshError | null;
-  /** Told at each change of `waiting`. */
+  /** Registers a listener for every change of `waiting`. */
   onWaiting(listener: (cause: WattmeshError | null) => void): void;
-  /** Writes that wait fail with STORE_NO_SPACE, now and from now on: the process is about to end. */
+  /** Fails current and future waiting writes with STORE_NO_SPACE; call when the process is about to exit. */
   giveUp(): void;
 }
 
 export type RetryingStore = Store & Patience;
 
-/** What surrounds the store. */
+/** Dependencies and options of a retrying store. */
 export interface PatienceParts {
-  /** Opens it again after `close`. */
+  /** Reopens the store after `close`. */
   reopen(): Promise<Store>;
-  /** Whether so many bytes may be expected to fit. */
+  /** Whether this many bytes are likely to fit. */
   hasSpace(bytes: number): Promise<boolean>;
-  /** Pause between two looks; default 1000 ms. */
+  /** Interval between free-space checks; default 1000 ms. */
   retryMs?: number;
-  /** Calls back after a time and returns what calls it off; default: the system's timers. */
+  /** Schedules a callback and returns a function that cancels it; default: the system's timers. */
   after?: (delayMs: number, action: () => void) => () => void;
   /** Default 64 MiB. */
   maxHeldBytes?: number;
-  /** Nobody changes what was given to be written: it is held as it is, not copied. */
+  /** Callers never modify the bytes they write, so these are queued without copying. */
   sharesBytes?: boolean;
 }
 
@@ -53,16 +53,16 @@ interface Held {
 
 interface RetryState {
   readonly parts: PatienceParts;
-  /** Null: closed, and not to be opened for lack of space. */
+  /** Null while closed: being reopened, or not reopened for lack of space. */
   store: Store | null;
-  /** Writes that are not done, in the order of the calls. */
+  /** Pending writes, in call order. */
   queue: Held[];
-  /** Writes of `queue` that were handed to the store. */
+  /** Number of writes in `queue` that are in flight in the store. */
   underWay: number;
   cause: WattmeshError | null;
   readonly listeners: ((cause: WattmeshError | null) => void)[];
   callOff: () => void;
-  /** The look under way, and the part of it in which the store is closed. */
+  /** The retry in progress, and its phase during which the store is closed. */
   attempt: Promise<void> | null;
   reopening: Promise<void> | null;
   hasGivenUp: boolean;
@@ -70,8 +70,8 @@ interface RetryState {
 }
 
 /**
- * Puts patience around a store. Only lack of space is waited out: every other failure is the writer's, as is any of a
- * write without sync. Held writes are whole batches of puts and deletions, so that doing them twice does no harm.
+ * Wraps a store to retry writes after a full disk. Any other failure, and any failure of an unsynced write, goes to the
+ * caller. Queued writes are whole batches of puts and deletions, so repeating them is idempotent.
  */
 export function createRetryingStore(store: Store, parts: PatienceParts): RetryingStore {
   const state: RetryState = {
@@ -181,12 +181,12 @@ function done(state: RetryState, held: Held): void {
   held.resolve();
 }
 
-/** Whoever gave up may have emptied the queue. */
+/** `giveUp` may already have emptied the queue. */
 function remove(state: RetryState, held: Held): void {
   state.queue = state.queue.filter((other) => other !== held);
 }
 
-/** The write that found no space, and those that were stopped for it. */
+/** Whether a write failed for lack of space, or was rejected after an earlier write did. */
 export function isLackOfSpace(error: unknown): error is WattmeshError {
   if (!(error instanceof WattmeshError)) return false;
   return error.code === 'STORE_NO_SPACE' || error.details.failure === 'STORE_NO_SPACE';
@@ -226,11 +226,11 @@ function afterRealTime(delayMs: number, action: () => void): () => void {
   return () => clearTimeout(timer);
 }
 
-/** Ends the wait when there is space; never rejects. */
+/** Retries the queued writes if there is space; never rejects. */
 async function look(state: RetryState): Promise<void> {
   try {
     const held = state.queue.reduce((sum, { bytes }) => sum + bytes, 0);
-    // The store must have answered every write before it is closed: what it did not do is done again.
+    // // Every in-flight write must settle before the store is closed; the failed ones are retried.
     if (state.underWay > 0 || !(await state.parts.hasSpace(2 * held))) return lookLater(state);
     state.reopening = reopen(state);
     await state.reopening;
@@ -258,10 +258,10 @@ async function writeHeld(state: RetryState): Promise<void> {
   }
 }
 
-/** The store as a reader may use it: not while it is closed. */
+/** The open store for a read; waits for a reopening in progress. */
 async function readable(state: RetryState): Promise<Store> {
   if (state.closing !== null) throw closedError();
-  await state.reopening?.catch(() => null); // the reader hears of it by the missing store
+  await state.reopening?.catch(() => null); // // a failure is reported by the null check below
   if (state.store === null) throw state.cause ?? closedError();
   return state.store;
 }
@@ -280,14 +280,14 @@ async function close(state: RetryState): Promise<void> {
   await state.store?.close();
 }
 
-/** Whether a file of so many bytes, and what a LevelDB needs to open, fits into a folder. Fails with STORE_IO_FAILED. */
+/** Whether a folder has room for `bytes` plus the space needed to open a LevelDB. Fails with STORE_IO_FAILED. */
 export async function folderHasSpace(dir: string, bytes: number): Promise<boolean> {
   const needed = bytes + REOPEN_BYTES;
   const path = join(dir, 'space-probe');
   try {
     const { bavail, bsize } = await statfs(dir);
     if (bavail * bsize < needed) return false;
-    // Quotas and limits of the process show only when something is written.
+    // // Quotas and process limits are detected only by writing.
     const file = await open(path, 'w');
     try {
       await file.writeFile(new Uint8Array(needed));

@@ -55,7 +55,7 @@ const BY_MESSAGE: readonly (readonly [RegExp, Kind])[] = [
   [/permission denied|not permitted|read-only file system/i, NO_PERMISSION],
   [/not a directory/i, NOT_A_FOLDER],
   [/too many open files/i, TOO_MANY_FILES],
-  // A table that is shorter than it was.
+  // // A truncated table.
   [/\.(ldb|sst): invalid argument/i, DAMAGED],
   [/no such file/i, DAMAGED],
 ];
@@ -73,7 +73,7 @@ export function causesOf(error: unknown): Causes {
   return causes;
 }
 
-/** Whether LevelDB itself could not make sense of what it read. */
+/** Whether LevelDB itself reported corruption. */
 export function isCorruption(error: unknown): boolean {
   return causesOf(error).codes.includes('LEVEL_CORRUPTION');
 }
@@ -126,7 +126,7 @@ export function folderDamagedError(dir: string, finding: string): WattmeshError 
   return fromKind(DAMAGED, dir, finding, undefined);
 }
 
-/** Names an error of LevelDB or of the file system; a `WattmeshError` passes unchanged. */
+/** Maps a LevelDB or file system error to a `WattmeshError`; an existing `WattmeshError` passes unchanged. */
 export function storeError(error: unknown, dir: string): WattmeshError {
   if (error instanceof WattmeshError) return error;
   const { codes, text } = causesOf(error);
@@ -155,7 +155,7 @@ function fromKind(kind: Kind, dir: string, text: string, cause: unknown): Wattme
   });
 }
 
-/** Whether a read failed because of what is stored. */
+/** Whether a read failed because the stored data is corrupt. */
 export function isDamage(error: unknown): error is WattmeshError {
   const codes = ['STORE_DAMAGED', 'STORE_RECORD_DAMAGED', 'BLOCK_RECORD_WRONG'];
   return error instanceof WattmeshError && codes.includes(error.code);

@@ -17,17 +17,17 @@ const CRC_TABLES = makeCrcTables();
 type Handle = { offset: number; size: number };
 type BlockEntry = { key: Uint8Array; handle: Handle };
 
-/** A place of a table that LevelDB must not read as it is. */
+/** A corrupt region of a table, which LevelDB must not read as it is. */
 export type TableDamage = {
-  /** Offset of the byte that, set to 0xff, makes LevelDB refuse the place instead of trusting it. */
+  /** Offset of the byte that, set to 0xff, makes LevelDB reject the region instead of trusting it. */
   sealAt: number;
-  /** Keys that may be gone, both ends included; `null` when only a search aid is damaged. */
+  /** Inclusive range of keys that may be lost; `null` if only a filter or the metaindex is damaged. */
   lost: KeyRange | null;
 };
 
 /**
- * Checks every checksum of a LevelDB table file. LevelDB as Node exposes it does not: it returns what it finds,
- * misses keys through a damaged filter, or ends the process on an assertion.
+ * Verifies every checksum of a LevelDB table file. LevelDB's Node binding does not: it returns corrupt data, misses
+ * keys because of a damaged filter, or aborts the process on an assertion.
  */
 export function checkTable(file: Uint8Array): TableDamage[] {
   if (file.length === 0) return [];
@@ -55,7 +55,7 @@ export function hasReadableBlock(file: Uint8Array): boolean {
   return readIndex(file)?.entries.some(({ handle }) => isSound(file, handle)) ?? false;
 }
 
-/** The data blocks of a table and the place of its metaindex; null where footer or index is damaged. */
+/** A table's data block entries and metaindex handle; null if the footer or index is damaged. */
 function readIndex(file: Uint8Array): { entries: BlockEntry[]; metaindex: Handle } | null {
   const footerAt = file.length - FOOTER_BYTES;
   if (footerAt < 0) return null;

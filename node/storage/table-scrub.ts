@@ -1,4 +1,4 @@
-/** Limits the table check at a start to the newest tables, and checks the others in the background. */
+/** Limits the startup check to the newest tables, and checks the others in the background. */
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
@@ -11,7 +11,7 @@ const SCRUB_LIMITS = { startBytes: 32 * 1024 * 1024, pauseMs: 200 };
 export type ScrubLimits = typeof SCRUB_LIMITS;
 
 export interface TableScrub {
-  /** The tables that a start checks, from the paths of all. */
+  /** Selects the tables to check at startup from all table paths. */
   select(paths: readonly string[]): Promise<string[]>;
   /** Checks the others, until the database closes. Resolves to the first corrupt one. */
   run(db: Db): Promise<string | null>;

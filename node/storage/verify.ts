@@ -1,18 +1,17 @@
 import { WattmeshError } from '../util/errors.ts';
 import type { Store } from './interface.ts';
 
-/** What a walk over stored records found. */
+/** The result of verifying stored records. */
 export type VerifyReport = {
-  /** Records whose own checksum held and that `check` saw. */
+  /** Number of records that had a valid checksum and were passed to `check`. */
   checked: number;
   damaged: { key: Uint8Array; reason: string }[];
 };
 
 /**
- * Reads every record in [from, to) and passes each sound one to `check`, which returns `null` or what is wrong with it.
- *
- * It cannot know of records that are gone altogether: compare with the commit record for that. Where even the
- * keys of a part are unreadable, all readable records are still checked and one more finding carries the key `from`.
+ * Reads every record in [from, to) and passes each intact one to `check`, which returns `null` or the problem. Missing
+ * records are not detected: compare with the commit record for that. If some keys are unreadable, all readable records
+ * are still checked and one extra finding is reported under the key `from`.
  */
 export async function verifyRecords(
   store: Store,

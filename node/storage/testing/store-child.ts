@@ -8,11 +8,11 @@ import { build } from 'esbuild';
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 const MODULES = fileURLToPath(new URL('../../../node_modules', import.meta.url));
 
-/** A process of its own that has a folder open; used to kill it. */
+/** A child process that holds a store open, so that a test can kill it. */
 export type StoreChild = {
-  /** The next line it prints; `null` after its end. */
+  /** The next line it prints; `null` after it exits. */
   line(): Promise<string | null>;
-  /** Sends SIGKILL if it still runs, and waits for its end. */
+  /** Sends SIGKILL if it is still running, and waits for it to exit. */
   kill(): Promise<void>;
 };
 

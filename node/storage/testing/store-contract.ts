@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import type { Store, StoreEntry, StoreOp } from '../interface.ts';
 import { RECORD_OVERHEAD_BYTES } from '../record.ts';
 
-/** A store under test, with access behind its back. */
+/** A store under test, with direct access to its underlying data. */
 export type ContractSubject = {
   store: Store;
   /** Closes the store, changes the bytes that hold one record, and opens it again. */
   damage(key: Uint8Array, change: (stored: Uint8Array) => Uint8Array): Promise<Store>;
-  /** Closes the store and opens what it left. */
+  /** Closes and reopens the store. */
   reopen(): Promise<Store>;
   dispose(): Promise<void>;
 };
@@ -45,7 +45,7 @@ function withSubject(open: Open, body: (subject: ContractSubject) => Promise<voi
   };
 }
 
-/** Runs the promises of `Store` against one implementation; `open` gives an empty store each time. */
+/** Runs the `Store` contract tests against one implementation; `open` returns an empty store each time. */
 export function describeStoreContract(name: string, open: Open): void {
   describe(`${name}: store contract`, () => {
     describeBatches(open);
