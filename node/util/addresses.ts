@@ -1,6 +1,6 @@
 /**
- * Whether an address may hold a user and a password: addresses are shown and logged, so nobody may put a secret there.
- * Any @ counts, as a password may hold the sign that would end it.
+ * Whether an address may contain credentials, which are not allowed because addresses are displayed and logged. Any @
+ * counts, since a password may contain the delimiter that would otherwise end it.
  */
 export function holdsUser(address: string): boolean {
   return address.includes('@');

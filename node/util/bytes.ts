@@ -1,8 +1,8 @@
 const DIGITS = new Uint8Array([...'0123456789abcdef'].map((digit) => digit.charCodeAt(0)));
-/** Arguments of one call are bounded by the stack. */
+/** The stack limits the number of arguments per call. */
 const HEX_CHUNK = 1024;
 
-/** Lower-case hex. Ids are keys everywhere, so this is made to be fast: one string from all codes at once. */
+/** Lower-case hex. Optimised because ids are map keys everywhere: builds the string from many char codes at once. */
 export function toHex(bytes: Uint8Array): string {
   let out = '';
   for (let from = 0; from < bytes.length; from += HEX_CHUNK) {

@@ -1,7 +1,7 @@
 /** Civil time from UTC milliseconds by arithmetic alone, so that pure code and both hosts agree on it. */
 import { DAY_MS, HOUR_MS } from './time.ts';
 
-/** A moment as people write it. */
+/** A calendar date and time of day. */
 export interface CivilTime {
   readonly year: number;
   /** 1..12 */

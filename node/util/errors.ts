@@ -1,8 +1,8 @@
 import type { ErrorCode } from './error-codes/registry.ts';
 
 /**
- * An operating error: a stable code, a cause in words, and what to do next.
- * Programmer errors are plain `Error`s thrown by `assert` and end the process.
+ * An operational error: a stable code, a readable cause and a remedy. Programmer errors are plain `Error`s thrown by
+ * `assert` and end the process.
  */
 export class WattmeshError extends Error {
   readonly code: ErrorCode;
@@ -24,7 +24,7 @@ export class WattmeshError extends Error {
   }
 }
 
-/** A broken assumption of ours: throws, and nothing catches it below the process boundary. */
+/** Throws on a violated invariant; nothing catches it below the process boundary. */
 export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new Error(`assertion failed: ${message}`);
 }

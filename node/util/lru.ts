@@ -1,4 +1,4 @@
-/** A bounded map that lets go of what was used longest ago. */
+/** A bounded map that evicts the least recently used entry. */
 export interface Lru<K, V> {
   get(key: K): V | undefined;
   set(key: K, value: V): void;
@@ -8,8 +8,8 @@ export interface Lru<K, V> {
 /** `max` >= 1 entries. */
 export function createLru<K, V>(max: number): Lru<K, V> {
   const entries = new Map<K, V>();
-  // The iterator is reused, because a new one would pass every entry that has left since the map last grew. It is
-  // renewed now and then, because an idle one retains every table that the map has replaced since.
+  // // Reuse the iterator: a new one would scan every entry deleted since the map last grew. Renew it periodically: an
+  // idle one retains every hash table that the map has since replaced.
   let oldest = entries.keys();
   let puts = 0;
   const put = (key: K, value: V): void => {

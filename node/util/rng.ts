@@ -1,4 +1,4 @@
-/** A source of randomness handed in from outside: pure code never reaches for its own. */
+/** An injected source of randomness: pure code never creates its own. */
 export interface Rng {
   /** A float in [0, 1) with 53 random bits. */
   next(): number;
@@ -21,7 +21,7 @@ export function createRng(seed: bigint): Rng {
   }
   const rotl = (v: number, k: number) => (v << k) | (v >>> (32 - k));
   const nextUint32 = (): number => {
-    // Read by index: taking an array apart walks an iterator, and every message draws several numbers.
+    // // Read by index: destructuring uses an iterator, and every message draws several numbers.
     const s0 = state[0]!;
     const s1 = state[1]!;
     const s2 = state[2]! ^ s0;
@@ -38,7 +38,7 @@ export function createRng(seed: bigint): Rng {
   };
 }
 
-/** A seed for an independent stream, from a parent seed and a label (FNV-1a over the label, mixed by splitmix64). */
+/** A seed for an independent stream: FNV-1a over the label, starting from the parent seed. `createRng` mixes it. */
 export function deriveSeed(seed: bigint, label: string): bigint {
   let h = 0xcbf29ce484222325n ^ BigInt.asUintN(64, seed);
   for (let i = 0; i < label.length; i++) {

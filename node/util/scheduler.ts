@@ -1,9 +1,9 @@
-/** A queue of things to do at virtual times: earliest first, first scheduled first among equals. */
+/** A queue of actions in virtual time: earliest first, ties in scheduling order. */
 export interface Scheduler {
   nowMs(): number;
-  /** Runs `action` after a delay; the number cancels it. */
+  /** Runs `action` after a delay; returns an id for `cancel`. */
   after(delayMs: number, action: () => void): number;
-  /** As `after`, cheaper for a delay that many actions share: they come due in the order in which they were given. */
+  /** Like `after`, but cheaper for a delay that many actions share, because they fall due in FIFO order. */
   afterUsual(delayMs: number, action: () => void): number;
   cancel(id: number): void;
   /** Runs the next action; false when there is none before or at `limitMs`. */
@@ -19,14 +19,14 @@ interface Entry {
   action: () => void;
 }
 
-/** Actions of one delay, oldest first from `head` on. */
+/** FIFO queue of actions with the same delay, starting at `head`. */
 interface Lane {
   readonly delayMs: number;
   entries: (Entry | undefined)[];
   head: number;
 }
 
-/** Done entries that a lane keeps at most. */
+/** Maximum consumed entries that a lane keeps before it is compacted. */
 const MAX_DONE = 1024;
 
 function takeFrom(lane: Lane): Entry {

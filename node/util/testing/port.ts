@@ -1,7 +1,7 @@
 /** For tests only. */
 import { createServer } from 'node:net';
 
-/** A TCP port on which nobody listens at this address. */
+/** A free TCP port on this host. */
 export async function freePort(host = '127.0.0.1'): Promise<number> {
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, host, resolve));
