@@ -67,7 +67,7 @@ export function followLinks(path: string): string {
   return followLinks(resolve(realpathSync.native(dirname(path)), readlinkSync(path)));
 }
 
-/** Errors of calls on a descriptor name no path, and the others name the temporary file. */
+/** Attaches `path` to errors: descriptor calls report no path, and other calls report the temporary file. */
 function naming<T>(path: string, action: () => T): T {
   try {
     return action();

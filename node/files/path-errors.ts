@@ -1,7 +1,7 @@
-/** Paths that cannot be used: the user's to mend, wherever they are met. */
+/** Reports unusable paths as errors for the user to fix, wherever they occur. */
 import { WattmeshError } from '../util/errors.ts';
 
-/** What the system says of a path, in words. */
+/** Readable reasons by system error code. */
 const REASONS: Readonly<Record<string, string>> = {
   EACCES: 'this user may not',
   EPERM: 'this user may not',
@@ -16,7 +16,7 @@ const REASONS: Readonly<Record<string, string>> = {
 
 const NO_SPACE = ['ENOSPC', 'EDQUOT', 'EFBIG'];
 
-/** An error of the system that names a path becomes FILE_ACCESS; anything else stays as it is. */
+/** Converts a known system error with a path to FILE_ACCESS; returns any other error unchanged. */
 export function asPathError(error: unknown): unknown {
   const { code, path, syscall } = (error ?? {}) as NodeJS.ErrnoException;
   const reason = code === undefined ? undefined : REASONS[code];
