@@ -61,7 +61,8 @@ function outagesOf(own: OwnReadings, hasPast: boolean): Outage[] {
 
 /**
  * One direction of an outage. What the late reading holds beyond the official values is divided evenly among the
- * other steps. Without that total they stay unknown, but a direction that the files lack altogether is 0.
+ * other steps. Without that total, or if it includes earlier months, they stay unknown; a direction that the files
+ * lack altogether is then 0.
  */
 function outageValues(
   own: OwnReadings,
@@ -74,7 +75,7 @@ function outageValues(
   const holes = [...known.keys()].filter((i) => known[i] === null);
   const isLacking = holes.length === known.length;
   if (holes.length === 0 || (!isLacking && (isInherited || !isClosed))) return known;
-  const totalWh = isClosed ? own[until - 1]![`${direction}Wh`] : 0;
+  const totalWh = isClosed && !isInherited ? own[until - 1]![`${direction}Wh`] : 0;
   const restWh = Math.max(0, totalWh - sum(known.map((wh) => wh ?? 0)));
   for (const [k, wh] of evenly(restWh, holes.length).entries()) known[holes[k]!] = wh;
   return known;
@@ -111,9 +112,14 @@ export function finalReadings(own: OwnReadings, official: OfficialValues, hasPas
     const imports = outageValues(own, outage, official.import, 'import');
     const exports = outageValues(own, outage, official.export, 'export');
     const isKnown = (i: number): boolean => imports[i - from] !== null && exports[i - from] !== null;
-    // A late reading that stays would bill the replaced steps a second time.
-    const isUsable = steps.some(isOfficial) && (!isClosed || isKnown(until - 1));
-    const known = isUsable ? steps.filter(isKnown) : [];
+    if (!steps.some(isOfficial)) continue;
+    const known = steps.filter(isKnown);
+    if (isClosed && !isKnown(until - 1)) {
+      // The late reading would bill the replaced steps a second time.
+      const late = own[until - 1]!;
+      const gap = { ...late.gap!, metering: 'substituted', correctedWh: 0 } as const;
+      readings[until - 1] = { ...late, importWh: 0, exportWh: 0, gap };
+    }
     for (const i of known) {
       const isSpread = DIRECTIONS.some((direction) => (official[direction]?.[i] ?? null) === null);
       readings[i] = replace(i, imports[i - from]!, exports[i - from]!, isSpread);

@@ -1,4 +1,5 @@
 /** A chain month's final settlement as the input of invoices. */
+import { DIRECTIONS } from '../../accounting/official-readings.ts';
 import { sum } from '../../market/sharing/keys.ts';
 import { createIncentiveTally } from '../../tariffs/italy.ts';
 import { stepsOfMonth } from '../../tariffs/periods.ts';
@@ -13,7 +14,7 @@ import type { Register } from '../lists.ts';
 import { type Period, spanText, stepStartMs } from '../period.ts';
 import type { ChainMonth } from './chain-month.ts';
 import { chainPayments, earlierCorrections, firstChainMonth } from './clearing.ts';
-import { estimatedSteps, missingText, noticesOf, staleText } from './report.ts';
+import { estimatedSteps, lacksDirection, missingText, noticesOf, staleText } from './report.ts';
 import type { SettledMember, SettledMonth } from './settle-month.ts';
 
 /** The first step that invoices cover. Earlier months of the chain were closed as statements, or not at all. */
@@ -141,6 +142,23 @@ function warningsOf(request: IssueRequest, { month, members, official }: Settled
   ].filter((warning) => warning !== false);
 }
 
+/** A member whose import file is absent, or whose export file is although it is known to feed in. */
+function lackingFiles({ source, books }: IssueRequest, member: SettledMember, name: string): string[] {
+  const entry = source.file.members.find((other) => other.name === name);
+  const isExpected = {
+    import: entry?.load !== null,
+    export:
+      (entry?.pv ?? entry?.export) !== undefined ||
+      member.own.some((reading) => (reading?.exportWh ?? 0) > 0) ||
+      issuesOf(books).some(({ invoices }) =>
+        invoices.some(({ recipient, exportWh }) => recipient.name === name && exportWh > 0),
+      ),
+  };
+  return DIRECTIONS.filter((direction) => isExpected[direction] && lacksDirection(member, direction)).map(
+    (direction) => `${member.id}: no file gives its ${direction} for the steps without a reading`,
+  );
+}
+
 /** Throws CONFIG_INVALID for a member that the register or the community file lacks. */
 export function invoiceData(
   request: IssueRequest,
@@ -174,7 +192,17 @@ export function invoiceData(
       `has one entry for several members named "${twice.name}"`,
       'give each its own name, here and in register.csv',
     );
+  const standing = settled.members.flatMap(({ id, standing }) =>
+    standing.map(
+      (entry) =>
+        `${id}: no official data cover the correction booked for ${spanText(month.period, entry)}; give them to "billing reconcile"`,
+    ),
+  );
+  // Such a correction is for the supplier's energy, which only `community` invoices.
+  const isSupplier = termsOfMonth(request, month.period.month).model === 'community';
   const missing = [
+    ...(isSupplier ? [] : standing),
+    ...settled.members.flatMap((member, i) => lackingFiles(request, member, members[i]!.name)),
     staleText(settled),
     ...settled.members.map((member) => missingText(settled, member)),
   ].filter((line) => line !== null);
@@ -182,12 +210,7 @@ export function invoiceData(
     totals: { month: month.period.month, root, members },
     isOver: month.untilStep === month.period.untilStep,
     missing: acceptsEstimates ? [] : missing,
-    errors: settled.members.flatMap(({ id, standing }) =>
-      standing.map(
-        (entry) =>
-          `${id}: no official data cover the correction booked for ${spanText(month.period, entry)}; give them to "billing reconcile"`,
-      ),
-    ),
+    errors: isSupplier ? standing : [],
     warnings: [
       ...noticesOf(settled).filter((notice) => acceptsEstimates || !missing.includes(notice)),
       ...warningsOf(request, settled),

@@ -110,12 +110,18 @@ export function missingText({ month }: SettledMonth, member: SettledMember): str
   return `${member.id}: ${steps.length} step(s) have neither a reading of their own nor official data, first from ${spanText(month.period, { fromStep, untilStep })}`;
 }
 
+/** Whether an outage was settled with 0 for a direction that neither the files nor a late reading give. */
+export const lacksDirection = ({ official, replaced }: SettledMember, direction: Direction): boolean =>
+  replaced.some(
+    ({ from, until, isClosed, isInherited }) =>
+      (!isClosed || isInherited) && !official[direction]?.slice(from, until).some((wh) => wh !== null),
+  );
+
 function memberNotices(settled: SettledMonth, member: SettledMember): string[] {
   const { month } = settled.month.period;
   const { official, own, replaced, totals } = member;
   const { notInExport, corrected } = memberRow(settled, member).skippedSteps;
   const spread = official.spreadMs?.filter((ms) => ms !== null).length ?? 0;
-  const lacking = DIRECTIONS.find((direction) => official[direction] === undefined);
   const hasLateEnergy = ({ until, isClosed }: Outage): boolean =>
     isClosed && own[until - 1]!.importWh + own[until - 1]!.exportWh > 0;
   const hasNode = own.some((reading) => reading !== undefined && reading.gap?.metering !== 'substituted');
@@ -129,13 +135,11 @@ function memberNotices(settled: SettledMonth, member: SettledMember): string[] {
       `${corrected} step(s) were corrected earlier from a longer export or another direction (give those files too)`,
     spread > 0 &&
       `${spread} step(s) are parts of longer intervals, divided by the member's own readings or else evenly`,
-    replaced.length > 0 &&
-      lacking === 'import' &&
-      'the files have no import, so steps without a reading get only what a late reading counted',
-    replaced.length > 0 &&
-      lacking === 'export' &&
-      totals.exportWh > 0 &&
-      'the files have no export, so steps without a reading get only what a late reading counted',
+    ...DIRECTIONS.map(
+      (direction) =>
+        lacksDirection(member, direction) &&
+        `the files have no ${direction}, so it counts as 0 in the steps without a reading`,
+    ),
     replaced.some((outage) => outage.isInherited && hasLateEnergy(outage)) &&
       `an outage may have begun before ${month}; its earlier energy is billed only by settling ${addMonths(month, -1)} too`,
     hasNode &&

@@ -147,6 +147,27 @@ describe('an outage', () => {
     },
   );
 
+  it('from the month before never bills its late reading beside official steps', () => {
+    const market = runMarket(interrupted);
+    market.settle(
+      market.everyExport(() => net(1000)),
+      { untilStep: 4 },
+    );
+    const holed = market.settle(
+      { 0: exportOf(8, (step) => (step === 6 ? null : net(1000))) },
+      { fromStep: 4 },
+    );
+    expect(noticesOf(holed).join()).toContain('1 step(s) have neither');
+    expect(market.balances()).toEqual([-2.1]);
+  });
+
+  it('from the month before says that a missing direction counts as 0', () => {
+    const market = runMarket({ ...interrupted, reported: () => net(-1000) });
+    const settled = market.settle({ 0: { import: exportOf(8, () => net(0)).import } }, { fromStep: 4 });
+    expect(settled.members[0]!.totals.exportWh).toBe(1000);
+    expect(noticesOf(settled).join()).toContain('the files have no export');
+  });
+
   it('keeps its export when the files have only the import', () => {
     const market = runMarket({ ...interrupted, reported: (step) => net(step % 2 ? -1000 : 1000) });
     market.settle({ 0: { import: exportOf(8, (step) => net(step % 2 ? 0 : 1000)).import } });

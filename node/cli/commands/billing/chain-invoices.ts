@@ -34,6 +34,9 @@ export type ChainOptions = InvoiceOptions &
   NodeOptions &
   Partial<Record<'register' | 'estimate' | 'readings' | 'from', string | undefined>>;
 
+/** A pruning node keeps 24 closed months. */
+const CHECKED_MONTHS = 23;
+
 const mismatch = (message: string, remedy: string): WattmeshError =>
   new WattmeshError({ code: 'BILLING_MISMATCH', message, remedy });
 const ownBillingDir = ({ dataDir }: Target): string | null => dataDir && dataFolder(dataDir).billing;
@@ -166,15 +169,20 @@ async function openClearing(client: Client, books: Books, month: string) {
 async function ledgerPostings(client: Client, books: Books, month: string): Promise<Posting[]> {
   const { period, ledger, invoices, clearing } = await openClearing(client, books, month);
   if (issuesOf(books).some((issue) => issue.month > month)) return clearing;
-  const [previous, firstStep] = [addMonths(month, -1), firstInvoicedStep({ books }, period)];
-  const isInvoiced = previous >= firstChainMonth(period) && firstStep < period.fromStep;
-  if (isInvoiced && (await openClearing(client, books, previous)).clearing.length > 0) {
+  const firstStep = firstInvoicedStep({ books }, period);
+  const payments = paymentsToCopy(ledger, period, books, { invoices, clearing, firstStep });
+  // An open difference of an earlier month would be taken for a payment.
+  const earlier = [...new Set(issuesOf(books).map((issue) => issue.month))].filter(
+    (name) => name < month && name >= firstChainMonth(period),
+  );
+  for (const name of payments.length === 0 ? [] : earlier.sort().slice(-CHECKED_MONTHS)) {
+    if ((await openClearing(client, books, name)).clearing.length === 0) continue;
     printNote(
-      `warning: ${previous} is not cleared from the ledger; repeat "billing close" for it, then for ${month}`,
+      `warning: the ledger differs from the invoices of ${name}, so no payments were copied. Repeat "billing close" for ${name}, with --revise if it was settled again, then for ${month}`,
     );
     return clearing;
   }
-  return [...clearing, ...paymentsToCopy(ledger, period, books, { invoices, clearing, firstStep })];
+  return [...clearing, ...payments];
 }
 
 /** Reports on standard error, so that `--json` stays one document. */

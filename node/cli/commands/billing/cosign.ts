@@ -76,7 +76,8 @@ function requireSame(
         amount(theirs) === amount(ours)
           ? 'the transaction was computed from other data or for another period'
           : `the transaction books ${amount(theirs)} where this node computes ${amount(ours)}`,
-      remedy: 'nothing was signed; compare the files, the register and the options with the other regulator',
+      remedy:
+        'nothing was signed; compare the files, the register and the options with the other regulator. A revised month needs the community file with the prices of that month',
     });
   }
 }
