@@ -14,7 +14,7 @@ import { ApplicantRequest, type ApplicantStatus, decodeMessage, encodeMessage } 
 import { submittedRegistration } from './registration.ts';
 import { publicTerms } from './terms.ts';
 
-/** Keeps strangers from crowding members' transactions out of the mempool. */
+/** Keeps non-members from crowding members' transactions out of the mempool. */
 const MAX_POOLED_REGISTRATIONS = 16;
 
 export interface ApplicantServer extends Pick<Membership, 'genesisRoot' | 'verifier' | 'statusOf'> {
@@ -67,7 +67,7 @@ async function register(
   const pooled = core.mempool.list().filter((entry) => kindOf(entry.transaction.body) === 'register');
   if (pooled.length >= MAX_POOLED_REGISTRATIONS) return refusal('too many registrations await a block');
   const foreseen = checkNext(core, transaction.body);
-  // The mempool judges windows, which may open before the next block.
+  // The mempool checks windows, which may open before the next block.
   const isAcceptable = foreseen === null || foreseen.code === 'TX_WINDOW_CLOSED';
   const violation = isAcceptable ? (await server.submit(transaction)).violation : foreseen;
   if (violation !== null) return refusal(`${violation.message} (${violation.code})`);

@@ -25,7 +25,7 @@ function serviceKeys(chain: RosterChain, state: StateStore): Uint8Array[] {
   const { genesis } = chain.rules;
   const mining = chain.miners(chain.tip()).map(({ key }) => key);
   const decreed = isProven(state) ? authorityKeys(genesis, state) : [];
-  // Anyone can sign for the all-zero key that stands for "no feeder".
+  // Anyone can sign for the all-zero key that means "no feeder".
   return [...mining, ...decreed, genesis.feederKey].filter(isKey);
 }
 

@@ -1,4 +1,4 @@
-/** What a community tells applicants about itself. */
+/** The public terms that a community shows to applicants. */
 import { checkGenesis } from '../../consensus/genesis.ts';
 import type { Chain } from '../../core/chain.ts';
 import { checkPolicy } from '../../market/regulator.ts';
