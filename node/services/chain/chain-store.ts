@@ -37,9 +37,12 @@ export interface ChainStore {
   snapshot(height: number, id: Uint8Array): Promise<Uint8Array | null>;
   /** Deletes an orphaned record. */
   discard(what: 'block' | 'header' | 'receipts', of: { height: number; id: Uint8Array }): Promise<void>;
-  /** Waits for a write of the block under way. Null: absent. Throws STORE_RECORD_DAMAGED, or BLOCK_RECORD_WRONG when another block lies there. */
+  /**
+   * Awaits a pending write of the block. Null if absent. Throws STORE_RECORD_DAMAGED, or BLOCK_RECORD_WRONG if the
+   * record holds another block.
+   */
   block(height: number, id: Uint8Array): Promise<Block | null>;
-  /** Waits for a pending write of the block. Null if absent. Throws STORE_RECORD_DAMAGED. */
+  /** Awaits a pending write of the block. Null if absent. Throws STORE_RECORD_DAMAGED. */
   receipts(id: Uint8Array): Promise<ReceiptsValue | null>;
   /** STORE_NO_SPACE while writes wait for disk space, otherwise null. */
   waiting: Patience['waiting'];
