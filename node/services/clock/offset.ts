@@ -1,6 +1,8 @@
 /** Decides from the peers' clocks whether the system clock is right. Every clock, the node's own included, has one vote. */
 
-/** Clocks this close agree. It is the least that a block may be ahead of a node without being deferred. */
+/**
+ * Clocks this close agree. Equals the smallest allowance for a block's timestamp to be ahead without being deferred.
+ */
 export const CLOCK_TOLERANCE_MS = 10_000;
 
 export interface ClockOffset {
