@@ -1,4 +1,4 @@
-/** The key that a node signs with, and that no other process of this computer signs with it on the same chain. */
+/** Selects a node's signing key and locks it against other local processes on the same chain. */
 import { createHash } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
@@ -10,15 +10,15 @@ import type { StateStore } from '../../protocol/state-store.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { createMemberFinder } from '../member/own-member.ts';
 
-/** The next key once a member has it, which is when the regulator's change is in force; the account's until then. */
+/** Returns the next key once it belongs to a member, i.e. the regulator's change is in force; else the current key. */
 export function keyInForce(state: StateStore, account: Signer | null, next: Signer | null): Signer | null {
   if (next === null) return account;
   return createMemberFinder(null, next.publicKey)(state) === null ? account : next;
 }
 
 /**
- * An address that the system frees when its process ends, however it ends: nothing stale can be left behind. Where
- * there are none of that kind it is a file, and one that nobody listens at is stale.
+ * The lock's socket address. The OS frees it however the process exits, so no stale lock remains. Platforms without
+ * such addresses use a socket file, which is stale if no process listens on it.
  */
 export function addressOf(
   publicKey: Uint8Array,
@@ -31,7 +31,7 @@ export function addressOf(
   return { address: join(tmpdir(), `wattmesh-${name}`), isFile: true };
 }
 
-/** False: somebody listens there already. */
+/** Returns false if the address is in use. */
 function listen(server: Server, address: string): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const onError = (error: NodeJS.ErrnoException): void => {
@@ -58,8 +58,8 @@ function answers(address: string): Promise<boolean> {
 }
 
 /**
- * Takes a key for this process until it is released. Throws KEYS_IN_USE where another process holds it: two of them would sign
- * blocks and orders that contradict each other. Other computers are out of its sight.
+ * Locks a key for this process until it is released. Throws KEYS_IN_USE if another process holds it: both would sign
+ * conflicting blocks and orders. Use on other computers is not detected.
  */
 export async function holdKey(
   publicKey: Uint8Array,
@@ -84,7 +84,7 @@ export async function holdKey(
   return () => new Promise((done) => server.close(() => done()));
 }
 
-/** Chooses the account's key by the tip, and takes it. Throws KEYS_IN_USE. */
+/** Selects the account key in force at the tip and locks it. Throws KEYS_IN_USE. */
 export async function holdAccount(
   { chain }: Core,
   current: Signer | null,

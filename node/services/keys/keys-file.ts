@@ -1,4 +1,4 @@
-/** `keys.json` of a data folder: plain JSON for this user alone, or the same under a password. */
+/** A data folder's `keys.json`: plain JSON readable only by its owner, or a password-encrypted keystore. */
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import * as z from 'zod';
@@ -12,7 +12,7 @@ import { fromHex, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { findPassword, type Password } from './password.ts';
 
-/** Asked only where the file is encrypted. */
+/** Called only if the file is encrypted. */
 export type PasswordSource = () => Promise<Password>;
 
 /** Whether a key file is encrypted. Throws CONFIG_MISSING and CONFIG_INVALID. */
@@ -21,8 +21,8 @@ export function isKeystoreFile(path: string): boolean {
 }
 
 /**
- * Others could have read the keys in the clear. The group of this process may: Kubernetes opens the files of a volume to
- * it. Somebody else's file is a mounted one, whose modes say little.
+ * Rejects a plaintext key file that other users can read. This process's group is allowed, because Kubernetes grants it
+ * access to a volume's files. A file with another owner is assumed to be mounted, so its mode is not checked.
  */
 function requireClosed(path: string): void {
   if (process.platform === 'win32') return;
@@ -59,11 +59,11 @@ export interface KeysFile {
   keys: NodeKeys;
   /** Null: the file is plain. */
   password: string | null;
-  /** How the password became a key, or is to; a small computer keeps its choice. */
+  /** The key derivation function. Preserved on rewrite, so that a low-powered computer keeps its choice. */
   kdf: Kdf;
 }
 
-/** Throws CONFIG_MISSING, CONFIG_INVALID, KEYS_OPEN, KEYS_PASSWORD and what the source of the password throws. */
+/** Throws CONFIG_MISSING, CONFIG_INVALID, KEYS_OPEN, KEYS_PASSWORD and the password source's errors. */
 export async function readKeysFile(path: string, password: PasswordSource): Promise<KeysFile> {
   if (!isKeystoreFile(path)) {
     const keys = readJsonFile(path, NodeKeys);
@@ -89,7 +89,7 @@ export async function readNodeKeys(folder: DataFolder, config: NodeConfig): Prom
 
 export const publicKeyHex = (seedHex: string): string => toHex(signerFromSeed(fromHex(seedHex)!).publicKey);
 
-/** Writes the keys, under the password where there is one; a crash leaves the old file or the new one. */
+/** Writes the keys atomically, encrypted if there is a password. */
 export function writeKeysFile(path: string, { keys, password, kdf }: KeysFile): void {
   // An interrupted write may have left the keys unencrypted.
   removeTemporaryFiles(path);
@@ -103,7 +103,7 @@ export function writeKeysFile(path: string, { keys, password, kdf }: KeysFile): 
   writeFileAtomic(path, `${JSON.stringify(keystore, null, 2)}\n`, { mode: 0o600 });
 }
 
-/** One key as others exchange it: a keystore whose secret is the 32-byte seed. */
+/** Exports one key as a keystore whose secret is the 32-byte seed. */
 export function keystoreOfKey(name: string, seedHex: string, password: string, kdf: Kdf): string {
   const keystore = encryptSecret(fromHex(seedHex)!, password, {
     description: `${name} key of a wattmesh node, ed25519`,

@@ -11,7 +11,7 @@ import { type KeysFile, publicKeyHex, writeKeysFile } from './keys-file.ts';
 
 export type KeyName = Exclude<keyof NodeKeys, 'nextAccount'>;
 
-/** Never over another file: it may be somebody's only copy. */
+/** Never overwrites a file: it may be the only copy of a key. */
 export function writeNewKeyFile(path: string, text: string): void {
   try {
     writeFileAtomic(path, text, { exclusive: true, mode: 0o600 });
@@ -27,7 +27,7 @@ export function writeNewKeyFile(path: string, text: string): void {
   }
 }
 
-/** The key by which a running node is known; null: none runs here. */
+/** The running node's account key and member; null if no node runs on this folder. */
 async function runningKey(folder: DataFolder): Promise<{ key: string | null; member: string | null } | null> {
   const running = readRunningFile(folder.root);
   if (running === null) return null;

@@ -1,4 +1,4 @@
-/** Where a password comes from: a file, an open descriptor, or a person at a terminal. Never from arguments. */
+/** Reads a password from a file, an open descriptor or the terminal, never from arguments. */
 import type { ReadStream } from 'node:tty';
 import { decodeText, MAX_BYTES, readFileLimited, rethrowTooLarge } from '../../files/read-file.ts';
 import { WattmeshError } from '../../util/errors.ts';
@@ -9,7 +9,7 @@ export interface Password {
   undecoded?: string;
 }
 
-/** Reads one line from a terminal without showing it. Throws INTERRUPTED at Ctrl-C. */
+/** Reads one line from a terminal without echo. Throws INTERRUPTED on Ctrl-C. */
 function ask(question: string, input: ReadStream): Promise<string> {
   process.stderr.write(question);
   input.setRawMode(true);
@@ -40,7 +40,7 @@ function interrupted(): WattmeshError {
 }
 
 function readPassword(file: string): Password {
-  // Read as it is: what another program left open may be a socket, which has no path to open it by.
+  // Read the descriptor directly: an inherited one may be a socket, which cannot be opened by path.
   const descriptor = /^\/dev\/fd\/(\d+)$/.exec(file)?.[1];
   try {
     const bytes = readFileLimited(descriptor === undefined ? file : Number(descriptor), MAX_BYTES.document);
@@ -57,8 +57,8 @@ function readPassword(file: string): Password {
 }
 
 /**
- * The password in a file, else as typed at the terminal after the question. Throws KEYS_PASSWORD_MISSING where there is
- * neither, and where it is empty.
+ * Reads the password from a file, or else prompts on the terminal. Throws KEYS_PASSWORD_MISSING if neither is available
+ * or the password is empty.
  */
 export async function findPassword(file: string | null, question: string): Promise<Password> {
   if (file === null && !process.stdin.isTTY) {
