@@ -1,4 +1,4 @@
-/** A full node's service for light ones: what they ask waits here for the next block, and is answered with proofs. */
+/** Serves light nodes: long-polls their requests until the next block and responds with proofs. */
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { blocksAfter, ownTransactions, type ServedBlock, servedBlock } from '../../core/light/answer.ts';
 import { followWaitMs } from '../../core/light/following.ts';
@@ -15,19 +15,19 @@ import { equalBytes, toHex } from '../../util/bytes.ts';
 import { createLru } from '../../util/lru.ts';
 import type { ChainStore } from '../chain/chain-store.ts';
 
-/** Requests that wait at once, over all peers, and of one peer. */
+/** Limits on pending requests, in total and per peer. */
 const MAX_WAITING = 1024;
 const MAX_WAITING_OF_PEER = 2;
-/** Blocks whose proofs are at hand. */
+/** Number of blocks whose proofs are cached. */
 const MAX_TOLD = 128;
-/** A block goes to the other full nodes first; then one light node after the other hears of it. */
+/** Delays that let a block reach the other full nodes first, then stagger the responses to light nodes. */
 const FIRST_MS = 50;
 const NEXT_MS = 10;
 
 export interface LightServer {
-  /** Null: the request is malformed, or there is no room for it. */
+  /** Returns null if the request is malformed or too many are pending. */
   answer(request: { protocol: LightProtocol; from: string; bytes: Uint8Array }): Promise<Uint8Array | null>;
-  /** The chain has moved. */
+  /** Call when the tip changes. */
   onTip(): void;
   stop(): void;
 }
@@ -71,7 +71,7 @@ export function createLightServer(parts: LightServerParts): LightServer {
     });
   const servedBlockOf = async (node: HeaderNode): Promise<ServedBlock | null> => {
     const known = told.get(node.idHex) ?? (await readServedBlock(parts, node));
-    // A block beside the main chain has no receipts yet: it may join it.
+    // Do not cache a miss: a side-branch block has no receipts yet but may join the main chain.
     if (known !== null) told.set(node.idHex, known);
     return known;
   };
@@ -117,7 +117,7 @@ async function answerFollow(
   servedBlockOf: (node: HeaderNode) => Promise<ServedBlock | null>,
 ): Promise<Uint8Array | null> {
   const { account } = asked;
-  // Tip, blocks and state are taken together: awaiting what is on disk does not mix two branches.
+  // Capture tip, blocks and state before any await, so that disk reads cannot mix two branches.
   const tip = chain.tip();
   const { state: after } = chain.execution(tip);
   const nodes = blocksAfter(chain, asked.locator);
@@ -147,7 +147,7 @@ async function answerFollow(
   });
 }
 
-/** As many as fit one answer, at least one. */
+/** The blocks that fit in one response, at least one. */
 function cutToSize(blocks: (ServedBlock | null)[]): (ServedBlock | null)[] {
   let bytes = 0;
   const end = blocks.findIndex((block, i) => {

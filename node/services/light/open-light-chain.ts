@@ -1,4 +1,4 @@
-/** From a data folder to the core of a light node that stands on its stored headers. */
+/** Opens a data folder and creates a light node's core from its stored headers. */
 
 import { genesisRoot } from '../../consensus/genesis.ts';
 import { createLightCore, type LightCore } from '../../core/light/node.ts';
@@ -33,7 +33,7 @@ export function readLightChain(raw: Store, options: LightOptions): Promise<Omit<
   return loadWithArchive(raw, { ...origin, kind: 'light', log }, async (archive) => {
     const { top, baseHeight } = archive.extent;
     const { headers, finalHeight, sequence } = await loadHeaders(raw, archive.extent);
-    // Below its checkpoint the node could follow a branch that does not hold it.
+    // Below its checkpoint, the node could follow a branch that does not contain the checkpoint.
     if (top + headers.length < baseHeight) throw recordDamagedError(tipKey());
     const core = createLightCore({
       rules,

@@ -1,4 +1,4 @@
-/** A light node's chain on disk: headers, what was proven of each block, and the commit record; one synced batch each. */
+/** A light node's store: headers, each block's proven facts and the commit record, written in synced batches. */
 
 import type { PersistBatch } from '../../core/events.ts';
 import { emptyReceipts } from '../../market/context.ts';
@@ -17,13 +17,13 @@ import type { ChainStore } from '../chain/chain-store.ts';
 import { deepForkOperations } from '../chain/deep-fork/records.ts';
 import { createBlockIndex } from '../chain/index/block-index.ts';
 
-/** Facts of a block, on disk; null: absent or damaged, and a full node is asked again. */
+/** Reads a block's stored facts. Null if absent or corrupt; they are then refetched from a full node. */
 export async function readFacts(store: Store, id: Uint8Array): Promise<BlockFacts | null> {
   const bytes = await store.get(receiptsKey(id)).catch(() => null);
   return bytes === null ? null : decode(BlockFacts, bytes);
 }
 
-/** `recent` gives the facts of blocks that are being written, or were lately. */
+/** `recent` returns the facts of blocks that are being written or were written recently. */
 export function createLightStore(
   store: Store & Partial<Patience>,
   given: { sequence: bigint; recent: (idHex: string) => BlockFacts | undefined },
@@ -40,10 +40,10 @@ export function createLightStore(
     onWaiting: store.onWaiting ?? (() => {}),
     giveUp: store.giveUp ?? (() => {}),
     persist: (batch) => index.commit(batch, operationsOf(batch, { sequence: next++, recent: given.recent })),
-    // A start begins below a gap in the window; older records are repaired by the scrub.
+    // Start-up resumes below a gap in the window; the scrub repairs older records.
     rewrite: async () => {},
     discard: async () => {},
-    // There are no states here to give to peers or to start from.
+    // A light node stores no states to serve or to restart from.
     snapshot: async () => null,
     snapshotPart: async () => encode(SnapshotAnswer, SnapshotAnswer.defaultValue()),
     async block(height, id) {
@@ -96,8 +96,8 @@ export interface StoredHeaders {
 }
 
 /**
- * The main chain as far as it is whole: from the archive up to the first header or fact that is missing or damaged. Full nodes
- * tell the rest again.
+ * Loads the main chain from the archive up to the first missing or corrupt header or facts record. The rest is
+ * refetched from full nodes.
  */
 export async function loadHeaders(store: Store, { top, baseHeight } = EMPTY_EXTENT): Promise<StoredHeaders> {
   const bytes = await store.get(tipKey()).catch(() => null);
@@ -107,7 +107,7 @@ export async function loadHeaders(store: Store, { top, baseHeight } = EMPTY_EXTE
   let id = commit.tipId;
   for (let height = commit.tipHeight; height > top; height--) {
     const header = await readHeader(store, { height, id });
-    // Below a gap nothing says which branch it was.
+    // The branch below a missing header cannot be identified.
     if (header === null) return { headers: [], finalHeight: 0, sequence: commit.sequence };
     down.push(height > baseHeight && (await readFacts(store, id)) === null ? null : header);
     id = header.header.body.parent;

@@ -1,4 +1,4 @@
-/** A light node's own check of its chain: what it holds is read back and proven again; nothing is executed. */
+/** Verifies a light node's stored chain by rechecking its proofs, without executing blocks. */
 
 import { checkHeader } from '../../consensus/header.ts';
 import { ifReadable } from '../../core/header-archive.ts';
@@ -11,12 +11,12 @@ import type { ChainStore } from '../chain/chain-store.ts';
 import { type ChainVerification, unreadableHeader } from '../chain/verify-chain.ts';
 import { readFacts, readHeader } from './store.ts';
 
-/** Blocks checked before other work gets a turn. */
+/** Blocks checked between yields to the event loop. */
 const BLOCKS_PER_TURN = 16;
 
 /**
- * Every header from the genesis or checkpoint up to a height: link, target, work, author, signature; the receipts and this member's
- * transactions against its roots; and that the headers make final what this node holds for final.
+ * Checks every header from the genesis or checkpoint up to a height (link, target, work, author, signature), the
+ * receipts and this member's transactions against its roots, and that the headers prove the node's final block.
  */
 export async function verifyHeaders(
   { core: { chain }, store }: { core: Core; store: ChainStore },
