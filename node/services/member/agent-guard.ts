@@ -1,10 +1,10 @@
-/** Keeps a mistake of the agent to itself: blocks, meter and oracle of its node go on. */
+/** Isolates agent failures, so that the node's block processing, meter and oracle keep running. */
 import type { Agent } from '../../agent/interface.ts';
 import { WattmeshError } from '../../util/errors.ts';
 
 /**
- * An agent that never throws. What it was about to do is left out, `onFailure` is told AGENT_FAILED, and it has its next
- * turn with the next block or message.
+ * Wraps an agent so that it never throws. On failure its effects are dropped, `onFailure` receives AGENT_FAILED, and
+ * the agent runs again on the next block or message.
  */
 export function guardAgent(agent: Agent, onFailure: (error: WattmeshError) => void): Agent {
   let hasFailed = false;
@@ -21,7 +21,7 @@ export function guardAgent(agent: Agent, onFailure: (error: WattmeshError) => vo
         return [];
       }
     },
-    // What it wanted to do at a time may fail then again and again, without a pause.
+    // No timer after a failure: the scheduled action could fail again in a busy loop.
     nextTickMs: () => (hasFailed ? null : agent.nextTickMs()),
   };
 }

@@ -26,7 +26,7 @@ export interface GuidanceOptions {
   readonly agent: Pick<Agent, 'guide'>;
   /** Limit of the set-point in both directions, W. */
   readonly maxPowerW: number;
-  /** Least time between two changes, expiry included; default: a minute. */
+  /** Minimum time between two changes, expiry included; default: a minute. */
   readonly intervalMs?: number | undefined;
   /** The community's calendar. */
   readonly nowMs: () => number;

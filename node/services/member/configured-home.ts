@@ -1,4 +1,4 @@
-/** The member's own home: its registry entry, and what only its node's settings know. */
+/** The member's home: its registry entry combined with the node's local settings. */
 import type { Home } from '../../agent/interface.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import { homeOf } from './household-meter.ts';

@@ -8,8 +8,9 @@ export interface ExpulsionTracker {
 }
 
 /**
- * An expulsion applies from the step whose clearing enacts it. A light node does not hold that step, so the last cleared
- * step at first sight stands for it: exact if asked at every tip, and never too early after a restart.
+ * An expulsion applies from the step whose clearing enacts it. A light node does not store that step, so this uses the
+ * last cleared step when the expulsion is first seen: exact if called at every tip, and never too early after a
+ * restart.
  */
 export function trackExpulsion(tipState: () => StateStore, account: number): ExpulsionTracker {
   let fromStep: number | null = null;

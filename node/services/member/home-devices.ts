@@ -13,7 +13,7 @@ import { MINUTE_MS } from '../../util/time.ts';
 
 interface Calendar {
   readonly nowMs: () => number;
-  /** Calendar ms in a ms of the wall clock. */
+  /** Calendar ms per wall-clock ms. */
   readonly speed: number;
 }
 
@@ -74,7 +74,7 @@ export function createHomeReports(names: ReadonlySet<string>, calendar: Calendar
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
-    /** Why the newest report was refused; null: it was not. */
+    /** Why the newest report was rejected; null if it was accepted. */
     problem: () => problem,
   };
 }

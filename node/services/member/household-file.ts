@@ -1,4 +1,4 @@
-/** The meter's memory across restarts. */
+/** Persists the simulated meter's state across restarts. */
 import { existsSync, readFileSync } from 'node:fs';
 import type { DeliveredStep } from '../../agent/interface.ts';
 import { removeTemporaryFiles, writeFileAtomic } from '../../files/atomic-write.ts';
@@ -14,7 +14,7 @@ export interface SavedHousehold {
 export interface HouseholdFile {
   load(): SavedHousehold | null;
   save(saved: SavedHousehold): void;
-  /** Told what lay behind the meter in a step; absent: nobody keeps books of that. */
+  /** Optional: records a step's load, PV and stored energy behind the meter. */
   noteDelivery?(delivered: DeliveredStep): void;
 }
 

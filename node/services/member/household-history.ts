@@ -1,4 +1,4 @@
-/** What a simulated home used and made before its agent came: a real member reads that from the meter it has had. */
+/** A simulated home's load and PV history before its agent starts. A real member has this from its meter. */
 import type { PastStep } from '../../agent/warm-up.ts';
 import { isMeasured } from '../../household/model.ts';
 import { calendarMs } from '../../market/windows.ts';

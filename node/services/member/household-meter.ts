@@ -17,7 +17,7 @@ import { localClock } from '../../protocol/locale.ts';
 import type { Genesis, Member, TransactionBody } from '../../protocol/types.ts';
 import type { HouseholdFile } from './household-file.ts';
 
-/** What a member knows of its own home, from its registration and its model. */
+/** Builds a member's home from its registration and its model. */
 export function homeOf(member: Member, { battery }: HomeModel = {}): Home {
   return {
     attributes: {
@@ -49,7 +49,7 @@ export interface SimulatedHome {
   model?: HomeModel | undefined;
 }
 
-/** `guide` is asked at every interval that the house lives through. */
+/** `guide` is called for every simulated interval. */
 export function buildHousehold(
   { config, genesis, member, model }: SimulatedHome,
   guide: () => BatteryGuide | null,
@@ -75,9 +75,9 @@ export function buildHousehold(
 const MAX_CLOCK_JUMP_STEPS = 3;
 
 export interface Meter {
-  /** Reads the household's meter for every step that the market clock has left behind. */
+  /** Reads the household's meter for every step that has ended by the market clock. */
   onTip(core: Core): TransactionBody[];
-  /** Ends what listens to readings; absent: nothing does. */
+  /** Unsubscribes from readings; absent if there is no subscription. */
   stop?(): void;
 }
 
@@ -116,13 +116,13 @@ export function createMeter(given: {
       const clockMs = core.clockMs();
       const delivered = stepAt(genesis, clockMs);
       const bodies: TransactionBody[] = [];
-      // A node that was killed may have read its meter without telling anybody.
+      // A killed node may have read its meter without submitting the reading.
       if (unsent !== null && clockMs < readingWindow(genesis, unsent.step).untilMs) {
         bodies.push(reading(unsent.step, unsent.snapshot));
       }
       unsent = null;
       if (delivered <= readUntil) return bodies;
-      // After an outage the house lives through the gap by itself; its registers hold what nobody read.
+      // After an outage the household simulates the gap unguided; its registers include the unread energy.
       const first = delivered - readUntil <= MAX_CLOCK_JUMP_STEPS ? readUntil : delivered - 1;
       for (let step = first; step < delivered; step++) {
         guide = readUntil === step ? agent.guide(step) : null;

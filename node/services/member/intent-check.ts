@@ -12,13 +12,13 @@ import {
 import type { Verifier } from '../../protocol/signing.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 
-/** A member says once per step what it would like to trade, and once more after a restart: further intents go no further. */
+/** A member sends one intent per step, and one more after a restart. Further intents are not relayed. */
 const MAX_INTENTS_PER_STEP = 2;
-/** Steps from the next one to clear on about which anybody may speak. */
+/** Intents are accepted for this many steps, starting with the next one to clear. */
 const MAX_STEPS_AHEAD = 64;
 const MAX_COUNTS = 8192;
 
-/** Whether a member may still be heard on a step; each time counts. */
+/** Rate limiter: counts an intent and returns whether the member is within its limit for the step. */
 function createIntentCounts(): (member: number, step: number) => boolean {
   const counts = new Map<string, number>();
   return (member, step) => {
@@ -51,7 +51,7 @@ export function createIntentCheck(options: {
     if (intent === null) return 'reject';
     const { body } = intent;
     if (intentFault(body) !== null) return 'reject';
-    // A chain that is behind may not know the member yet.
+    // A node that is behind may not know the member yet.
     const publicKey = activeKey(state(), body.account);
     if (publicKey === null) return 'ignore';
     if (!verifyIntent(verifier, { genesisRoot, publicKey, intent })) return 'reject';

@@ -1,4 +1,4 @@
-/** What the agent learns of each step, from the home's reports or else from its meter. */
+/** Derives each step's load and PV for the agent, from the home's reports or else from its meter. */
 import type { MeteredStep } from '../../agent/interface.ts';
 import { USUAL_CLEARNESS } from '../../forecast/pv/clearness.ts';
 import { clearSkyPvW, type PvSystem } from '../../forecast/solar.ts';
@@ -7,18 +7,18 @@ import { eachRegister, type Reading } from '../../metering/mqtt/reading.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { HOUR_MS } from '../../util/time.ts';
 
-/** Figures may come so long after a step's end and still count for it, in hundredths of the step. */
+/** How late after a step's end figures still count for it, in percent of the step. */
 const MOST_LATE_PERCENT = 10;
 /** Covers meters that report hourly; a longer gap is an outage and says nothing about single steps. */
 export const MAX_INTERPOLATED_MS = HOUR_MS + 300_000;
 
-/** Calls back with the figures from the begin and from the end of every step that has both. */
+/** Calls back with the figures at the start and the end of every step that has both. */
 function createSteps<Figures extends { readonly atMs: number }>(
   genesis: Pick<Genesis, 'params'>,
   onStep: (step: number, before: Figures, after: Figures) => void,
 ): (figures: Figures) => void {
   const { calendarStartMs, stepNominalMs } = genesis.params;
-  /** The first figures at or after the begin of a step, of the last two that had some. */
+  /** The first figures at or after a step's start, for at most the last two steps. */
   const marks = new Map<number, Figures>();
   return (figures) => {
     const step = Math.floor((figures.atMs - calendarStartMs) / stepNominalMs);
@@ -34,7 +34,10 @@ function createSteps<Figures extends { readonly atMs: number }>(
 
 const between = (from: number, to: number, share: number): number => from + Math.round((to - from) * share);
 
-/** The step boundaries between two reports and how far into the gap each lies, unless the later report stands in. */
+/**
+ * The step boundaries between two reports and each one's fraction of the gap, except those that the later report is
+ * close enough to represent.
+ */
 function* missedBoundaries(
   genesis: Pick<Genesis, 'params'>,
   beforeMs: number,
@@ -50,7 +53,7 @@ function* missedBoundaries(
     yield { atMs, share: (atMs - beforeMs) / gapMs };
 }
 
-/** Turns cumulative figures into what each step used, made and left in the battery. */
+/** Converts cumulative figures into each step's load, PV generation and stored energy. */
 export function createLessons(
   genesis: Pick<Genesis, 'params'>,
   onDelivered: (delivered: MeteredStep) => void,
@@ -58,7 +61,7 @@ export function createLessons(
   const take = createSteps(genesis, (step, before: HomeFigures, after) => {
     const loadWh = after.loadWh - before.loadWh;
     const pvWh = after.pvWh - before.pvWh;
-    // A counter that was reset says nothing about this step.
+    // Skip the step if a counter was reset.
     if (loadWh >= 0 && pvWh >= 0) onDelivered({ step, loadWh, pvWh, storedWh: after.storedWh });
   });
   let last: HomeFigures | null = null;
@@ -76,8 +79,8 @@ export function createLessons(
 }
 
 /**
- * Turns readings of a home that shows nothing but its meter into what each step used and made. Where the meter does not
- * measure the roof, its panels are taken to give what they usually do.
+ * Estimates each step's load and PV generation from meter readings alone. If the meter does not measure PV, typical
+ * output is assumed.
  */
 export function createMeterLessons(
   genesis: Pick<Genesis, 'params'>,
@@ -88,7 +91,7 @@ export function createMeterLessons(
   let madeWattMs = 0;
   const take = createSteps(genesis, (step, before: Reading & { madeWattMs: number }, after) => {
     const usedWh = after.importWh - before.importWh - (after.exportWh - before.exportWh);
-    // What was fed in beyond the estimate was made as well.
+    // Export beyond the PV estimate must also have been generated.
     const pvWh = Math.max(0, -usedWh, Math.round((after.madeWattMs - before.madeWattMs) / HOUR_MS));
     onDelivered({ step, loadWh: usedWh + pvWh, pvWh, storedWh: null });
   });

@@ -1,4 +1,4 @@
-/** A member's services in the daemon: their own time, their words to other members, their transactions. */
+/** Runs a member's services in the daemon: timers, negotiation messages and transaction submission. */
 
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { Core } from '../../core/node.ts';
@@ -23,18 +23,18 @@ import { configuredPrices } from './price-fitting.ts';
 import type { SealedOrders } from './sealed-orders.ts';
 import { configuredStrategy } from './strategy-file.ts';
 
-/** A word to another member that is not taken by then has failed. */
+/** Timeout for delivering a negotiation message to another member. */
 const TALK_TIMEOUT_MS = 2000;
 const MAX_ACKNOWLEDGEMENT_BYTES = 16;
 
-/** The protocol of direct dialogues, for the network's options. */
+/** The direct negotiation protocol, for the network's options. */
 export const NEGOTIATION = {
   name: NEGOTIATE_PROTOCOL,
   maxRequestBytes: MAX_FRAME_BYTES,
   maxResponseBytes: MAX_ACKNOWLEDGEMENT_BYTES,
 } as const;
 
-/** Topics on which a node hears what members would like to trade; a node without a household hears the first. */
+/** The intent topics that a node subscribes to. A node without a household uses those of the first neighbourhood. */
 export function topicsOf(genesis: Genesis, { member, household }: NodeConfig): string[] {
   const known = member === null ? undefined : genesis.members[member]?.neighbourhood;
   return intentTopics(genesis, known ?? household?.home?.neighbourhood ?? 0);
@@ -45,7 +45,7 @@ export interface LiveMember {
   readonly shown: Pick<NodeAccess, 'sealed' | 'agentFailures' | 'lastReading' | 'priceProblems'>;
   onTip(notice: TipNotice): void;
   onIntent(message: { topic: string; messageId: string; from: string; bytes: Uint8Array }): void;
-  /** The answer to a peer's frame: empty, for what is to be said comes as a frame of its own; null: refused. */
+  /** Acknowledges a peer's frame with an empty response (replies are separate frames); null if refused. */
   onFrame(peerId: string, bytes: Uint8Array): Uint8Array | null;
   stop(): void;
 }
@@ -59,7 +59,7 @@ export interface LiveMemberOptions {
   /** Absent: the community takes open orders. */
   readonly sealed?: SealedOrders | undefined;
   readonly core: Core;
-  /** They exist once the node is assembled. */
+  /** Available once the node is assembled. */
   readonly network: () => Network;
   readonly submit: (transaction: Transaction) => Promise<{ violation: Violation | null }>;
   readonly nowMs: () => number;
@@ -71,7 +71,7 @@ export interface LiveMemberOptions {
 }
 
 function reportRefusal(log: Logger, violation: Violation, step: number): void {
-  // After a restart the member does again what the chain may hold already.
+  // After a restart the member resubmits transactions that may already be on the chain.
   const level = violation.code === 'TX_DUPLICATE' ? 'debug' : 'warn';
   log[level]({ violation, step }, 'own transaction refused');
 }
@@ -102,7 +102,7 @@ function createSubmitter(options: LiveMemberOptions) {
   };
 }
 
-/** What works for the agent in threads of its own. Throws STRATEGY_FILE. */
+/** Starts the agent's worker threads: custom strategy and price fitting. Throws STRATEGY_FILE. */
 function openThreads({ config, core, log }: LiveMemberOptions) {
   const strategy = configuredStrategy(config, {
     onSwitchedOff: (reason) =>
@@ -169,7 +169,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
       nowMs,
     },
   });
-  /** Asked for again after whatever may have changed it. */
+  /** Resets the tick timer. Call it after anything that may change the next tick. */
   const schedule = (): void => {
     clearTimeout(timer);
     const nextMs = isStopped ? null : services.nextTickMs();
@@ -187,7 +187,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
     services,
     shown: { sealed: options.sealed, agentFailures: () => agentFailures, lastReading, priceProblems },
     onTip(notice) {
-      // Effects of this event are still being performed: what the member does now is the next event.
+      // Deferred, because the effects of the current event are still being performed.
       setImmediate(() => {
         if (isStopped) return;
         submit(services.onTip(notice));

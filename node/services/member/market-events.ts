@@ -1,4 +1,4 @@
-/** What an agent is told of the chain: the market as it stands, and what blocks have said of it since. */
+/** The agent's inputs from the chain: the current market view and the events of new blocks. */
 import { contractTermsOf } from '../../agent/bargaining.ts';
 import type { ChainNews, Home, MarketView } from '../../agent/interface.ts';
 import type { ContractTerms } from '../../agent/negotiation/messages.ts';
@@ -16,10 +16,10 @@ import { homeOf } from './household-meter.ts';
 
 export type TipNotice = Extract<Notice, { type: 'tip' }>;
 
-/** Blocks whose receipts are read at once: a node that catches up needs the latest only. */
+/** Maximum blocks whose receipts are read at once: a node that is catching up needs only the latest. */
 const MAX_BLOCKS = 64;
 
-/** What the chain shows of the market to a member. */
+/** A member's view of the market at the tip. */
 export function viewOf(core: Core, account: number): MarketView {
   const tip = core.chain.tip();
   const { state } = core.chain.execution(tip);
@@ -39,7 +39,7 @@ export function viewOf(core: Core, account: number): MarketView {
   };
 }
 
-/** Of the steps whose orders are open: the chain's forecast where that counts, else the median of enough reports. */
+/** Reference prices of the open steps: the chain's forecast where it applies, else the median of enough reports. */
 function referencesOf(core: Core, state: StateStore): Map<number, number> {
   const references = new Map<number, number>();
   const { first, end } = openSteps(core.chain.rules.genesis, core.clockMs());
@@ -85,7 +85,7 @@ export function clearedNews({ clearings, trades }: Receipts): (account: number) 
     steps.map(({ step, zonePrices, agreed }) => ({ step, zonePrices, agreedWh: agreed.get(account) ?? 0 }));
 }
 
-/** What a move of the tip means for a member. It may be told late: the chain may have let go of those states since. */
+/** A member's events from a tip change. The notice may arrive late, after the chain has dropped those states. */
 export function newsOf(core: Core, notice: TipNotice, account: number): ChainNews {
   const latest = notice.connected.slice(-MAX_BLOCKS);
   const receipts = latest.map(({ execution }) => execution.receipts);

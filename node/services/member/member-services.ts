@@ -1,4 +1,4 @@
-/** What runs beside the core on a member's node: the agent and its dialogues, the meters, the oracle. */
+/** The services beside the core on a member's node: the agent and its negotiations, the meters and the oracle. */
 
 import { contractBody } from '../../agent/bargaining.ts';
 import type { Agent, AgentEffect } from '../../agent/interface.ts';
@@ -38,15 +38,15 @@ import { PRIORS } from './priors.ts';
 import { foreseeReveal } from './sealed-orders.ts';
 
 export interface MemberServices {
-  /** Null: no household, or nobody has admitted it yet. */
+  /** Null if the node has no household or is not admitted yet. */
   readonly agent: Agent | null;
   /** This node's member number as of the tip; null: none, or none yet. */
   readonly member: number | null;
-  /** What the member's node submits now that the tip has moved. */
+  /** Returns the transactions to submit after a tip change. */
   onTip(notice: TipNotice): Transaction[];
-  /** The agent's own time has come; what it submits. */
+  /** Runs the agent's timer and returns the transactions to submit. */
   tick(): Transaction[];
-  /** When that is next, on the ports' clock; null: not before the next tip or message. */
+  /** Time of the next tick, on the ports' clock; null if none is due before the next tip or message. */
   nextTickMs(): number | null;
   /** Verdict on a gossiped intent. */
   onIntent(topic: string, bytes: Uint8Array): 'accept' | 'ignore' | 'reject';
@@ -55,7 +55,7 @@ export interface MemberServices {
   stop(): void;
 }
 
-/** A member's agent with all that serves it. */
+/** A member's agent and its supporting services. */
 interface Household {
   readonly account: number;
   /** The registration that the agent was built for. */
@@ -110,7 +110,7 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
     if (household !== null && isOutdated(household, account, stateOf(options.core()))) {
       household.meter.stop?.();
       household = null;
-      // Another agent in its place would not know what this one has signed.
+      // The replacement agent will not know what this one has signed.
       bornAt = options.core().chain.tip().height;
     }
     if (account === null) return null;
@@ -151,7 +151,7 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
         if (home.expulsion.isExpelled()) view.suspendedUntilStep = Number.POSITIVE_INFINITY;
         out.push(...signAll(agent.step({ type: 'tip', nowMs: ports.nowMs(), view, news })));
       }
-      // Also of orders by hand, on a node without a household.
+      // Also reveals manual orders, even on a node without a household.
       const account = ownMember();
       if (account !== null) out.push(...(options.sealed?.reveals(core, account) ?? []).map(signOwn));
       for (const body of observe?.(core) ?? []) out.push(sign(keys.oracle!, body));
@@ -168,11 +168,11 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
   };
 }
 
-/** The commitment to an agent's order, where orders are sealed; nothing where it could not be shown, or not be kept. */
+/** Replaces an order with its commitment if orders are sealed. Empty if its reveal would fail or it cannot be saved. */
 function sealWhereAsked(options: MemberServicesOptions, order: TransactionBody): TransactionBody[] {
   const { config, core, sealed, onRefused, onAgentFailure } = options;
   if (sealed === undefined) return [order];
-  // A light node does not know all that the rules ask for.
+  // A light node lacks some of the state that this check needs.
   const foreseen = config.roles.includes('light') ? null : foreseeReveal(core(), sealed, order);
   if (foreseen !== null) {
     onRefused?.(foreseen, order.step);
@@ -187,7 +187,7 @@ function sealWhereAsked(options: MemberServicesOptions, order: TransactionBody):
   }
 }
 
-/** The neighbourhoods whose intents a member hears: its own and the next one, so that all of them hang together. */
+/** A member's intent topics: its own neighbourhood and the next, so that all neighbourhoods are connected. */
 export function intentTopics(genesis: Genesis, neighbourhood: number): string[] {
   const zones = genesis.members.reduce((most, member) => Math.max(most, member.neighbourhood), 0) + 1;
   return [...new Set([neighbourhood, (neighbourhood + 1) % zones])].map(intentTopic);
@@ -308,7 +308,7 @@ function stateOf({ chain }: Core): StateStore {
   return chain.execution(chain.tip()).state;
 }
 
-/** Blocks within which whatever was signed before a restart is on the chain or void. */
+/** Within this many blocks, anything signed before a restart is either included or expired. */
 const QUIET_BLOCKS = 7;
 
 function contractSigner(

@@ -58,7 +58,7 @@ export interface StepContext {
   readonly step: number;
 }
 
-/** A reading in the last tenth of a step stands for its end. */
+/** A reading in the last tenth of a step counts as the reading at its end. */
 export const toleranceMs = (genesis: Pick<Genesis, 'params'>): number => genesis.params.stepNominalMs / 10;
 
 export function startOfStep(
@@ -126,8 +126,8 @@ export async function currentAnchor(context: StepContext, isSigned: boolean): Pr
 }
 
 /**
- * Anchors unsigned readings: the chain's registers stand for the meter's at the start of the first unmetered step, or
- * at its first reading if that is later. Needs at least one stored reading.
+ * Anchors unsigned readings: the chain's registers correspond to the meter's at the start of the first unmetered step,
+ * or at its first reading if that is later. Needs at least one stored reading.
  */
 export async function newAnchor(context: StepContext): Promise<Anchor> {
   const { genesis, meter, settled, step } = context;

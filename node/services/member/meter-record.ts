@@ -59,8 +59,8 @@ function overcountWh(record: MeterChange, name: keyof Registers, limitWh: number
 }
 
 /**
- * The anchor on a chain with meter records. A record is applied once, and only if the meter's values fit it; later
- * resets of the device are the gateway's to bridge.
+ * The anchor on a chain with meter records. A record is applied once, and only if the meter's values fit it; the
+ * gateway handles later resets of the device.
  */
 export async function recordedAnchor(
   context: StepContext,

@@ -1,4 +1,4 @@
-/** The node's meters by MQTT: store, gateway and broker put together from the configuration. */
+/** Assembles MQTT metering from the configuration: reading store, gateway and broker. */
 
 import { resolve } from 'node:path';
 import type { MeteringConfig } from '../../config/metering-config.ts';
@@ -29,7 +29,7 @@ export interface Metering {
   readonly gateway: Gateway;
   /** The member's own meter. */
   readonly meterId: string;
-  /** Where meters connect to; of another broker, where this node does. */
+  /** The URL that meters connect to; with an external broker, the URL that this node connects to. */
   readonly url: string;
   isConnected(): boolean;
   /** The community's calendar, UTC ms. */
@@ -43,11 +43,11 @@ export interface Metering {
   /** The password of a meter at the embedded broker. */
   passwordOf(meterId: string): string;
   onReading(listener: (reading: StoredReading) => void): () => void;
-  /** Told what the member's home shows beside its meter; returns what ends that. */
+  /** Subscribes to the home's reports of figures behind the meter; returns the unsubscribe function. */
   onHome(listener: (figures: HomeFigures) => void): () => void;
   /** Bounds for the battery of the member's home; null: none. */
   guideBattery(bounds: BatteryBounds | null): void;
-  /** Shows the member's figures to Home Assistant, where the configuration names its prefix. */
+  /** Publishes the member's figures to Home Assistant, if a prefix is configured. */
   show(figures: MemberFigures): void;
   stop(): Promise<void>;
 }
@@ -66,7 +66,7 @@ export interface MeteringOptions {
   nowMs: () => number;
   /** The wall clock behind `nowMs`; default: the system's. */
   clock?: MeterClock;
-  /** Calendar ms in a ms of the wall clock. */
+  /** Calendar ms per wall-clock ms. */
   speed: number;
   log: MeteringLog;
 }
@@ -77,7 +77,7 @@ const DELAYED_MS = 60_000;
 const FEEDER_CONNECTION_W = 2_500_000;
 const PRUNE_EVERY_MS = 600_000;
 
-/** The calendar instant at a wall clock: steps last shorter on the wall than in the calendar where a testnet hurries. */
+/** Converts wall-clock time to calendar time. On an accelerated testnet the calendar runs faster. */
 export function calendarNow(genesis: Genesis, wallMs: number): number {
   const { params, timeMs } = genesis;
   const sinceMs = wallMs - timeMs - params.firstStepDelayMs;
@@ -85,7 +85,7 @@ export function calendarNow(genesis: Genesis, wallMs: number): number {
   return Math.max(0, instant);
 }
 
-/** From which the passwords of the embedded broker follow. */
+/** The secret from which the embedded broker's passwords are derived. */
 export function meteringSecret(keys: Pick<NodeKeys, 'meter' | 'peer'>): Uint8Array {
   return brokerSecret(fromHex(keys.meter ?? keys.peer)!);
 }
@@ -99,8 +99,8 @@ const PLAIN = {
 } as const;
 
 /**
- * The meters of a configuration; without any, one that is called like the member, or like the node. The network operator's
- * node reads the feeder's besides.
+ * The configured meters, or one default meter named after the member or else the node. The network operator's node also
+ * reads the feeder meter.
  */
 export function meterSources(
   config: Pick<NodeConfig, 'name' | 'member' | 'roles'>,
@@ -167,7 +167,7 @@ async function startInside(
   metering: MeteringConfig,
   { gateway, onHome }: Transport,
 ): Promise<Broker> {
-  // A node that uses another broker does not load this one.
+  // Imported lazily, so that a node with an external broker does not load it.
   const { startBroker } = await import('../../metering/mqtt/broker.ts');
   const { meters, meterOf, receive } = gateway;
   const broker = await startBroker({
@@ -185,8 +185,8 @@ async function startInside(
 }
 
 /**
- * Starts to take readings; null: the configuration has no metering. A broker elsewhere may be down, it is tried until it
- * answers. Fails with METER_STORE_LOCKED, METER_STORE_FAILED, METER_BROKER_PORT, METER_PASSWORD_FILE.
+ * Starts receiving readings; null if metering is not configured. An unreachable external broker is retried until it
+ * responds. Fails with METER_STORE_LOCKED, METER_STORE_FAILED, METER_BROKER_PORT, METER_PASSWORD_FILE.
  */
 export async function startMetering(options: MeteringOptions): Promise<Metering | null> {
   const { config, nowMs, speed, log } = options;
@@ -271,5 +271,5 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
   };
 }
 
-/** Its id, also in the topic and as its user at the broker. */
+/** The feeder meter's id, also used in its topic and as its broker user name. */
 export const FEEDER_METER = 'feeder';

@@ -1,4 +1,4 @@
-/** The meter of a member whose readings come by MQTT: registers go to the chain, what lies behind them to the agent. */
+/** A member's MQTT meter: reports registers to the chain, and load and PV to the agent. */
 import type { Agent, Home, MeteredStep } from '../../agent/interface.ts';
 import type { Core } from '../../core/node.ts';
 import { calendarMs } from '../../market/windows.ts';
@@ -22,7 +22,7 @@ export function createMqttMeter(given: {
   core: () => Core;
   /** A member that joined later is metered from this step on. */
   firstStep: number;
-  /** Least time between two changes of the battery's set-point; default: a minute. */
+  /** Minimum time between two changes of the battery's set-point; default: a minute. */
   setPointIntervalMs?: number | undefined;
   /** Takes the unsigned body of a reading or of a meter record. */
   report: (body: TransactionBody) => void;

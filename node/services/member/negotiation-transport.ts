@@ -1,4 +1,4 @@
-/** A member's negotiations on the wire: intents by gossip, dialogues over direct streams, all signed by account keys. */
+/** Negotiation transport: intents by gossip, messages over direct streams, all signed by account keys. */
 import type { Agent, AgentEffect, AgentEvent } from '../../agent/interface.ts';
 import {
   type Intent,
@@ -27,11 +27,11 @@ export interface Route {
   readonly addresses: readonly string[];
 }
 
-/** What the host does for a member's dialogues. */
+/** Network and clock functions that the host provides for negotiation. */
 export interface NegotiationPorts {
   readonly self: () => Route;
   publish(topic: string, bytes: Uint8Array): void;
-  /** Calls `failed` when the frame did not arrive, as far as can be told. */
+  /** Calls `failed` if a delivery failure is detected. */
   send(route: Route, bytes: Uint8Array, failed: () => void): void;
   nowMs(): number;
 }
@@ -39,15 +39,15 @@ export interface NegotiationPorts {
 export type FrameOutcome = 'taken' | 'busy' | 'dishonest';
 
 export interface NegotiationTransport {
-  /** What gossip brought on an intent's topic; the verdict for its relay. */
+  /** Handles a gossiped intent and returns the verdict for relaying it. */
   onIntent(topic: string, bytes: Uint8Array): 'accept' | 'ignore' | 'reject';
-  /** A frame of a peer: taken, refused because there is no room for it or its sender is unknown here, or no honest one's. */
+  /** Handles a peer's frame. `busy`: over capacity, or the sender is unknown here. `dishonest`: invalid frame. */
   onFrame(peerId: string, bytes: Uint8Array): FrameOutcome;
-  /** Performs what of an agent's effects belongs on the wire; the rest is the caller's. */
+  /** Performs the agent's network effects and returns the others to the caller. */
   perform(effects: readonly AgentEffect[]): AgentEffect[];
 }
 
-/** Members whose node is remembered. */
+/** Maximum number of cached routes to members. */
 const MAX_ROUTES = 4096;
 const NO_SIGNATURE = new Uint8Array(64);
 
@@ -59,7 +59,7 @@ export interface NegotiationTransportOptions {
   readonly agent: Agent;
   readonly state: () => StateStore;
   readonly ports: NegotiationPorts;
-  /** Effects of an event that came from the wire. */
+  /** Receives the effects of network events. */
   readonly onEffects: (effects: AgentEffect[]) => void;
 }
 
@@ -104,7 +104,7 @@ export function createNegotiationTransport(options: NegotiationTransportOptions)
         peerId: text.decode(intent.peerId),
         addresses: intent.addresses.map((address) => text.decode(address)),
       });
-      // What is beyond the budget is relayed unread.
+      // Intents beyond the agent's budget are relayed but not passed to it.
       if (agent.hasRoomFor(intent.step, 'intent')) {
         step({ type: 'intent', nowMs: ports.nowMs(), intent: withoutRoute(intent) });
       }
@@ -115,7 +115,7 @@ export function createNegotiationTransport(options: NegotiationTransportOptions)
       const frame = decode(SignedFrame, bytes);
       if (frame === null || frame.body.to !== account) return 'dishonest';
       const publicKey = activeKey(state(), frame.body.from);
-      // A chain that is behind may not know the member yet.
+      // A node that is behind may not know the member yet.
       if (publicKey === null) return 'busy';
       if (!verifyFrame(verifier, { genesisRoot, publicKey, frame })) return 'dishonest';
       const message = messageOf(frame.body);

@@ -39,18 +39,18 @@ export interface MemberServicesOptions {
   strategy?: NegotiationStrategy | undefined;
   /** How its agent forecasts wholesale prices; absent: with the shipped weights. */
   forecastPrices?: OutlookOptions['forecastPrices'];
-  /** Of the tip when this node started: what it signed before, it has forgotten. Absent: it starts for the first time. */
+  /** Tip height at start-up; the node does not remember what it signed earlier. Absent on the first start. */
   startHeight?: number;
-  /** Takes what did not follow from a tip: answers to peers, readings that arrived. */
+  /** Receives transactions not triggered by a tip change: responses to peers and incoming readings. */
   submit: (transactions: Transaction[]) => void;
-  /** What this node's oracle looks at; absent: the price file and the seeded feeds of the configuration. */
+  /** The oracle's data source; default: the configured price file and seeded feeds. */
   observations?: ObservationSource | undefined;
   /** Readings come by MQTT; absent: from the simulated household of the configuration. */
   metering?: Metering | undefined;
-  /** Told what went wrong outside a call; absent: nobody is. */
+  /** Receives asynchronous errors. */
   onError?: ((error: unknown) => void) | undefined;
-  /** Told what the agent would have ordered against the rules; absent: nobody is. */
+  /** Called when an order of the agent is withheld because it would break a rule. */
   onRefused?: (violation: Violation, step: number) => void;
-  /** Told when the agent throws, or its order cannot be sealed: its turn ends with that. Absent: it throws on. */
+  /** Called when the agent throws or its order cannot be sealed, ending its turn. If absent, errors propagate. */
   onAgentFailure?: (error: WattmeshError) => void;
 }

@@ -1,10 +1,10 @@
-/** Which member of the community this node is. */
+/** Looks up this node's member number. */
 import type { StateStore } from '../../protocol/state-store.ts';
 import { equalBytes } from '../../util/bytes.ts';
 
 /**
- * Finds the member who has the account key in a state; null: none yet, or the key was replaced. Members keep their
- * numbers, so what was found costs one look; who is not admitted yet is looked for among all members.
+ * Finds the member with the account key in a state; null if not admitted yet or the key was replaced. Member numbers
+ * are stable, so a known member costs one lookup; otherwise all members are scanned.
  */
 export function createMemberFinder(
   expected: number | null,

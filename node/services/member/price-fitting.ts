@@ -1,4 +1,4 @@
-/** Price forecasts whose weights are fitted anew every day, in a thread: that may take seconds, which a node does not have. */
+/** Price forecasts whose weights are refitted daily in a worker thread, because fitting can block for seconds. */
 import { Worker } from 'node:worker_threads';
 import type { NodeConfig } from '../../config/node-config.ts';
 import { type PriceReadOptions, pickReadOptions } from '../../feeds/wholesale/options.ts';
@@ -14,24 +14,24 @@ import { PRIORS } from './priors.ts';
 export interface PriceThreadData extends PriceReadOptions {
   /** File of past prices; null: only what the chain reports is known. */
   readonly path: string | null;
-  /** How much later an instant stands in the file than on the chain's calendar. */
+  /** Offset of the file's timestamps ahead of the chain's calendar. */
   readonly shiftMs: number;
 }
 
 export interface FittedPrices {
-  /** Begins anew; what was begun before ends. */
+  /** Starts a new forecaster and terminates the previous one's thread. */
   create(): PriceForecaster;
   close(): void;
 }
 
 export interface FittedPricesOptions extends PriceThreadData {
-  /** Told why nothing is fitted any more; the shipped weights go on. */
+  /** Called when fitting stops on an error; forecasts continue with the shipped weights. */
   readonly onError: (error: unknown) => void;
-  /** The thread's program; by default it lies beside the caller's bundle. */
+  /** The worker script; by default next to the caller's bundle. */
   readonly workerUrl?: URL | undefined;
 }
 
-/** Whoever asks before the thread has answered gets the forecast of the shipped weights. */
+/** Until the thread responds, forecasts use the shipped weights. */
 export function createFittedPrices({ onError, workerUrl, ...data }: FittedPricesOptions): FittedPrices {
   let worker: Worker | null = null;
   const close = (): void => {
@@ -70,7 +70,7 @@ export function createFittedPrices({ onError, workerUrl, ...data }: FittedPrices
   };
 }
 
-/** Null: the configuration keeps to the shipped weights. */
+/** Null if the configuration uses the shipped weights. */
 export function configuredPrices(
   { feeds, household }: NodeConfig,
   given: Pick<FittedPricesOptions, 'onError'> & { readonly genesis: Genesis },

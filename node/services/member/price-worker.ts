@@ -1,4 +1,4 @@
-/** The thread that fits price weights anew every day: hears prices as they become known, answers with the next 24 hours. */
+/** Worker that refits price weights daily: receives new prices and responds with a 24-hour forecast. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { loadWholesaleFile } from '../../feeds/wholesale/load.ts';
 import { createPriceForecaster, type ObservedPrice } from '../../forecast/prices/forecaster.ts';
@@ -6,7 +6,7 @@ import { WattmeshError } from '../../util/errors.ts';
 import type { PriceThreadData } from './price-fitting.ts';
 import { PRIORS } from './priors.ts';
 
-/** What was learnt from prices that end earlier says little. */
+/** Maximum gap between the file's prices and the chain's; older data has little predictive value. */
 const MAX_GAP_MS = 28 * 86_400_000;
 
 const { path, shiftMs, ...readOptions } = workerData as PriceThreadData;
@@ -25,10 +25,10 @@ async function main(port: NonNullable<typeof parentPort>): Promise<void> {
   const file = path === null ? [] : await loadWholesaleFile(path, readOptions);
   const forecaster = createPriceForecaster({ typicalEurPerMwh: PRIORS.priceEurPerMwh });
   let isFirst = true;
-  // What was sent before this line waits for it.
+  // Messages sent earlier are queued until this listener is attached.
   port.on('message', (known: readonly ObservedPrice[]) => {
     if (isFirst) {
-      // A file may go on into the future: an agent knows what the chain has reported, and what was before.
+      // The file may extend into the future: use only its prices from before the chain's first report.
       const fromMs = Math.min(...known.map(({ startUtcMs }) => startUtcMs));
       for (const period of file) {
         const startUtcMs = period.startUtcMs - shiftMs;

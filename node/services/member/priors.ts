@@ -1,4 +1,4 @@
-/** What agents take for usual before they have learnt better: the feeds' own means, not the values of any seed. */
+/** Agents' priors before they have learnt from data: the feeds' means, independent of any seed. */
 import type { Priors } from '../../agent/outlook.ts';
 import { usualTemperatureAt } from '../../feeds/climate.ts';
 import { typicalPriceAt } from '../../feeds/synthetic-year.ts';

@@ -1,6 +1,6 @@
 /**
- * The member's sealed orders: committed to first, and shown once the reveal window of their step has begun. What a
- * commitment covers is on disk before the commitment leaves the node, so that one that was restarted shows it too.
+ * The member's sealed orders: committed first, then revealed once their step's reveal window opens. An order is saved
+ * to disk before its commitment is sent, so that a restarted node can still reveal it.
  */
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
@@ -43,11 +43,11 @@ export interface SealedFile {
 }
 
 export interface SealedOrders {
-  /** The commitment to an order, which is kept from now on. Throws SEALED_NOT_KEPT: then nothing may be committed to. */
+  /** Saves an order and returns its commitment. Throws SEALED_NOT_KEPT, in which case nothing may be committed. */
   seal(order: TransactionBody): TransactionBody;
-  /** The member's orders for a step whose commitment is hidden on the chain or on its way to it. */
+  /** The member's orders for a step whose commitment is unrevealed on the chain or in the mempool. */
   committed(core: Core, account: number, step: number): CommittedOrder[];
-  /** Orders of a member to show now: those whose commitment stands hidden on the chain and whose reveal window has begun. */
+  /** A member's reveals that are due: the commitment is unrevealed on the chain and the reveal window is open. */
   reveals(core: Core, account: number): TransactionBody[];
 }
 
@@ -60,13 +60,13 @@ export interface CommittedOrder {
 interface Entry {
   readonly kept: KeptOrder;
   readonly commitment: Uint8Array;
-  /** Height at which the reveal was sent last. */
+  /** Height at which the reveal was last sent. */
   sentAt: number | null;
 }
 
 /**
- * The file of a data folder. `load` throws SEALED_FILE where it is damaged: to start without it would cost the deposits of
- * what it holds.
+ * A data folder's sealed orders file. `load` throws SEALED_FILE if it is corrupt, because starting without it would
+ * forfeit the deposits of its orders.
  */
 export function createSealedFile(path: string): SealedFile {
   return {
@@ -84,7 +84,7 @@ export function createSealedFile(path: string): SealedFile {
         });
       }
     },
-    // Who reads an order before its reveal could trade on it.
+    // Owner-only: anyone who reads an order before its reveal could trade on it.
     save: (orders) => writeFileAtomic(path, `${JSON.stringify(orders)}\n`, { mode: 0o600 }),
   };
 }
@@ -113,7 +113,7 @@ export function createSealedOrders(given: {
       (held) =>
         held.account === account && held.sequence === sequence && equalBytes(held.commitment, commitment),
     );
-    // Heights may go back with a branch.
+    // A reorganisation may lower the height.
     return isHidden && (sentAt === null || tip.height < sentAt || tip.height >= sentAt + REPEAT_BLOCKS);
   };
 
@@ -150,7 +150,7 @@ export function createSealedOrders(given: {
       });
     },
     reveals(core, account) {
-      // The file follows with the next order.
+      // The file is updated when the next order is sealed.
       entries = entries.filter(({ kept }) => core.clockMs() < revealWindow(genesis, kept.step).untilMs);
       return entries
         .filter((entry) => entry.kept.account === account && isDue(entry, core))
@@ -165,8 +165,8 @@ export function createSealedOrders(given: {
 }
 
 /**
- * What would keep a full node's order from being shown, beside all that its member has committed to; null: nothing that
- * can be known now. A commitment to such an order would cost its deposit.
+ * Predicts on a full node whether an order's reveal would be rejected, given the member's other commitments; null if no
+ * violation is foreseeable. Committing to such an order would forfeit its deposit.
  */
 export function foreseeReveal(core: Core, sealed: SealedOrders, body: TransactionBody): Violation | null {
   const context = nextBlock(core);
@@ -179,7 +179,7 @@ export function foreseeReveal(core: Core, sealed: SealedOrders, body: Transactio
   return checkOrderTerms(context, body, payloadOf(body, 'order'));
 }
 
-/** Those of a node, kept at `path`; undefined: the community takes open orders. Throws SEALED_FILE. */
+/** Opens a node's sealed orders at `path`; undefined if the community uses open orders. Throws SEALED_FILE. */
 export function openSealedOrders(genesis: Genesis, path: string): SealedOrders | undefined {
   if (!genesis.params.sealedOrders) return undefined;
   return createSealedOrders({ genesis, file: createSealedFile(path), salt: randomBytes });

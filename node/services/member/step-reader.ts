@@ -27,7 +27,7 @@ export interface StepReader {
   onTip(): void;
   /** Resolves when no step is being closed. */
   idle(): Promise<void>;
-  /** Ends it; what is under way ends by itself. */
+  /** Stops the reader without cancelling a close in progress. */
   stop(): void;
 }
 
@@ -168,10 +168,10 @@ export function readingBody(account: number, close: StepClose): TransactionBody 
 
 /**
  * A step is closed as soon as a reading from its end or later is on disk, at the latest in the middle of its reading
- * window. That is mostly before the window opens, for the market clock follows some blocks behind: the reading then waits
- * with every miner, and one block in the window is enough. Without a usable reading nothing is
- * reported: the chain substitutes, and corrects it by a later reading. After an outage only the newest step is reported:
- * its registers hold the others' energy.
+ * window. This is usually before the window opens, because the market clock lags by some blocks: the reading then waits
+ * in every miner's mempool, and one block in the window is enough. Without a usable reading nothing is reported: the
+ * chain substitutes an estimate and corrects it from a later reading. After an outage only the newest step is reported:
+ * its registers include the energy of the earlier ones.
  */
 export function createStepReader(options: StepReaderOptions): StepReader {
   const { genesis, account, meterId, core, firstStep } = options;

@@ -6,7 +6,7 @@ import type { NodeConfig } from '../../config/node-config.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { loadPlugin, type ThreadOptions } from '../plugins/thread.ts';
 
-/** Time for an answer while the node waits; it does nothing else meanwhile. On a busy machine 50 ms were not enough. */
+/** Response timeout; the node blocks while it waits. 50 ms was too short on a busy machine. */
 const ANSWER_MS = 200;
 /** In virtual time waiting costs nothing, and a busy machine must not change the outcome. */
 const SIMULATED_ANSWER_MS = 2000;
@@ -16,7 +16,7 @@ export interface FileStrategy extends NegotiationStrategy {
 }
 
 export interface StrategyFileOptions extends ThreadOptions {
-  /** Decides once the strategy is switched off. */
+  /** Used once the strategy is disabled. */
   readonly fallback: NegotiationStrategy;
 }
 
@@ -37,7 +37,7 @@ function missed(answerMs: number): WattmeshError {
   });
 }
 
-/** Loads a strategy and waits until that is done. Throws STRATEGY_FILE. */
+/** Loads a strategy synchronously. Throws STRATEGY_FILE. */
 export function loadStrategyFile(options: StrategyFileOptions): FileStrategy {
   const { path, fallback, answerMs } = options;
   const { name, ask, isOff, close } = loadPlugin({
@@ -48,7 +48,7 @@ export function loadStrategyFile(options: StrategyFileOptions): FileStrategy {
   });
   return {
     name,
-    // Whatever comes back is checked by the caller, as of every strategy.
+    // The caller validates the results, as for every strategy.
     choosePartners: (view, partners, rng) =>
       isOff()
         ? fallback.choosePartners(view, partners, rng)
@@ -84,8 +84,8 @@ export function configuredStrategy(
 }
 
 /**
- * The configuration with the strategy that the command line names, and the path of one that the file names made whole:
- * it starts from the data folder. Throws STRATEGY_FILE where the command line names one that nobody would ask.
+ * Applies the command line's strategy file to the configuration, or resolves the configured path against the data
+ * folder. Throws STRATEGY_UNUSED if the command line names a strategy but the node does not negotiate.
  */
 export function withStrategyFile(
   config: NodeConfig,

@@ -1,4 +1,4 @@
-/** The thread of a user's negotiation strategy or regulator policy: loads the file, answers one call after the other. */
+/** Worker for a user's negotiation strategy or regulator policy: loads the file and handles calls in sequence. */
 
 import { format } from 'node:util';
 import { type MessagePort, workerData } from 'node:worker_threads';
@@ -47,7 +47,7 @@ async function perform(plugin: Plugin, { method, args, seed }: PluginCall): Prom
   }
 }
 
-/** Why a module is no plug-in; null: it is one. */
+/** Why a module is not a valid plug-in; null if it is valid. */
 function unusable(plugin: unknown): string | null {
   if (plugin === undefined) return 'it has no default export';
   if (typeof plugin !== 'object' || plugin === null) return 'its default export is not an object';

@@ -8,7 +8,7 @@ import type { StepReaderOptions } from '../step-reader.ts';
 
 export interface TestReadings {
   readonly metering: StepReaderOptions['metering'];
-  /** Stores a reading and tells whoever listens. */
+  /** Stores a reading and notifies the listeners. */
   add(reading: Omit<StoredReading, 'sequence' | 'storedIndex'>): void;
 }
 

@@ -1,4 +1,4 @@
-/** For tests only: a thread's program as plain JavaScript, because a worker thread of Node 20 runs no TypeScript. */
+/** For tests only: bundles a worker script to JavaScript, because Node 20 workers cannot run TypeScript. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
