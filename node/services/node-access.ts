@@ -1,4 +1,4 @@
-/** What the daemon's surfaces (RPC, metrics) may see and do of a running node. */
+/** The interface to a running node for the daemon's RPC and metrics. */
 
 import type { Agent } from '../agent/interface.ts';
 import type { NodeConfig } from '../config/node-config.ts';
@@ -21,18 +21,18 @@ import type { SealedOrders } from './member/sealed-orders.ts';
 import type { InstalledUpgrade } from './upgrade/installed.ts';
 import type { SubmittedReading } from './warnings/readings.ts';
 
-/** Faults that a development node imposes on itself. */
+/** Fault injection on a development node. */
 export interface DevControls {
   links(): readonly LinkRule[];
-  /** Replaces every rule; connections that are now denied end. */
+  /** Replaces all rules and closes connections that are now denied. */
   setLinks(rules: readonly LinkRule[]): void;
   clockSkewMs(): number;
-  /** What the core's wall clock and the timestamps of mined blocks are ahead of the system's clock. */
+  /** Sets how far the core's wall clock and mined blocks' timestamps are ahead of the system clock. */
   setClockSkew(ms: number): void;
 }
 
 export interface NodeAccess {
-  /** As in its file, but `member` is who this node is by the tip's state: it may have joined since. */
+  /** The file's configuration, except that `member` follows the tip's state: the node may have joined since. */
   readonly config: NodeConfig;
   readonly dataDir: string;
   readonly version: string;
@@ -45,7 +45,7 @@ export interface NodeAccess {
   readonly network: Network;
   /** Null: this node has no miner role. */
   readonly miner: Miner | null;
-  /** Null: this node has no household, or nobody has admitted it yet. */
+  /** Null: this node has no household, or is not admitted yet. */
   readonly agent: Agent | null;
   /** Null: this node has no account key. */
   readonly signer: Signer | null;
@@ -67,7 +67,7 @@ export interface NodeAccess {
   readonly oracleKey?: Uint8Array | undefined;
   /** Absent: this node is not a miner. */
   readonly upgrade?: InstalledUpgrade | undefined;
-  /** Hands a transaction to the core; the violation is null when it now waits for a block. */
+  /** Submits a transaction to the core; the violation is null if it is now pending. */
   submit(transaction: Transaction): Promise<{ idHex: string; violation: Violation | null }>;
   transactionStatus(idHex: string): TransactionStatus;
   setMining(on: boolean): void;
@@ -77,7 +77,7 @@ export interface NodeAccess {
   arrivals(): readonly ArrivalRecord[];
   damage(): readonly DamageRecord[];
   verify(options: { to: number }): Promise<ChainVerification>;
-  /** Unmet conditions of readiness, in words; empty: ready. */
+  /** Descriptions of the unmet readiness conditions; empty if ready. */
   unready(): string[];
   shutdown(): void;
   /** Absent: this node was not configured for development. */
@@ -88,7 +88,7 @@ export function genesisOf(access: NodeAccess): Genesis {
   return access.core.chain.rules.genesis;
 }
 
-/** State after the present tip. */
+/** State after the current tip. */
 export function tipState(access: NodeAccess): StateStore {
   const { chain } = access.core;
   return chain.execution(chain.tip()).state;
