@@ -24,7 +24,7 @@ export interface PriceProblem {
   readonly remedy: string;
 }
 
-/** What an oracle looks at, by instants of the community's calendar (UTC ms); null: nothing is known of it. */
+/** An oracle's data source, queried by community calendar time (UTC ms). Null means that the value is unknown. */
 export interface ObservationSource {
   temperatureCentiCAt(utcMs: number): number | null;
   /** Price of the step that contains the instant. */
@@ -33,7 +33,7 @@ export interface ObservationSource {
   priceProblems?(): PriceProblem[];
 }
 
-/** What an oracle looks at when nothing else is configured: the seeded climate and year, without file or network. */
+/** The default source: the seeded climate and price year, which need no file or network. */
 export function createSyntheticObservations(seed: bigint): ObservationSource {
   const climate = createClimate(seed);
   const year = createSyntheticYear(seed);
@@ -43,15 +43,14 @@ export function createSyntheticObservations(seed: bigint): ObservationSource {
   };
 }
 
-/** Whether the chain would take a value; a source gone mad is a silent one. */
+/** Whether the chain would accept a value. An invalid value is treated as missing. */
 const isReportable = (value: number | null, most: number): value is number =>
   value !== null && Number.isInteger(value) && Math.abs(value) <= most;
 
 /**
- * Observations of every step whose order window is open, each once. A step of which the source does not know both values
- * is not reported and is looked at again while its window is open; after that the chain falls back to the last accepted
- * values. An observation carries both and has no word for an unknown one, and a made-up price would hide from the chain
- * that nobody knows it.
+ * Reports one observation for each step whose order window is open. A step that lacks either value is retried while its
+ * window is open; after that the chain falls back to the last accepted values. An observation cannot mark a value as
+ * unknown, and an invented price would hide the gap from the chain.
  */
 export function createOracle(
   config: Pick<NodeConfig, 'feeds'>,
@@ -68,7 +67,7 @@ export function createOracle(
   let closedUntil = 0;
   return (core) => {
     const { first, end } = openSteps(genesis, core.clockMs());
-    // Another branch may set the clock back; what was reported once is on its way.
+    // A reorganisation may set the clock back; steps that were already reported are not repeated.
     closedUntil = Math.max(closedUntil, first);
     for (const step of observed) if (step < closedUntil) observed.delete(step);
     const bodies: TransactionBody[] = [];

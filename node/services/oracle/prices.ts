@@ -1,4 +1,4 @@
-/** An oracle's price list: a file that somebody goes on writing, read again whenever it has changed. */
+/** An oracle's price file, which is extended externally and reloaded whenever it changes. */
 import { statSync } from 'node:fs';
 import { loadWholesaleFile } from '../../feeds/wholesale/load.ts';
 import type { PriceReadOptions } from '../../feeds/wholesale/options.ts';
@@ -7,9 +7,9 @@ import type { Logger } from '../../log/logger.ts';
 import { MAX_WHOLESALE_MICRO_EUR_PER_KWH } from '../../market/observations.ts';
 import type { PriceProblem } from './oracle.ts';
 
-/** A file that was written to so recently may not be whole yet. */
+/** A file modified this recently may be incomplete. */
 const UNFINISHED_MS = 2000;
-/** So long before its last price ends a file should have been continued; the auction publishes a day half a day ahead. */
+/** Warn this long before the last price ends. The auction publishes each day's prices half a day ahead. */
 export const SOON_MS = 6 * 3_600_000;
 
 const ENDS_SOON = 'the price file ends soon: extend it, or this oracle will stop reporting';
@@ -17,7 +17,7 @@ const NO_PRICE = 'the price file has no price for this time: oracle reports are 
 
 export interface PriceFileOptions extends PriceReadOptions {
   readonly path: string;
-  /** The clock that dates files, UTC ms. */
+  /** The clock to compare file modification times with, UTC ms. */
   readonly nowMs: () => number;
   readonly log: Pick<Logger, 'warn'>;
 }
@@ -31,13 +31,13 @@ export interface PriceSource {
   settled(): Promise<void>;
 }
 
-/** What tells a file from the same file before somebody wrote to it. */
+/** A fingerprint that changes when the file is written. */
 function versionOf(path: string): { readonly name: string; readonly writtenMs: number } {
   try {
     const { ino, size, mtimeMs } = statSync(path);
     return { name: `${ino} ${size} ${mtimeMs}`, writtenMs: mtimeMs };
   } catch {
-    // A version too: whoever reads it hears why.
+    // A missing file is a version too: the subsequent read reports the error.
     return { name: 'missing', writtenMs: 0 };
   }
 }
@@ -77,8 +77,8 @@ const unreadable = (error: Error): PriceProblem => ({
 });
 
 /**
- * Every question has the file looked at in the background, because an oracle cannot wait; a later question gets what was
- * found. A file that has become unreadable leaves the prices that are known. Throws PRICE_FILE_MISSING, PRICE_FILE_FORMAT.
+ * Each query checks the file for changes in the background, because an oracle cannot block; later queries see the
+ * result. If the file becomes unreadable, the known prices are kept. Throws PRICE_FILE_MISSING, PRICE_FILE_FORMAT.
  */
 export async function openPriceFile({
   path,
@@ -87,7 +87,7 @@ export async function openPriceFile({
   ...options
 }: PriceFileOptions): Promise<PriceSource> {
   const read = async () => priceSeries(await loadWholesaleFile(path, options));
-  // Before the reading: what is written meanwhile counts as new.
+  // Taken before reading, so that a concurrent write counts as a change.
   let version = versionOf(path);
   let series = await read();
   let told: string | null = null;

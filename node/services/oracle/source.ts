@@ -1,4 +1,4 @@
-/** What a node's oracle looks at: the feeds that its configuration names. */
+/** Builds an oracle's data source from the configured feeds. */
 import type { NodeConfig } from '../../config/node-config.ts';
 import { createFolderCache } from '../../feeds/weather/cache.ts';
 import { createWeatherClient } from '../../feeds/weather/client.ts';
@@ -23,7 +23,7 @@ export interface ObservationsOptions {
   readonly cacheDir: string;
   readonly nowMs: () => number;
   readonly log: Pick<Logger, 'warn'>;
-  /** Aborted when nobody looks any more. */
+  /** Aborted when the source is no longer needed. */
   readonly signal: AbortSignal;
 }
 
@@ -57,7 +57,7 @@ const addressesOf = (weather: string): ServiceAddresses => {
   return { forecast: `${root}/v1/forecast`, archive: `${root}/v1/archive` };
 };
 
-/** Where the community is: the mean of its members' places. */
+/** The community's location: the mean of its members' coordinates. */
 function placeOf({ members }: Genesis) {
   const mean = (of: (member: Genesis['members'][number]) => number) => Math.round(meanBy(members, of));
   return {

@@ -1,4 +1,4 @@
-/** An oracle's thermometer: the weather service, looked up beforehand, because an oracle cannot wait for an answer. */
+/** An oracle's temperatures from the weather service, prefetched because an oracle cannot wait for a response. */
 import type { WeatherClient, WeatherReport } from '../../feeds/weather/client.ts';
 import type { WeatherHour } from '../../feeds/weather/open-meteo.ts';
 import { DAY_MS, HOUR_MS } from '../../util/time.ts';
@@ -7,22 +7,22 @@ import type { ObservationSource } from './oracle.ts';
 /** The service's forecast begins yesterday and ends with the day after tomorrow. */
 const FORECAST_FROM_MS = DAY_MS;
 const FORECAST_UNTIL_MS = 2 * DAY_MS;
-/** Days of an archive asked for at a time: a community that lives in the past walks through it. */
+/** Archive days per request: a community whose calendar is in the past reads them in sequence. */
 const ARCHIVE_DAYS = 8;
 /** Hours kept, more than a month. */
 const KEPT_HOURS = 1000;
 
 export interface WeatherObservationsOptions {
   readonly client: WeatherClient;
-  /** What stands where the service knows nothing; its prices are taken too. */
+  /** Fallback for temperatures that the service lacks, and the source of prices. */
   readonly usual: ObservationSource;
   readonly nowMs: () => number;
-  /** Told of every report that the service did not give itself. */
+  /** Called for every report that has a problem, i.e. was not supplied by the service itself. */
   readonly onProblem?: (report: WeatherReport<unknown>) => void;
 }
 
 export interface WeatherObservations extends ObservationSource {
-  /** The look-ups that are under way, for whoever wants to wait. */
+  /** Resolves when the pending requests have finished. */
   settled(): Promise<void>;
 }
 
@@ -39,8 +39,8 @@ function interpolate(hours: ReadonlyMap<number, number>, utcMs: number): number 
 
 /**
  * Observations with the service's temperatures: forecasts for the calendar's present, the archive for its past. An
- * instant that is not known yet is asked for in the background and reported by the usual source meanwhile, so an oracle
- * without a network reports the built-in climatology, as every other such oracle with its seed does.
+ * unknown instant is fetched in the background and meanwhile taken from `usual`, so an offline oracle reports the
+ * built-in climatology, like every other offline oracle with the same seed.
  */
 export function createWeatherObservations(options: WeatherObservationsOptions): WeatherObservations {
   const { client, usual, nowMs, onProblem } = options;
@@ -63,7 +63,7 @@ export function createWeatherObservations(options: WeatherObservationsOptions): 
   const lookUp = (utcMs: number): void => {
     if (underway.size > 0) return;
     const aheadMs = utcMs - nowMs();
-    // Weather of times to come beyond the forecast: nobody knows.
+    // No data exists beyond the forecast horizon.
     if (aheadMs >= FORECAST_UNTIL_MS) return;
     const day = Math.floor(utcMs / DAY_MS) * DAY_MS;
     const lastPast = Math.floor(nowMs() / DAY_MS) * DAY_MS - DAY_MS;
@@ -81,7 +81,7 @@ export function createWeatherObservations(options: WeatherObservationsOptions): 
   return {
     temperatureCentiCAt(utcMs) {
       const known = interpolate(hours, utcMs);
-      // The client keeps what is fresh, so the present may be asked for at every step.
+      // The client caches fresh results, so the present can be requested at every step.
       if (known === null || utcMs >= nowMs() - FORECAST_FROM_MS) lookUp(utcMs);
       return known ?? usual.temperatureCentiCAt(utcMs);
     },
