@@ -1,4 +1,4 @@
-/** What the two sides of a plug-in's thread say to each other; structured clones of plain data. */
+/** Messages between the main thread and a plug-in worker; structured clones of plain data. */
 import type { MessagePort } from 'node:worker_threads';
 
 export interface PluginKind {
@@ -18,7 +18,7 @@ export interface PluginThreadData extends PluginKind {
 
 export interface PluginCall {
   readonly method: string;
-  /** All but the generator of random numbers, which the thread makes from the seed. */
+  /** All arguments except the random number generator, which the worker creates from the seed. */
   readonly args: readonly unknown[];
   /** Two words of 32 bits. */
   readonly seed: readonly [number, number];

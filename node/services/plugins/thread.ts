@@ -10,9 +10,9 @@ import type { Rng } from '../../util/rng.ts';
 import type { PluginAnswer, PluginCall, PluginKind, PluginThreadData } from './messages.ts';
 
 const LOAD_MS = 10_000;
-/** A file that was loaded before is loaded again while the node does other things. */
+/** Timeout for reloading a file; the reload runs in the background until the next call. */
 const RELOAD_MS = 2000;
-/** Answers missed in a row before the plug-in is switched off. */
+/** Consecutive timeouts before the plug-in is disabled. */
 const MAX_MISSED = 3;
 const MEMORY_MB = 128;
 
@@ -20,9 +20,9 @@ export interface ThreadOptions {
   readonly path: string;
   readonly answerMs: number;
   readonly onSwitchedOff: (reason: string) => void;
-  /** For a thread that takes the place of one that hung. */
+  /** Load timeout for a thread that replaces a hung one. */
   readonly reloadMs?: number;
-  /** The thread's program; by default it lies beside the caller's bundle. */
+  /** The worker script; by default next to the caller's bundle. */
   readonly workerUrl?: URL | undefined;
 }
 
@@ -32,7 +32,7 @@ interface PluginOptions extends ThreadOptions, PluginKind {
 }
 
 interface Thread {
-  /** The next answer; null: none came in time. */
+  /** The next response; null on timeout. */
   wait(timeoutMs: number): PluginAnswer | null;
   send(call: PluginCall): void;
   end(): void;
@@ -52,10 +52,10 @@ function startThread(url: string, workerUrl: URL, { methods, scriptSeed }: Plugi
     stderr: true,
     resourceLimits: { maxOldGenerationSizeMb: MEMORY_MB },
   });
-  // A node's stdout is for answers; what a plug-in prints is for its author.
+  // A node's stdout is reserved for results, so plug-in output goes to stderr.
   for (const stream of [worker.stdout, worker.stderr])
     stream.on('data', (text) => process.stderr.write(text));
-  // A thread that ended by itself gives no answer, and that is what counts.
+  // A crashed thread sends no response, which is handled as a timeout.
   worker.on('error', () => {});
   worker.unref();
   let seen = 0;
@@ -76,7 +76,7 @@ function startThread(url: string, workerUrl: URL, { methods, scriptSeed }: Plugi
   };
 }
 
-/** Waits for the thread to have loaded its file; the name it gives itself. Null: not in time. */
+/** Waits until the thread has loaded its file and returns the plug-in's name. Null on timeout. */
 function load(
   thread: Thread,
   { fileError }: PluginOptions,
