@@ -28,7 +28,7 @@ export function isInside(root: string, path: string): boolean {
   return name !== '..' && !name.startsWith('../') && !isAbsolute(name);
 }
 
-/** The files at or below `path`, following links, and the links that lead nowhere. */
+/** The files at or below `path`, following links, and the broken links. */
 export function listFiles(path: string): { files: string[]; brokenLinks: string[] } {
   const found = { files: [] as string[], brokenLinks: [] as string[] };
   const visit = (entry: string, ancestors: readonly string[]): void => {

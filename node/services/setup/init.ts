@@ -1,4 +1,4 @@
-/** A single development node: a chain whose only miner it is. */
+/** Initialises a single development node that is its chain's only miner. */
 import { randomBytes } from 'node:crypto';
 import { drawHomes } from '../../community/community.ts';
 import { requirePreset } from '../../community/configured.ts';

@@ -19,7 +19,7 @@ import { developmentChain, readOffer, requireKnownVersion } from '../chain/genes
 import { genesisFileText, writeNodeFolder } from './node-folder.ts';
 import { realHomeSettings } from './real-home.ts';
 
-/** What somebody says of a home; the rest is filled in. Degrees may be exact: they are rounded before they are kept. */
+/** User-supplied home attributes; the rest get defaults. Coordinates are rounded before they are stored. */
 export interface HomeOptions {
   neighbourhood?: number | undefined;
   latitude?: number | undefined;
@@ -41,7 +41,7 @@ export interface JoinOptions {
   p2pPort: number;
   p2pHost: string;
   home: HomeOptions;
-  /** Chains with fewer than ten miners are taken too. */
+  /** Also accept chains with fewer than ten miners. */
   development: boolean;
 }
 
@@ -49,7 +49,7 @@ export interface Joined {
   dataDir: string;
   chainName: string;
   genesisHash: string;
-  /** Account key that the community will know the household by. */
+  /** The account key that identifies the household in the community. */
   key: string;
   home: HomeConfig;
   /** The public terms of a members-only chain; null: the chain is open and the folder has its genesis. */
@@ -102,7 +102,7 @@ function refuse(fetched: FetchedGenesis, why: string): never {
   });
 }
 
-/** The text of the genesis file and the id of its block, once everything that a stranger said has been checked. */
+/** Validates a genesis from an untrusted peer. Returns the text of the genesis file and the id of its block. */
 export function checkFetchedGenesis(
   fetched: FetchedGenesis,
   { development, isExpected }: { development: boolean; isExpected(genesisHash: string): boolean },
@@ -191,7 +191,7 @@ function freshSeed(): Uint8Array {
   return new Uint8Array(randomBytes(32));
 }
 
-/** Throws USAGE for a household that cannot be. */
+/** Throws USAGE for an invalid household. */
 function configOf(
   { rpcPort, p2pPort, p2pHost, development }: JoinOptions,
   { home, name, seed, membersOnly }: { home: HomeConfig; name: string; seed: string; membersOnly: boolean },

@@ -25,7 +25,7 @@ export interface NodeFiles {
   keys: NodeKeys;
 }
 
-/** Makes one data folder; throws DATA_FOLDER_IN_USE where a genesis stands already. */
+/** Creates a data folder. Throws DATA_FOLDER_IN_USE if it already contains a node. */
 export function writeNodeFolder(root: string, files: NodeFiles): void {
   const folder = dataFolder(root);
   mkdirSync(root, { recursive: true });

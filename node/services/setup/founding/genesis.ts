@@ -14,7 +14,7 @@ import { foundedPreset } from './parameters.ts';
 import { checkSchedule } from './schedule.ts';
 import { requireSignatures } from './signatures.ts';
 
-/** A request, and what errors call it. */
+/** A request and its label in error messages. */
 export interface LabelledRequest {
   label: string;
   request: FoundingRequest;

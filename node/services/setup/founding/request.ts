@@ -43,7 +43,7 @@ export function requireMember({ members }: CommunityFile, path: string, wanted: 
   );
 }
 
-/** What the chain will hold about a member of the community file. */
+/** The on-chain home record of a member of the community file. */
 export function founderHome(file: CommunityFile, index: number): HomeConfig {
   const home = registeredHome(file, index);
   const creditLimitNanoEur = String(creditLimitOf(file, index, CREDIT_LIMIT_NANO_EUR));
