@@ -1,4 +1,4 @@
-/** What the operator must know after the node has left a branch for a deep fork. */
+/** Warnings and notices after the node has abandoned a branch for a deep fork. */
 import type { Warning, WarningReport } from '../../rpc/schema/warnings.ts';
 import { DAY_MS } from '../../util/time.ts';
 import { type AbandonedSummary, readSummaries, SUMMARY_FILE } from '../chain/deep-fork/summary.ts';

@@ -67,7 +67,7 @@ export function stallWarnings({ params, tip, final, miners, nowMs, hasPeers }: F
 export function finalityWarnings(access: NodeAccess): Warning[] {
   const { chain } = access.core;
   const tip = chain.tip();
-  // A node that is catching up does not know yet.
+  // A node that is catching up cannot detect a stall yet.
   if (chain.bestHeader().height - tip.height > 2) return [];
   return stallWarnings({
     params: genesisOf(access).params,
