@@ -1,4 +1,4 @@
-/** Builds a reading from a message and from what is stored of its meter. */
+/** Builds a reading from a message and its meter's stored state. */
 import { crc32 } from 'node:zlib';
 import type { Limits } from './counter.ts';
 import { hasThirdInput, isCounted, sumsPhases, withoutParts } from './inputs.ts';
@@ -42,8 +42,8 @@ export interface Assembled {
 }
 
 /**
- * A device without sequences is taken in the order of arrival, as its clock may jump. What repeats its own time and
- * figures is a duplicate.
+ * Orders messages without a sequence by arrival, because the device's clock may jump. A message that repeats the newest
+ * reading's time and values is a duplicate.
  */
 function inArrivalOrder(reading: Reading, head: StoredReading | null, receivedMs: number): Reading {
   const atMs = Math.min(reading.atMs, receivedMs);

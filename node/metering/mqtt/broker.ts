@@ -1,7 +1,7 @@
 /**
- * The embedded broker (MQTT 3.1.1). It acknowledges a reading when the gateway has it on disk, and keeps no sessions: a
- * meter needs none, as what it has no PUBACK for is still in its own queue. So nothing is lost with the process, and
- * no absent subscriber can fill the memory (github.com/moscajs/aedes/issues/1087).
+ * The embedded broker (MQTT 3.1.1). It acknowledges a reading once the gateway has it on disk, and keeps no sessions: a
+ * meter keeps each reading queued until its PUBACK. So a crash loses nothing, and an offline subscriber cannot exhaust
+ * memory (github.com/moscajs/aedes/issues/1087).
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -24,7 +24,7 @@ export interface PublishOptions {
 export interface Broker {
   readonly port: number;
   readonly url: string;
-  /** Sends to whoever subscribed; retained messages are given to later subscribers too. */
+  /** Sends to current subscribers; retained messages also go to later ones. */
   publish(topic: string, payload: string, options?: PublishOptions): void;
   stats(): BrokerStats;
   close(): Promise<void>;
@@ -36,22 +36,22 @@ export interface BrokerStats {
   refusedLogins: number;
   /** Messages to a topic that is not the sender's; each ended its connection. */
   forbidden: number;
-  /** Connections ended for a packet beyond the limit. */
+  /** Connections closed because a packet exceeded the size limit. */
   oversized: number;
 }
 
 export interface BrokerOptions {
   host: string;
-  /** 0: any free one. */
+  /** 0 selects a free port. */
   port: number;
   meters: readonly MeterSource[];
   /** Which meter owns a topic. */
   meterOf(topic: string): MeterSource | null;
-  /** Passwords follow from it (`brokerPassword`). */
+  /** Passwords are derived from it (`brokerPassword`). */
   secret: Uint8Array;
   /** Resolves when the message may be acknowledged. */
   receive(message: Message): Promise<unknown>;
-  /** A home's figures beside its meter; absent: nobody listens. */
+  /** Optional handler for a home's non-meter figures. */
   onHome?(meterId: string, payload: Uint8Array): void;
   log: MeteringLog;
   maxClients?: number;
@@ -59,11 +59,11 @@ export interface BrokerOptions {
 
 const MAX_CLIENTS = 256;
 const CLOSE_GRACE_MS = 1000;
-/** Bytes of a packet that has not arrived whole. */
+/** Maximum buffered bytes of an incomplete packet. */
 const MAX_PACKET_BYTES = 16_384;
 /** The same for a device that has logged in: Zigbee2MQTT publishes its whole device list in one message. */
 const MAX_DEVICE_PACKET_BYTES = 16 * 1024 * 1024;
-/** The library gives whatever it acknowledges to those who subscribed: here nobody does. */
+/** The library forwards every acknowledged message, so discarded ones are redirected to this unused topic. */
 const UNREAD = '$wattmesh/unread';
 const NO_MQTT_5 =
   'the embedded broker does not support MQTT 5: use MQTT 3.1.1, or set metering.broker to a broker such as mosquitto';

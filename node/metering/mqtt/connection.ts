@@ -1,4 +1,6 @@
-/** A connection to a broker that comes back by itself; each attempt is a client of its own, so nothing of a lost one lingers. */
+/**
+ * A broker connection that reconnects automatically. Each attempt uses a new client, so no stale state carries over.
+ */
 import type { IClientOptions, MqttClient } from 'mqtt';
 import type { MeteringLog } from './open-readings.ts';
 
@@ -11,13 +13,13 @@ export interface Connection {
 export interface ConnectionOptions {
   url: string;
   client: IClientOptions;
-  /** Called for every client before it connects: what a kept session holds comes before anything else. */
+  /** Called for every client before it connects, because a persistent session's queued messages arrive first. */
   prepare?(client: MqttClient): void;
-  /** Called at every connection; what it throws ends that connection. */
+  /** Called on every connect; an exception closes that connection. */
   onUp(client: MqttClient): void;
   onDown?(): void;
   log: MeteringLog;
-  /** Delay of the first retry, doubled up to the longest, with up to half of it left to chance. */
+  /** First retry delay. It doubles up to `maxRetryMs`, and jitter shortens each delay by up to half. */
   retryMs?: number;
   maxRetryMs?: number;
 }
@@ -29,7 +31,7 @@ const CLOSE_GRACE_MS = 1000;
 const TLS_REMEDY =
   "check metering.caFile, certFile and keyFile, and that the broker's certificate names the host in its URL";
 
-/** Starts to connect; a broker that is down is tried until `close`. */
+/** Starts connecting, and retries until `close`. */
 export async function connect(options: ConnectionOptions): Promise<Connection> {
   const mqtt = (await import('mqtt')).default;
   const { log, url, retryMs = RETRY_MS, maxRetryMs = MAX_RETRY_MS } = options;
@@ -61,7 +63,7 @@ export async function connect(options: ConnectionOptions): Promise<Connection> {
       keepalive: 30,
       ...options.client,
       reconnectPeriod: 0,
-      // A lost connection's messages are sent again by their owner, not by its client.
+      // The caller, not the client, resends the messages of a lost connection.
       queueQoSZero: false,
     });
     current = client;
@@ -104,7 +106,7 @@ export async function connect(options: ConnectionOptions): Promise<Connection> {
       const client = current;
       current = null;
       if (client === null) return;
-      // The library waits for what was sent to be acknowledged: a broker that stands still would hold us.
+      // The library waits for outstanding acknowledgements, so a stalled broker would block the close.
       let grace: NodeJS.Timeout | undefined;
       const patience = new Promise((resolve) => {
         grace = setTimeout(resolve, CLOSE_GRACE_MS);
@@ -117,7 +119,7 @@ export async function connect(options: ConnectionOptions): Promise<Connection> {
   };
 }
 
-/** The parts of an address as the client wants them: one given as text it reads with what Node 24 warns of. */
+/** Splits the URL into client options: given a string, the library parses it with an API that Node 24 warns about. */
 function addressOf(url: string): IClientOptions {
   const { protocol, hostname, port, pathname, search } = new URL(url);
   return {

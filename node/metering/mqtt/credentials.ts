@@ -1,7 +1,7 @@
-/** Passwords of the embedded broker: derived, so that nobody has to store them twice. */
+/** Passwords of the embedded broker. They are derived, so they need not be stored twice. */
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 
-/** Secret of a gateway from the seed of its meter key; the key cannot be found from it. */
+/** Derives a gateway's secret from the seed of its meter key; the key cannot be recovered from it. */
 export function brokerSecret(meterSeed: Uint8Array): Uint8Array {
   return new Uint8Array(createHmac('sha256', meterSeed).update('wattmesh/mqtt/1').digest());
 }
@@ -11,7 +11,7 @@ export function brokerPassword(secret: Uint8Array, user: string): string {
   return createHmac('sha256', secret).update(user).digest('hex');
 }
 
-/** Compares without telling by its duration where they differ. */
+/** Constant-time comparison. */
 export function isPassword(given: Uint8Array, expected: string): boolean {
   const digest = (bytes: Uint8Array | string) => createHash('sha256').update(bytes).digest();
   return timingSafeEqual(digest(given), digest(expected));

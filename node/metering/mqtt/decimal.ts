@@ -5,7 +5,7 @@ const DECIMAL = /^([+-]?)(\d{1,40})(?:\.(\d{0,40}))?(?:[eE]([+-]?\d{1,4}))?$/;
 interface Scaled {
   negative: boolean;
   whole: bigint;
-  /** Tenths beyond the point, for rounding, and whether anything stands beyond it. */
+  /** The first fractional digit, for rounding, and whether the fraction is non-zero. */
   tenths: number;
   hasRest: boolean;
 }
@@ -37,9 +37,9 @@ function toNumber(value: bigint): number | null {
 }
 
 /**
- * The integer part of `value * 10^shift`, towards minus infinity: a register never shows energy that was not counted,
- * and what is cut off now is in the next reading. A number counts as the shortest decimal that names it.
- * Null: no decimal number, or beyond 2^53 - 1.
+ * The floor of `value * 10^shift`: a register never shows uncounted energy, and the truncated part appears in the next
+ * reading. A number is read as its shortest decimal representation. Null if the value is not a decimal number or the
+ * result exceeds 2^53 - 1.
  */
 export function scaledFloor(value: number | string, shift: number): number | null {
   if (isExact(value, shift)) return value;
@@ -49,7 +49,7 @@ export function scaledFloor(value: number | string, shift: number): number | nul
   return toNumber(negative ? -whole - (hasRest ? 1n : 0n) : whole);
 }
 
-/** As `scaledFloor`, to the nearest integer, halves away from zero: for powers, which nothing is settled by. */
+/** Like `scaledFloor`, but rounds to nearest, halves away from zero. For power, which settlement does not use. */
 export function scaledRound(value: number | string, shift: number): number | null {
   if (isExact(value, shift)) return value;
   const scaled = scale(value, shift);

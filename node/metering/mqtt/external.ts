@@ -1,4 +1,4 @@
-/** The gateway at a broker of others: a persistent session, each message acknowledged when it is on disk. */
+/** Connects the gateway to an external broker with a persistent session; acknowledges each message once on disk. */
 import type { IPublishPacket, MqttClient } from 'mqtt';
 import type { PublishOptions } from './broker.ts';
 import { type Connection, connect } from './connection.ts';
@@ -10,16 +10,16 @@ import type { BrokerTls } from './tls.ts';
 
 export interface ExternalOptions {
   url: string;
-  /** The same at every start: the broker keeps this client's messages while it is away. */
+  /** Must be stable across starts: the broker queues this client's messages while it is offline. */
   clientId: string;
   username?: string;
   password?: string;
   tls?: BrokerTls;
   protocolVersion: 4 | 5;
   gateway: Gateway;
-  /** Retained `online` and `offline` here tell others whether the gateway is there. */
+  /** Topic of the gateway's retained `online` or `offline` status. */
   availabilityTopic: string;
-  /** A home's figures beside its meter; absent: nobody listens. */
+  /** Optional handler for a home's non-meter figures. */
   onHome?(meterId: string, payload: Uint8Array): void;
   log: MeteringLog;
   retryMs?: number;
@@ -38,10 +38,10 @@ export interface External {
 const SESSION_EXPIRY_S = 7 * 24 * 3600;
 /** Messages that an MQTT 5 broker may send before the first is acknowledged. */
 const RECEIVE_MAXIMUM = 1000;
-/** Sequences named in one confirmation. */
+/** Maximum sequences in one confirmation. */
 const CONFIRM_AFTER = 500;
 
-/** Tells meters which of their readings are on disk: together what one group of the disk held. */
+/** Confirms to meters which readings are on disk, batching those of one group commit. */
 function createConfirmations(publish: (topic: string, payload: string) => void) {
   const waiting = new Map<string, number[]>();
   let scheduled = false;
@@ -65,8 +65,8 @@ function createConfirmations(publish: (topic: string, payload: string) => void) 
 }
 
 /**
- * Acknowledges a message later than the library asks for it: the library handles one message at a time, and would wait
- * for the disk after each. Its own acknowledgement is declined by an error that it drops (mqtt 5.16, handlers/publish).
+ * Defers the PUBACK until the message is stored. The library handles one message at a time and would otherwise wait for
+ * the disk after each. Its own PUBACK is suppressed by an error that it discards (mqtt 5.16, handlers/publish).
  */
 function acknowledgeLater(client: MqttClient, store: (packet: IPublishPacket) => Promise<unknown>): void {
   client.handleMessage = (packet, done) => {
@@ -77,7 +77,7 @@ function acknowledgeLater(client: MqttClient, store: (packet: IPublishPacket) =>
     }
     store(packet as IPublishPacket).then(
       () => {
-        // A lost connection's numbers mean other messages on the next.
+        // Message ids are only valid within their connection.
         if (!client.connected) return;
         const { _sendPacket } = client as unknown as {
           _sendPacket(packet: object, done: () => void): void;
@@ -121,7 +121,7 @@ function createOutbox(client: () => MqttClient | null, protocolVersion: 4 | 5) {
   return { publish, flush };
 }
 
-/** Connects, and stays so; a broker that is down at the start is tried until it is there. */
+/** Connects and reconnects automatically, also if the broker is down at startup. */
 export async function connectGateway(options: ExternalOptions): Promise<External> {
   const { gateway, url, protocolVersion, availabilityTopic, log } = options;
   let up: MqttClient | null = null;
@@ -136,7 +136,7 @@ export async function connectGateway(options: ExternalOptions): Promise<External
     const { topic, retain, dup } = packet;
     const { outcome, sequence } = await gateway.receive({ topic, payload, retain, dup });
     const meter = gateway.meterOf(packet.topic);
-    // What was refused is confirmed as well: sending it again would change nothing.
+    // Confirm refused readings too: resending them would change nothing.
     if (meter === null || sequence === null || meter.map !== 'wattmesh') return;
     if (outcome !== 'ignored') confirm(meter.meterId, sequence);
   }

@@ -1,4 +1,4 @@
-/** From a message to a stored reading: which meter, which figures, whose signature, which clock. */
+/** Turns a message into a stored reading: routing, parsing, signature check and timestamp check. */
 import { toHex } from '../../util/bytes.ts';
 import { createAssembler } from './assemble.ts';
 import { DEFAULT_MAX_POWER_W, type Limits } from './counter.ts';
@@ -45,25 +45,25 @@ export interface GatewayOptions {
   /** Receives each message's timestamp before the clocks are read for it, so that it can correct them. */
   readonly onMeterTime?: (meterId: string, atMs: number) => void;
   readonly verify: (publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array) => boolean;
-  /** How far ahead a meter's clock may be; further, the time of arrival counts. */
+  /** Maximum lead of a meter's clock; beyond it, the arrival time is used. */
   readonly maxAheadMs?: number;
-  /** From which age a reading counts as delayed, and a clock that lags so much all the time as wrong. */
+  /** Age above which a reading counts as delayed; a constant lag above it indicates a wrong clock. */
   readonly delayedMs?: number;
 }
 
 export interface Gateway {
   readonly store: ReadingStore;
   readonly meters: readonly MeterSource[];
-  /** What to subscribe to. */
+  /** Topic filters to subscribe to. */
   readonly filters: readonly string[];
-  /** The meter whose topic this is; null: none of this gateway. */
+  /** The meter that owns a topic; null if no meter of this gateway does. */
   meterOf(topic: string): MeterSource | null;
   /**
-   * Reads and stores a message; resolves with what became of it once that is on disk, so that it may be acknowledged.
-   * Rejects with METER_STORE_FAILED only: then it must not be acknowledged.
+   * Parses and stores a message; resolves with the outcome once it is on disk and may be acknowledged. Rejects only
+   * with METER_STORE_FAILED, in which case the message must not be acknowledged.
    */
   receive(message: Message): Promise<Receipt>;
-  /** Calls back for each reading once it is on disk; returns what ends that. */
+  /** Calls back for each reading once it is on disk; returns a function that unsubscribes. */
   onReading(listener: (reading: StoredReading, outcome: Stored) => void): () => void;
   /** Calls back for each refused message; returns a function that unsubscribes. */
   onRefused(listener: (refusal: RefusalEvent) => void): () => void;
@@ -76,16 +76,16 @@ export interface Gateway {
 
 const MAX_AHEAD_MS = 120_000;
 const DELAYED_MS = 60_000;
-/** A burst lasts one second of the minute after which a reading is delayed. */
+/** Ratio of the delay threshold to the burst length: one minute to one second by default. */
 const BURSTS_PER_DELAY = 60;
 const KEPT_PAYLOAD_BYTES = 1024;
 const KEPT_TOPIC_CHARS = 256;
 
-/** Judges a reading of a meter; `attested` once its own key signed it, null: by another key. */
+/** Checks a reading's signature: true if valid, null if invalid, false if unsigned or the meter has no key. */
 function attestation(options: GatewayOptions, meter: MeterSource, reading: Reading, figures: Figures) {
   const { meterKey, importOffsetWh, exportOffsetWh } = meter;
   if (meterKey === null || figures.signature === null) return false;
-  // Offsets are the gateway's: a meter signs what it shows.
+  // The meter signs its own register values, without the gateway's offsets.
   const shown = {
     ...reading,
     meterId: figures.meterId ?? reading.meterId,
@@ -97,17 +97,17 @@ function attestation(options: GatewayOptions, meter: MeterSource, reading: Readi
 
 export interface Receipt {
   outcome: Outcome;
-  /** Null: the message named none. */
+  /** Null if the message has no sequence. */
   sequence: number | null;
   event?: CounterEvent;
 }
 
 /**
- * Tells a clock that runs behind from readings that had to wait: in a queue that empties, lags shrink. True once a meter's
- * readings have come with the same lag for `maxAheadMs`, up to half of `delayedMs` more or less.
+ * Distinguishes a slow clock from queued readings, whose lag shrinks as the queue drains. True once a meter's readings
+ * have had the same lag, within half of `delayedMs`, for `maxAheadMs`.
  */
 function createLagWatch(maxAheadMs: number, delayedMs: number) {
-  /** By meter: the reading since which the lag is the same. */
+  /** By meter: the first reading of the current run with a constant lag. */
   const since = new Map<string, { receivedMs: number; lagMs: number }>();
   return (meterId: string, receivedMs: number, lagMs: number): boolean => {
     const first = since.get(meterId);

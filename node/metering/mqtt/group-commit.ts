@@ -1,4 +1,4 @@
-/** Many small writes, few syncs: what comes while one batch is written goes to disk with the next. */
+/** Group commit: writes that arrive while a batch is being written share the next batch and its sync. */
 
 export type Op = { type: 'put'; key: Uint8Array; value: Uint8Array } | { type: 'del'; key: Uint8Array };
 
@@ -9,7 +9,7 @@ export interface GroupCommit {
   waiting(): number;
   /** Duration of the latest writes, ms, oldest first; at most 4096. */
   syncMs(): readonly number[];
-  /** Resolves when nothing waits. */
+  /** Resolves when no writes are pending. */
   idle(): Promise<void>;
 }
 
@@ -21,7 +21,7 @@ interface Waiter {
   reject(error: unknown): void;
 }
 
-/** `write` puts one batch on disk, whole or not at all; `finish` may add to a batch what must go with it. */
+/** `write` stores one batch atomically; `finish` may append operations that must be in the same batch. */
 export function createGroupCommit(options: {
   write(ops: readonly Op[]): Promise<void>;
   finish?(): readonly Op[];
@@ -34,7 +34,7 @@ export function createGroupCommit(options: {
   const samples: number[] = [];
 
   async function run(): Promise<void> {
-    // What the same chunk of the network brings is one group.
+    // Yield once, so that messages from the same network chunk form one group.
     await null;
     while (queue.length > 0 && failure === null) {
       const group = queue;

@@ -1,14 +1,14 @@
 /** The member's own figures for Home Assistant: MQTT discovery (home-assistant.io/integrations/mqtt, sensor.mqtt). */
 import { currencyOf } from '../../protocol/locale.ts';
 
-/** All that Home Assistant shows of a member. Null: not known yet. */
+/** The member's figures shown in Home Assistant. Null: not known yet. */
 export interface MemberFigures {
   /** Above 0: from the grid, W. */
   powerW: number | null;
   importWh: number | null;
   exportWh: number | null;
   priceMicroEurPerKwh: number | null;
-  /** Of the account, nanoEUR; it may be below 0. */
+  /** Account balance, nanoEUR; may be negative. */
   balanceNanoEur: bigint | null;
   /** Default: EUR. */
   currency?: string | undefined;
@@ -82,7 +82,7 @@ const sensorsIn = (currency: string): Sensor[] => [
   },
 ];
 
-/** Where a member's figures stand, retained. */
+/** Topic of a member's retained figures. */
 export function figuresTopic(member: string): string {
   return `wattmesh/${member}/figures`;
 }
@@ -148,7 +148,7 @@ function sensorConfigs(
   }));
 }
 
-/** Energy in kWh, price in EUR/kWh and balance in EUR as exact decimal text; what is not known is null. */
+/** Energy in kWh, price in EUR/kWh and balance in EUR as exact decimal text; unknown values are null. */
 export function figuresMessage(member: string, figures: MemberFigures): RetainedMessage {
   const values = Object.entries(VALUES).map(([id, read]) => [id, read(figures)]);
   return { topic: figuresTopic(member), payload: JSON.stringify(Object.fromEntries(values)) };

@@ -1,6 +1,6 @@
 /**
- * What a home's devices tell its own node besides the meter, and what the node tells its battery. None of it is billed:
- * a message that is lost costs the agent a lesson, and no energy.
+ * Non-meter figures that a home's devices send to its node, and the node's commands to the battery. None of it is
+ * billed: a lost message costs the agent a sample to learn from, but no energy.
  */
 import * as z from 'zod';
 import { readingTopic } from './reading.ts';
@@ -11,7 +11,7 @@ export interface HomeFigures {
   readonly atMs: number;
   readonly loadWh: number;
   readonly pvWh: number;
-  /** In the battery now. */
+  /** Energy currently in the battery. */
   readonly storedWh: number;
   /** Set by `meters simulate`. */
   readonly simulated?: boolean | undefined;
@@ -33,7 +33,7 @@ export function homeTopic(meterId: string): string {
   return `${readingTopic(meterId)}/home`;
 }
 
-/** Where a node tells the home's battery its bounds; retained. */
+/** Topic on which a node publishes the battery's bounds; retained. */
 export function batteryTopic(meterId: string): string {
   return `${readingTopic(meterId)}/battery`;
 }
@@ -47,12 +47,12 @@ function parse<T>(schema: z.ZodType<T>, payload: Uint8Array): T | undefined {
   }
 }
 
-/** Undefined: not what it should be. */
+/** Undefined if the payload is invalid. */
 export function readHomeFigures(payload: Uint8Array): HomeFigures | undefined {
   return parse(Figures, payload);
 }
 
-/** Undefined: not what it should be; null: no bounds. */
+/** Undefined if the payload is invalid; null for no bounds. */
 export function readBatteryBounds(payload: Uint8Array): BatteryBounds | null | undefined {
   return parse(Bounds, payload);
 }

@@ -1,4 +1,4 @@
-/** Takes readings into the store: each sequence once. */
+/** Adds readings to the store, deduplicated by sequence. */
 
 import { HOUR_MS } from '../../util/time.ts';
 import { IMPLAUSIBLE_SLACK_WH } from './counter.ts';
@@ -10,9 +10,9 @@ import { type Flight, findReading, type MeterState, type StoreParts } from './st
 export interface Arrival {
   readonly receivedMs: number;
   readonly attested: boolean;
-  /** What an accepted reading in order counts as. */
+  /** The outcome to record if the reading is accepted in order. */
   readonly as: Stored;
-  /** What the connection carries, W; null: not checked. */
+  /** Power limit of the grid connection, W; null: not checked. */
   readonly maxPowerW: number | null;
   /** The registers come from the meter's counters, which have checked them already. */
   readonly isTracked?: boolean;
@@ -25,7 +25,7 @@ function isBackwards(before: Reading | null, after: Reading | null): boolean {
   return after.importWh < before.importWh || after.exportWh < before.exportWh;
 }
 
-/** Whether registers rose by more than the connection carries since the last reading arrived or was measured. */
+/** Whether a register rose faster than the power limit allows since the last reading arrived or was measured. */
 function isImplausible(head: StoredReading, reading: Reading, arrival: Arrival): boolean {
   if (arrival.maxPowerW === null) return false;
   const elapsedMs = Math.max(0, reading.atMs - head.atMs, arrival.receivedMs - head.receivedMs);
@@ -75,15 +75,15 @@ function put(parts: StoreParts, state: MeterState, reading: Reading, arrival: Ar
   return done;
 }
 
-/** The same sequence again, while the first is on its way to the disk. */
+/** Handles a repeated sequence whose first copy is still being written. */
 async function settleTwin(parts: StoreParts, flight: Flight, reading: Reading): Promise<Outcome> {
   await flight.done;
   return counted(parts, isSameReading(flight.reading, reading) ? 'duplicate' : 'conflict');
 }
 
 /**
- * A sequence at or below the newest: known, or missing until now. Resolves when that is found out; `done` when it is on
- * disk.
+ * Classifies a sequence at or below the newest as already known or as filling a gap. Resolves once it is classified;
+ * `done` resolves once it is on disk.
  */
 async function judgeEarlier(
   parts: StoreParts,
@@ -110,14 +110,14 @@ async function judgeEarlier(
 }
 
 /**
- * Takes a reading; resolves when it is on disk, or at once when it will not be stored. A duplicate resolves when the
- * first is on disk. Rejects with METER_STORE_FAILED when the disk refuses: then nothing may be acknowledged.
+ * Adds a reading; resolves once it is on disk, or immediately if it will not be stored. A duplicate resolves once the
+ * first copy is on disk. Rejects with METER_STORE_FAILED if the write fails; nothing may be acknowledged then.
  */
 export async function addReading(parts: StoreParts, reading: Reading, arrival: Arrival): Promise<Outcome> {
   const state = parts.stateOf(reading.meterId);
   const { head } = state;
   if (head !== null && reading.sequence <= head.sequence) {
-    // One after the other: the same reading may come again while the disk is asked about it.
+    // Serialise the checks: the same reading may arrive again during the disk lookup.
     const judged = state.judging.then(() => judgeEarlier(parts, state, reading, arrival));
     state.judging = judged.catch(() => null);
     return (await judged).done;

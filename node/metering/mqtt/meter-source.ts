@@ -1,24 +1,24 @@
-/** The meters of a gateway, and which topics are theirs. */
+/** A gateway's meters, and the routing of topics to them. */
 import { type MeterFormat, mappingOf } from './mappings.ts';
 
 /** A meter that a gateway reads. */
 export interface MeterSource extends MeterFormat {
-  /** ed25519 key of a meter that signs its readings; null: any is taken, and none is attested. */
+  /** ed25519 key of a meter that signs its readings; null: signatures are not checked and no reading is attested. */
   readonly meterKey: Uint8Array | null;
   /** `meterKey` belongs to the device, rather than being the node's, which simulated homes sign with. */
   readonly hasOwnKey?: boolean;
-  /** Measures the whole community; nobody is billed by it. */
+  /** Measures the whole community; not used for billing. */
   readonly isFeeder?: boolean;
   /** Faster rises of a register are faults, W; null: see `Gateway.limitsOf`. */
   readonly maxPowerW: number | null;
   /** Whether simultaneous import and export cancel; null: if the device counts its phases separately. */
   readonly netPhases?: boolean | null | undefined;
-  /** Added to the registers: what the meter before this one had counted, Wh. */
+  /** Added to the registers: the totals of the replaced meter, Wh. */
   readonly importOffsetWh: number;
   readonly exportOffsetWh: number;
 }
 
-/** `filters`: what to subscribe to for these meters; other topics of their devices have no route. */
+/** `filters` are the subscriptions for these meters; other topics of their devices have no route. */
 export function createRouter(meters: readonly MeterSource[]) {
   const owners = new Map(
     meters.flatMap((meter) => mappingOf(meter).filters.map((filter) => [filter, meter] as const)),

@@ -1,4 +1,4 @@
-/** Opens the folder of the readings, whatever state it is in. */
+/** Opens the readings folder, recovering from damage if necessary. */
 import { existsSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { resolve } from 'node:path';
@@ -10,13 +10,13 @@ import { WattmeshError } from '../../util/errors.ts';
 
 export type ReadingsDb = Db;
 
-/** What metering needs of a logger. */
+/** The logger interface that metering uses. */
 export interface MeteringLog {
   info(fields: object, message: string): void;
   warn(fields: object, message: string): void;
 }
 
-/** METER_STORE_LOCKED, METER_STORE_DAMAGED, or METER_STORE_FAILED with the words of the system. */
+/** Maps an error to METER_STORE_LOCKED, or to METER_STORE_DAMAGED or METER_STORE_FAILED with the system's message. */
 export function readingsError(error: unknown, dir: string): WattmeshError {
   const named = storeError(error, dir);
   if (!named.code.startsWith('STORE_')) return named;
@@ -48,8 +48,8 @@ function unusedAsidePath(dir: string, nowMs: number): string {
 }
 
 /**
- * Opens or creates the folder. A damaged one is replaced by what can be read of it, or else by an empty one: registers
- * are cumulative, so the next reading holds the energy of the lost ones. The original is kept as `{dir}.damaged-{ms}`.
+ * Opens or creates the folder. A damaged one is replaced by its recoverable records, or else by an empty one: registers
+ * are cumulative, so the next reading includes the lost ones' energy. The original is kept as `{dir}.damaged-{ms}`.
  */
 export async function openReadings(
   dir: string,

@@ -4,7 +4,7 @@ import { fromHex, toHex } from '../../util/bytes.ts';
 import { scaledFloor, scaledRound } from './decimal.ts';
 import { MAX_PAYLOAD_BYTES, MAX_POWER_W, type Reading, type Refusal } from './reading.ts';
 
-/** What one message said; null: nothing about it. */
+/** The values of one message; null if absent. */
 export interface Figures {
   meterId: string | null;
   sequence: number | null;
@@ -64,7 +64,7 @@ export function parseJson(payload: Uint8Array): { json: unknown } | { refused: R
   }
 }
 
-/** Why the schema refused: the gravest of its findings. */
+/** Maps the schema's issues to the most severe refusal reason. */
 function refusalOf(json: unknown, error: z.ZodError): Refusal {
   const given = typeof json === 'object' && json !== null ? (json as Record<string, unknown>) : null;
   if (given === null || Array.isArray(json)) return 'malformed';
@@ -82,7 +82,7 @@ function refusalOf(json: unknown, error: z.ZodError): Refusal {
   return order.find((refusal) => found.has(refusal)) ?? 'malformed';
 }
 
-/** Figures of a payload of our own form. */
+/** Parses a payload in the native format. */
 export function readPayload(json: unknown): Parsed {
   const checked = ReadingPayload.safeParse(json);
   if (!checked.success) return { refused: refusalOf(json, checked.error) };

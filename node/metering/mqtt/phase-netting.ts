@@ -95,7 +95,7 @@ function closeReport(netting: Netting, end: Registers & Instant, limits: Limits)
   };
 }
 
-/** Some devices send each counter separately, so the registers stand still until the report is complete. */
+/** Some devices send each counter separately, so the registers do not advance until the report is complete. */
 export function netMessage(before: Netting, message: SummedMessage, limits: Limits): Netting {
   const { channels: carried, ...last } = message;
   const { receivedMs } = last;

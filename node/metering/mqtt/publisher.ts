@@ -1,4 +1,4 @@
-/** The meter's side: brings every reading to its gateway, through restarts of either and of the broker between them. */
+/** The meter's side: delivers every reading to its gateway, across restarts of the meter, gateway or broker. */
 import type { MqttClient } from 'mqtt';
 import type { Signer } from '../../protocol/signing.ts';
 import { connect } from './connection.ts';
@@ -21,21 +21,21 @@ export interface PublisherOptions {
   password?: string;
   protocolVersion?: 4 | 5;
   /**
-   * What ends the care for a reading: the broker's PUBACK, right for a gateway's embedded broker, which sends it when the
-   * reading is on disk; or the gateway's own word on `energy/meters/{meterId}/stored`, for any other broker.
+   * What confirms delivery. `puback`: the broker's PUBACK, for a gateway's embedded broker, which sends it once the
+   * reading is on disk. `stored`: the gateway's confirmation on `energy/meters/{meterId}/stored`, for other brokers.
    */
   confirm: 'puback' | 'stored';
-  /** Readings kept while the broker is away; beyond, the oldest goes: its energy is in the registers of the next. */
+  /** Maximum queued readings. Beyond it the oldest is dropped; the next one's registers include its energy. */
   queueLimit?: number;
-  /** Readings sent and not confirmed yet. */
+  /** Maximum readings sent but not yet confirmed. */
   windowSize?: number;
   /** Keeps the queue for the next process; null: in memory only. */
   spoolFile?: string | null;
   /** Signs each reading with the meter's own key. */
   signer?: Signer | null;
-  /** Told the bounds of the battery, at every connection and every change; absent: the home obeys nobody. */
+  /** Receives the battery's bounds on every connect and change; absent: the battery is not controlled. */
   onBattery?: (bounds: BatteryBounds | null) => void;
-  /** Without a word of the gateway for so long a reading is sent again. */
+  /** Resend a reading that the gateway has not confirmed within this time. */
   resendMs?: number;
   retryMs?: number;
   nowMs: () => number;
@@ -43,7 +43,7 @@ export interface PublisherOptions {
 }
 
 export type MeterFigures = Omit<Reading, 'meterId' | 'sequence' | 'pvW'> & {
-  /** Above every earlier one; absent: the next, at the first start one made of the clock. */
+  /** Must exceed all earlier ones. Default: the next one, or one derived from the clock at the first start. */
   sequence?: number;
   pvW?: number | null;
   temperatureCentiC?: number;
@@ -53,14 +53,14 @@ export interface MeterPublisher {
   readonly meterId: string;
   /** Never waits; returns the sequence. Registers must not fall. */
   publish(figures: MeterFigures): number;
-  /** What the home's devices show beside the meter; lost when the broker is away. */
+  /** Publishes the home's non-meter figures; they are dropped while the broker is down. */
   publishHome(figures: HomeFigures): void;
   /** The highest sequence so far, of earlier processes too where there is a spool; null: none. */
   lastSequence(): number | null;
   stats(): PublisherStats;
-  /** Resolves when every reading is confirmed; false: not within the time. */
+  /** Resolves with true once every reading is confirmed, or false on timeout. */
   settled(timeoutMs: number): Promise<boolean>;
-  /** Ends at once; what is not confirmed stays in the spool. */
+  /** Closes immediately; unconfirmed readings stay in the spool. */
   close(): Promise<void>;
 }
 
@@ -69,7 +69,7 @@ export interface PublisherStats {
   /** Readings given to `publish`. */
   published: number;
   confirmed: number;
-  /** Pushed out of a full queue: the curve has a gap, the registers have none. */
+  /** Dropped from a full queue: the load curve has a gap, but the registers lose no energy. */
   dropped: number;
   /** Sent more than once. */
   resent: number;
@@ -80,7 +80,7 @@ const QUEUE_LIMIT = 10_000;
 const WINDOW_SIZE = 200;
 const RESEND_MS = 3000;
 const SETTLE_POLL_MS = 20;
-/** Microseconds in a sequence that starts from the clock: later starts are above all that came before. */
+/** A clock-derived sequence counts microseconds, so that a later start exceeds all earlier sequences. */
 const SEQUENCES_PER_MS = 1000;
 
 interface Queued extends Entry {
@@ -107,7 +107,7 @@ function confirm(courier: Courier, sequence: number): void {
   if (entry.sentMs >= 0) courier.inFlight -= 1;
 }
 
-/** Sends what fits the window, oldest first. */
+/** Sends queued readings, oldest first, until the window is full. */
 function pump(courier: Courier, options: PublisherOptions): void {
   const { client, queue, stats } = courier;
   if (client === null) return;
@@ -127,7 +127,7 @@ function pump(courier: Courier, options: PublisherOptions): void {
   }
 }
 
-/** Everything that is not confirmed is to be sent again, in order. */
+/** Marks all unconfirmed readings for resending, in order. */
 function rewind(courier: Courier): void {
   courier.inFlight = 0;
   courier.unsent = [...courier.queue.keys()];
@@ -176,7 +176,7 @@ function onUp(courier: Courier, options: PublisherOptions, client: MqttClient): 
   });
 }
 
-/** What was sent long ago without an answer goes again: the broker lost it, or the gateway's answer. */
+/** Resends readings whose confirmation is overdue: the broker lost either the reading or the confirmation. */
 function resendOverdue(courier: Courier, options: PublisherOptions): void {
   if (courier.client === null) return;
   const overdueMs = options.nowMs() - (options.resendMs ?? RESEND_MS);
@@ -206,7 +206,7 @@ function write(options: PublisherOptions, figures: MeterFigures, sequence: numbe
   });
 }
 
-/** Starts to connect and sends what the spool still holds. */
+/** Starts connecting and sends the readings left in the spool. */
 export async function createMeterPublisher(options: PublisherOptions): Promise<MeterPublisher> {
   const { meterId, log } = options;
   const courier = createCourier(options);

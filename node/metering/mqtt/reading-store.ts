@@ -1,4 +1,4 @@
-/** The readings of a gateway's meters on disk: each once, in the order of its sequence, synced before it is acknowledged. */
+/** Stores a gateway's readings on disk: deduplicated, ordered by sequence and synced before acknowledgement. */
 import type { Op } from './group-commit.ts';
 import { type Arrival, addReading } from './intake.ts';
 import { type MeteringLog, openReadings, readingsError } from './open-readings.ts';
@@ -24,52 +24,52 @@ import { type Counters, type Listeners, loadParts, pruneKey, type StoreParts } f
 
 export interface ReadingStore {
   /**
-   * Takes a reading; resolves when it is on disk, or at once when it will not be stored. A duplicate resolves when the
-   * first is on disk. Rejects with METER_STORE_FAILED when the disk refuses: then nothing may be acknowledged.
+   * Adds a reading; resolves once it is on disk, or immediately if it will not be stored. A duplicate resolves once the
+   * first copy is on disk. Rejects with METER_STORE_FAILED if the write fails; nothing may be acknowledged then.
    */
   add(reading: Reading, arrival: Arrival): Promise<Outcome>;
   /** The state of a meter's counters; null: none yet. */
   tracking(meterId: string): Tracking | null;
   /** Replaces that state. It is written atomically with a new reading that is added in the same tick. */
   track(meterId: string, tracking: Tracking): Promise<void>;
-  /** Puts a message aside, on disk; the newest 1000 are kept. */
+  /** Stores a refused message; the newest 1000 are kept. */
   putAside(refused: Refused): Promise<void>;
-  /** Counts what needs no record; on disk with the next write. */
+  /** Counts an outcome that needs no record; persisted with the next write. */
   count(outcome: Outcome): void;
   /** The newest reading on disk. */
   latest(meterId: string): StoredReading | null;
-  /** The newest reading that was accepted, on disk or on its way there. */
+  /** The newest accepted reading, even if it is still being written. */
   head(meterId: string): StoredReading | null;
   /** The reading of the highest sequence that was measured at or before an instant; null: none. */
   readingAt(meterId: string, atMs: number): Promise<StoredReading | null>;
   /** Readings with after < sequence <= through, ascending; damaged records are left out. */
   readings(meterId: string, range: { after: number; through?: number }): AsyncIterable<StoredReading>;
   /**
-   * Registers of a step, and the root over the readings since the last close; the same at every call for a step, and on
-   * disk before it resolves. `fromMs`: where the first step begins. Null: no reading yet, or a later step was closed.
+   * Returns a step's registers and the root over the readings since the last close. Idempotent, and on disk before it
+   * resolves. `fromMs` is the start of the first step. Null if there is no reading yet or a later step was closed.
    */
   closeStep(meterId: string, step: StepInterval): Promise<StepClose | null>;
   /** Null: the step was not closed. */
   closeOf(meterId: string, step: number): Promise<StepClose | null>;
-  /** What was closed last; null: nothing yet. */
+  /** The most recent close; null if there is none. */
   lastClose(meterId: string): StepClose | null;
-  /** The readings that a close stands on: exactly those under its root. */
+  /** Exactly the readings covered by a close's Merkle root. */
   telemetryOf(close: StepClose): Promise<StoredReading[]>;
   /**
-   * Forgets readings measured before an instant, except the newest and those of steps not closed yet; how many.
-   * `isReported: false` is for a meter whose steps nobody closes.
+   * Deletes readings measured before `beforeMs`, except the newest and those of unclosed steps; returns the count. Pass
+   * `isReported: false` for a meter whose steps are never closed.
    */
   prune(meterId: string, beforeMs: number, options?: { isReported: boolean }): Promise<number>;
-  /** Messages put aside, oldest first. */
+  /** Refused messages, oldest first. */
   refused(): Promise<Refused[]>;
   counters(): Counters;
-  /** Calls back for each reading once it is on disk; returns what ends that. */
+  /** Calls back for each reading once it is on disk; returns a function that unsubscribes. */
   onStored(listener: (reading: StoredReading, outcome: Stored) => void): () => void;
   /** Duration of the latest syncs, ms. */
   syncMs(): readonly number[];
   /** Records that are not on disk yet. */
   waiting(): number;
-  /** Waits for what is on its way to the disk. */
+  /** Waits for pending writes, then closes the database. */
   close(): Promise<void>;
 }
 
@@ -79,11 +79,11 @@ export interface ReadingStoreOptions {
   dir: string;
   meters: readonly string[];
   log: MeteringLog;
-  /** Names a folder that is set aside. */
+  /** Timestamp for the name of a damaged folder that is moved aside. */
   nowMs: () => number;
   /** Times the syncs. */
   monotonicMs: () => number;
-  /** After a failed write the folder is opened anew, again and again after so long. */
+  /** Interval between attempts to reopen the folder after a failed write. */
   reopenMs?: number;
   /** Opens the folder; for tests. */
   open?: typeof openReadings;
@@ -91,16 +91,16 @@ export interface ReadingStoreOptions {
 
 const REOPEN_MS = 5000;
 
-/** The present opening of the folder. */
+/** The open database handle. */
 interface Holder {
   parts: StoreParts;
-  /** Ends the attempts to open it anew. */
+  /** Stops the attempts to reopen it. */
   stop(): void;
 }
 
 /**
- * Opens the store of a gateway's meters. Fails with METER_STORE_LOCKED or METER_STORE_FAILED; what is damaged is mended
- * or set aside (`openReadings`). When a write fails later, everything is refused until the folder opens again.
+ * Opens the store of a gateway's meters. Throws METER_STORE_LOCKED or METER_STORE_FAILED; a damaged folder is repaired
+ * or moved aside (`openReadings`). After a failed write, all writes are rejected until the folder is reopened.
  */
 export async function openReadingStore(options: ReadingStoreOptions): Promise<ReadingStore> {
   const { log, open = openReadings, reopenMs = REOPEN_MS } = options;

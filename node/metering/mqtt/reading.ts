@@ -1,4 +1,4 @@
-/** One reading of a meter, what may become of it, and the bytes that it is signed and hashed as. */
+/** A meter reading, its possible outcomes, and its encoding for signing and hashing. */
 import { concatBytes } from '../../util/bytes.ts';
 
 export const REGISTERS = ['importWh', 'exportWh'] as const;
@@ -11,7 +11,7 @@ export function eachRegister<Value>(make: (name: keyof Registers) => Value): Reg
 /** Cumulative registers, continued across resets of the device. They fall only to take back a small spike. */
 export interface Reading {
   readonly meterId: string;
-  /** Grows with every reading of a meter; names it together with the meter. 0..2^53 - 1. */
+  /** Increases with every reading; identifies it together with the meter id. 0..2^53 - 1. */
   readonly sequence: number;
   /** Instant of the measurement, UTC ms. */
   readonly atMs: number;
@@ -21,7 +21,7 @@ export interface Reading {
   readonly exportWh: number;
   /** Above 0: drawn from the grid, below: fed into it, W. */
   readonly powerW: number;
-  /** Production of the roof, W; null: the meter does not measure it. */
+  /** PV generation, W; null: the meter does not measure it. */
   readonly pvW: number | null;
 }
 
@@ -43,37 +43,37 @@ export const STORED = [
   'delayed',
   /** Below the newest sequence and not seen before; its registers fit between its neighbours. */
   'out-of-order',
-  /** By a clock that is wrong beside the gateway's: the registers count, the time is that of arrival. */
+  /** The meter's clock disagrees with the gateway's: the registers are kept, with the arrival time as timestamp. */
   'restamped',
 ] as const;
 
-/** Messages that were put aside: kept with their reason, acknowledged, never counted. */
+/** Refused messages: stored with their reason and acknowledged, but never counted as readings. */
 export const REFUSED = [
-  /** No JSON, no object, or a field of another kind. */
+  /** Not JSON, not an object, or a field of the wrong type. */
   'malformed',
-  /** More bytes than a reading may have. */
+  /** The payload exceeds the size limit. */
   'oversized',
-  /** A number that is none: NaN or beyond what a double holds. */
+  /** NaN, or outside the range of a double. */
   'not-finite',
   /** A register or sequence below 0. */
   'negative',
   /** Beyond 2^53 - 1 Wh, or beyond 2^31 - 1 W. */
   'out-of-range',
-  /** Neither of the registers. */
+  /** The payload has no `importWh`. */
   'no-register',
-  /** A topic of no meter of this gateway. */
+  /** The topic belongs to no meter of this gateway. */
   'unknown-meter',
-  /** The payload names another meter than its topic. */
+  /** The meter id in the payload differs from the topic's. */
   'wrong-meter',
-  /** A signature that is not of the meter's key. */
+  /** The signature does not match the meter's key. */
   'bad-signature',
   /** A register below the one of an earlier sequence, or above the one of a later. */
   'backwards',
-  /** More energy than the connection carries in the time since the last reading. */
+  /** More energy than the power limit allows since the last reading. */
   'implausible',
   /** A sequence that was stored with other figures. */
   'conflict',
-  /** Older than what the store keeps. */
+  /** Older than the store's retention period. */
   'expired',
 ] as const;
 
@@ -83,7 +83,7 @@ export type Refusal = (typeof REFUSED)[number];
 export type Outcome = Stored | Refusal | 'duplicate' | 'ignored' | 'retained';
 export const OUTCOMES: readonly Outcome[] = [...STORED, 'duplicate', 'ignored', 'retained', ...REFUSED];
 
-/** Bytes of a payload that a gateway reads. */
+/** Maximum payload size that a gateway accepts. */
 export const MAX_PAYLOAD_BYTES = 4096;
 export const MAX_POWER_W = 0x7fff_ffff;
 /** Letters, digits, dashes, underscores: safe in a topic, a file name and a key. */
@@ -93,7 +93,7 @@ export function isRefused(outcome: Outcome): outcome is Refusal {
   return (REFUSED as readonly string[]).includes(outcome);
 }
 
-/** Whether two readings say the same; who received them when is left aside. */
+/** Whether two readings have the same meter, sequence and values; timestamps are ignored. */
 export function isSameReading(a: Reading, b: Reading): boolean {
   return (
     a.meterId === b.meterId &&
@@ -110,7 +110,7 @@ export function readingTopic(meterId: string): string {
   return `energy/meters/${meterId}`;
 }
 
-/** Where a gateway tells a meter which readings are on its disk. */
+/** Topic on which a gateway confirms stored readings to a meter. */
 export function storedTopic(meterId: string): string {
   return `energy/meters/${meterId}/stored`;
 }

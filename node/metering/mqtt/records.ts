@@ -1,4 +1,4 @@
-/** How readings lie in LevelDB: ordered keys, values of fixed layout that prove themselves by a checksum. */
+/** LevelDB layout of readings: ordered keys, and checksummed values with a fixed layout. */
 import { crc32 } from 'node:zlib';
 import { fromHex, toHex } from '../../util/bytes.ts';
 import type { Registers, StoredReading } from './reading.ts';
@@ -23,13 +23,13 @@ export interface Tracking {
   readonly unmeteredExport?: { readonly readings: number; readonly lastMs: number };
 }
 
-/** Registers of a step as they were reported, and the telemetry they stand on. */
+/** A step's registers as reported, and the telemetry that backs them. */
 export interface StepClose {
   readonly meterId: string;
   readonly step: number;
   readonly importWh: number;
   readonly exportWh: number;
-  /** The readings of the step: above the first, up to the second sequence, stored by then. */
+  /** The step's readings: sequences in (`afterSequence`, `sequence`], with `storedIndex` up to `throughIndex`. */
   readonly afterSequence: number;
   readonly sequence: number;
   readonly throughIndex: number;
@@ -42,7 +42,7 @@ export interface StepClose {
   readonly anchor?: Anchor;
 }
 
-/** A message that was put aside. */
+/** A refused message. */
 export interface Refused {
   readonly atMs: number;
   readonly topic: string;
@@ -126,7 +126,7 @@ export function encodeReading(key: Uint8Array, reading: StoredReading): Uint8Arr
   return bytes;
 }
 
-/** Null: not what `encodeReading` made for this key. */
+/** Null if the bytes are not a valid `encodeReading` result for this key. */
 export function decodeReading(meterId: string, key: Uint8Array, bytes: Uint8Array): StoredReading | null {
   if (bytes.length !== VALUE_BYTES || bytes[0] !== VERSION) return null;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -156,7 +156,7 @@ export function encodeJson(key: Uint8Array, value: unknown): Uint8Array {
   return bytes;
 }
 
-/** Null: absent, or not what `encodeJson` made for this key. */
+/** Null if absent, or not a valid `encodeJson` result for this key. */
 export function decodeJson(key: Uint8Array, bytes: Uint8Array | undefined): unknown {
   if (bytes === undefined || bytes.length < 4) return null;
   const text = bytes.subarray(4);

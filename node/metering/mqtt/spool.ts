@@ -1,4 +1,4 @@
-/** The offline queue of a meter on disk: what a killed process had not brought to its gateway. */
+/** A meter's on-disk offline queue, which preserves undelivered readings if the process is killed. */
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { appendFileAtomic, writeFileAtomic } from '../../files/atomic-write.ts';
@@ -10,21 +10,21 @@ export interface Entry {
 }
 
 /**
- * Survives the end of the process at any point, not that of the machine: it is not synced, as registers are cumulative
- * and only the curve between two readings would be lost.
+ * Survives a process crash at any point, but not a machine crash. It is not synced because registers are cumulative, so
+ * only the load curve between two readings would be lost.
  */
 export interface Spool {
-  /** What was left, ascending; empty at the first start. */
+  /** Entries left by the previous process, ascending; empty at the first start. */
   readonly left: readonly Entry[];
   /** The highest sequence ever appended; null: none. */
   readonly lastSequence: number | null;
   append(entry: Entry): void;
-  /** The entry is at its gateway, or was dropped. */
+  /** Call when the entry was delivered or dropped. */
   remove(sequence: number): void;
   close(): void;
 }
 
-/** Lines after which the file is written anew with what is left. */
+/** Lines after which the file is compacted to its remaining entries. */
 const COMPACT_AFTER = 20_000;
 
 interface Content {
@@ -33,7 +33,7 @@ interface Content {
   lines: number;
 }
 
-/** `+ sequence payload`, `- sequence`, `= sequence` (the highest so far). A last line without its end is no line. */
+/** Lines: `+ sequence payload`, `- sequence`, `= sequence` (the highest so far). Ignores an unterminated last line. */
 function readContent(file: string): Content {
   const left = new Map<number, Entry>();
   let last: number | null = null;
@@ -67,7 +67,7 @@ function writeContent(file: string, { left, last }: Content): void {
 export function openSpool(file: string): Spool {
   mkdirSync(dirname(file), { recursive: true });
   const content = readContent(file);
-  // Also ends a line that was cut off.
+  // Rewriting also removes a truncated last line.
   writeContent(file, content);
   let lines = content.left.size + 1;
   let fd = openSync(file, 'a');

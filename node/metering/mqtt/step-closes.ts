@@ -1,4 +1,4 @@
-/** What a step's reading reports, and the raw telemetry that it commits to. */
+/** Closes a step: the registers that it reports, and the raw telemetry that it commits to. */
 import type { Op } from './group-commit.ts';
 import type { StoredReading } from './reading.ts';
 import {
@@ -20,7 +20,7 @@ export interface StepInterval {
   readonly untilMs: number;
   /** Closes of earlier steps are deleted once their readings are; default: none is. */
   readonly keepFromStep?: number;
-  /** What goes to the chain; default: the last reading's own registers. */
+  /** Values reported to the chain; default: the last reading's own registers. */
   readonly report?: Pick<StepClose, 'importWh' | 'exportWh' | 'attested' | 'anchor'>;
 }
 
@@ -51,7 +51,7 @@ export async function* readingsBetween(
   }
 }
 
-/** The readings that a close stands on, in the order of its root; those that came after it are none of them. */
+/** The readings covered by a close's root, in leaf order; excludes those stored after the close. */
 export async function telemetryOf(parts: StoreParts, close: StepClose): Promise<StoredReading[]> {
   const found: StoredReading[] = [];
   const range = { after: close.afterSequence, through: close.sequence };
@@ -66,7 +66,7 @@ export async function closeOf(parts: StoreParts, meterId: string, step: number):
   return decodeStep(key, await parts.db.get(key));
 }
 
-/** Closes deleted with each new one: a year's backlog goes within two days. */
+/** Maximum old closes deleted with each new one; clears a year's backlog within two days. */
 const EXPIRED_AT_ONCE = 256;
 
 async function expiredCloses(parts: StoreParts, meterId: string, keepFromStep: number): Promise<Op[]> {
@@ -80,7 +80,7 @@ async function expiredCloses(parts: StoreParts, meterId: string, keepFromStep: n
   return ops;
 }
 
-/** A step closed a second time, after a crash for example, is reported as the first time. */
+/** Idempotent: closing a step again, for example after a crash, returns the first result. */
 export async function closeStep(
   parts: StoreParts,
   meterId: string,

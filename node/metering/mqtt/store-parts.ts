@@ -1,4 +1,4 @@
-/** What the parts of the reading store share. */
+/** State shared by the modules of the reading store. */
 import { writeBatch } from '../../storage/level-walk.ts';
 import { toHex } from '../../util/bytes.ts';
 import { createGroupCommit, type GroupCommit, type Op } from './group-commit.ts';
@@ -26,21 +26,21 @@ export interface MeterState {
   head: StoredReading | null;
   lastClose: StepClose | null;
   tracking: Tracking | null;
-  /** Sequences up to this one were forgotten. */
+  /** Sequences up to this one were pruned. */
   prunedThrough: number;
-  /** Closes of a meter's steps go one after the other. */
+  /** Serialises the closes of a meter's steps. */
   closing: Promise<unknown>;
-  /** So do questions about readings that are not the newest. */
+  /** Serialises the checks of readings at or below the newest sequence. */
   judging: Promise<unknown>;
 }
 
-/** A reading on its way to the disk. */
+/** A reading that is being written. */
 export interface Flight {
   readonly reading: StoredReading;
   readonly done: Promise<Outcome>;
 }
 
-/** Saved with every group: what was counted is what was stored. */
+/** Saved with every group commit, so the counts always match the stored readings. */
 interface Tally {
   counts: Counters;
   nextIndex: number;
@@ -65,7 +65,7 @@ export interface StoreParts {
 
 export const pruneKey = (meterId: string) => new TextEncoder().encode(`p${meterId}`);
 
-/** The first record from a bound that is whole and fits: upwards from `gt`, downwards from `lt` or `lte`. */
+/** The first intact reading that satisfies `fits`, scanning upwards from `gt` or downwards from `lt` or `lte`. */
 export async function findReading(
   { db, log }: { db: ReadingsDb; log: MeteringLog },
   meterId: string,
@@ -111,7 +111,7 @@ export interface PartsOptions {
   readonly log: MeteringLog;
   readonly monotonicMs: () => number;
   readonly listeners: Listeners;
-  /** Called once, when a write failed: this database takes no more. */
+  /** Called once, when a write fails; this database handle then accepts no more writes. */
   readonly onFailure: () => void;
 }
 
@@ -149,7 +149,7 @@ function createGroup(
   });
 }
 
-/** Loads what the store needs to know of every meter before it takes readings. */
+/** Loads each meter's state before the store accepts readings. */
 export async function loadParts(db: ReadingsDb, given: PartsOptions): Promise<StoreParts> {
   const { log } = given;
   const kept = decodeJson(COUNTERS_KEY, await db.get(COUNTERS_KEY)) as Partial<Tally> | null;

@@ -1,4 +1,4 @@
-/** The Merkle tree over a step's readings (RFC 6962, section 2.1: leaves and nodes hashed apart). */
+/** The Merkle tree over a step's readings (RFC 6962, section 2.1: domain-separated leaf and node hashes). */
 import { createHash } from 'node:crypto';
 import { equalBytes } from '../../util/bytes.ts';
 import { type Reading, readingBytes } from './reading.ts';

@@ -1,4 +1,4 @@
-/** A gateway as a process of its own, with its embedded broker or at another one; used to be killed and measured. */
+/** Runs a gateway as a child process, with an embedded or external broker, for kill tests and measurements. */
 import { startBroker } from '../broker.ts';
 import { connectGateway } from '../external.ts';
 import { createGateway } from '../gateway.ts';
@@ -14,7 +14,7 @@ export interface GatewayArguments {
   protocolVersion: 4 | 5;
 }
 
-/** Prints `ready` when readings are taken, statistics on SIGUSR2, and ends on SIGTERM. */
+/** Prints `ready` once it accepts readings and statistics on SIGUSR2; exits on SIGTERM. */
 async function main(given: GatewayArguments): Promise<void> {
   const store = await openReadingStore({
     dir: given.dir,

@@ -57,10 +57,10 @@ export function sourceOf(given: Partial<MeterSource> = {}): MeterSource {
   };
 }
 
-/** Of the brokers that are processes of their own. */
+/** Secret of the brokers that run as child processes. */
 export const CHILD_SECRET = new Uint8Array(32).fill(9);
 
-/** What the registers of a process's meter show at a sequence: anybody can tell whether a stored reading is right. */
+/** Deterministic registers of a child process's meter at a sequence, so that stored readings can be verified. */
 export function registersAt(sequence: number): { importWh: number; exportWh: number } {
   return { importWh: 3 * sequence, exportWh: Math.floor(sequence / 2) };
 }
@@ -81,7 +81,7 @@ export function gatewayOf(store: ReadingStore, given: Partial<GatewayOptions> = 
   });
 }
 
-/** Resolves when the condition holds; checked often, ended by the test's own limit. */
+/** Polls until the condition holds; only the test's own timeout limits it. */
 export async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await new Promise((resolve) => setTimeout(resolve, 5));
 }

@@ -1,4 +1,4 @@
-/** Kills what stands between a meter and its stored readings, again and again, and counts what became of them. */
+/** Repeatedly kills the processes between a meter and its store, and counts lost and duplicated readings. */
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { REFUSED, STORED } from '../reading.ts';
@@ -10,21 +10,21 @@ export type Target = 'broker' | 'node' | 'simulator';
 export interface Victim {
   /** Resolves when it is up. */
   start(): Promise<void>;
-  /** Resolves when it has ended; at once when it does not run. */
+  /** Resolves when it has exited; immediately if it is not running. */
   end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void>;
 }
 
 export interface KillOptions {
-  /** In the order of their start; without a broker the node has its own. */
+  /** In start order; without a broker, the node uses its embedded one. */
   victims: Readonly<Partial<Record<Target, Victim>>>;
   /** Resolves when another reading has been stored. */
   flow(): Promise<void>;
-  /** Of each victim. */
+  /** Kills per victim. */
   kills: number;
   /** Between 0 and 1. */
   random: () => number;
   onKill?(target: Target, number: number): void;
-  /** Ends it early, and all of its victims. */
+  /** Aborts the run and kills all victims. */
   signal?: AbortSignal;
 }
 
@@ -33,7 +33,7 @@ export interface Audit {
   lost: number;
   countedTwice: number;
   refused: number;
-  /** Sent again although they were stored. */
+  /** Readings resent after they were stored. */
   duplicates: number;
 }
 
@@ -46,7 +46,9 @@ function shuffle<T>(list: T[], random: () => number): void {
   }
 }
 
-/** Each victim dies `kills` times, in random order and at random moments, while readings flow; then all end in order. */
+/**
+ * Kills each victim `kills` times, in random order and at random moments while readings flow, then stops all cleanly.
+ */
 export async function runKills(options: KillOptions): Promise<void> {
   const { kills, flow, random } = options;
   const victims = Object.entries(options.victims) as [Target, Victim][];
@@ -65,7 +67,7 @@ export async function runKills(options: KillOptions): Promise<void> {
       killed[target] += 1;
       options.onKill?.(target, killed[target]);
     }
-    // The simulator first: what it still has must arrive.
+    // Stop the simulator first, so that its queued readings still arrive.
     for (const [, victim] of victims.toReversed()) await victim.end('SIGTERM');
   } catch (error) {
     await Promise.all(victims.map(([, victim]) => victim.end('SIGKILL')));
@@ -73,7 +75,7 @@ export async function runKills(options: KillOptions): Promise<void> {
   }
 }
 
-/** Compares the store in `dir` with the last sequence that each meter made; none may lack since the first one stored. */
+/** Compares the store in `dir` with each meter's last sequence; none may be missing after the first stored one. */
 export async function auditReadings(dir: string, last: Readonly<Record<string, number>>): Promise<Audit> {
   const store = await openStore(dir, Object.keys(last));
   const found: Audit = { stored: 0, lost: 0, countedTwice: 0, refused: 0, duplicates: 0 };
@@ -90,7 +92,7 @@ export async function auditReadings(dir: string, last: Readonly<Record<string, n
   const counters = store.counters();
   const sum = (outcomes: readonly (keyof typeof counters)[]) =>
     outcomes.reduce((total, outcome) => total + counters[outcome], 0);
-  // Counters go to disk with the readings: more of them are readings counted twice.
+  // Counters are written atomically with the readings, so a surplus means readings were counted twice.
   found.countedTwice = Math.abs(sum(STORED) - found.stored);
   found.refused = sum(REFUSED);
   found.duplicates = counters.duplicate;

@@ -1,4 +1,4 @@
-/** Meters that publish at a steady rate, as a process of their own; used to be killed. */
+/** Runs meters that publish at a steady rate as a child process, for kill tests. */
 import { join } from 'node:path';
 import { brokerPassword } from '../credentials.ts';
 import { createMeterPublisher, type MeterPublisher } from '../publisher.ts';
@@ -23,7 +23,7 @@ function publishNext(publisher: MeterPublisher, last: Map<string, number>): void
   last.set(publisher.meterId, sequence);
 }
 
-/** Prints the sum of `stats` now and then; on SIGTERM it brings everything home and prints the last sequences. */
+/** Prints the summed `stats` periodically; on SIGTERM, delivers all queued readings and prints the last sequences. */
 async function main(given: MetersArguments): Promise<void> {
   const last = new Map<string, number>();
   const publishers = await Promise.all(
@@ -59,7 +59,7 @@ async function main(given: MetersArguments): Promise<void> {
   let made = 0;
   const work = setInterval(() => {
     const due = Math.floor(((performance.now() - startedMs) * given.perSecond) / 1000);
-    // A process that stood still does not make up for it in one go.
+    // After a stall, skip the backlog instead of publishing it in one burst.
     const most = Math.min(due, made + given.perSecond / 10);
     for (; made < most; made++) publishNext(publishers[made % publishers.length]!, last);
     made = Math.max(made, due);

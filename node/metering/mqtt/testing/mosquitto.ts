@@ -1,4 +1,4 @@
-/** A mosquitto of its own for tests, where Debian's package is installed. */
+/** A private mosquitto instance for tests, if the package is installed. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
@@ -15,7 +15,7 @@ export const MOSQUITTO = PATHS.find(existsSync) ?? null;
 export interface Mosquitto {
   readonly url: string;
   start(): Promise<void>;
-  /** SIGKILL: what it had not written is gone. */
+  /** Sends SIGKILL, so unwritten data is lost. */
   kill(): Promise<void>;
 }
 
@@ -62,7 +62,7 @@ export async function createMosquitto(
       'max_queued_messages 0',
       'max_inflight_messages 1000',
       'log_dest none',
-      // Started by root it would become a user who may not read this folder.
+      // When started by root, mosquitto would switch to a user that may not read this folder.
       'user root',
       ...(guarded ? [`acl_file ${acl}`] : []),
       ...settings,
