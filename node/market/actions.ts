@@ -1,4 +1,4 @@
-/** What the regulator, its policy or a member's word did to members: receipts of every such act. */
+/** Kinds of action receipts: measures affecting a member, caused by the regulator, its policy or the member. */
 import type { RegulatorAction } from '../protocol/receipts.ts';
 import type { BlockContext } from './context.ts';
 
@@ -37,7 +37,7 @@ export const ACTION_KINDS = [
 ] as const;
 export type ActionKind = (typeof ACTION_KINDS)[number];
 
-/** No transaction ordered it: the policy did. */
+/** Transaction id of an action caused by the policy, not by a transaction. */
 export const NO_TRANSACTION: Uint8Array = new Uint8Array(32);
 
 export function addAction(

@@ -1,4 +1,4 @@
-/** The regulator's audit of a settled step: counts, factors and suspensions of the steps to come. */
+/** The regulator's audit of a settled step: updates counters, factors and suspensions for future steps. */
 import { addAction, NO_TRANSACTION } from './actions.ts';
 import type { BlockContext } from './context.ts';
 import type { AuditedMember, Standing } from './policies/interface.ts';
@@ -17,7 +17,7 @@ function standingOf(context: BlockContext, member: number): Standing {
   };
 }
 
-/** Applies the policy in force to a settled step; the reasons by member, as bits. */
+/** Applies the policy in force to a settled step. Returns each member's reasons as a bit set. */
 export function audit(
   context: BlockContext,
   settled: { step: number; members: readonly AuditedMember[]; wholesaleMicroEurPerKwh: number },

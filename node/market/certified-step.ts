@@ -1,6 +1,6 @@
 /**
- * The auction of a step as a stranger checks it: the book, the terms and the trades are proven by headers, and a certificate
- * says why no other fills follow from them. Nothing is sorted and no auction is held.
+ * Third-party verification of a step's auction. Headers prove the book, the terms and the trades; a certificate shows
+ * that no other fills follow from them. Verification needs no sorting and does not rerun the auction.
  */
 import { type ClearingReceipt, TRADE_KINDS, type Trade } from '../protocol/receipts.ts';
 import type { MarketScalars, OrderEntry, StepBook } from '../protocol/state.ts';
@@ -22,7 +22,7 @@ import { bookOf, mayTrade } from './order-book.ts';
 const CERTIFIED_RULE = Object.keys(AUCTION_RULES).indexOf('kda');
 const AUCTION_TRADE = TRADE_KINDS.indexOf('AUCTION');
 
-/** What a certificate is held against: receipts of one block, and the state after it or a later one. */
+/** Evidence for checking a certificate: the receipts of one block, and the state after it or a later one. */
 export interface StepEvidence {
   clearing: ClearingReceipt;
   /** All trades of the block that cleared the step. */
@@ -30,7 +30,7 @@ export interface StepEvidence {
   book: StepBook;
   members: readonly Member[];
   policy: Policy;
-  /** Terms and members' rights change with the next clearing, so there must have been none. */
+  /** Terms and members' rights change with the next clearing, so the state must precede it. */
   market: Pick<MarketScalars, 'nextToClear'>;
 }
 
@@ -40,7 +40,7 @@ export interface StepCertificate extends Omit<Certificate, 'filledWh'> {
   orders: { account: number; sequence: number; filledWh: number }[];
 }
 
-/** Why a certificate does not hold, and what of it is at fault, such as `orders[3]`. */
+/** Why a certificate is invalid, and the path of the faulty part, such as `orders[3]`. */
 export interface StepFault {
   where: string;
   message: string;
@@ -59,7 +59,7 @@ function auctionBook({ members, clearing }: StepEvidence, orders: readonly Order
   return bookOf(orders, clearing.step, (account) => members[account]!.neighbourhood);
 }
 
-/** Holds the auction of a proven book again and says why it came out so. The step must have been cleared by `kda`. */
+/** Reruns the auction on a proven book and returns its certificate. The step must have been cleared by `kda`. */
 export function certifyStep(evidence: StepEvidence): StepCertificate {
   const { book, members, clearing } = evidence;
   const { step } = clearing;
@@ -97,7 +97,7 @@ export function checkStepCertificate(evidence: StepEvidence, certificate: StepCe
   return checkZonePrices(evidence, certificate) ?? checkTrades(evidence, { certificate, rows, fees });
 }
 
-/** The orders that a certificate names, in its order, where these are exactly the ones that may trade. */
+/** The orders that a certificate lists, in its order; a fault unless they are exactly the eligible ones. */
 function rowsOf(
   { book, members, clearing }: StepEvidence,
   named: StepCertificate['orders'],
@@ -158,7 +158,7 @@ function checkZonePrices({ clearing }: StepEvidence, { zones }: StepCertificate)
   return null;
 }
 
-/** The trades of the auction give every account what its orders were filled with, at the prices of the zones. */
+/** Checks that each account's auction trades sum to its fills and use the zone prices. */
 function checkTrades(
   { trades, members }: StepEvidence,
   given: { certificate: StepCertificate; rows: readonly OrderEntry[]; fees: readonly number[] },

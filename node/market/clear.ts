@@ -22,7 +22,7 @@ interface AgreedTrade {
   seller: number;
   buyer: number;
   energyWh: number;
-  /** What the seller gets; the buyer pays this, the fee, and the fund's part. */
+  /** The seller's price; the buyer pays this plus the network fee and the fund's part. */
   priceMicroEurPerKwh: number;
   networkFeeMicroEurPerKwh: number;
   fundMicroEurPerKwh: number;
@@ -85,7 +85,7 @@ function agreementOf(trade: AgreedTrade): Agreement {
   return { seller, buyer, energyWh, sellerMicroEurPerKwh: price, buyerMicroEurPerKwh };
 }
 
-/** By seller, what is left of asks that were cheaper than the aggregator in every zone. */
+/** Per seller, the unmatched energy of asks that were cheaper than the aggregator in every zone. */
 function unmatchedOffers(
   { state }: BlockContext,
   orders: readonly OrderEntry[],
@@ -105,7 +105,7 @@ function unmatchedOffers(
   return [...offers].map(([seller, energyWh]) => ({ seller, energyWh }));
 }
 
-/** What a sealed order that stayed hidden costs; the deposit was reserved with it. */
+/** Forfeits the reserved deposits of unrevealed sealed orders to the fund. Returns the number of such orders. */
 function forfeitDeposits(context: BlockContext, step: number): number {
   const { depositNanoEur } = context.genesis.params;
   const hidden = hiddenOrders(context, step);
@@ -134,7 +134,7 @@ function releaseContracts(context: BlockContext, step: number): AgreedTrade[] {
   });
 }
 
-/** The orders that may trade, by account and sequence, so that nothing follows from the blocks that they came in. */
+/** Releases all order reserves. Returns the eligible orders by account and sequence, independent of block order. */
 function releaseOrders(context: BlockContext, step: number): OrderEntry[] {
   const { state } = context;
   const all = state.orders(step);
@@ -175,9 +175,8 @@ function auctionTrades(orders: readonly OrderEntry[], auction: Auction): AgreedT
 }
 
 /**
- * Bonuses that the factors of both parties promise: what the buyer saves, what the seller gains, and the incentive on
- * shared energy. Rounded down. A price above the aggregator's counts as that one: two members who agree on any price
- * could otherwise empty the fund.
+ * Bonuses due from both parties' factors: the buyer's discount, the seller's premium and the incentive on shared
+ * energy. Rounded down. Prices are capped at the aggregator's: two colluding members could otherwise drain the fund.
  */
 function promisedBonuses(
   context: BlockContext,
@@ -199,8 +198,8 @@ function promisedBonuses(
 }
 
 /**
- * Moves the money of all trades of a step. Bonuses are scaled by min(1, fund / due), each rounded down. Returns what
- * each trade costs its buyer, the bonus taken off.
+ * Books the payments for all trades of a step. Bonuses are scaled by min(1, fund / due), each rounded down. Returns
+ * each trade's cost to its buyer, net of the bonus.
  */
 function settleTrades(context: BlockContext, step: number, trades: readonly AgreedTrade[]): bigint[] {
   const { ledger } = context;
@@ -244,7 +243,7 @@ function settleTrades(context: BlockContext, step: number, trades: readonly Agre
   });
 }
 
-/** `costs` are those of the trades to their buyers. */
+/** `costs` holds each trade's cost to its buyer. */
 function recordPositions(
   context: BlockContext,
   step: number,

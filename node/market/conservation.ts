@@ -1,13 +1,12 @@
-/** Exact conservation of energy in receipts that fit their lists, checked at every block in production. */
+/** Checks exact energy conservation and the list limits of receipts; runs on every block in production. */
 import { AGGREGATOR } from '../protocol/accounts.ts';
 import { type Receipts, TRADE_KINDS } from '../protocol/receipts.ts';
 import { assert } from '../util/errors.ts';
 import { checkReceiptBounds } from './limits.ts';
 
 /**
- * Every settled member's injection minus consumption equals what it sold minus what it bought, trade by trade; what
- * members sold each other is what they bought from each other. Throws when a receipt breaks it, and when a list of
- * them is longer than its type.
+ * Checks that every settled member's injection minus consumption equals its sales minus its purchases, and that total
+ * sales between members equal total purchases. Throws if a receipt violates this or a receipt list exceeds its limit.
  */
 export function checkEnergyConservation(receipts: Receipts): void {
   checkReceiptBounds(receipts);

@@ -1,4 +1,4 @@
-/** What one block's execution reads and writes. */
+/** The context that one block's execution reads and writes. */
 
 import type { Receipts, Trade } from '../protocol/receipts.ts';
 import type { ClearedStep, ContractEntry, OrderEntry } from '../protocol/state.ts';
@@ -12,15 +12,15 @@ import type { StepInput } from './sharing/payments.ts';
 export interface SettlementObserver {
   /** A step that settles on delivery, before its payments are booked. */
   onStep(context: BlockContext, cleared: ClearedStep, input: StepInput, fundAfterNanoEur: bigint): void;
-  /** Steps [first, end) that are closed without settling anybody. */
+  /** Steps [first, end) that are closed without settlement. */
   onOutage(context: BlockContext, first: number, end: number): void;
 }
 
-/** Per account, what it has on a step's book. */
+/** An account's orders and contracts in a step's book. */
 export interface BookUse {
   /** Positions of its orders in the book, by sequence. */
   orders: Map<number, number>;
-  /** Its own numbers of contracts as seller and as buyer. */
+  /** The account's own sequence numbers of its contracts as seller and as buyer. */
   sold: Set<number>;
   bought: Set<number>;
   /** Orders and contracts together. */
@@ -40,9 +40,9 @@ export interface BlockContext {
   readonly author: number;
   readonly receipts: Receipts;
   readonly observer?: SettlementObserver | undefined;
-  /** Bonuses that trades of the block earned, whatever the fund could pay of them; for studies. */
+  /** Bonuses earned by the block's trades, before scaling to the fund's balance; for studies. */
   bonusesDueNanoEur: bigint;
-  /** What an account has on a step's book; indexes the book once per block. */
+  /** An account's orders and contracts in a step's book; indexes the book once per block. */
   bookUse(step: number, account: number): BookUse;
   addOrder(step: number, order: OrderEntry): void;
   addContract(step: number, contract: ContractEntry): void;
@@ -145,11 +145,11 @@ export function createBlockContext(given: BlockInput): BlockContext {
   };
 }
 
-/** A trade before it is numbered; without bonuses, fee or penalty where they are left out. */
+/** A trade before it is numbered; bonuses, fee and penalty default to 0. */
 type NewTrade = Omit<Trade, 'sequence' | 'marketTimeMs' | Extra> & Partial<Pick<Trade, Extra>>;
 type Extra = 'feeNanoEur' | 'sellerBonusNanoEur' | 'buyerBonusNanoEur' | 'penaltyNanoEur';
 
-/** The next trade of a step: numbers it and stamps the market time. */
+/** Appends a trade receipt with the step's next sequence number and the market time. */
 export function addTrade(context: BlockContext, trade: NewTrade): void {
   const sequence = context.state.stepScalars(trade.step).trades;
   context.state.setStepScalars(trade.step, { trades: sequence + 1 });

@@ -1,12 +1,13 @@
-/** The feeder's meter beside the sum of the members' meters: an excess is flagged, never spread. */
+/** Compares the feeder meter with the sum of the members' meters: a discrepancy is flagged, never allocated. */
 import { NETWORK_OPERATOR } from '../protocol/accounts.ts';
 import { BPS_ONE } from '../protocol/units.ts';
 import type { BlockContext } from './context.ts';
 import type { AuditedMember } from './policies/interface.ts';
 
 /**
- * Compares net imports of a step when the feeder was read for it. Outside: they differ by more than the tolerance, a
- * share of the larger gross flow, rounded down. The first reading, and one after a gap, only sets the registers.
+ * Compares the net imports of a step that has a feeder reading. Sets `isOutside` if they differ by more than the
+ * tolerance, a share of the larger gross flow, rounded down. The first reading, or one after a gap, only sets the
+ * registers.
  */
 export function checkFeeder(context: BlockContext, step: number, members: readonly AuditedMember[]): void {
   const { state, genesis } = context;

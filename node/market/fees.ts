@@ -1,4 +1,4 @@
-/** Network fees: what a trade across neighbourhoods pays per kWh, by the tree tariff of legs to a hub. */
+/** Network fees per kWh for trades across neighbourhoods, under the tree tariff of legs to a hub. */
 import type { Policy } from '../protocol/types.ts';
 import { BPS_ONE } from '../protocol/units.ts';
 

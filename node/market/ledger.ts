@@ -8,15 +8,15 @@ import { getOrInsert } from '../util/maps.ts';
 export interface Ledger {
   /** Moves a non-negative amount. */
   transfer(from: number, to: number, amountNanoEur: bigint): void;
-  /** Moves an amount of either sign: a negative one flows back. */
+  /** Moves an amount of either sign: a negative amount reverses the direction. */
   pay(from: number, to: number, amountNanoEur: bigint): void;
   balanceNanoEur(account: number): bigint;
   /** All credits plus all debits. */
   turnoverNanoEur(account: number): bigint;
-  /** A member's account for reading. */
+  /** Read-only view of a member's account. */
   account(member: number): Readonly<Account>;
   change(member: number, change: Partial<Account>): void;
-  /** Writes what changed and checks that money was neither made nor lost. Throws on a broken invariant. */
+  /** Writes the changes to the state and checks that money is conserved. Throws on a broken invariant. */
   flush(): void;
 }
 
@@ -70,7 +70,7 @@ export function createLedger(state: StateStore): Ledger {
   };
 }
 
-/** Sum of all balances of a state, in nanoEUR: zero, always. */
+/** Sum of all balances of a state, in nanoEUR; always zero. */
 export function totalBalanceNanoEur(state: StateStore): bigint {
   let total = 0n;
   for (const account of state.accounts()) total += account.creditNanoEur - account.debitNanoEur;

@@ -1,19 +1,19 @@
-/** Bounds that keep what one settlement or one block writes inside its types (docs/protocol.md, sections 6, 9 and 11). */
+/** Limits that keep the output of a settlement or a block within its types (docs/protocol.md, sections 6, 9 and 11). */
 import { Receipts } from '../protocol/receipts.ts';
 import { MAX_STEP_ENTRIES, type Params } from '../protocol/types.ts';
 import { assert } from '../util/errors.ts';
 
 /** Largest meter limit of any community: a deviation is at most three times this and fits 32 bits. */
 const MAX_METER_WH = 1_000_000_000;
-/** Largest sum of the meter limits of a community: the money of a step in which all reach theirs fits 64 bits. */
+/** Maximum sum of a community's meter limits: a step's payments fit 64 bits even if every meter is at its limit. */
 const MAX_COMMUNITY_METER_WH = 50_000_000_000;
 
 /** Largest credit limit of a member and largest grant to the fund: 10^9 EUR. */
 export const MAX_GENESIS_NANO_EUR = 10n ** 18n;
 
 /**
- * The most Wh by which one reading may move a register, by which one reading corrects, and which a connection may
- * carry in a step. At least 1 member.
+ * Maximum Wh for a register's advance in one reading, for one reading's correction, and for a connection's flow in a
+ * step. Requires at least 1 member.
  */
 export function meterLimitWh(memberCount: number): number {
   return Math.min(MAX_METER_WH, Math.floor(MAX_COMMUNITY_METER_WH / memberCount));
@@ -24,14 +24,14 @@ function entriesOf({ orderQuota, contractQuota }: Pick<Params, 'orderQuota' | 'c
   return Math.max(1, orderQuota) + contractQuota;
 }
 
-/** Whether what so many members may write fits the lists of a step; a settlement makes up to three trades of each. */
+/** Whether the worst-case entries of this many members fit a step's lists; settlement adds up to 3 trades each. */
 export function fitsStep(params: Pick<Params, 'orderQuota' | 'contractQuota'>, members: number): boolean {
   return members * Math.max(3, entriesOf(params)) <= MAX_STEP_ENTRIES;
 }
 
 /**
- * The shortest steps with which blocks keep up: they must close steps twice as fast as they come, and four phases of a
- * block, if they fit its receipts, close two.
+ * Minimum step duration that blocks can keep up with. Blocks must close steps twice as fast as they occur; a block's
+ * four phases close two steps if they fit its receipts.
  */
 export function leastStepMs(
   params: Pick<Params, 'orderQuota' | 'contractQuota' | 'spacingMs'>,
@@ -41,7 +41,7 @@ export function leastStepMs(
   return (twoFit ? 1 : 4) * params.spacingMs;
 }
 
-/** Whether so many further trades and settlement lines fit the lists of a block's receipts. */
+/** Whether this many additional trades and settlement lines fit the lists of a block's receipts. */
 export function hasRoom(
   receipts: Pick<Receipts, 'trades' | 'settlements'>,
   atWorst: { trades: number; settlements: number },
@@ -52,7 +52,7 @@ export function hasRoom(
   );
 }
 
-/** Throws when a list of the receipts is longer than its type: it would be hashed without a word, and read by nobody. */
+/** Throws if a receipt list exceeds its type's limit: it would be hashed without error but could not be decoded. */
 export function checkReceiptBounds(receipts: Receipts): void {
   for (const name of Object.keys(Receipts.fields) as (keyof Receipts)[]) {
     const { length } = receipts[name];

@@ -32,8 +32,8 @@ export function meterMember(
 }
 
 /**
- * The deviation from the agreed position. A reading over several steps settles both
- * directions, for what went in and what came out at different times does not cancel.
+ * The deviation from the agreed position. A reading that covers several steps settles both directions, because imports
+ * and exports at different times do not cancel.
  */
 export function deviation(
   { importWh, exportWh, metering }: Pick<Metered, 'importWh' | 'exportWh' | 'metering'>,
@@ -77,7 +77,7 @@ function meter(
   ) {
     const roomWh = Number.MAX_SAFE_INTEGER - account.substitutedWh;
     const importWh = Math.min(largestImportWh(context, step, member), roomWh);
-    // Energy that purchases from members covered would have been sold, so it is refunded at no more than that.
+    // Energy covered by purchases from members would have been sold, so cap its refund at the sell price.
     const lowestRefund =
       given.position.boughtWh > given.position.soldWh
         ? Math.min(prices.refundMicroEurPerKwh, given.prices.sellMicroEurPerKwh)
@@ -98,7 +98,7 @@ function meter(
   const exportWh = reading.exportRegisterWh - account.exportRegisterWh;
   const isFinal =
     rules.trueUpExpires && context.clockMs >= trueUpEndMs(context.genesis, account.nextMeteredStep);
-  // What exceeds the limit waits for the next reading: a trade of 32 bits must hold it.
+  // Any excess over the limit is deferred to the next reading: a trade's energy must fit 32 bits.
   const limitWh = meterLimitWh(context.state.memberCount());
   const correctedWh = isFinal ? 0 : Math.min(account.substitutedWh, limitWh);
   if (isExact) rememberImport(context, step, member, importWh);
@@ -109,7 +109,7 @@ function meter(
     nextMeteredStep: step + 1,
   });
   if (rules.settlesGapsSeparately) {
-    // A chain outage substitutes nobody, so nothing else would record prices for the catch-up.
+    // A chain outage creates no substitutions, so nothing else would record prices for the catch-up.
     context.ledger.change(member, {
       worstBuyMicroEurPerKwh: given.prices.buyMicroEurPerKwh,
       worstSellMicroEurPerKwh: given.prices.sellMicroEurPerKwh,
@@ -138,14 +138,14 @@ function isNew(account: Readonly<Account>): boolean {
   );
 }
 
-/** Of this step and those since the last reading: the dearest to buy at, the cheapest to sell at, and the refund price. */
+/** The highest buy price, the lowest sell price and the refund price over all steps since the last reading. */
 function pricesSince(
   account: Readonly<Account>,
   { step, prices }: { step: number; prices: AggregatorPrices },
   { settlesGapsSeparately }: VersionRules,
 ): MemberPrices {
   const { buyMicroEurPerKwh, sellMicroEurPerKwh } = prices;
-  // An older substitution may still wait to be refunded: its price goes on.
+  // An older substitution may still await its refund, so its price carries over.
   const lowestRefund =
     account.substitutedWh === 0
       ? buyMicroEurPerKwh
@@ -181,11 +181,11 @@ function largestImportWh(context: BlockContext, step: number, member: number): n
 function rememberImport(context: BlockContext, step: number, member: number, importWh: number): void {
   const slot = usageSlot(context, step, member, weekOf(context, step));
   const stepsPerWeek = 7 * stepsPerDay(context.genesis);
-  // The first day of a week starts its maximum anew: what stood there is four weeks old.
+  // Reset the maximum on the first day of a week: the stored value is four weeks old.
   const firstDay = step % stepsPerWeek < stepsPerDay(context.genesis);
   const firstInHour = calendarMs(context.genesis, step) % HOUR_MS < context.genesis.params.stepNominalMs;
   const before = context.state.usageWh(slot);
-  // A reading may carry what earlier ones of the same outage left out; an hour never holds more than the connection.
+  // A reading may include energy that earlier readings of the same outage omitted; cap it at the connection limit.
   const limitWh = connectionLimitWh(context.genesis, context.state.member(member).connectionW);
   const largest = Math.max(firstDay && firstInHour ? 0 : before, Math.min(importWh, limitWh));
   if (largest !== before) context.state.setUsageWh(slot, largest);

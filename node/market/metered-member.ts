@@ -1,14 +1,14 @@
-/** A member's energies and prices in a step, as settlement takes them. */
+/** A member's energies and prices in a step: the input to settlement. */
 import type { Metering } from './policies/interface.ts';
 import type { AggregatorPrices } from './tariff.ts';
 
 export interface Metered {
   importWh: number;
   exportWh: number;
-  /** Import that earlier substitutions had settled already. */
+  /** Import already settled by earlier substitutions. */
   correctedWh: number;
   metering: Metering;
-  /** At which deviations and corrections settle; never better for a member than a reading in time would have been. */
+  /** Prices for deviations and corrections; never better for the member than with a timely reading. */
   prices: MemberPrices;
 }
 

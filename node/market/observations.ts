@@ -2,7 +2,7 @@
 import type { MarketScalars } from '../protocol/state.ts';
 import type { BlockContext } from './context.ts';
 
-/** Reports below which nobody's word is taken: of three, one liar stays inside the honest range. */
+/** Minimum number of reports: with three, one false report cannot move the median outside the honest range. */
 export const MIN_REPORTS = 3;
 
 /** Largest magnitudes that an oracle may report: 10 EUR/kWh and 100 degrees. Fees and factors on top stay in 32 bits. */
@@ -47,12 +47,12 @@ export function closeObservations(context: BlockContext, step: number): Observed
   };
 }
 
-/** Where the reference price of a step comes from, by the genesis. */
+/** Sources of a step's reference price; the genesis selects one. */
 export const REFERENCE_PRICES = ['observed', 'forecast'] as const;
 
 /**
- * The reference price of a step: what was observed or, where the genesis says so, the chain's own forecast of that
- * (the rule of the Prosumers project); without a forecast of the step what was observed.
+ * The reference price of a step: the observed price or, if the genesis selects it, the chain's own forecast (the rule
+ * of the Prosumers project). Falls back to the observed price if the step has no forecast.
  */
 export function referencePrice(
   { state, genesis }: Pick<BlockContext, 'state' | 'genesis'>,
@@ -72,7 +72,7 @@ export function forecastReference(
   return forecast?.pricesMicroEurPerKwh[step - forecast.first] ?? null;
 }
 
-/** What holds for a step without enough reports of its own. */
+/** Fallback values for a step with too few reports. */
 export function lastObserved(
   params: {
     observationMaxAgeSteps: number;

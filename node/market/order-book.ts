@@ -1,4 +1,4 @@
-/** The orders of a step as the book of its call auction, the terms it runs under, and the rule that a genesis chose. */
+/** Builds a step's auction book and terms from its orders, and runs the rule that the genesis selects. */
 import type { OrderEntry } from '../protocol/state.ts';
 import type { Genesis, Member, Policy } from '../protocol/types.ts';
 import type { Auction, AuctionRule, AuctionTerms } from './clearing/auction.ts';
@@ -9,16 +9,16 @@ import { poolPrices } from './sharing/terms.ts';
 import { stepPrices } from './tariff.ts';
 
 const RULES: readonly AuctionRule[] = Object.values(AUCTION_RULES);
-/** In receipts: the book was too thin for the rule. */
+/** Rule number in receipts when the book was too thin for the configured rule. */
 const POSTED_RATE = 255;
 
-/** What of an order the book needs. */
+/** The order fields that the book needs. */
 export type BookOrder = Pick<
   OrderEntry,
   'account' | 'sequence' | 'side' | 'energyWh' | 'limitMicroEurPerKwh'
 >;
 
-/** Breaks ties of single Wh: FNV-1a over (step, account, sequence); nobody gains more than 1 Wh by it. */
+/** Tie-breaker for single Wh: FNV-1a over (step, account, sequence). Manipulating it gains at most 1 Wh. */
 function tieRank(step: number, order: BookOrder): number {
   let hash = 0x811c9dc5;
   for (const value of [step, order.account, order.sequence]) {
@@ -28,7 +28,7 @@ function tieRank(step: number, order: BookOrder): number {
   return hash >>> 0;
 }
 
-/** Whether an order takes part: not cancelled, of a member who is neither expelled nor suspended by then. */
+/** Whether an order is eligible: not cancelled, and its member is neither expelled nor suspended in that step. */
 export function mayTrade(
   { energyWh }: Pick<OrderEntry, 'energyWh'>,
   { status, suspendedUntilStep }: Pick<Member, 'status' | 'suspendedUntilStep'>,
@@ -77,7 +77,7 @@ export function termsOf(
   };
 }
 
-/** The auction under the rule of the genesis, or at the posted rate where too few members stand on a side. */
+/** Runs the auction under the genesis rule, or at the posted rate if either side has too few members. */
 export function callAuction(
   { clearingRule, thinMarketMembers }: Genesis['params'],
   book: Book,

@@ -38,7 +38,7 @@ export function executeBlock<T>(
   return { state, receipts, bonusesDueNanoEur, outcome };
 }
 
-/** Performs what is due at the block's market clock. */
+/** Runs the phases that are due at the block's market clock. */
 export function runDuePhases(context: BlockContext): void {
   for (let phase = 0; phase < MAX_PHASES_PER_BLOCK; phase++) {
     if (!runOldestPhase(context)) return;
@@ -90,8 +90,8 @@ function settlePhase(context: BlockContext, step: number, cleared: number): bool
 }
 
 /**
- * End of the run of steps from `step`, below `limit`, that are past their reading window and hold no order, contract
- * or reading: an outage. Nobody is substituted for it; the next cumulative register settles it.
+ * End of the outage starting at `step`: the run of steps below `limit` that are past their reading window and hold no
+ * order, contract or reading. No readings are substituted for it; the next cumulative reading settles it.
  */
 function emptyRunEnd(context: BlockContext, step: number, limit: number): number {
   const { genesis, state, clockMs } = context;

@@ -1,4 +1,4 @@
-/** What each kind of posting moves, and the references that make postings unique. */
+/** The money flow of each kind of posting, and the references that make postings unique. */
 import { digest } from '@chainsafe/as-sha256';
 import { AGGREGATOR, FUND, TREASURY } from '../protocol/accounts.ts';
 import type { PostingKind } from '../protocol/membership.ts';

@@ -1,4 +1,4 @@
-/** The regulator's policy: which one may be put in force. */
+/** Validation of the regulator's policy. */
 
 import type { Policy } from '../protocol/types.ts';
 import { BPS_ONE } from '../protocol/units.ts';

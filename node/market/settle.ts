@@ -1,4 +1,4 @@
-/** Settlement of a delivered step: what the meters say against what was agreed, the rest with the aggregator. */
+/** Settlement of a delivered step: compares readings with positions and trades the rest with the aggregator. */
 import { AGGREGATOR, FUND } from '../protocol/accounts.ts';
 import { type SettlementLine, type Sharing, TRADE_KINDS } from '../protocol/receipts.ts';
 import { valueNanoEur } from '../protocol/units.ts';
@@ -77,7 +77,7 @@ export function settleStep(context: BlockContext, step: number): void {
   state.dropClearedSteps(step + 1);
 }
 
-/** Without netting, the penalty applies to all that a member is short. */
+/** Without netting, the penalty applies to a member's whole shortfall. */
 function penaliseDeviation({ ledger }: BlockContext, metered: MeteredMember): Settled {
   const penalty = penaltyNanoEur(metered.shortWh, metered.prices, ledger.account(metered.member).penaltyBps);
   ledger.transfer(metered.member, FUND, penalty);
@@ -99,7 +99,7 @@ function auditedOf({ metered, sharing }: Settled): AuditedMember {
   };
 }
 
-/** Trades what was not netted and refunds corrected substitutions. Returns all purchases of the member in the step. */
+/** Trades the unnetted energy and refunds corrected substitutions. Returns the member's purchases in the step. */
 function tradeWithAggregator(context: BlockContext, step: number, settled: Settled): SettledHousehold {
   const { metered, sharing } = settled;
   const { member, importWh, prices } = metered;

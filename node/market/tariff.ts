@@ -1,4 +1,4 @@
-/** What the aggregator asks and pays per kWh in a step, by the community's tariff. */
+/** The aggregator's buy and sell prices per kWh in a step, under the community's tariff. */
 
 import type { LocalTerms } from '../protocol/local-terms.ts';
 import { asciiText, localClock } from '../protocol/locale.ts';
@@ -12,7 +12,7 @@ export interface AggregatorPrices {
   readonly sellMicroEurPerKwh: number;
 }
 
-/** What the aggregator asks and pays per kWh around a reference price, before any penalty. */
+/** The aggregator's prices per kWh around a reference price, before any penalty. */
 export function aggregatorPrices(referenceMicroEurPerKwh: number, feeBps: number): AggregatorPrices {
   // The margin is a share of the price's magnitude, so that a negative price never opens a free round trip.
   const margin = Math.ceil((Math.abs(referenceMicroEurPerKwh) * feeBps) / BPS_ONE);
@@ -22,7 +22,7 @@ export function aggregatorPrices(referenceMicroEurPerKwh: number, feeBps: number
   };
 }
 
-/** What a member pays per kWh after its penalty factor; the surcharge goes to the fund. A price below 0 is not scaled. */
+/** Price per kWh after the member's penalty factor; the surcharge goes to the fund. Negative prices are not scaled. */
 export function penalisedPrice(buyMicroEurPerKwh: number, penaltyBps: number): number {
   return buyMicroEurPerKwh > 0 ? scalePriceUp(buyMicroEurPerKwh, penaltyBps) : buyMicroEurPerKwh;
 }
@@ -41,7 +41,7 @@ export function retailMicroEurPerKwh(tariff: Tariff, energyMicroEurPerKwh: numbe
 
 const SUNDAY = 7;
 
-/** The energy price of the first band that holds an instant; the dearest band where none does. */
+/** Energy price of the first band that contains an instant; the highest band price if none does. */
 function bandPrice(tariff: Tariff, utcMs: number): number {
   const { weekday, msOfDay, offsetMs } = localClock({ tariff })(utcMs);
   const isHoliday = tariff.local?.calendar.holidays.includes(Math.floor((utcMs + offsetMs) / DAY_MS));
@@ -87,7 +87,7 @@ export function followsWholesale({ bands, local }: Tariff): boolean {
   return bands.length === 0 || (local !== undefined && local.buyIndexBps + local.feedInIndexBps > 0);
 }
 
-/** Largest price of a tariff's part: 10 EUR/kWh. */
+/** Maximum price of a tariff component: 10 EUR/kWh. */
 const MAX_PART_MICRO_EUR_PER_KWH = 10_000_000;
 
 const limited = (part: number): number =>
@@ -129,7 +129,7 @@ function isSoundLocal(local: LocalTerms): boolean {
   );
 }
 
-/** Whether a tariff has sound bands, and none that pays for buying and selling back. */
+/** Whether a tariff has valid bands, none of which makes buying and selling back profitable. */
 export function isSoundTariff(tariff: Tariff): boolean {
   const isBuyIndexed = (tariff.local?.buyIndexBps ?? 0) > 0;
   const parts = [

@@ -49,12 +49,12 @@ const RULES: Readonly<Record<TransactionKind, Rule>> = {
   meter: versioned(meterRule),
 };
 
-/** Which rule a transaction breaks; changes nothing. Signatures are checked by the caller. */
+/** Returns the violation of a transaction, or null; changes nothing. Signatures are checked by the caller. */
 export function checkTransaction(context: BlockContext, body: TransactionBody): Violation | null {
   return RULES[kindOf(body)].check(context, body);
 }
 
-/** Applies a transaction, or says which rule it breaks and changes nothing. Signatures are checked by the caller. */
+/** Applies a transaction, or returns its violation and changes nothing. Signatures are checked by the caller. */
 export function applyTransaction(context: BlockContext, body: TransactionBody): Violation | null {
   const refused = checkTransaction(context, body);
   if (refused === null) RULES[kindOf(body)].apply(context, body);

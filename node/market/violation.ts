@@ -1,9 +1,9 @@
 import type { ErrorCode } from '../util/error-codes/registry.ts';
 
-/** A rule that foreign data broke. Expected, hence a value and not an exception. */
+/** A rule broken by untrusted data. This is expected, so it is a value and not an exception. */
 export interface Violation {
   code: ErrorCode;
-  /** What was found and what the rule wants. */
+  /** The actual and the expected value. */
   message: string;
 }
 

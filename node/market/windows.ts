@@ -1,8 +1,8 @@
-/** When a step takes orders, delivers, takes readings and settles, on the market clock (DESIGN: a market step). */
+/** A step's order, delivery, reading and settlement times on the market clock (DESIGN: a market step). */
 import type { Genesis } from '../protocol/types.ts';
 import { DAY_MS } from '../util/time.ts';
 
-/** Steps of a day of the calendar. */
+/** Number of steps in a calendar day. */
 export function stepsPerDay({ params }: Genesis): number {
   return DAY_MS / params.stepNominalMs;
 }
@@ -18,7 +18,7 @@ export function orderWindow(genesis: Genesis, step: number): { fromMs: number; u
   return { fromMs: start - genesis.params.orderWindowMs, untilMs: start };
 }
 
-/** Sealed orders come in the order window before its last part. */
+/** Window for commitments: the order window without its final reveal period. */
 export function commitWindow(genesis: Genesis, step: number): { fromMs: number; untilMs: number } {
   const { fromMs, untilMs } = orderWindow(genesis, step);
   return { fromMs, untilMs: untilMs - genesis.params.revealWindowMs };
@@ -29,7 +29,7 @@ export function sendWindow(genesis: Genesis, step: number): { fromMs: number; un
   return genesis.params.sealedOrders ? commitWindow(genesis, step) : orderWindow(genesis, step);
 }
 
-/** Reveals come in the last part of the order window, and once more as long while the step has not cleared. */
+/** Window for reveals: the end of the order window, extended by the same length while the step has not cleared. */
 export function revealWindow(genesis: Genesis, step: number): { fromMs: number; untilMs: number } {
   const start = deliveryStartMs(genesis, step);
   const { revealWindowMs } = genesis.params;
@@ -64,7 +64,7 @@ export interface StepCalendar {
   readonly params: Pick<Genesis['params'], 'calendarStartMs' | 'stepNominalMs'>;
 }
 
-/** Calendar instant (UTC) at which a step begins: what loads, weather and prices follow. */
+/** Calendar instant (UTC) at which a step begins; drives loads, weather and prices. */
 export function calendarMs(genesis: StepCalendar, step: number): number {
   return genesis.params.calendarStartMs + step * genesis.params.stepNominalMs;
 }

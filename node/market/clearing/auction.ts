@@ -1,28 +1,28 @@
-/** The auction of a step: what every rule takes and gives, and the rules a genesis can choose from. */
+/** Input and output types shared by all auction rules. */
 import type { Book, ZoneTariff } from './interface.ts';
 
-/** What the aggregator asks and pays in the step, microEUR/kWh, before penalties. */
+/** Network fees and the aggregator's prices for the step, in microEUR/kWh, before penalties. */
 export interface AuctionTerms {
   tariff: ZoneTariff;
-  /** What a member pays the aggregator. */
+  /** Price that a member pays the aggregator. */
   gridBuyMicroEurPerKwh: number;
-  /** What a member gets from the aggregator. */
+  /** Price that the aggregator pays a member. */
   gridSellMicroEurPerKwh: number;
-  /** Per row: the account behind the order. Without it every row counts as an account of its own. */
+  /** Per row: the order's account. If omitted, every row counts as a separate account. */
   owner?: Uint32Array;
 }
 
-/** Energy of one ask that goes to one bid; rows of the book. */
+/** Energy matched between one ask and one bid; the indices are rows of the book. */
 export interface Fill {
   sellerIndex: number;
   buyerIndex: number;
   /** At least 1. */
   energyWh: number;
-  /** What the seller gets, at least the ask's limit. */
+  /** At least the ask's limit. */
   sellerPriceMicroEurPerKwh: number;
-  /** What the buyer pays, at most the bid's limit, at least the seller's price and the network fee. */
+  /** At most the bid's limit, and at least the seller's price plus the network fee. */
   buyerPriceMicroEurPerKwh: number;
-  /** For the network operator: both legs where the fill crosses zones, else 0. What remains is the fund's. */
+  /** Paid to the network operator: both legs across zones, else 0. The remaining spread goes to the fund. */
   networkFeeMicroEurPerKwh: number;
 }
 
@@ -32,8 +32,8 @@ export interface Auction {
   /** Per order of the book: the sum of its fills. */
   filledWh: Uint32Array;
   /**
-   * Per zone; null where nobody of the zone traded. Under `kda` the uniform price; under other rules the mean of what
-   * the zone's buyers pay and its sellers get, weighted by Wh, rounded down.
+   * Per zone; null if the zone had no trades. Under `kda` the uniform price; under other rules the Wh-weighted mean of
+   * the prices of the zone's buyers and sellers, rounded down.
    */
   zonePriceMicroEurPerKwh: (number | null)[];
   tradedWh: number;

@@ -4,7 +4,7 @@ import { assertBook, auctionOf, networkFee } from './fills.ts';
 import type { Book } from './interface.ts';
 import { BID } from './interface.ts';
 
-/** Two orders that might trade: their limits and the legs both would pay; legs are 0 inside a zone. */
+/** A candidate pair of orders: their limits and the leg fees that each would pay (0 within a zone). */
 export interface Encounter {
   bidMicroEurPerKwh: number;
   askMicroEurPerKwh: number;
@@ -18,7 +18,7 @@ export interface PairPrices {
   buyerPriceMicroEurPerKwh: number;
 }
 
-/** Prices of a pair; null where it cannot trade. A bid that fails at one ask must fail at dearer ones of the zone. */
+/** Prices of a pair; null if it cannot trade. A bid that fails at one ask must fail at the zone's higher asks. */
 export type PairPricing = (encounter: Encounter) => PairPrices | null;
 
 /** Orders sorted best first; those before `next` are used up. */
@@ -75,14 +75,14 @@ interface BidContext {
 }
 
 /**
- * Matches the best bid with the best ask until nobody can trade: bids by descending limit, each with the cheapest asks
+ * Matches the best bid with the best ask until no pair can trade: bids by descending limit, each with the cheapest asks
  * it can trade with, ties by ascending row.
- *
- * Without fees this is the walk with two pointers that stops at the first bid below the ask. A pair that only its fees
- * keep apart holds up neither side: the bid goes on to the next ask, say of its own zone, and the ask waits for the
- * next bid. Afterwards no bid and ask that still have energy could trade. Time O(n log n + n x zones).
- *
- * @throws Error where the book has more than 2^21 rows, an unknown zone or side, or a fee is out of range
+
+ * Without fees this is a two-pointer scan that stops at the first bid below the ask. A pair that fails only because of
+ * fees blocks neither side: the bid tries the next ask, for example in its own zone, and the ask stays available for
+ * the next bid. Afterwards no remaining bid and ask can trade. Time O(n log n + n x zones).
+
+ * @throws Error if the book has more than 2^21 rows, an unknown zone or side, or a fee is out of range
  */
 export function matchBestPairs(book: Book, fees: readonly number[], pricing: PairPricing): Auction {
   assertBook(book, fees);

@@ -1,4 +1,4 @@
-/** A certificate of `clearKda` that anybody with the orders checks in linear time, without sorting. */
+/** A certificate for `clearKda`, verifiable from the orders in linear time, without sorting. */
 import { assert } from '../../util/errors.ts';
 import type { AuctionTerms } from './auction.ts';
 import { assertBook } from './fills.ts';
@@ -10,11 +10,11 @@ import { fillsHold, marginsAt } from './margins.ts';
 import type { Support } from './support.ts';
 import { middle, supportOf, zonePricesOf } from './support.ts';
 
-/** What a certificate says about a zone. */
+/** The certified figures of one zone. */
 export interface ZoneCertificate {
   /** Null where nothing traded. */
   priceMicroEurPerKwh: number | null;
-  /** Bought less sold. */
+  /** Bought minus sold. */
   netImportWh: number;
   /** The highest limit of accepted asks and rejected bids; null where there is none. */
   lowMicroEurPerKwh: number | null;
@@ -22,22 +22,22 @@ export interface ZoneCertificate {
   highMicroEurPerKwh: number | null;
 }
 
-/** The outcome of a call auction with the reasons of its prices. Plain numbers: it survives JSON. */
+/** The outcome of a call auction with the bounds that justify its prices. Plain numbers, so JSON-serialisable. */
 export interface Certificate {
   /** Per order of the book. */
   filledWh: number[];
   tradedWh: number;
   /**
-   * The middle of the hub prices that support the fills: the clearing's hub price where energy crosses zones, stated
-   * here also where none does; null while a side of the book is empty.
+   * Midpoint of the hub prices that support the fills. Equals the clearing's hub price if energy crosses zones, but is
+   * also stated if none does; null if a side of the book is empty.
    */
   hubPriceMicroEurPerKwh: number | null;
   zones: ZoneCertificate[];
 }
 
-/** Why a certificate does not hold. */
+/** Why a certificate is invalid. */
 export type CertificateFault =
-  /** A part is missing, of the wrong length, or no integer in its range. */
+  /** A part is missing, has the wrong length, or is not an integer in its range. */
   | { kind: 'shape'; part: string }
   /** An order that must be full, must be empty, or has a wrong share at the margin. */
   | {
@@ -55,7 +55,7 @@ export type CertificateFault =
     }
   /** A figure of the market that does not follow from the fills. */
   | { kind: 'hub-price' | 'traded-energy'; stated: number | null; expected: number | null }
-  /** The fills have no supporting prices, and the stated prices do not tell which order is wrong. */
+  /** The fills have no supporting prices, and the stated prices do not identify the wrong order. */
   | { kind: 'unsupported' };
 
 type Tariffed = Pick<AuctionTerms, 'tariff'>;
@@ -173,15 +173,15 @@ function figureFaults(
 }
 
 /**
- * Checks a certificate against the orders of its book; an empty list says that it is the clearing of `clearKda`.
- *
- * Three linear steps: the fills imply every zone's admissible prices (limits of accepted and rejected orders) and the
- * hub's; at these prices every order inside must be full, every one outside empty, marginal ones must share pro rata
- * at the greatest volume; then every stated price and sum must be the implied one. Nothing is sorted while the
- * certificate holds. If the fills are wrong, the stated prices serve to name the orders at fault; if they are right,
- * the figures at fault are named.
- *
- * @throws Error where the book has more than 2^21 rows, an unknown zone or side, or a fee is out of range
+ * Checks a certificate against its book; an empty list means that it matches the result of `clearKda`.
+
+ * Three linear passes. First, the fills imply the admissible prices of every zone (from the limits of accepted and
+ * rejected orders) and of the hub. Second, at these prices every order inside the margin must be full, every order
+ * outside empty, and marginal orders must share pro rata at the maximum volume. Third, every stated price and sum must
+ * equal the implied one. A valid certificate needs no sorting. If the fills are wrong, the stated prices are used to
+ * identify the faulty orders; otherwise the faulty figures are reported.
+
+ * @throws Error if the book has more than 2^21 rows, an unknown zone or side, or a fee is out of range
  */
 export function checkCertificate(book: Book, terms: Tariffed, certificate: Certificate): CertificateFault[] {
   const fees = terms.tariff.feeMicroEurPerKwh;

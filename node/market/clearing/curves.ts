@@ -2,7 +2,7 @@ import { assert } from '../../util/errors.ts';
 import type { Book } from './interface.ts';
 import { ASK, BID } from './interface.ts';
 
-/** Most rows of a book: 2^21 rows of 2^32 - 1 Wh sum to less than 2^53, and a row's key fits 53 bits. */
+/** Maximum rows of a book: 2^21 rows of 2^32 - 1 Wh sum to less than 2^53, and a row's key fits 53 bits. */
 export const MAX_BOOK_ROWS = 2 ** 21;
 
 const LIMIT_OFFSET = 2 ** 31;
@@ -67,9 +67,9 @@ export function buildCurves(book: Book, zoneCount: number): Curves {
 }
 
 /**
- * The least net import of a zone whose price is this one: marginal asks sell and marginal bids stay empty.
- *
- * Limits are integers, so the greatest net import at price p is the least at p - 1.
+ * Minimum net import of a zone at this price: marginal asks are filled and marginal bids are not.
+
+ * Limits are integers, so the maximum net import at price p equals the minimum at p - 1.
  */
 export function leastImportWh(curves: Curves, zone: number, priceMicroEurPerKwh: number): number {
   return (

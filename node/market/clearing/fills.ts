@@ -1,4 +1,4 @@
-/** What the auction rules share: checks of their input, pro-rata shares, and an auction made of fills. */
+/** Helpers shared by the auction rules: input checks, pro-rata shares, and building an auction from fills. */
 import { floorDiv } from '../../protocol/units.ts';
 import { assert } from '../../util/errors.ts';
 import type { Auction, Fill } from './auction.ts';
@@ -59,7 +59,7 @@ export function shareProRata(
   ration(book, rows, ranges, totalWh, filledWh);
 }
 
-/** Pairs filled asks with filled bids as `pairFills` does: at home by rank, then the rests across zones. */
+/** Pairs filled asks with filled bids using `pairFills`: within each zone by rank, then the rest across zones. */
 export function pairFilled(book: Book, zoneCount: number, filledWh: Uint32Array): FillPair[] {
   const netImportWh = new Array<number>(zoneCount).fill(0);
   let tradedWh = 0;

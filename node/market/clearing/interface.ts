@@ -11,7 +11,7 @@ export interface Book {
   side: Uint8Array;
   energyWh: Uint32Array;
   limitMicroEurPerKwh: Int32Array;
-  /** Ascending rank that breaks ties of remainders verifiably; where two are equal, the row does. */
+  /** Verifiable tie-breaker for equal remainders, ascending; equal ranks fall back to the row. */
   rank: Uint32Array;
 }
 
@@ -34,7 +34,7 @@ export interface Clearing {
   zonePriceMicroEurPerKwh: (number | null)[];
   /** Null where no energy crossed zones. */
   hubPriceMicroEurPerKwh: number | null;
-  /** Per zone: bought less sold; sums to exactly 0. */
+  /** Per zone: bought minus sold; sums to exactly 0. */
   zoneNetImportWh: number[];
   /** Energy bought, which is the energy sold. */
   tradedWh: number;

@@ -5,8 +5,8 @@ import { pairFills } from './pairing.ts';
 
 /**
  * The zonal uniform-price call auction as a rule: `clearKda`, its fills paired by `pairFills`.
- *
- * Buyers pay and sellers get the price of their zone; what lies between them is exactly the network fee.
+
+ * Buyers and sellers trade at the price of their zone; the spread between them is exactly the network fee.
  */
 export const kda: AuctionRule = (book, { tariff }) => {
   const clearing = clearKda(book, tariff);

@@ -47,11 +47,11 @@ function boughtWh(margin: ZoneMargin, netWh: number): number {
 }
 
 /**
- * What marginal bids and asks of every zone may get so that imports can sum to zero at the greatest volume.
- *
- * A zone's volume grows with its import until its marginal bids are full, and stays from there on while imports
- * displace its marginal asks. So at the optimum either every zone is at or below that point (bids are rationed) or
- * every zone is at or above it (asks are rationed).
+ * Fill ranges of every zone's marginal bids and asks for which net imports can sum to zero at the maximum volume.
+
+ * A zone's volume grows with its import until its marginal bids are full, then stays constant while imports displace
+ * its marginal asks. So at the optimum either every zone is at or below that point (bids are rationed) or every zone is
+ * at or above it (asks are rationed).
  */
 export function marginRanges(margins: readonly (ZoneMargin | null)[]) {
   const turn = margins.map((margin) => {

@@ -1,4 +1,4 @@
-/** Whether fills are those of `clearKda` at given prices, without sorting. */
+/** Verifies that fills match those of `clearKda` at given prices, without sorting. */
 import type { Book } from './interface.ts';
 import { ASK, BID } from './interface.ts';
 import type { ZoneMargin } from './kda.ts';
@@ -6,7 +6,7 @@ import { marginRanges } from './kda.ts';
 import type { MarginRange } from './ration.ts';
 import { proRata, shareOverZones } from './ration.ts';
 
-/** Least net import of every zone at its price: bids above it less asks up to it. */
+/** Minimum net import of every zone at its price: bids above the price minus asks at or below it. */
 function leastImports(book: Book, prices: readonly number[]): Float64Array {
   const importWh = new Float64Array(prices.length);
   for (let i = 0; i < book.count; i++) {
@@ -68,16 +68,16 @@ interface Candidate {
   remainder: number;
 }
 
-/** What the shares of a zone's marginal orders of one side amount to. */
+/** Summary of the shares of a zone's marginal orders on one side. */
 interface ZoneShares {
   givenWh: number;
   raisedWh: number;
-  /** The last in line of those that got an odd Wh, the first of those that did not. */
+  /** The lowest-priority order that got an extra Wh, and the highest-priority one that did not. */
   lastRaised: Candidate | null;
   firstUnraised: Candidate | null;
 }
 
-/** Whether a is served an odd Wh before b: larger remainder, then ascending rank, then row. */
+/** Whether a gets an extra Wh before b: larger remainder, then ascending rank, then row. */
 function before(book: Book, a: Candidate, b: Candidate): boolean {
   if (a.remainder !== b.remainder) return a.remainder > b.remainder;
   if (book.rank[a.row] !== book.rank[b.row]) return book.rank[a.row]! < book.rank[b.row]!;
@@ -116,10 +116,10 @@ function zoneShares(
 
 /**
  * Whether marginal orders of one side have exactly the shares `ration` gives them. Time O(rows + zones^2).
- *
- * `ration` serves single Wh in one line over all zones, except that a zone first gets what its lower bound needs and
- * stops at its upper one. So in each zone the served stand before the others, and whoever was served beyond a lower
- * bound stands before everybody who was not and whose zone had room.
+
+ * `ration` assigns extra Wh in one priority order over all zones, except that a zone is first raised to its lower bound
+ * and stops at its upper bound. So within a zone the raised orders precede the others, and any order raised beyond a
+ * lower bound precedes every unraised order whose zone had room.
  */
 function sharesHold(
   book: Book,
@@ -153,7 +153,7 @@ function sharesHold(
   return last === null || first === null || before(book, last, first);
 }
 
-/** Whether fills are full inside the margins, empty outside, and rightly shared at them. Time O(n + zones^2). */
+/** Whether fills are full inside the margins, empty outside, and correctly rationed at them. Time O(n + zones^2). */
 export function fillsHold(
   book: Book,
   margins: readonly (ZoneMargin | null)[],

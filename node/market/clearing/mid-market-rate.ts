@@ -3,12 +3,12 @@ import { assertBook, auctionOf, networkFee, offeredWh, pairFilled, shareProRata 
 import type { Book } from './interface.ts';
 import { BID } from './interface.ts';
 
-/** The middle between what the grid asks and pays, rounded toward minus infinity. */
+/** Midpoint of the grid's buy and sell prices, rounded toward minus infinity. */
 export function midMarketPrice(terms: AuctionTerms): number {
   return Math.floor((terms.gridBuyMicroEurPerKwh + terms.gridSellMicroEurPerKwh) / 2);
 }
 
-/** Rows with energy that accept a price, worse by `leg(zone)` for either side. */
+/** Non-empty orders that accept the price after `leg(zone)` is added for bids and subtracted for asks. */
 function accepting(book: Book, priceMicroEurPerKwh: number, leg: (zone: number) => number) {
   const bids: number[] = [];
   const asks: number[] = [];
@@ -31,9 +31,8 @@ function fillShorter(book: Book, bids: readonly number[], asks: readonly number[
 }
 
 /**
- * Ranks for the sharing at home: first who also accepts the price across zones, then the larger order, then by rank.
- *
- * Were odd Wh given by rank alone, accounts would decide how much is left to trade across zones.
+ * Ranks for rationing within a zone: orders that also accept the cross-zone price first, then larger orders, then by
+ * rank. If extra Wh went by rank alone, account numbers would determine how much is left to trade across zones.
  */
 function ranksAtHome(book: Book, willing: ReadonlySet<number>): Uint32Array {
   const rows = Array.from({ length: book.count }, (_, row) => row);
@@ -52,13 +51,13 @@ function ranksAtHome(book: Book, willing: ReadonlySet<number>): Uint32Array {
 /**
  * The mid-market rate (Long et al. 2017): one posted price, floor((grid buy + grid sell) / 2), for every order that
  * accepts it; the longer side is rationed pro rata by Wh, largest remainder first.
- *
- * First inside every zone, free of fee, ties of remainders by `ranksAtHome`. What is left then trades across zones,
- * where a buyer pays the price and its leg, a seller gets the price less its leg, and only orders that accept that take
- * part, ties by ascending rank. No limit moves the price: a wrong one gains less than the order's leg on 1 Wh. Nothing
- * is left for the fund.
- *
- * @throws Error where the book has more than 2^21 rows, an unknown zone or side, or a fee is out of range
+
+ * Orders first match within each zone, without a fee, remainder ties by `ranksAtHome`. The rest trades across zones: a
+ * buyer pays the price plus its leg, a seller gets the price minus its leg, and only orders that accept this take part,
+ * ties by ascending rank. Limits do not affect the price: misreporting one gains less than the order's leg on 1 Wh. The
+ * fund receives nothing.
+
+ * @throws Error if the book has more than 2^21 rows, an unknown zone or side, or a fee is out of range
  */
 export const midMarketRate: AuctionRule = (book, terms) => {
   const fees = terms.tariff.feeMicroEurPerKwh;

@@ -2,7 +2,7 @@ import { MAX_BOOK_ROWS } from './curves.ts';
 import type { Book, Clearing } from './interface.ts';
 import { BID } from './interface.ts';
 
-/** Energy of one filled ask that goes to one filled bid; rows of the book. */
+/** Energy matched between one filled ask and one filled bid; the indices are rows of the book. */
 export interface FillPair {
   sellerIndex: number;
   buyerIndex: number;
@@ -31,9 +31,9 @@ function pairInOrder(
 }
 
 /**
- * Assigns filled asks to filled bids: first inside each zone (ascending zone), then the rests across zones.
- *
- * Within a group both sides run in ascending rank; prices play no part, since every zone has one price. A group of n
+ * Assigns filled asks to filled bids: first within each zone (ascending zone), then the remainders across zones.
+
+ * Within a group both sides run in ascending rank; prices are irrelevant, since every zone has one price. A group of n
  * fills gives at most n - 1 pairs, and every fill is used up exactly.
  */
 export function pairFills(book: Book, clearing: Clearing): FillPair[] {

@@ -31,7 +31,7 @@ function zeroInterval(importWh: (price: number) => number, floor: number, ceilin
   return { low: first((wh) => wh <= 0), high: first((wh) => wh < 0) };
 }
 
-/** Least and greatest net import of a zone for a hub price: it imports at P + f, exports at P - f, else stays alone. */
+/** Minimum and maximum net import of a zone at hub price P: it imports at P + f, exports at P - f, else neither. */
 export function importRangeWh(curves: Curves, zone: number, fee: number, hubPrice: number) {
   const least = (hub: number) =>
     Math.max(0, leastImportWh(curves, zone, hub + fee)) + Math.min(0, leastImportWh(curves, zone, hub - fee));
@@ -56,10 +56,10 @@ export function ownInterval(curves: Curves, zone: number): PriceInterval | null 
 
 /**
  * Uniform price per zone, null where nothing traded.
- *
- * An importing zone pays P + f, an exporting one gets P - f. A lone zone has the midpoint of its own interval, moved
- * into P - f .. P + f, so that prices of two zones never differ by more than the fees between them. Where no energy
- * crossed, P is the hub price that moves the lone zones least.
+
+ * An importing zone pays P + f, an exporting one gets P - f. A balanced zone takes the midpoint of its own interval,
+ * clamped to P - f .. P + f, so that the prices of two zones never differ by more than the fees between them. If no
+ * energy crossed zones, P is the hub price that shifts the balanced zones least.
  */
 export function zonePrices(
   curves: Curves,

@@ -1,6 +1,6 @@
 import type { Book } from './interface.ts';
 
-/** What the marginal orders of one side of a zone may get together. */
+/** Bounds on the total fill of a zone's marginal orders on one side. */
 export interface MarginRange {
   lowWh: number;
   highWh: number;
@@ -9,16 +9,16 @@ export interface MarginRange {
 }
 
 interface Shares {
-  /** Per zone: its amount where a bound holds it; null where it shares the pool. */
+  /** Per zone: its amount if fixed at a bound; null if it shares the pool. */
   heldWh: (number | null)[];
   poolWh: number;
   poolOfferedWh: number;
 }
 
 /**
- * Splits a total over the zones with one common fraction of what each offers, except where a zone's bound holds it.
- *
- * Bitran and Hax (1981), exact: the side with the larger violation is held first, so no decision is taken back.
+ * Splits a total over the zones as one common fraction of each zone's offer, subject to the zones' bounds.
+
+ * Bitran and Hax (1981), exact: the side with the larger violation is fixed first, so there is no backtracking.
  */
 export function shareOverZones(ranges: readonly MarginRange[], totalWh: number): Shares {
   const heldWh = ranges.map((range) => (range.lowWh === range.highWh ? range.lowWh : null));

@@ -6,7 +6,7 @@ import { BID } from './interface.ts';
 import type { PriceInterval } from './prices.ts';
 import { midpoint } from './prices.ts';
 
-/** A zone's fills and the prices at which each of its orders is content with them; low > high: there are none. */
+/** A zone's fills and the prices at which they are optimal for each of its orders; empty if low > high. */
 export interface ZoneSupport {
   netImportWh: number;
   traded: boolean;
@@ -23,7 +23,7 @@ export interface Support {
   consistent: boolean;
 }
 
-/** Prices that bound both ways have a middle; null where an end is open. */
+/** Midpoint of an interval; null if either end is unbounded. */
 export function middle(interval: PriceInterval): number | null {
   return Number.isFinite(interval.low) && Number.isFinite(interval.high) ? midpoint(interval) : null;
 }

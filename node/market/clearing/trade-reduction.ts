@@ -45,7 +45,7 @@ function marginalPair(book: Book, hubLimit: Float64Array, bids: readonly number[
   return margin;
 }
 
-/** The rows better than the marginal one that do not belong to its account. */
+/** The rows better than the marginal one, excluding those of the marginal order's account. */
 function winners(rows: readonly number[], marginal: number, terms: AuctionTerms): number[] {
   const owner = (row: number) => terms.owner?.[row] ?? row;
   const dropped = owner(rows[marginal]!);
@@ -55,19 +55,19 @@ function winners(rows: readonly number[], marginal: number, terms: AuctionTerms)
 /**
  * Trade reduction (McAfee 1992; for energies Huang, Scheller-Wolf and Sycara 2002; for legs after Babaioff, Nisan and
  * Pavlov 2009, simplified): the marginal bid and the marginal ask set the prices and do not trade.
- *
- * The community is one market at the hub: a bid counts with its limit less the leg of its zone, an ask with its limit
- * plus its leg, also where both turn out to be neighbours, so that no report decides who pays a leg. While all orders
- * come from one zone there are no legs. Buyers pay the hub price of the dropped bid and their leg, sellers get the hub
- * price of the dropped ask less their leg; better orders all trade, the longer side rationed pro rata by Wh, largest
- * remainder first, ties by ascending rank. Fills pair at home first and owe the network only what they cross; the rest
- * between the two prices, which is at least 0, is the fund's.
- *
- * For accounts with one order a true limit is a best answer to anything the others do; energies are taken as given.
- * All orders on the side of the account that sets a price are dropped, so that none sets its own. The volume falls
- * short of the efficient one at the hub by at most the greater of what the two dropped accounts would have traded.
- *
- * @throws Error where the book has more than 2^21 rows, an unknown zone or side, or a fee is out of range
+
+ * The community is one market at the hub: a bid counts at its limit minus its zone's leg, an ask at its limit plus its
+ * leg, even if both are in the same zone, so that no reported limit decides who pays a leg. If all orders come from one
+ * zone there are no legs. Buyers pay the hub price of the dropped bid plus their leg; sellers get the hub price of the
+ * dropped ask minus their leg. All better orders trade, the longer side rationed pro rata by Wh, largest remainder
+ * first, ties by ascending rank. Fills are paired within zones first and pay network fees only across zones; the
+ * remaining spread, which is at least 0, goes to the fund.
+
+ * For an account with one order, a truthful limit is a dominant strategy; energies are taken as given. All of a
+ * price-setting account's orders on that side are dropped, so that no account sets its own price. The volume falls
+ * short of the efficient volume at the hub by at most the larger of the two dropped accounts' efficient trades.
+
+ * @throws Error if the book has more than 2^21 rows, an unknown zone or side, or a fee is out of range
  */
 export const tradeReduction: AuctionRule = (book, terms) => {
   const fees = terms.tariff.feeMicroEurPerKwh;

@@ -1,4 +1,4 @@
-/** Bonuses: what factors promise, and what the community fund can pay of it. */
+/** Bonuses due from members' factors, scaled to the community fund's balance. */
 import { BPS_ONE, ceilDiv, floorDiv, valueNanoEur } from '../../protocol/units.ts';
 import { assert } from '../../util/errors.ts';
 
@@ -13,8 +13,8 @@ export interface RewardedTrade {
 }
 
 /**
- * What the factors of both parties promise, in nanoEUR, each rounded down: the buyer's cost less cost / bonus, and the
- * seller's revenue x bonus less revenue. A price of 0 or below promises nothing. Factors are at least 1.00.
+ * Bonuses due from both parties' factors, in nanoEUR, each rounded down: cost - cost / bonus for the buyer, and revenue
+ * x bonus - revenue for the seller. A price of 0 or below earns no bonus. Factors are at least 1.00.
  */
 export function promisedBonus(trade: RewardedTrade): { sellerNanoEur: bigint; buyerNanoEur: bigint } {
   assert(trade.sellerBonusBps >= BPS_ONE && trade.buyerBonusBps >= BPS_ONE, 'a bonus factor below 1');
@@ -34,8 +34,8 @@ export interface Bonus {
 }
 
 /**
- * What the fund pays of all bonuses due: each x min(1, fund / due), rounded down, so that the sum never exceeds the
- * fund and falls short of min(fund, due) by less than 1 nanoEUR per bonus. Order and length as given.
+ * Scales each bonus by min(1, fund / due), rounded down, so that the sum never exceeds the fund and falls short of
+ * min(fund, due) by less than 1 nanoEUR per bonus. Preserves order and length.
  */
 export function scaledBonuses(due: readonly Bonus[], fundNanoEur: bigint): Bonus[] {
   assert(fundNanoEur >= 0n, 'the community fund is below zero');

@@ -1,4 +1,4 @@
-/** From the reasons of a step to a member's standing: what all objectives share. */
+/** Helpers shared by all objectives: update a member's standing from the reasons found in a step. */
 import { BPS_ONE } from '../../protocol/units.ts';
 import {
   type AuditedMember,
@@ -33,11 +33,11 @@ export function reasonBits(reasons: Iterable<Reason>): number {
   return bits;
 }
 
-/** What an objective found about one member in one step. */
+/** An objective's findings for one member in one step. */
 export interface Findings {
   rewards: readonly Reason[];
   penalties: readonly Reason[];
-  /** Why the member is suspended for the next step; null: it is not. */
+  /** Reason for suspending the member for the next step; null if it is not suspended. */
   suspension: Reason | null;
   brokenSteps: number;
 }
@@ -70,8 +70,8 @@ export function decide(
 }
 
 /**
- * Export less import of all members with a reading of exactly this step, in Wh: above 0 the community has a surplus,
- * below 0 it is short. Substituted values and readings over several steps say nothing about the step and stay out.
+ * Export minus import of all members with an exact reading, in Wh: positive for a community surplus, negative for a
+ * shortage. Substituted and catch-up readings are excluded because they do not describe this step.
  */
 export function communityNetWh(step: AuditedStep): bigint {
   let netWh = 0n;
@@ -81,8 +81,8 @@ export function communityNetWh(step: AuditedStep): bigint {
 }
 
 /**
- * Who buys more from the aggregator than the average member with a reading of exactly this step, members that buy
- * nothing included. Whoever keeps below its neighbours is never among them, whatever the weather.
+ * Predicate for members that buy more from the aggregator than the average member with an exact reading, including
+ * members that buy nothing. A member that buys less than its neighbours never matches, regardless of the weather.
  */
 export function buyersAboveAverage(step: AuditedStep): (audited: AuditedMember) => boolean {
   let members = 0n;
@@ -95,7 +95,7 @@ export function buyersAboveAverage(step: AuditedStep): (audited: AuditedMember) 
   return ({ gridBoughtWh }) => BigInt(gridBoughtWh) * members > totalWh;
 }
 
-/** What a member agreed with members, both directions set off: trade in a circle agrees to nothing. */
+/** Agreed sales minus agreed purchases between members, so circular trades net to zero. */
 export function agreedNetWh({ soldWh, boughtWh }: AuditedMember): number {
   return soldWh - boughtWh;
 }
@@ -110,7 +110,7 @@ export function exceedsTolerance(energyWh: number, agreedWh: number): boolean {
   return 10 * energyWh > agreedWh;
 }
 
-/** What a member agreed to and left undone: a seller's purchase from the aggregator, a buyer's sale to it. */
+/** Energy by which a member missed its agreement: a seller's purchase from the aggregator, a buyer's sale to it. */
 export function brokenWh(audited: AuditedMember): number {
   const agreed = agreedNetWh(audited);
   if (agreed === 0) return 0;
@@ -121,8 +121,8 @@ const SUSPENDING_BREACHES = 2;
 const MAX_BROKEN_STEPS = 255;
 
 /**
- * Agreements broken by more than half, in a row. From the second on, each suspends for the next step, until one is
- * kept. A step without an agreement or without an exact reading neither counts nor forgives.
+ * Counts consecutive agreements broken by more than half. From the second on, each suspends the member for the next
+ * step, until one is kept. A step without an agreement or an exact reading neither increments nor resets the count.
  */
 export function breach(
   audited: AuditedMember,

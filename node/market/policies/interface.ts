@@ -1,16 +1,16 @@
-/** What the regulator sees of a settled step, and what it decides. All energies are whole Wh, >= 0. */
+/** Inputs and decisions of the regulator's audit of a settled step. All energies are whole Wh, >= 0. */
 import type { Policy } from '../../protocol/types.ts';
 
 /**
- * What a member's energies of the step rest on: a reading of exactly this step, no reading (substituted by rule), or a
- * reading that covers earlier steps too, because they went without one.
+ * Source of a member's energies in a step: a reading of exactly this step, a substitution for a missing reading, or a
+ * catch-up reading that also covers earlier steps without one.
  */
 export type Metering = 'exact' | 'substituted' | 'catch-up';
 
 export interface AuditedMember {
   readonly member: number;
   readonly metering: Metering;
-  /** By the meter, or substituted. */
+  /** Metered or substituted. */
   readonly importWh: number;
   readonly exportWh: number;
   /** Agreed with members: contracts and auction fills. */
@@ -30,11 +30,11 @@ export interface AuditedStep {
   /** In any order, each member once. */
   readonly members: readonly AuditedMember[];
   readonly wholesaleMicroEurPerKwh: number;
-  /** The community's reference for a cheap or dear step: the genesis default. */
+  /** Threshold between cheap and expensive steps: the genesis default. */
   readonly defaultWholesaleMicroEurPerKwh: number;
 }
 
-/** What the regulator remembers of a member between steps. */
+/** The regulator's per-member state, kept between steps. */
 export interface Standing {
   /** Steps that the objective rewarded and penalised; both only grow. */
   readonly rewardCount: number;
@@ -43,11 +43,11 @@ export interface Standing {
   readonly penaltyBps: number;
   /** Agreements broken in a row, 0..255. */
   readonly brokenSteps: number;
-  /** No trade between members in steps below this number. */
+  /** The member cannot trade with other members before this step. */
   readonly suspendedUntilStep: number;
 }
 
-/** Why a member's counts moved or it was suspended: position = bit of `PolicyDecision.reasons`. Part of receipts. */
+/** Reasons for a counter change or a suspension; the index is the bit in `PolicyDecision.reasons`. Part of receipts. */
 export const REASONS = [
   'TRADED_WITH_MEMBER',
   'BOUGHT_FROM_AGGREGATOR',
@@ -78,8 +78,8 @@ export interface PolicyDecision {
 export type Tiers = Pick<Policy, 'bonusTiers' | 'penaltyTiers'>;
 
 /**
- * One objective of the regulator: the standing of every member after a step. Pure; decisions stand in the order of
- * the step's members; linear in their number; a permutation or relabelling of the members does the same to decisions.
+ * An objective of the regulator: computes every member's standing after a step. Pure and linear in the number of
+ * members. Decisions follow the order of the step's members; permuting or relabelling members does the same to them.
  */
 export type Objective = (
   tiers: Tiers,

@@ -10,7 +10,7 @@ import {
 } from './decisions.ts';
 import type { AuditedMember, AuditedStep, Objective, Reason } from './interface.ts';
 
-/** What all members of a step share. */
+/** Conditions common to all members in a step. */
 interface Conditions {
   netWh: bigint;
   /** The community is short while the reference price is above its default. */
@@ -45,15 +45,15 @@ function rewardsOf(audited: AuditedMember, { isDearShortage }: Conditions): Reas
 }
 
 /**
- * The community's bill, its fund included. Inside, money only changes hands. Outside it loses the aggregator's margin
- * on energy that it both buys and sells in one step: what members buy from the aggregator in a surplus and sell to it
- * in a shortage, which is min(sum bought, sum sold), since agreed trade sums to zero. And it loses by buying in dear
- * steps what it could have bought, or stored, in cheap ones.
- *
- * Penalises such a round trip and an agreement left undone, each above a tenth of what was agreed, and buying more
- * from the aggregator than the average member while the community is short and the reference price above its default.
- * A step without a penalty is rewarded for a kept agreement, and for net export in such a dear shortage. Broken
- * agreements suspend (`breach`).
+ * Minimises the community's bill, including its fund. Internal payments cancel out. Externally the community loses the
+ * aggregator's margin on energy that it both buys and sells in one step: members' purchases from the aggregator in a
+ * surplus and their sales to it in a shortage, which is min(sum bought, sum sold), since agreed trade sums to zero. It
+ * also loses by buying energy in expensive steps that it could have bought or stored in cheap ones.
+
+ * Penalises such a round trip and a broken agreement, each above a tenth of the agreed energy, and buying more from the
+ * aggregator than the average member while the community is short and the reference price is above its default. A step
+ * without a penalty is rewarded for a kept agreement, and for net export in such an expensive shortage. Broken
+ * agreements lead to suspension (`breach`).
  */
 export const maximiseCommunityProfit: Objective = (tiers, step, before) => {
   const conditions = conditionsOf(step);

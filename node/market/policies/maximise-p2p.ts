@@ -12,9 +12,9 @@ function found(audited: AuditedMember, before: Standing): Findings {
 }
 
 /**
- * Trade between members, as the Prosumers project counts: a reward per step with any trade between members, a penalty
- * per step with any purchase from the aggregator, whatever the reading rests on. That project suspends nobody.
- * Where a step settles on delivery, only delivered trade and avoidable purchases count.
+ * Maximises trade between members, counted as in the Prosumers project: a reward per step with any trade between
+ * members, a penalty per step with any purchase from the aggregator, regardless of the kind of metering. That project
+ * has no suspensions. If a step settles on delivery, only delivered trade and avoidable purchases count.
  */
 export const maximiseP2p: Objective = (tiers, step, before) =>
   step.members.map((audited) => {

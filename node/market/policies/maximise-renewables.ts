@@ -30,13 +30,13 @@ function penaltiesOf(audited: AuditedMember, netWh: bigint, isAboveAverage: bool
 }
 
 /**
- * Renewable energy used inside the community: the share of what the sun gave that did not leave. Only meters show it.
- *
- * While the community has a surplus, rewards net import and the sale of surplus to a member, delivered; penalises a
- * purchase from the aggregator of more than a tenth of what the member bought inside, for that energy was there. While
- * the community is short, rewards net export, which is energy that was stored, and penalises who buys more from the
- * aggregator than the average member: what could be moved to sunny steps should be. Nobody is penalised for producing,
- * nor for buying as little as its neighbours. Broken agreements suspend (`breach`).
+ * Maximises self-consumption: the share of solar energy used within the community, which only meters can show.
+
+ * In a community surplus, rewards net import and delivered sales to members; penalises purchases from the aggregator
+ * above a tenth of the member's local purchases, because local energy was available. In a shortage, rewards net export,
+ * which is stored energy, and penalises above-average purchases from the aggregator, to shift flexible load to sunny
+ * steps. Members are never penalised for producing, or for buying as little as their neighbours. Broken agreements lead
+ * to suspension (`breach`).
  */
 export const maximiseRenewables: Objective = (tiers, step, before) => {
   const netWh = communityNetWh(step);

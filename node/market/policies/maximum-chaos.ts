@@ -4,12 +4,12 @@ import type { AuditedMember, Objective } from './interface.ts';
 const tradedWh = ({ boughtWh, soldWh }: AuditedMember): bigint => BigInt(boughtWh + soldWh);
 
 /**
- * A bad policy on purpose, for the course and for tests: rewards buying from the aggregator what neighbours have left
- * over, penalises trade between members, and suspends for the next step whoever traded more than half of what the
- * average trader did. Purchases in a shortage earn nothing: such bonuses would make trade cheaper, hence do good.
- *
- * Bounded: factors come from the same tiers, bonuses from the same fund, and a suspension ends after its step; who sat
- * it out traded nothing, so suspensions rotate. Needs no seed: the rule reads the step alone.
+ * A deliberately bad policy, for the course and for tests: rewards buying from the aggregator during a community
+ * surplus, penalises trade between members, and suspends for the next step any member that traded more than half the
+ * average trader's volume. Purchases in a shortage earn nothing: such bonuses would make trade cheaper and so help.
+
+ * Bounded: factors come from the same tiers, bonuses from the same fund, and a suspension ends after its step. A
+ * suspended member trades nothing, so suspensions rotate. Needs no seed: the rule depends only on the step.
  */
 export const maximumChaos: Objective = (tiers, step, before) => {
   const netWh = communityNetWh(step);

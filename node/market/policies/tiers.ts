@@ -3,7 +3,7 @@ import { BPS_ONE } from '../../protocol/units.ts';
 
 type Tier = Policy['bonusTiers'][number];
 
-/** The factor of the highest threshold that a count has reached; 1.00 below the first; of two alike the first stands. */
+/** Factor of the highest threshold that the count has reached; 1.00 if none. The first of equal thresholds wins. */
 export function tierFactorBps(tiers: readonly Tier[], count: number): number {
   let best: Tier = { threshold: -1, factorBps: BPS_ONE };
   for (const tier of tiers) if (count >= tier.threshold && tier.threshold > best.threshold) best = tier;

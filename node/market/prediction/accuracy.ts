@@ -1,8 +1,8 @@
-/** Errors of predictions against what was then paid, in basis points of the price. */
+/** Prediction errors against realised prices, in basis points of the price. */
 import { BPS_ONE } from '../../protocol/units.ts';
 import { scaled } from './factors.ts';
 
-/** A price nearer to 0 than this, one cent, counts as this: shares of nothing say nothing. */
+/** Minimum price magnitude (one cent) used as the divisor: relative errors near 0 are meaningless. */
 export const LEAST_PRICE_MICRO_EUR_PER_KWH = 10_000;
 
 /** |predicted - realised| as a share of the realised price, rounded down, at most 10 000. */
@@ -12,7 +12,7 @@ export function errorBps(predictedMicroEurPerKwh: number, realisedMicroEurPerKwh
   return Math.min(BPS_ONE, Math.floor((apart * BPS_ONE) / price));
 }
 
-/** Moves a value towards a new one by a share of the way, rounded down. */
+/** Exponential smoothing: moves `before` towards `now` by the given weight, rounded down. */
 export function smoothed(before: number, now: number, weightBps: number): number {
   return before + scaled(now - before, weightBps);
 }

@@ -1,6 +1,6 @@
 /**
- * A file of predictions that anybody can check with no node: the genesis, and proofs of the inputs, the predictions and
- * the settlement lines of a step up to signed headers. Its text is canonical, so no byte of it may change unnoticed.
+ * A prediction bundle, verifiable without a node: the genesis, plus proofs that link a step's inputs, predictions and
+ * settlement lines to signed headers. Its text is canonical, so any changed byte is detected.
  */
 import { decode, encode } from '../../protocol/codec.ts';
 import { placeAt } from '../../protocol/proof.ts';
@@ -24,14 +24,14 @@ import { checkPredictions, type PredictionDifference } from './verify.ts';
 
 export const BUNDLE_FORMAT = 'wattmesh-audit/1';
 
-/** Where a bundle is wrong. */
+/** A verification failure and its location in the bundle. */
 export interface BundleFailure {
-  /** `recomputed`, or a check of the file of proofs. */
+  /** `recomputed`, or the name of a proof file check. */
   readonly check: string;
   /** Such as `proofs[4]`. */
   readonly where: string;
   readonly message: string;
-  /** Of a changed prediction: what it says of whom, and the first byte of its encoding that differs. */
+  /** For an altered prediction: its receipt, member and field, and the first differing byte of its encoding. */
   readonly receipt: string | null;
   readonly member: number | null;
   readonly field: string | null;
@@ -45,14 +45,14 @@ export interface CheckedBundle {
   readonly genesisRoot: Uint8Array | null;
   readonly steps: readonly number[];
   readonly heights: readonly number[];
-  /** Proven and made again. */
+  /** Number of predictions proven and recomputed. */
   readonly predictions: number;
   /** Null if the proofs fail. */
   readonly finality: ProofFinality | null;
   readonly failures: readonly BundleFailure[];
 }
 
-/** The canonical text of a bundle around the text of a file of proofs. */
+/** The canonical text of a bundle that wraps the given proof file text. */
 export function bundleText(genesis: GenesisValue, proofText: string): string {
   const value = {
     format: BUNDLE_FORMAT,
@@ -97,7 +97,7 @@ export function firstDifference(a: Uint8Array, b: Uint8Array): number {
   return at;
 }
 
-/** What the file claims, proven or not: what stands beside a changed prediction says how it must have been. */
+/** The file's claims, proven or not; the inputs next to an altered prediction give its expected value. */
 interface Claims {
   inputs: PredictionInputs[];
   predictions: { value: Prediction; where: string; index: number; bytes: Uint8Array }[];
@@ -122,10 +122,10 @@ function claimsOf(file: ProofFile): Claims {
   return claims;
 }
 
-/** Where a prediction does not follow from the inputs beside it. */
+/** Failures for predictions that do not follow from the inputs in the same file. */
 function differences(genesis: GenesisValue, claims: Claims): BundleFailure[] {
   return claims.predictions.flatMap(({ value, where, index, bytes }) => {
-    // A changed step number leads to no inputs, their root does.
+    // If the step number was altered, the inputs are still found by their root.
     const inputs = claims.inputs.find(
       (one) =>
         one.issuedStep === value.issuedStep ||
@@ -163,7 +163,7 @@ function differenceOf(
   };
 }
 
-/** First byte of the encoding that a differing field changes; null where it is not one number. */
+/** First byte of the encoding that a differing field changes; null if the field is not a single number. */
 export function byteOf(
   value: Prediction,
   { field, expected }: Pick<PredictionDifference, 'field' | 'expected'>,
@@ -189,9 +189,9 @@ function placeOf(list: string, place: string): number {
 }
 
 /**
- * Checks a bundle from its text alone; never throws on foreign input. Sound: every header is signed and worked for,
- * everything leads to them, and every prediction follows from its inputs. That the genesis root is the reader's is for
- * the reader to compare.
+ * Verifies a bundle from its text alone; never throws on untrusted input. Valid means that every header is signed and
+ * has proof of work, every proof leads to a header, and every prediction follows from its inputs. The caller must
+ * compare the genesis root with the one it trusts.
  */
 export function checkBundle(text: string, rules: ProofRules): CheckedBundle {
   const read = readBundle(text);

@@ -1,8 +1,8 @@
 /**
- * The community's price of the coming steps, as integers. The reference price of a step is the usual one of its time of
- * day plus a level and a last deviation that fade (a seasonal mean with exponential weights and two damped
- * corrections); members pay the usual share of what the aggregator would ask at it, moved by the last deviation of that
- * share, by demand and by temperature.
+ * Integer prediction of the community's price for the coming steps. A step's reference price is the usual price for its
+ * time of day plus a decaying level and a decaying last deviation (an exponentially weighted seasonal mean with two
+ * damped corrections). Members pay the usual share of the aggregator's price at that reference, adjusted for the last
+ * deviation of that share, for demand and for temperature.
  */
 import { NOBODY } from '../../protocol/accounts.ts';
 import { offsetMsOf } from '../../protocol/locale.ts';
@@ -22,12 +22,12 @@ import {
 } from './factors.ts';
 import { type Calendar, type Series, usualOf, type Window } from './window.ts';
 
-/** Largest magnitude of a reference price, as observations have it. */
+/** Maximum magnitude of a reference price; the same limit as for observations. */
 const MAX_REFERENCE_MICRO_EUR_PER_KWH = 10_000_000;
-/** Largest factor that a receipt says of the community's price. */
+/** Maximum factor of the community's price that a receipt reports. */
 const MAX_SHOWN_BPS = 1_000_000;
 
-/** `10 000` scaled so many times. */
+/** `10 000` scaled by `decayBps`, `times` times. */
 function decayed(decayBps: number, times: number): number {
   let left = BPS_ONE;
   for (let i = 0; i < times && left > 0; i++) left = scaled(left, decayBps);
@@ -39,14 +39,14 @@ function localTime({ calendarStartMs, stepNominalMs, local }: Calendar, step: nu
   return local === undefined ? centralEuropeanTime(utcMs) : utcTime(utcMs + offsetMsOf(local, utcMs));
 }
 
-/** The shape of prices that the genesis gives a step: by hour and month. */
+/** The price shape factor of a step, from the genesis tables for hour and month. */
 function shapeBps(params: PredictionParams, calendar: Calendar, step: number): number {
   const { hour, month } = localTime(calendar, step);
   const { factors } = params;
   return scaled(listFactorBps(factors.hour, hour), listFactorBps(factors.season, month - 1));
 }
 
-/** What the reference price will be, before anybody has reported it. */
+/** Forecast of the reference price for steps that have no reports yet. */
 export interface ReferenceForecast {
   readonly usual: number[];
   readonly level: number;
@@ -54,7 +54,7 @@ export interface ReferenceForecast {
   readonly prices: number[];
 }
 
-/** Of `PREDICTION_STEPS` steps from `first`; `observed` is known of `newest`. All in microEUR/kWh, rounded down. */
+/** Forecasts `PREDICTION_STEPS` steps from `first`, in microEUR/kWh, rounded down. `newest` must be observed. */
 export function forecastReferences(
   params: PredictionParams,
   window: Window,
@@ -98,7 +98,7 @@ function limited(price: number): number {
   return clamp(price, -MAX_REFERENCE_MICRO_EUR_PER_KWH, MAX_REFERENCE_MICRO_EUR_PER_KWH);
 }
 
-/** By how much the share of a step deviates, in basis points, before it fades. */
+/** Adjustments to a step's share, in basis points, before decay. */
 interface Push {
   recent: number;
   demand: number;
@@ -118,7 +118,7 @@ function pushOf(inputs: PredictionInputs, params: PredictionParams): Push {
   };
 }
 
-/** Price of a purchase, given what the aggregator asks and the share of it that members pay; rounded down. */
+/** Purchase price from the aggregator's price and the share of it that members pay; rounded down. */
 function sharedPrice(asked: number, shareBps: number): number {
   return asked > 0 ? Math.min(scaled(asked, shareBps), MAX_PRICE_MICRO_EUR_PER_KWH) : asked;
 }
@@ -203,14 +203,14 @@ export function communityPrediction(
   };
 }
 
-/** Members share: they pay less than the aggregator asks. Only then does a household's own factor hold. */
+/** Whether members pay less than the aggregator's price. Only then does a household's own factor apply. */
 export function isShared(shareBps: number): boolean {
   return shareBps > 0 && shareBps < BPS_ONE;
 }
 
 /**
- * A household's prediction from the community's: each price times the product of the household's factors, rounded down;
- * its own factor, the last of them, counts where members usually share.
+ * Derives a household's prediction from the community's: each price times the product of the household's factors,
+ * rounded down. Its own factor, the last one, applies only to steps in which members usually share energy.
  */
 export function householdPrediction(
   community: Prediction,

@@ -1,6 +1,6 @@
 /**
- * White-box factors of a household's price: what a table of the genesis says of an attribute. Form after the
- * EnergyPulse project (its price model multiplies ten such factors); values are the genesis's.
+ * White-box factors of a household's price, looked up by attribute in the genesis tables. The form follows the
+ * EnergyPulse project (its price model multiplies ten such factors); the values come from the genesis.
  */
 import type { FactorBand, FactorTables } from '../../protocol/prediction-params.ts';
 import { FACTOR_NAMES } from '../../protocol/receipts.ts';
@@ -20,7 +20,7 @@ export function scaled(value: number, bps: number): number {
   return Math.floor((value * bps) / BPS_ONE);
 }
 
-/** Of ascending bands the last whose `from` is at most the value; 10 000 below the first. */
+/** Factor of the last band (ascending) whose `from` is at most the value; 10 000 below the first. */
 export function bandFactorBps(bands: readonly FactorBand[], value: number): number {
   let factorBps = BPS_ONE;
   for (const band of bands) if (band.from <= value) factorBps = band.factorBps;
@@ -40,7 +40,7 @@ export function householdFactors(
   member: Attributes,
   { importWh, stepNominalMs }: { importWh: number; stepNominalMs: number },
 ): number[] {
-  // Nobody imports 10^9 Wh in a step but by substitution; the product stays exact.
+  // Only a substitution can reach 10^9 Wh in a step; the cap keeps the product exact.
   const whPerHour = Math.floor((Math.min(importWh, 1_000_000_000) * HOUR_MS) / stepNominalMs);
   return [
     listFactorBps(tables.region, member.neighbourhood),
@@ -52,7 +52,7 @@ export function householdFactors(
   ];
 }
 
-/** Factors in their order, rounded down after each, moved into 0.1 .. 4. */
+/** Product of the factors in order, rounded down after each, clamped to 0.1 .. 4. */
 export function productBps(factorsBps: readonly number[]): number {
   let product = BPS_ONE;
   for (const factorBps of factorsBps) product = scaled(product, factorBps);
@@ -60,7 +60,7 @@ export function productBps(factorsBps: readonly number[]): number {
 }
 
 export const OWN_FACTOR = FACTOR_NAMES.indexOf('own');
-/** Factors of a household stand first; those of the community's price after them. */
+/** Household factors come first, followed by the factors of the community's price. */
 export const HOUSEHOLD_FACTORS = OWN_FACTOR + 1;
 
 /** Whether all factors of a genesis are in range, and all bands ascend. */

@@ -1,4 +1,4 @@
-/** Rules of the prediction's parameters in a genesis. */
+/** Validation of the prediction parameters in a genesis. */
 import { MAX_PRICE_ROWS, PREDICTION_STEPS, type PredictionParams } from '../../protocol/prediction-params.ts';
 import type { Params } from '../../protocol/types.ts';
 import { BPS_ONE } from '../../protocol/units.ts';
@@ -8,7 +8,7 @@ import { ringLength } from './window.ts';
 const MAX_WINDOW_DAYS = 28;
 const MAX_LEVEL_STEPS = 96;
 
-/** What is wrong with them, in words; null: nothing. The step divides a day. */
+/** Returns an error message, or null if the parameters are valid. The step length must divide a day. */
 export function checkPredictionParams(
   params: Pick<Params, 'stepNominalMs' | 'prediction' | 'referencePrice'>,
 ): string | null {
@@ -35,7 +35,7 @@ export function checkPredictionParams(
   return areSoundTables(factors) ? null : 'a factor is not in 1000..40 000, or bands do not ascend';
 }
 
-/** Errors by horizon before any was measured. */
+/** Initial errors by horizon, before any measurement. */
 export function startErrorsBps({ startErrorBps }: Pick<PredictionParams, 'startErrorBps'>): number[] {
   return Array.from({ length: PREDICTION_STEPS }, () => startErrorBps);
 }

@@ -14,14 +14,14 @@ import { householdFactors, MAX_FACTOR_BPS, MIN_FACTOR_BPS, productBps, scaled } 
 import { addPurchases, type Purchases, realisedPrice } from './realised.ts';
 import { calendarOf, createWindow, ringLength, rowAt, type Series, usualOf, type Window } from './window.ts';
 
-/** Largest demand that the window remembers; beyond any connection's sum. */
+/** Maximum demand stored in the window; above any sum of connection capacities. */
 const MAX_DEMAND_WH = 10_000_000_000;
-/** Largest ratio of a household's price to the community's that is looked at. */
+/** Cap on the ratio of a household's price to the community's. */
 const MAX_RATIO_BPS = 100_000;
-/** Of a step that was not cleared. */
+/** Sentinel for a step that was not cleared. */
 const NOT_OBSERVED = -(2 ** 31);
 
-/** What settling a member came to. */
+/** The result of settling a member. */
 export interface SettledHousehold {
   readonly member: number;
   readonly importWh: number;
@@ -32,11 +32,11 @@ export interface SettledPrices {
   readonly step: number;
   readonly households: readonly SettledHousehold[];
   readonly referenceMicroEurPerKwh: number;
-  /** What the aggregator asked, before penalties. */
+  /** The aggregator's price for purchases, before penalties. */
   readonly askedMicroEurPerKwh: number;
 }
 
-/** Predicts, measures what earlier predictions were worth, and remembers the step. */
+/** Measures the errors of earlier predictions, records the step, and issues new predictions. */
 export function predictPrices(context: BlockContext, settled: SettledPrices): void {
   const { receipts } = context;
   const total: Purchases = { energyWh: 0, paidNanoEur: 0n };
@@ -105,7 +105,7 @@ interface KnownPast {
   readonly demand: Series;
 }
 
-/** Settled steps out of the window; observations also of steps that were cleared since. */
+/** History series: settled steps from the window, plus the observations of steps cleared since. */
 function pastOf({ state, genesis }: BlockContext, settledStep: number): KnownPast {
   const { params } = genesis;
   const ring = ringLength(params, params.prediction.windowDays);
@@ -172,7 +172,7 @@ function inputsOf(
   };
 }
 
-/** By target: the median of the reports that are in already; null where too few are. */
+/** Per target step: the median of the reports received so far; null if there are too few. */
 function reportedPrices({ state }: BlockContext, first: number): (number | null)[] {
   const end = Math.min(first + PREDICTION_STEPS, state.market().nextToSettle + STEP_RING);
   const prices: (number | null)[] = [];
@@ -187,7 +187,7 @@ function reportedPrices({ state }: BlockContext, first: number): (number | null)
   return prices;
 }
 
-/** Predictions of the active members; what each paid moves its own factor for the next. */
+/** Predictions for the active members. Also updates each member's own factor from the price it paid. */
 function households(
   context: BlockContext,
   settled: SettledPrices,

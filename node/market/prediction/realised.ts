@@ -1,4 +1,4 @@
-/** What buying members paid per kWh in a step, over all tiers: fees and surcharges in, bonuses off. */
+/** Energy that members bought in a step and its cost, over all tiers: with fees and surcharges, net of bonuses. */
 import { clamp, floorDiv } from '../../protocol/units.ts';
 import { MAX_PRICE_MICRO_EUR_PER_KWH } from './factors.ts';
 
@@ -7,7 +7,7 @@ export interface Purchases {
   paidNanoEur: bigint;
 }
 
-/** Wh-weighted mean, rounded down and moved into the range of predicted prices; null without a purchase. */
+/** Wh-weighted mean, rounded down and clamped to the range of predicted prices; null without a purchase. */
 export function realisedPrice({ energyWh, paidNanoEur }: Purchases): number | null {
   if (energyWh === 0) return null;
   const price = Number(floorDiv(paidNanoEur, BigInt(energyWh)));

@@ -1,4 +1,4 @@
-/** Makes predictions again from their inputs, the genesis and the settlement lines, and says where they differ. */
+/** Recomputes predictions from their inputs, the genesis and the settlement lines, and reports differences. */
 import { NOBODY } from '../../protocol/accounts.ts';
 import { FACTOR_NAMES, type Prediction, PredictionInputs } from '../../protocol/receipts.ts';
 import type { Genesis } from '../../protocol/types.ts';
@@ -7,7 +7,7 @@ import { communityPrediction, householdPrediction } from './community.ts';
 import { householdFactors, OWN_FACTOR } from './factors.ts';
 import { calendarOf } from './window.ts';
 
-/** A field that another computation gives another value. */
+/** A field whose recomputed value differs. */
 export interface PredictionDifference {
   readonly issuedStep: number;
   /** 2^32 - 1: the community. */
@@ -18,7 +18,7 @@ export interface PredictionDifference {
   readonly found: number | string;
 }
 
-/** What is known of an issue: its inputs, its predictions, and by member the import of the settled step. */
+/** The predictions issued for one step, their inputs, and each member's import in the settled step. */
 export interface IssuedPredictions {
   readonly inputs: PredictionInputs;
   readonly predictions: readonly Prediction[];
@@ -46,9 +46,9 @@ function compared(expected: Prediction, found: Prediction): PredictionDifference
 }
 
 /**
- * Everything that does not follow: the community's prediction from the inputs, every household's from the community's
- * and its factors, and its factors but its own from its home and its import. The own factor and the household's error
- * live in the state; a household's confidences are compared among each other. Empty: all follows.
+ * Recomputes the community's prediction from the inputs, each household's from the community's and its factors, and
+ * those factors (except its own factor) from its home and import. The own factor and the household's error are in the
+ * state, so a household's confidences are only checked against each other. Returns the differences; empty if none.
  */
 export function checkPredictions(
   genesis: Pick<Genesis, 'params' | 'members' | 'policy'>,
@@ -68,7 +68,7 @@ export function checkPredictions(
     const home = members[member];
     const settledWh = importWh.get(member);
     const factorsBps = found.factorsBps.slice(0, OWN_FACTOR + 1);
-    // Who joined later, or whose line is not at hand, is held to the factors that the receipt says.
+    // For a member that joined after genesis or has no settlement line here, use the factors in the receipt.
     if (home !== undefined && settledWh !== undefined) {
       const fixed = householdFactors(params.prediction.factors, home, {
         importWh: settledWh,

@@ -1,4 +1,4 @@
-/** The usual value of a time of day, out of a sliding window of past days with exponential weights. */
+/** The usual value for a time of day: an exponentially weighted mean over a sliding window of past days. */
 
 import type { LocalCalendar } from '../../protocol/local-terms.ts';
 import { offsetMsOf } from '../../protocol/locale.ts';
@@ -23,7 +23,7 @@ export function calendarOf({ calendarStartMs, stepNominalMs }: Params, { tariff 
   return { calendarStartMs, stepNominalMs, local: tariff.local?.calendar };
 }
 
-/** Weights of the window's days, newest first: of days of the same kind, and of the other kind. */
+/** Weights of the window's days, newest first, for the same and the other kind of day (weekday or weekend). */
 export interface Window extends Calendar {
   readonly stepsPerDay: number;
   readonly priorBps: number;
@@ -61,7 +61,7 @@ export function isWeekend({ calendarStartMs, stepNominalMs, local }: Calendar, s
   return (day + 3) % 7 >= 5;
 }
 
-/** Entries that the ring of rows has: the window and a day before it. */
+/** Length of the ring buffer of rows: the window plus one day. */
 export function ringLength({ stepNominalMs }: Pick<Calendar, 'stepNominalMs'>, windowDays: number): number {
   return (windowDays + 1) * (DAY_MS / stepNominalMs);
 }
@@ -74,8 +74,8 @@ export function rowAt(rows: readonly PriceRow[], ring: number, step: number): Pr
 }
 
 /**
- * Weighted mean of the prior and of the same time of day on the window's days, up to `newest`; rounded down. The first
- * day is the latest that `newest` reaches.
+ * Weighted mean of the prior and the values at the same time of day on the window's days, rounded down. The window
+ * starts at the latest such step that is not after `newest`.
  */
 export function usualOf(
   window: Window,

@@ -1,4 +1,4 @@
-/** What all transactions of the regulator share: they come in order, and most take effect only later. */
+/** Rules shared by all regulator transactions: they are applied in sequence, and most take effect after a delay. */
 import type { StateStore } from '../../protocol/state-store.ts';
 import type { Genesis, TransactionBody, TransactionKind } from '../../protocol/types.ts';
 import { rulesOfState } from '../../protocol/versions.ts';
@@ -7,10 +7,10 @@ import { type Violation, violation } from '../violation.ts';
 import { orderWindow } from '../windows.ts';
 import { checkWindow, type Rule } from './shared.ts';
 
-/** Numbers of the regulator's transactions are 16 bits wide and begin again at 0. */
+/** Sequence numbers of regulator transactions are 16 bits wide and wrap to 0. */
 const SEQUENCES = 65_536;
 
-/** When a decree that expires at the start of `step` may be included. */
+/** Inclusion window of a regulator transaction that expires at the start of `step`. */
 export function decreeWindow(genesis: Genesis, state: StateStore, step: number) {
   const { fromMs } = orderWindow(genesis, step - rulesOfState(state).decreeLeadSteps);
   return { fromMs, untilMs: orderWindow(genesis, step).untilMs };
@@ -54,7 +54,7 @@ export function isAdministrative(kind: TransactionKind): boolean {
   return KINDS.has(kind);
 }
 
-/** A rule of the regulator: the next sequence, one after the other. */
+/** Wraps the rule of a regulator transaction: requires the next sequence number and increments it. */
 export function adminRule(rule: Rule): Rule {
   return {
     check: (context, body) => checkAdmin(context, body) ?? rule.check(context, body),
@@ -65,7 +65,7 @@ export function adminRule(rule: Rule): Rule {
   };
 }
 
-/** First step at which a change that is ordered now may take effect. */
+/** First step at which a change submitted now may take effect. */
 export function lockedUntilStep(context: BlockContext): number {
   return context.state.market().nextToClear + context.genesis.params.timeLockSteps;
 }

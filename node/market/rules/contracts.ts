@@ -1,4 +1,4 @@
-/** Contracts of two members: agreed outside the chain, valid on it inside both parties' headroom. */
+/** Bilateral contracts: agreed off chain, valid on chain within both parties' headroom. */
 import { payloadOf } from '../../protocol/codec.ts';
 import type { ContractEntry } from '../../protocol/state.ts';
 import type { TransactionBody } from '../../protocol/types.ts';
@@ -11,7 +11,7 @@ import { type Violation, violation } from '../violation.ts';
 import { orderWindow } from '../windows.ts';
 import { checkCredit, checkHeadroom, checkTrader, checkWindow, type Rule, reserve } from './shared.ts';
 
-/** What the parties may have to pay at worst: the buyer price and fee, or the seller a price below zero. */
+/** Worst-case cost to each party: price plus fee for the buyer, a negative price for the seller. */
 export function contractReserves(
   contract: Pick<ContractEntry, 'energyWh' | 'priceMicroEurPerKwh' | 'feeMicroEurPerKwh'>,
 ): { buyerNanoEur: bigint; sellerNanoEur: bigint } {

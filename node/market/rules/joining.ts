@@ -13,7 +13,7 @@ import { connectionLimitWh, orderWindow } from '../windows.ts';
 import { adminRule } from './admin.ts';
 import { checkWindow, type Rule } from './shared.ts';
 
-/** Steps after which a registration that nobody admitted gives way to others. */
+/** Steps after which a pending registration expires. */
 export const REGISTRATION_STEPS = 96;
 
 /** The account number of a registration: the first four bytes of its key, so that two of a step do not collide. */
@@ -43,13 +43,13 @@ export function openAccount(nextMeteredStep: number): Account {
   };
 }
 
-/** Registrations that still wait. */
+/** Registrations that are pending and have not expired. */
 function waiting(context: BlockContext): Registration[] {
   const { nextToClear } = context.state.market();
   return context.state.registrations().filter(({ step }) => step + REGISTRATION_STEPS > nextToClear);
 }
 
-/** What every household of the community must be, at genesis as later. */
+/** Checks the requirements that apply to every household, at genesis or on joining. */
 export function checkHousehold(context: BlockContext, member: Member): Violation | null {
   if (member.status !== 0 || member.suspendedUntilStep !== 0) {
     return violation('REGISTER_MEMBER', 'a household must register as active');
@@ -85,7 +85,7 @@ export function isKeyTaken(context: BlockContext, key: Uint8Array): boolean {
   return state.pendingChanges().some((change) => equalBytes(change.key, key));
 }
 
-/** Whether a registration with this key waits. */
+/** Whether a registration with this key is pending. */
 export function isKeyWaiting(context: BlockContext, key: Uint8Array): boolean {
   return waiting(context).some(({ member }) => equalBytes(member.key, key));
 }

@@ -16,7 +16,7 @@ import {
   worstCaseNanoEur,
 } from './shared.ts';
 
-/** What an order must keep, open or revealed. */
+/** Checks the terms common to open and revealed orders. */
 export function checkOrderTerms(
   context: BlockContext,
   body: TransactionBody,
@@ -39,7 +39,7 @@ export function checkOrderTerms(
   );
 }
 
-/** Puts an order on the book and reserves what it may cost. */
+/** Adds an order to the book and reserves its worst-case cost. */
 export function enterOrder(context: BlockContext, body: TransactionBody, order: OrderPayload): void {
   const { step, account, sequence } = body;
   const { side, energyWh, limitMicroEurPerKwh } = order;

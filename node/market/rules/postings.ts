@@ -78,7 +78,7 @@ function createDuplicateCheck({ state }: BlockContext): (posting: Posting) => Vi
   };
 }
 
-/** Rewards and penalties are reduced, not refused: balances move while the decree waits for a block. */
+/** Rewards and penalties are reduced, not rejected: balances change while the transaction awaits inclusion. */
 function policyAmount({ state, ledger }: BlockContext, posting: Posting): bigint {
   const { account, amountNanoEur } = posting;
   if (state.member(account).status !== 0) return 0n;

@@ -35,12 +35,12 @@ function checkRoom(context: BlockContext): Violation | null {
   return waiting < MAX_PENDING ? null : violation('ADMIN_FULL', `${waiting} changes are already pending`);
 }
 
-/** The step until which a member is suspended when a suspension is lifted. */
+/** The `untilStep` value that lifts a suspension. */
 const LIFTED = 0;
 
 /**
- * A sanction names what it rests on; lifting one needs nothing. A suspension that comes too late for its steps is
- * refused: were it taken for a lift, a miner could turn it into one by waiting.
+ * A sanction must cite evidence; lifting one needs none. A suspension included after its end is rejected: if it counted
+ * as a lift, a miner could turn it into one by delaying it.
  */
 export const suspendRule: Rule = adminRule({
   check(context, body) {
@@ -162,8 +162,8 @@ export function checkMemberSlot(context: BlockContext, body: TransactionBody): V
 }
 
 /**
- * An appeal is heard by the regulator; that it was made is on the chain, and an expulsion that still waits is put off
- * once more by the time lock. The expelled may appeal too.
+ * Records an appeal on chain for the regulator to decide, and postpones a pending expulsion once by the time lock.
+ * Expelled members may also appeal.
  */
 export const appealRule: Rule = {
   check: checkMemberSlot,
@@ -184,7 +184,7 @@ export const appealRule: Rule = {
   },
 };
 
-/** The same offence stands on the chain once, and of one author no more than show what it is worth. */
+/** Each offence is recorded once, and at most `MAX_OFFENCES_OF_ONE` per author. */
 function checkOffence(context: BlockContext, author: number, parent: Uint8Array): Violation | null {
   const known = context.state.offences().filter((offence) => offence.author === author);
   if (known.some((offence) => equalBytes(offence.parent, parent))) {
@@ -220,7 +220,7 @@ export const evidenceRule: Rule = {
   },
 };
 
-/** What one objective counted says nothing under another. */
+/** Resets all members' counters and factors: counts from one objective are meaningless under another. */
 function startCountsAnew(context: BlockContext): void {
   const counts = { p2pSteps: 0, gridSteps: 0, bonusBps: BPS_ONE, penaltyBps: BPS_ONE, brokenSteps: 0 };
   for (let member = 0; member < context.state.memberCount(); member++) context.ledger.change(member, counts);
@@ -233,7 +233,7 @@ function effectOf(kind: number, key: Uint8Array): [ActionKind, Partial<Member>] 
   return ['expelled', { status: STATUS.expelled }];
 }
 
-/** Changes whose step has come take effect before the step clears. */
+/** Applies the pending policies and member changes that are due, before the step clears. */
 export function applyPending(context: BlockContext, step: number): void {
   const { state } = context;
   const policies = state.pendingPolicies();

@@ -1,4 +1,4 @@
-/** Sealed orders: a commitment until shortly before the gate, then its reveal; what stays hidden costs its deposit. */
+/** Sealed orders: a commitment until shortly before the gate, then a reveal. Unrevealed orders forfeit a deposit. */
 import { ByteVectorType, ContainerType } from '@chainsafe/ssz';
 import { payloadOf } from '../../protocol/codec.ts';
 import { Uint16, Uint32 } from '../../protocol/ssz-basic.ts';
@@ -11,7 +11,7 @@ import { commitWindow, deliveryStartMs, revealWindow } from '../windows.ts';
 import { checkOrderTerms, enterOrder } from './orders.ts';
 import { checkCredit, checkTrader, checkWindow, type Rule, reserve } from './shared.ts';
 
-/** What a commitment covers: bound to chain, member and slot, so that nobody can copy another's. */
+/** The committed data: bound to chain, member and slot, so that a commitment cannot be copied. */
 const SealedTerms = new ContainerType(
   {
     genesisRoot: Bytes32,
@@ -24,7 +24,7 @@ const SealedTerms = new ContainerType(
   { typeName: 'SealedTerms' },
 );
 
-/** The commitment to an order: the root of its terms; `salt` is 32 random bytes, for orders can be guessed. */
+/** The commitment to an order: the root of its terms. `salt` is 32 random bytes, because orders are guessable. */
 export function commitmentOf(terms: {
   genesisRoot: Uint8Array;
   step: number;
@@ -115,8 +115,8 @@ export function hiddenOrders({ state }: Pick<BlockContext, 'state'>, step: numbe
 }
 
 /**
- * Market clock from which a step may clear: gate closure; with orders still hidden, not before blocks of three
- * authors could hold their reveals, or twice the reveal window has gone by.
+ * Market clock from which a step may clear: gate closure. While orders are unrevealed, clearing waits until blocks of
+ * three authors could have included the reveals, or twice the reveal window has passed.
  */
 export function clearDueMs(context: BlockContext, step: number): number {
   const startMs = deliveryStartMs(context.genesis, step);
@@ -125,7 +125,7 @@ export function clearDueMs(context: BlockContext, step: number): number {
   return authors >= REVEAL_AUTHORS ? startMs : revealWindow(context.genesis, step).untilMs;
 }
 
-/** Remembers that the author of this block could include reveals. */
+/** Records that the author of this block could include reveals. */
 export function noteRevealAuthor(context: BlockContext): void {
   const { genesis, state, clockMs, author } = context;
   if (!genesis.params.sealedOrders) return;

@@ -1,4 +1,4 @@
-/** What several rules ask of a market transaction. */
+/** Checks shared by the rules of market transactions. */
 import { centsText, localeOf } from '../../protocol/locale.ts';
 import { STATUS } from '../../protocol/membership.ts';
 import { STEP_RING, type TransactionBody } from '../../protocol/types.ts';
@@ -14,7 +14,7 @@ export interface Rule {
   apply(context: BlockContext, body: TransactionBody): void;
 }
 
-/** What the member may have to pay for an order at worst, in nanoEUR. */
+/** Worst-case cost of an order to its member, in nanoEUR. */
 export function worstCaseNanoEur(order: {
   side: number;
   energyWh: number;
@@ -25,7 +25,7 @@ export function worstCaseNanoEur(order: {
   return cost > 0n ? cost : 0n;
 }
 
-/** The market clock lies in the window, and the state has a place for the step. */
+/** Checks that the market clock is inside the window and that the state's step ring has room for the step. */
 export function checkWindow(
   context: BlockContext,
   step: number,
@@ -68,7 +68,7 @@ export function checkTrader(context: BlockContext, account: number, step: number
     : null;
 }
 
-/** One direction per member and step, within its connection, all orders and contracts together. */
+/** Checks that a member's orders and contracts in a step are all on one side and together fit its connection. */
 export function checkHeadroom(
   context: BlockContext,
   use: Pick<BookUse, 'buyWh' | 'sellWh'>,
@@ -90,7 +90,7 @@ export function checkHeadroom(
   return null;
 }
 
-/** The member can pay for it at worst, besides all that it may have to pay already. */
+/** Checks that the member's balance and credit limit cover this cost on top of its existing reserves. */
 export function checkCredit(context: BlockContext, account: number, costNanoEur: bigint): Violation | null {
   const { creditLimitNanoEur } = context.state.member(account);
   const reservedNanoEur = context.state.reservedNanoEur(account);
@@ -106,7 +106,7 @@ export function checkCredit(context: BlockContext, account: number, costNanoEur:
   return null;
 }
 
-/** Adds to (or, negative, releases from) what a member's open orders and contracts may cost. */
+/** Adds to the reserve for a member's open orders and contracts; a negative amount releases it. */
 export function reserve(context: BlockContext, account: number, amountNanoEur: bigint): void {
   if (amountNanoEur === 0n) return;
   context.state.setReservedNanoEur(account, context.state.reservedNanoEur(account) + amountNanoEur);

@@ -14,7 +14,7 @@ import { openSteps } from '../windows.ts';
 import { adminRule } from './admin.ts';
 import type { Rule } from './shared.ts';
 
-/** Refuses what peers of the state's version cannot decode, so that it is never relayed to them. */
+/** Rejects transactions that peers on the state's version cannot decode, so that these are never relayed. */
 export function checkTransactionVersion(state: StateStore, body: TransactionBody): Violation | null {
   if (kindOf(body) === 'upgrade' && !rulesOfState(state).schedulesUpgrades) {
     return violation('TX_VERSION', `protocol ${stateVersion(state)} is upgraded by a signed upgrade file`);
@@ -43,7 +43,7 @@ export function versioned(rule: Rule): Rule {
   };
 }
 
-/** The rules of an upgrade file that hold at any time, signatures aside. */
+/** The time-independent checks of an upgrade file, excluding signatures. */
 export function checkUpgradeFileBody(body: TransactionBody): Violation | null {
   if (kindOf(body) !== 'upgrade') return violation('UPGRADE_FILE', 'the transaction is not an upgrade');
   const { version, fromStep } = payloadOf(body, 'upgrade');

@@ -10,7 +10,7 @@ import { stepsPerDay } from '../windows.ts';
 import { type StepInput, settleSharing } from './payments.ts';
 import { poolPrices, sharingTerms } from './terms.ts';
 
-/** Moves all money of a step but that for energy traded with the aggregator. Results are in the order of `members`. */
+/** Books all payments of a step except for energy traded with the aggregator. Results follow `members`' order. */
 export function bookSharing(
   context: BlockContext,
   cleared: ClearedStep,

@@ -22,7 +22,7 @@ export function apportion(total: number, weights: readonly number[]): number[] {
   return parts;
 }
 
-/** Serves claims pro rata, as far as the supply reaches. */
+/** Allocates the supply to the claims pro rata, up to their sum. */
 export function proRata(supplyWh: number, claimsWh: readonly number[]): number[] {
   return apportion(Math.min(supplyWh, sum(claimsWh)), claimsWh);
 }
@@ -43,7 +43,7 @@ interface Claim {
 
 type Key = (supplyWh: number, claims: readonly Claim[]) => number[];
 
-/** Unused shares go to the other shareholders, and what they cannot use to everyone who is still short. */
+/** Unused shares go to the other shareholders, and any remainder to all members that are still short. */
 const redistributed: Key = (supplyWh, claims) => {
   let received = claims.map(() => 0);
   for (;;) {
@@ -68,7 +68,7 @@ const KEYS: Readonly<Record<(typeof SHARING_KEYS)[number], Key>> = {
   'static-redistributed': redistributed,
 };
 
-/** What each member buys from and sells to the pool, in the given order. Both sum to the same energy. */
+/** Each member's purchases from and sales to the pool, in the given order. Both sum to the same energy. */
 export function allocate(
   { key, sharesBps }: Pick<SharingTerms, 'key' | 'sharesBps'>,
   members: readonly PoolMember[],

@@ -1,4 +1,4 @@
-/** The energies of a metered step: what was netted, delivered and avoidable. No money moves here. */
+/** Computes the netted, delivered and avoidable energy of a metered step. Makes no payments. */
 import { METERINGS, type Sharing } from '../../protocol/receipts.ts';
 import type { Agreement, ClearedStep } from '../../protocol/state.ts';
 import type { SharingTerms } from '../../protocol/types.ts';

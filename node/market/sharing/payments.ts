@@ -40,7 +40,7 @@ export interface StepResult {
   readonly reliefs: { from: number; to: number; amountNanoEur: bigint }[];
   /** After the step. */
   fundNanoEur: bigint;
-  /** Rewards earned, whatever the fund could pay of them. */
+  /** Rewards earned, before scaling to the fund's balance. */
   rewardsDueNanoEur: bigint;
 }
 

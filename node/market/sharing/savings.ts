@@ -11,7 +11,7 @@ export function netFlowCostNanoEur({ importWh, exportWh }: Flows, prices: Aggreg
   return valueNanoEur(netWh, netWh > 0 ? prices.buyMicroEurPerKwh : prices.sellMicroEurPerKwh);
 }
 
-/** What the line's metered flows would cost without a community. */
+/** Cost of the line's metered flows without a community. */
 export function standAloneCostNanoEur(line: Flows & { correctedWh: number }, sharing: Sharing): bigint {
   const flows =
     METERINGS[sharing.metering] === 'catch-up'

@@ -10,9 +10,9 @@ export function sharingTerms(genesis: Pick<Genesis, 'grantNanoEur'>, tariff: Tar
 }
 
 export interface PoolPrices {
-  /** What sellers get from the pool and buyers pay to it. */
+  /** Price for both sales to and purchases from the pool. */
   readonly poolMicroEurPerKwh: number;
-  /** What a consumer pays in addition on all energy from members; at most the aggregator's spread. */
+  /** Consumer's surcharge on all energy from members; at most the aggregator's spread. */
   readonly chargesMicroEurPerKwh: number;
 }
 

@@ -59,15 +59,15 @@ export const TEST_PARAMS: Params = {
 export const TEST_POLICY: Policy = SEED_POLICY;
 
 export interface TestCommunity {
-  /** Protocol version of the genesis; 5. */
+  /** Protocol version of the genesis; default 5. */
   version?: number;
   members?: number;
   miners?: number;
   oracles?: number;
   regulators?: number;
-  /** Signatures of the regulator; 1. */
+  /** Required regulator signatures; default 1. */
   threshold?: number;
-  /** Whether one meter stands before all members. */
+  /** Whether the community has a feeder meter. */
   feeder?: boolean;
   zones?: number;
   params?: Partial<Params>;
@@ -76,7 +76,7 @@ export interface TestCommunity {
   grantNanoEur?: bigint;
 }
 
-/** The household of a number: its keys and its place follow from it. */
+/** A test household whose keys and location derive from its index. */
 export function createTestMember(index: number, change: Partial<Member> = {}): Member {
   return {
     key: accountSigner(index).publicKey,
@@ -120,7 +120,7 @@ export function createTestGenesis(given: TestCommunity = {}): GenesisValue {
   };
 }
 
-/** What every member's account holds at the start. */
+/** Initial values for every member's account. */
 export type TestAccount = Partial<Account> & { reservedNanoEur?: bigint };
 
 /** The state at the start of a test genesis; `account` and `reservedNanoEur` override every member's. */
@@ -140,7 +140,7 @@ export interface TestMarket {
   state(): StateStore;
   /** Start of a step's delivery on the market clock. */
   startMs(step: number): number;
-  /** Executes a block; `violations[i]` tells why body i was refused. Throws when an invariant breaks. */
+  /** Executes a block; `violations[i]` is the reason body i was rejected. Throws when an invariant breaks. */
   block(
     clockMs: number,
     bodies?: readonly TransactionBody[],

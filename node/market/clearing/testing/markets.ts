@@ -16,7 +16,7 @@ export interface Market {
   gridSell: number;
 }
 
-/** Few limits, fees and energies, so that ties, plateaus and pairs that fees keep apart are common. */
+/** Small ranges of limits, fees and energies, so that ties, plateaus and pairs blocked by fees are common. */
 export const markets = (maxRows: number): fc.Arbitrary<Market> =>
   fc.integer({ min: 1, max: 4 }).chain((zones) =>
     fc.record({
@@ -46,7 +46,7 @@ export const termsOf = ({ fees, gridBuy, gridSell }: Omit<Market, 'rows'>): Auct
 /** A book of hand-written rows, ranked in their order. */
 export const bookOf = (...rows: RowTuple[]): Book => createBook(rowsOf(rows));
 
-/** What every row paid (positive) or got (negative), in nanoEUR. */
+/** Amount paid (positive) or received (negative) per row, in nanoEUR. */
 export function paidByRow(auction: Auction): number[] {
   const paid = Array.from(auction.filledWh, () => 0);
   for (const fill of auction.fills) {
@@ -56,7 +56,7 @@ export function paidByRow(auction: Auction): number[] {
   return paid;
 }
 
-/** Value to buyers less cost to sellers less network fees, in nanoEUR. */
+/** Value to buyers minus cost to sellers minus network fees, in nanoEUR. */
 export function welfareOf(book: Book, auction: Auction): number {
   return auction.fills.reduce((sum, { sellerIndex, buyerIndex, energyWh, networkFeeMicroEurPerKwh }) => {
     const gain = book.limitMicroEurPerKwh[buyerIndex]! - book.limitMicroEurPerKwh[sellerIndex]!;

@@ -27,7 +27,7 @@ export interface DayKpis {
   localShare: number;
   /** PV used inside (stored energy only once used) / PV produced. */
   selfConsumption: number;
-  /** What the community pays the aggregator, its fund included, less the energy left in batteries; EUR. */
+  /** The community's payments to the aggregator, fund included, minus the value of energy left in batteries; EUR. */
   communityBillEur: number;
   suspensions: number;
   /** The fund at its lowest, right after bonuses. */
@@ -57,7 +57,7 @@ function bookOf(plans: readonly Plan[], traders: readonly number[]): Book {
   };
 }
 
-/** Clears the step and pays bonuses; what each member bought and sold inside. */
+/** Clears the step and pays bonuses. Returns each member's local purchases and sales. */
 function clear(day: Day, plans: readonly Plan[], step: number): { bought: number[]; sold: number[] } {
   const { standings } = day;
   const traders = plans.flatMap(({ forecastNetWh }, i) =>
@@ -89,7 +89,7 @@ function clear(day: Day, plans: readonly Plan[], step: number): { bought: number
   return { bought, sold };
 }
 
-/** Delivers a member's step, settles its deviation with the aggregator, and says what the regulator sees. */
+/** Delivers a member's step, settles its deviation with the aggregator, and returns the audit input. */
 function deliver(
   day: Day,
   step: number,
