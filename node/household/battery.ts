@@ -3,14 +3,14 @@ import { BPS_ONE } from '../protocol/units.ts';
 import { assert } from '../util/errors.ts';
 import { HOUR_MS } from '../util/time.ts';
 
-/** What a battery can do and what its use costs. */
+/** A battery's limits and operating cost. */
 export interface Battery {
   readonly capacityWh: number;
   /** Greatest charging and discharging power at the terminals. */
   readonly powerW: number;
   /** Round-trip efficiency, 1..10 000; all of the loss is taken while charging. */
   readonly efficiencyBps: number;
-  /** Ageing by use: cost of a discharged kWh, >= 0. */
+  /** Degradation cost per discharged kWh, >= 0. */
   readonly wearMicroEurPerKwh: number;
 }
 
@@ -29,7 +29,7 @@ export interface BatteryInterval {
   readonly efficiencyBps: number;
 }
 
-/** Where the energy of the interval went, all >= 0 Wh; at most one of import and export is not zero. */
+/** Energy flows of the interval, all >= 0 Wh; at most one of import and export is non-zero. */
 export interface BatteryResult {
   readonly storedWh: number;
   readonly gridImportWh: number;
@@ -39,15 +39,15 @@ export interface BatteryResult {
 
 /** Limits on the state of charge, set by the home's agent. */
 export interface BatteryBounds {
-  /** Not discharged below. */
+  /** Discharging stops at this level. */
   readonly floorWh: number;
-  /** Not charged above. */
+  /** Charging stops at this level. */
   readonly capWh: number;
 }
 
 /** The agent's instruction for one step. */
 export interface BatteryGuide extends BatteryBounds {
-  /** Import less export at which the battery holds the meter; default 0. */
+  /** Set-point for import minus export at the meter; default 0. */
   readonly gridWh?: number;
 }
 

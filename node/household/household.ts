@@ -12,7 +12,7 @@ export interface Interval {
   readonly durationMs: number;
 }
 
-/** What happened in an interval, all integers >= 0: load + export + change of stored + loss = PV + import. */
+/** Energy flows of an interval, all integers >= 0: load + export + change of stored + loss = PV + import. */
 export interface Delivery {
   readonly loadWh: number;
   readonly pvWh: number;
@@ -21,15 +21,15 @@ export interface Delivery {
   readonly lossWh: number;
   readonly importWh: number;
   readonly exportWh: number;
-  /** Cumulative since the meter was built; never fall. */
+  /** Cumulative since the meter's creation; never decrease. */
   readonly importRegisterWh: number;
   readonly exportRegisterWh: number;
 }
 
-/** All that a house remembers, fit for JSON. */
+/** The complete state of a house, JSON-serialisable. */
 export interface HouseholdSnapshot {
   readonly version: 1;
-  /** The seed, as decimal text: a snapshot fits one house only. */
+  /** The seed as decimal text: a snapshot is valid for one house only. */
   readonly seed: string;
   /** End of the last delivered interval, null before the first. */
   readonly nextStartMs: number | null;
@@ -43,14 +43,14 @@ export interface HouseholdSnapshot {
 
 export interface Household {
   /**
-   * Lives through the interval and reads the meter. Time only goes forward: an interval that begins before the last one
-   * ended throws HOUSEHOLD_INTERVAL_DELIVERED; after a gap the house first lives through the gap in intervals of the
-   * same length, as it would have without a node, and only the registers show it.
+   * Simulates the interval and reads the meter. An interval that begins before the previous one ended throws
+   * HOUSEHOLD_INTERVAL_DELIVERED. A gap is simulated first, in intervals of the same length, as if the house had run
+   * without a node; it shows only in the registers.
    * Throws HOUSEHOLD_INTERVAL_INVALID, HOUSEHOLD_GAP_TOO_LONG (over 100 000 intervals).
    */
   deliver(interval: Interval): Delivery;
   snapshot(): HouseholdSnapshot;
-  /** Takes up where a snapshot of the same house left off; throws HOUSEHOLD_SNAPSHOT_INVALID. */
+  /** Resumes from a snapshot of the same house; throws HOUSEHOLD_SNAPSHOT_INVALID. */
   restore(snapshot: HouseholdSnapshot): void;
 }
 
@@ -65,7 +65,7 @@ function invalid(
   return new WattmeshError({ code, message, remedy, details });
 }
 
-/** Checks an interval against the meter's clock and returns the start of the time to live through, gap included. */
+/** Checks an interval against the meter's clock and returns the start of the time to simulate, including any gap. */
 function lifeStartMs({ startMs, durationMs }: Interval, nextStartMs: number | null): number {
   const details = { startMs, durationMs, nextStartMs };
   if (!Number.isSafeInteger(startMs) || startMs < 0 || !Number.isSafeInteger(durationMs) || durationMs < 1) {
@@ -97,11 +97,10 @@ function lifeStartMs({ startMs, durationMs }: Interval, nextStartMs: number | nu
 }
 
 /**
- * The physical house of a simulated member, step by step: its load around `expectedLoadW`, PV under the community's sky
- * (household-power.ts), a battery run by the given rule on the realised values of each interval, and a
- * two-register meter that sees an interval's balance. Everything follows from the seed and the sequence of intervals,
- * which should be long enough for the battery's power to reach 1 Wh in them; for a meter that is read every few seconds
- * there is `createHomeMeter`.
+ * Step-by-step physical model of a simulated member's house: load around `expectedLoadW`, PV under the community's
+ * weather (power.ts), a battery controlled by the given rule on each interval's realised values, and a two-register
+ * meter that records each interval's net flow. Deterministic given the seed and the sequence of intervals, which should
+ * be long enough for the battery to move 1 Wh. For a meter read every few seconds, use `createHomeMeter`.
  */
 export function createHousehold<Attributes extends HouseholdAttributes>(
   options: HouseholdOptions<Attributes>,

@@ -6,8 +6,8 @@ import type { Vehicle } from './home/vehicle.ts';
 import type { HomeModel } from './model.ts';
 
 /**
- * The world a house stands in. Handed in by the host, so that this adapter knows neither the forecasts nor the feeds:
- * all functions must be pure, or a restored house would not continue as it was.
+ * A house's environment. Injected by the host, so that this adapter depends on neither the forecasts nor the feeds. All
+ * functions must be pure, or a restored house would diverge.
  */
 export interface HouseholdWorld<Attributes> {
   /** Mean load of such a home, W (forecast/load-profile). */
@@ -27,7 +27,7 @@ export interface HouseholdWorld<Attributes> {
       readonly temperatureCentiC: number;
     },
   ): number;
-  /** Share of it that the community's sky lets through, seeded for the community (feeds/clearness). */
+  /** Share of clear-sky power that reaches the ground, seeded per community (feeds/clearness). */
   clearnessBpsAt(utcMs: number): number;
   temperatureAt(utcMs: number): number;
   /** Battery control for a realised interval. */
@@ -53,7 +53,7 @@ export interface HouseholdOptions<Attributes> {
   readonly vehicle?: Vehicle | undefined;
   /** Overrides the battery, the roof, and the synthetic load, PV and weather. */
   readonly model?: HomeModel | undefined;
-  /** The home's own seed: equal seeds live equal lives. */
+  /** The home's own seed: equal seeds give identical simulations. */
   readonly seed: bigint;
 }
 

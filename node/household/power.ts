@@ -11,19 +11,19 @@ import type { HouseholdOptions, HouseholdWorld } from './options.ts';
 
 const BPS_ONE = 10_000;
 
-/** Load is constant within a slot, PV within a tick; both lie fixed in time. */
+/** Load is constant within a slot, PV within a tick; both are aligned to absolute time. */
 export const SLOT_MS = 10_000;
 export const SLOTS_PER_HOUR = HOUR_MS / SLOT_MS;
 const SLOTS_PER_MINUTE = MINUTE_MS / SLOT_MS;
 const TICK_MS = 300_000;
 const TICKS_PER_HOUR = HOUR_MS / TICK_MS;
 
-/** Gaussian noise of single minutes and slots, relative to the hour's rest. */
+/** Gaussian noise per minute and per slot, relative to the hour's residual load. */
 const MINUTE_SIGMA = 0.08;
 const SLOT_SIGMA = 0.03;
 const MINUTES = HOUR_MS / MINUTE_MS;
 
-/** One hour of a home; it is overwritten when another hour is asked for. Energies are W x ms, exact integers. */
+/** One hour of a home, overwritten when another hour is requested. Energies are W x ms, exact integers. */
 export interface HourTrace {
   index: number;
   temperatureCentiC: number;
@@ -31,7 +31,7 @@ export interface HourTrace {
   readonly loadW: Float64Array;
   /** By tick, integer W >= 0. */
   readonly pvW: Float64Array;
-  /** From the hour's start to the start of each slot or tick; the last is the whole hour's. */
+  /** Cumulative energy from the hour's start to the start of each slot or tick; the last entry is the total. */
   readonly loadWattMs: Float64Array;
   readonly pvWattMs: Float64Array;
 }
@@ -68,9 +68,9 @@ function sumUp(powers: Float64Array, lengthMs: number, into: Float64Array): void
 }
 
 /**
- * The hours of a home, by index since 1970, a pure function of seed and world: fridge and standby, appliance cycles and an
- * autocorrelated rest around the mean of such homes, heating and cooling by thermostat, a car if there is one; PV under
- * the community's sky. For the meters alone: whoever holds this function can look ahead.
+ * Hourly traces of a home, by hour index since 1970; a pure function of seed and world. Models fridge and standby,
+ * appliance cycles, an autocorrelated residual around the mean of such homes, thermostat-driven heating and cooling, an
+ * optional car, and PV under the community's weather. For meters only: this function exposes future values.
  */
 function createSyntheticPower<Attributes extends HouseholdAttributes>(
   options: HouseholdOptions<Attributes>,
@@ -79,7 +79,7 @@ function createSyntheticPower<Attributes extends HouseholdAttributes>(
   const house = createRng(deriveSeed(options.seed, 'house'));
   const resident = drawResident(house, options.attributes, world.expectedLoadW);
   const drafts = createDrafts(options, world, resident);
-  /** Of the minutes, then of the slots. */
+  /** Noise per minute, followed by noise per slot. */
   const noise = new Float64Array(MINUTES + SLOTS_PER_HOUR);
   const trace: HourTrace = {
     index: Number.NaN,

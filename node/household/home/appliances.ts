@@ -1,9 +1,9 @@
-/** What runs in a home: appliances as cycles of constant power, more likely at some hours of the day than at others. */
+/** Household appliances, modelled as cycles of constant power whose probability depends on the hour of the day. */
 import type { Rng } from '../../util/rng.ts';
 import { HOUR_MS, MINUTE_MS } from '../../util/time.ts';
 import { gaussian, logNormal, poisson } from './random.ts';
 
-/** One run of something, in ms since 1970; power is constant in it. */
+/** One run of a device at constant power; times in ms since 1970. */
 export interface Cycle {
   readonly startMs: number;
   readonly endMs: number;
@@ -17,7 +17,7 @@ interface Appliance {
   readonly phases: readonly Phase[];
   /** Share of a home's active use over a day. */
   readonly share: number;
-  /** By local hour: how much more likely than at an hour of 1. */
+  /** Relative probability by local hour; 1 is the baseline. */
   readonly hours: readonly number[];
 }
 
@@ -27,8 +27,8 @@ function hours(...spans: readonly (readonly [from: number, weight: number])[]): 
 }
 
 /**
- * Rated powers and running times are those of usual European appliances, our estimate. The shares are chosen together with
- * the noise of household-power.ts, so that homes scatter like measured ones.
+ * Rated powers and running times are our estimates for typical European appliances. The shares are tuned together with
+ * the noise in power.ts, so that simulated homes vary like measured ones.
  */
 export const APPLIANCES: readonly Appliance[] = [
   {
@@ -89,15 +89,15 @@ const BOILER: Appliance = {
 };
 
 export const LONGEST_CYCLE_HOURS = 2;
-/** How much homes differ in what they own and like to use (log scale). */
+/** Spread of appliance ownership and usage between homes (log scale). */
 const TASTE_SIGMA = 0.5;
 
 const energyWh = ({ phases }: Appliance): number =>
   phases.reduce((sum, [watts, minutes]) => sum + (watts * minutes) / 60, 0);
 
-/** One home's appliances, ready to draw from. */
+/** One home's appliances, prepared for sampling. */
 export interface Kitchen {
-  /** By local hour: share of active use that comes as cycles of each appliance, and of the rest (light, small things). */
+  /** By local hour: each appliance's share of active use, and the residual share (lighting, small devices). */
   readonly cycleShares: readonly (readonly number[])[];
   readonly restShares: readonly number[];
   readonly cycleWh: readonly number[];

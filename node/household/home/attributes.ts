@@ -1,6 +1,6 @@
 import type { HeatingType } from '../../protocol/households.ts';
 
-/** What a member registers about its home, as far as its load follows from it. */
+/** The registered attributes of a home that determine its load. */
 export interface HouseholdAttributes {
   readonly residents: number;
   readonly areaM2: number;
@@ -8,7 +8,7 @@ export interface HouseholdAttributes {
   readonly yearBuilt: number;
 }
 
-/** A moment at which a mean load is asked for; `weekday` 1 Monday .. 7, `month` 1..12. */
+/** The time and temperature of a mean load query; `weekday` 1 Monday .. 7, `month` 1..12. */
 export interface LoadMoment {
   readonly localHour: number;
   readonly weekday: number;
@@ -19,5 +19,5 @@ export interface LoadMoment {
 /** Mean load of such a home, W (forecast/load-profile). */
 export type ExpectedLoad<Attributes> = (home: Attributes, moment: LoadMoment) => number;
 
-/** Nobody heats or cools at this temperature: what is expected then is appliances and light. */
+/** Temperature without heating or cooling: the expected load is only appliances and lighting. */
 export const NEUTRAL_CENTI_C = 2000;

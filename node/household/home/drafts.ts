@@ -1,4 +1,4 @@
-/** What is drawn for every hour and day of a home before its power is known. */
+/** Random draws for every hour and day of a home, from which its power is computed. */
 import { createRng, deriveSeed } from '../../util/rng.ts';
 import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import type { HouseholdOptions, HouseholdWorld } from '../options.ts';
@@ -12,10 +12,10 @@ import { drawSession } from './vehicle.ts';
 
 /*
  * The numbers here, in resident.ts and in appliances.ts are chosen so that sixteen homes scatter like the sixteen European
- * homes of the HAMLET project (TU Munich): household-statistics.test.ts compares them.
+ * homes of the HAMLET project (TU Munich): ../statistics.test.ts compares them.
  */
 
-/** Spread of the hourly rest (light and small things) around its mean (log scale), its persistence, the terms that carry it. */
+/** Hourly residual load (lighting, small devices): spread (log scale), AR(1) coefficient and number of terms. */
 const REST_SIGMA = 0.36;
 const REST_PHI = 0.8;
 const REST_TERMS = 20;
@@ -23,15 +23,15 @@ const REST_TERMS = 20;
 const DAY_SIGMA = 0.12;
 const AWAY_PROBABILITY = 0.03;
 const AWAY_FACTOR = 0.1;
-/** How much warmer or cooler people want it than others, by the day (log scale). */
+/** Daily spread of the demand for heating and cooling (log scale). */
 const COMFORT_SIGMA = 0.25;
-/** Single clouds. */
+/** Hourly PV noise from individual clouds. */
 const ROOF_SIGMA = 0.04;
-/** Kept are more hours than the longest cycle looks back, and the days a session may begin on. */
+/** Cache sizes: more hours than the longest cycle spans, and the days on which a charging session may begin. */
 const KEPT_HOURS = 4 * LONGEST_CYCLE_HOURS;
 const KEPT_DAYS = 3;
 
-/** An hour: mean powers, W, what starts in it, and seeds of what is finer. */
+/** One hour's draws: mean powers in W, the cycles that start in it, and the seed for finer noise. */
 export interface Draft {
   readonly cycles: readonly Cycle[];
   /** Share of the clear sky's power that the roof yields. */
@@ -44,9 +44,9 @@ export interface Draft {
 }
 
 interface Day {
-  /** Of active use, mean 1. */
+  /** Factor on active use, mean 1. */
   readonly activity: number;
-  /** Of heating and cooling, mean 1. */
+  /** Factor on heating and cooling, mean 1. */
   readonly comfort: number;
   readonly session: Cycle | null;
 }
@@ -54,11 +54,11 @@ interface Day {
 export interface Drafts {
   /** By hour since 1970. */
   hourAt(index: number): Draft;
-  /** The car's sessions that may touch an hour. */
+  /** The car's charging sessions that may overlap an hour. */
   sessionsNear(startMs: number): Cycle[];
 }
 
-/** A value per index, kept while near. */
+/** Memoises a function by index, evicting entries far from the latest computed index. */
 function near<T>(kept: number, of: (index: number) => T): (index: number) => T {
   const known = new Map<number, T>();
   return (index) => {
@@ -74,7 +74,7 @@ function near<T>(kept: number, of: (index: number) => T): (index: number) => T {
   };
 }
 
-/** A pure function of seed and world; what lies far from the hour asked for last is drawn again when asked for. */
+/** A pure function of seed and world; draws evicted from the cache are recomputed on demand. */
 export function createDrafts<Attributes extends HouseholdAttributes>(
   { attributes, seed, vehicle }: HouseholdOptions<Attributes>,
   world: Omit<HouseholdWorld<Attributes>, 'battery'>,

@@ -6,10 +6,10 @@ import { createPower, integratePower, SLOT_MS } from '../power.ts';
 import { checkSnapshot, requireSnapshot } from '../snapshot.ts';
 import type { HouseholdAttributes } from './attributes.ts';
 
-/** What a home's devices show at an instant. Registers are cumulative since the meter was built and never fall. */
+/** A home's device readings at an instant. Registers are cumulative since the meter's creation and never decrease. */
 export interface HomeReading {
   readonly utcMs: number;
-  /** At the meter, above 0: from the grid, below: into it. */
+  /** Power at the meter: positive for import, negative for export. */
   readonly gridW: number;
   readonly loadW: number;
   readonly pvW: number;
@@ -25,10 +25,10 @@ export interface HomeReading {
   readonly temperatureCentiC: number;
 }
 
-/** All that a home's meter remembers, fit for JSON; energies in W x ms. */
+/** The complete state of a home's meter, JSON-serialisable; energies in W x ms. */
 export interface HomeMeterSnapshot {
   readonly version: 2;
-  /** The seed, as decimal text: a snapshot fits one home only. */
+  /** The seed as decimal text: a snapshot is valid for one home only. */
   readonly seed: string;
   readonly untilMs: number;
   readonly load: number;
@@ -42,7 +42,7 @@ export interface HomeMeterSnapshot {
   readonly cap: number;
   readonly nextFloor: number;
   readonly nextCap: number;
-  /** Likewise; absent: none. */
+  /** Set-points for the same two periods; absent: none. */
   readonly setPoint?: SetPoint | undefined;
   readonly nextSetPoint?: SetPoint | undefined;
 }
@@ -78,19 +78,19 @@ function slotFlows(
 
 export interface HomeMeter {
   /**
-   * The meter at an instant, not before the slot of ten seconds that was read last: HOUSEHOLD_TIME_PASSED otherwise. Which
-   * instants are asked for changes nothing, so a lost reading loses no energy.
+   * Reads the meter at an instant. Throws HOUSEHOLD_TIME_PASSED if it precedes the ten-second slot read last. Results
+   * do not depend on which instants are read, so a lost reading loses no energy.
    */
   readAt(utcMs: number): HomeReading;
-  /** Holds from the next slot on. */
+  /** Sets the battery command, effective from the next slot. */
   bound(bounds: BatteryCommand | null): void;
   /** As of the start of the slot that was read last. */
   snapshot(): HomeMeterSnapshot;
-  /** Takes up where a snapshot of the same home left off; throws HOUSEHOLD_SNAPSHOT_INVALID. */
+  /** Resumes from a snapshot of the same home; throws HOUSEHOLD_SNAPSHOT_INVALID. */
   restore(snapshot: HomeMeterSnapshot): void;
 }
 
-/** The battery is run by the meter itself: by `bound`, else as the seed's rule says. */
+/** The meter controls the battery itself: by the command given to `bound`, otherwise for self-consumption. */
 export type HomeMeterWorld<Attributes> = Omit<HouseholdWorld<Attributes>, 'battery'>;
 
 function checkMeterSnapshot(snapshot: HomeMeterSnapshot, seed: bigint, capacity: number): void {
@@ -115,10 +115,10 @@ function refuseTime(utcMs: number, untilMs: number): never {
 }
 
 /**
- * A home whose meter runs continuously, in slots of ten seconds: the load and PV of `createHousehold` with the same seed,
- * to the last W x ms. Import and export are what crosses the meter at each moment, so both may grow within an hour; the
- * battery follows realised power, never what will come. Registers count from `startMs`, rounded down to a slot; a read long
- * after the last one lives through the time between (about 0.1 ms per hour).
+ * A home whose meter runs continuously, in ten-second slots. Load and PV equal those of `createHousehold` with the same
+ * seed, exactly in W x ms. Import and export are metered per slot, so both may grow within an hour; the battery reacts
+ * to realised power, without look-ahead. Registers count from `startMs`, rounded down to a slot. A read long after the
+ * previous one simulates the time in between (about 0.1 ms per hour).
  */
 export function createHomeMeter<Attributes extends HouseholdAttributes>(
   options: HouseholdOptions<Attributes>,

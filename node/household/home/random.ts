@@ -1,6 +1,6 @@
 import type { Rng } from '../../util/rng.ts';
 
-/** Standard normal by twelve uniforms (Irwin-Hall): no logarithm, so equal on every machine; |z| <= 6. */
+/** Standard normal from twelve uniforms (Irwin-Hall): no logarithm, so identical on every machine; |z| <= 6. */
 export function gaussian(rng: Rng): number {
   let sum = -6;
   for (let i = 0; i < 12; i++) sum += rng.next();

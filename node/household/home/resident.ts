@@ -1,4 +1,4 @@
-/** What makes one home differ from another with the same attributes: drawn once, from the home's seed. */
+/** Traits that distinguish homes with the same attributes: drawn once from the home's seed. */
 import type { Rng } from '../../util/rng.ts';
 import { MINUTE_MS } from '../../util/time.ts';
 import { createKitchen, type Kitchen } from './appliances.ts';
@@ -20,16 +20,16 @@ export interface Fridge extends Thermostat {
 }
 
 export interface Resident {
-  /** By local hour, mean 1: when this home does what others do earlier or later. */
+  /** Load factors by local hour, mean 1: this home's daily pattern relative to the average home. */
   readonly workdayHabits: readonly number[];
   readonly weekendHabits: readonly number[];
   /** Share of the clear sky's power that the roof yields. */
   readonly roofShare: number;
-  /** Its use over that of the mean home of its kind. */
+  /** Consumption relative to the average home with the same attributes. */
   readonly level: number;
-  /** What never switches off, W. */
+  /** Always-on load, W. */
   readonly standbyW: number;
-  /** The refrigerator's mean with it. */
+  /** Standby load plus the refrigerator's mean power. */
   readonly fixedW: number;
   readonly fridge: Fridge;
   readonly kitchen: Kitchen;
@@ -39,14 +39,14 @@ export interface Resident {
   readonly limitW: number;
 }
 
-/** How much a home's own day differs from the mean home's: from homes without habits to those that live by the clock. */
+/** Range of the contrast between a home's daily pattern and the average: from no routine to a strict one. */
 const HABIT_CONTRAST = [2, 14] as const;
 /** Correlation of a home's habits at weekends with those of its working days. */
 const WEEKEND_LIKENESS = 0.8;
 const LEVEL_SIGMA = 0.2;
 /** Dirt and shade. */
 const ROOF_LOSS_MAX = 0.08;
-/** Share of the mean use without heating that a refrigerator and things on standby take. */
+/** Range of the share of mean consumption, excluding heating, due to the refrigerator and standby devices. */
 const FIXED_SHARES = [0.15, 0.4] as const;
 const FRIDGE_OF_FIXED = 0.45;
 
@@ -63,7 +63,7 @@ function habitsOf(raw: readonly number[], contrast: number): number[] {
   return factors.map((factor) => (factor * 24) / sum);
 }
 
-/** The year's mean without heating and cooling, W: spring and autumn stand for it. */
+/** Annual mean load without heating and cooling, W, approximated by spring and autumn. */
 function meanUseW<Attributes>(home: Attributes, expectedLoadW: ExpectedLoad<Attributes>): number {
   let sum = 0;
   for (let localHour = 0; localHour < 24; localHour++) {
@@ -79,7 +79,7 @@ const thermostatOf = (rng: Rng, least: number, most: number): Thermostat => {
   return { periodMs, phaseMs: Math.floor(rng.next() * periodMs) };
 };
 
-/** Who lives behind a seed; `rng` is the home's own. */
+/** Draws a home's traits; `rng` is the home's own generator. */
 export function drawResident<Attributes extends HouseholdAttributes>(
   rng: Rng,
   home: Attributes,

@@ -1,11 +1,11 @@
-/** Electric heating and cooling: what the weather asks for, delivered by a device that switches on and off. */
+/** Electric heating and cooling: weather-driven demand, met by a device that cycles on and off. */
 import type { ExpectedLoad, HouseholdAttributes, LoadMoment } from './attributes.ts';
 import { NEUTRAL_CENTI_C } from './attributes.ts';
 
-/** Design temperatures of Turin: devices are sized for them and give no more. UNI/TS 11300 has -8 C for the winter. */
+/** Design temperatures for Turin, which set the devices' maximum power. UNI/TS 11300 gives -8 C for winter. */
 const COLD_CENTI_C = -1000;
 const HOT_CENTI_C = 3600;
-/** Half of Italian homes cool (ISTAT 2021); the mean that is expected of a home is spread over that half. */
+/** Half of Italian homes have cooling (ISTAT 2021); the expected mean cooling load is assigned to that half. */
 export const COOLING_SHARE = 0.5;
 /** Compressors and groups of radiators run at least at this share of their rated power, or not at all. */
 const LEAST_SHARE = 0.35;
@@ -15,7 +15,7 @@ export interface ThermalNeed {
   readonly coolingW: number;
 }
 
-/** Mean power for heating and cooling that is expected of such homes at a moment, W >= 0; one of both is 0. */
+/** Expected mean heating and cooling power of such homes at a moment, W >= 0; at least one of the two is 0. */
 export function thermalNeed<Attributes>(
   home: Attributes,
   moment: LoadMoment,
@@ -27,7 +27,7 @@ export function thermalNeed<Attributes>(
   return { heatingW: isWarm ? 0 : aboveW, coolingW: isWarm ? aboveW : 0 };
 }
 
-/** Power of the installed devices, W: what a cold evening and a hot afternoon need. */
+/** Rated power of the installed devices, W: the demand at the cold and hot design temperatures. */
 export function ratedThermal<Attributes>(
   home: Attributes,
   expectedLoadW: ExpectedLoad<Attributes>,
@@ -43,14 +43,14 @@ export interface Thermostat {
   readonly periodMs: number;
 }
 
-/** A device that has to give `needW` on average: at which power it runs, and for which share of the time. */
+/** Power and duty cycle of a device that must deliver `needW` on average. */
 export function runningAt(needW: number, ratedW: number): { watts: number; duty: number } {
   if (needW <= 0 || ratedW <= 0) return { watts: 0, duty: 0 };
   const watts = Math.min(ratedW, Math.max(needW, LEAST_SHARE * ratedW));
   return { watts, duty: Math.min(1, needW / watts) };
 }
 
-/** Power that a home may draw at most, W: what follows from its attributes, without a car. */
+/** Peak power of a home according to its attributes, W, excluding a car. */
 export function householdPeakW<Attributes extends HouseholdAttributes>(
   home: Attributes,
   expectedLoadW: ExpectedLoad<Attributes>,
@@ -60,8 +60,8 @@ export function householdPeakW<Attributes extends HouseholdAttributes>(
 }
 
 /**
- * Light and appliances together stay below this: people switch things off one after another before the meter trips. The
- * usual Italian contract is 3 kW (10 % more for a while), larger families have 4.5 kW.
+ * Cap on lighting and appliances together: residents switch devices off before the breaker trips. The usual Italian
+ * contract is 3 kW (10 % more for a short time); larger families have 4.5 kW.
  */
 export function applianceLimitW({ residents }: HouseholdAttributes): number {
   return residents <= 3 ? 3300 : 4500;

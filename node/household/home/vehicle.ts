@@ -11,12 +11,12 @@ export interface Vehicle {
   readonly powerW: number;
 }
 
-/** Days on which it is plugged in, hour of arrival and its spread, spread of the energy (log scale). */
+/** Share of days with charging, arrival hour and its spread, spread of the energy (log scale). */
 const CHARGING_SHARE = 0.5;
 const ARRIVAL_HOUR = 18.5;
 const ARRIVAL_SIGMA_HOURS = 1.5;
 const ENERGY_SIGMA = 0.4;
-/** No session is longer: the car leaves in the morning. */
+/** Maximum session length: the car leaves in the morning. */
 export const LONGEST_SESSION_HOURS = 12;
 
 /** The session that begins on the local day starting at `midnightMs`, if the car is plugged in; `rng` is the day's own. */

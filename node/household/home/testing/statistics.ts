@@ -1,4 +1,4 @@
-/** What is compared between simulated and measured homes. */
+/** Statistics for comparing simulated and measured homes. */
 
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
@@ -23,7 +23,7 @@ export function dayShape(hourly: readonly number[]): number[] {
   return Array.from({ length: 24 }, (_, h) => mean(hourly.filter((_, i) => i % 24 === h)));
 }
 
-/** Sums of `per` neighbours. */
+/** Sums of consecutive groups of `per` values. */
 export function grouped(values: readonly number[], per: number): number[] {
   return Array.from({ length: Math.floor(values.length / per) }, (_, i) =>
     sum(values.slice(i * per, (i + 1) * per)),
@@ -37,12 +37,12 @@ export interface Figures {
   hourly: number;
   daily: number;
   fine: number;
-  /** Peak of the sum over the sum of the peaks, hours. */
+  /** Coincidence factor of hourly values: peak of the sum divided by the sum of the peaks. */
   peak: number;
-  /** Likeness to the hour before, to the same hour of the day before. */
+  /** Autocorrelation at lags of 1 and 24 hours. */
   after1h: number;
   after24h: number;
-  /** Share of an hour's variance that the home's own mean day explains; likeness of two homes' mean days. */
+  /** Share of hourly variance explained by the home's mean day; correlation between two homes' mean days. */
   habits: number;
   habitsPairwise: number;
 }
