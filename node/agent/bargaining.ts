@@ -1,4 +1,4 @@
-/** The member's negotiations, one per open step: opens them, hands events to them, turns their results into effects. */
+/** Runs the member's negotiations, one per open step: opens them, routes events and converts results to effects. */
 import type { ASK, BID } from '../market/clearing/interface.ts';
 import { legFees } from '../market/fees.ts';
 import { createBody, payloadOf } from '../protocol/codec.ts';
@@ -21,17 +21,17 @@ import { reliabilityBps } from './negotiation/reliability.ts';
 import { expectedPrice } from './negotiation/reservation.ts';
 import { outsidePrices, referenceOf } from './pricing.ts';
 
-/** Ticks while a negotiation runs. */
+/** Tick interval during a negotiation. */
 export const TICK_MS = 200;
 const ANSWER_MS = 1500;
-/** Blocks that an offer leaves for its inclusion, and blocks beyond that before it counts as void. */
+/** Blocks that an offer allows for inclusion, and further blocks before it counts as void. */
 const LIFE_BLOCKS = 4;
 const RELEASE_DEPTH = 2;
 /** Contracts below this are not worth a transaction. */
 const MIN_CONTRACT_WH = 10;
 const REMEMBERED_PRICES = 8;
 const MAX_DECISIONS = 1024;
-/** Intents kept of a step that this member has not decided on yet, and steps of which any are kept. */
+/** Limits on intents buffered before this member decides on their step: intents per step, and number of steps. */
 const MAX_EARLY_INTENTS = 30;
 const MAX_EARLY_STEPS = 4;
 
@@ -41,14 +41,14 @@ export interface BargainingOptions {
   readonly neighbourhood: number;
   readonly strategy: NegotiationStrategy;
   readonly signer: ContractSigner;
-  /** Neighbourhood of an active member; null for everybody else. */
+  /** Neighbourhood of an active member; null for any other account. */
   readonly neighbourhoodOf: (account: number) => number | null;
   readonly rng: Rng;
-  /** Signs nothing below this height: what was signed before a restart is on the chain or void by then. */
+  /** No signing below this height, by which contracts signed before a restart are included or void. */
   readonly quietUntilHeight: number;
 }
 
-/** What is to be traded in a step, and when it may be talked about. */
+/** The order to negotiate for a step, and the negotiation window. */
 export interface Mandate {
   readonly step: number;
   readonly side: typeof BID | typeof ASK;
@@ -60,15 +60,15 @@ export interface Mandate {
 
 export interface Bargaining {
   open(mandate: Mandate, view: MarketView): void;
-  /** Anything but `delivered`. */
+  /** Handles every event except `delivered` and `cleared`. */
   step(event: Exclude<AgentEvent, { type: 'delivered' | 'cleared' }>, view: MarketView | null): AgentEffect[];
-  /** What of a mandate no signed contract covers. */
+  /** Mandate energy not covered by a signed contract. */
   remainingWh(step: number): number | null;
   contractedWh(step: number): number;
   hasRoomFor(step: number, what: 'intent' | 'proposal'): boolean;
   nextTickMs(): number | null;
   decisions(): readonly NegotiationDecision[];
-  /** Lets go of steps that are over. */
+  /** Drops the state of earlier steps. */
   closeBefore(step: number): void;
 }
 
@@ -92,7 +92,7 @@ interface Table {
   readonly past: Map<number, number[]>;
   readonly history: Map<number, { contractedWh: number; deliveredWh: number }>;
   readonly decisions: NegotiationDecision[];
-  /** Others may decide a block sooner: what they would like is kept until this member knows what it wants. */
+  /** Intents buffered until this member decides on their step; others may decide a block earlier. */
   readonly early: Map<number, Intent[]>;
   /** Ticks at `height` before this time are skipped, as they would have no effect. */
   idleUntilMs: number;
@@ -124,7 +124,7 @@ export function createBargaining(options: BargainingOptions): Bargaining {
       hearEarly(table, mandate);
     },
     step(event, view) {
-      // Clocks may be set back; a negotiation's never runs backwards.
+      // The system clock may be set back; negotiation time must be monotonic.
       table.nowMs = Math.max(table.nowMs, event.nowMs);
       if (event.type === 'tip') remember(table, event.news);
       if (event.type === 'intent' && !negotiators.has(event.intent.step)) keepEarly(table, event.intent);
@@ -173,7 +173,7 @@ function keepEarly(table: Table, intent: Intent): void {
   getOrInsert(table.early, intent.step, (): Intent[] => []).push(intent);
 }
 
-/** What was said of a step before its negotiation was opened; an intent has no effect but on the record. */
+/** Replays intents received before the negotiation opened. Their only effects are log entries. */
 function hearEarly(table: Table, { step, startMs }: Mandate): void {
   const nowMs = Math.max(table.nowMs, startMs);
   for (const intent of table.early.get(step) ?? []) {
@@ -192,7 +192,7 @@ function openNegotiator(
   const { policy } = view;
   const wholesaleMicroEurPerKwh = referenceOf(view, mandate.step);
   const tariff = outsidePrices({ genesis, step: mandate.step, view });
-  // Whoever joins later may live where nobody lived before.
+  // Cover all zones: a new member may join a zone that is empty now.
   const expected = Array.from({ length: MAX_ZONES }, (_, zone) =>
     expectedPrice(table.past.get(zone) ?? [], tariff),
   );
@@ -231,7 +231,7 @@ function openNegotiator(
   });
 }
 
-/** What everybody can read off the blocks: prices, and who kept its contracts. */
+/** Records public chain data: zone prices and each member's delivery history. */
 function remember(table: Table, news: ChainNews): void {
   for (const { zonePrices } of news.cleared) {
     for (const { zone, priceMicroEurPerKwh } of zonePrices) {

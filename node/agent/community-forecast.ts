@@ -25,7 +25,7 @@ export interface CommunityStepForecast {
 }
 
 const SUBSTITUTED = 1;
-/** Least weight of the latest day in the mean of a time of day. */
+/** Minimum weight of the latest day in a time-of-day mean. */
 const LATEST_WEIGHT = 0.25;
 /** Share of the latest forecast error that remains an hour later. */
 const ERROR_PERSISTENCE = 0.8;

@@ -1,6 +1,6 @@
 /** Detects a battery that ignores set-points, and pauses its trading. */
 
-/** Misses, less one for each followed set-point since, at which trading pauses. */
+/** Trading pauses at this miss count. Each followed set-point decrements the count. */
 const MAX_MISSES = 3;
 const MAX_PAUSE_DAYS = 32;
 

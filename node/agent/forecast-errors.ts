@@ -1,50 +1,49 @@
 /**
- * What a member has learnt of its own forecasts: how far the imbalance of a delivered step lay from the expected one. The
- * latest errors of an hour class and side are its empirical distribution (order statistics); a prudent prior stands
- * beside them until enough were seen.
+ * Tracks a member's forecast errors (realised versus expected imbalance). The latest errors per hour class and side
+ * form an empirical distribution (order statistics), blended with a conservative prior until there are enough samples.
  */
 import { BPS_ONE } from '../protocol/units.ts';
 import { hazenQuantile } from '../util/statistics.ts';
 
-/** What a member expected of a step when it decided how much to trade. */
+/** The forecast for a step at the time its order was sized. */
 export interface ExpectedStep {
   /** Local hour at which the step begins, 0..23. */
   readonly hour: number;
   /** Import less export: above 0 a deficit, below 0 a surplus, Wh. */
   readonly imbalanceWh: number;
-  /** Load and PV together, >= 0 Wh: what the imbalance is the small difference of. */
+  /** Load plus PV, >= 0 Wh; scales the error, as the imbalance is a small difference between the two. */
   readonly turnoverWh: number;
 }
 
 export interface ForecastErrors {
-  /** A delivered step. Steps for which next to nothing was expected say nothing of an order and are left out. */
+  /** Records a delivered step. Skips steps with a negligible expected imbalance, which are irrelevant to orders. */
   learn(expected: ExpectedStep, realisedWh: number): void;
   /**
-   * The energy on the expected side, >= 0 Wh, that with a probability of `shareBps` will not be reached; rounded down.
-   * Without an imbalance it is 0.
+   * Quantile of the energy on the expected side, >= 0 Wh, rounded down: the realised energy falls short of it with
+   * probability `shareBps`. 0 without an imbalance.
    */
   quantileWh(expected: ExpectedStep, shareBps: number): number;
-  /** Share of `energyWh` on the expected side that is expected not to be reached, 0..10 000, rounded up. */
+  /** Expected shortfall as a share of `energyWh` on the expected side, 0..10 000, rounded up. */
   shortfallBps(expected: ExpectedStep, energyWh: number): number;
 }
 
-/** Errors that are remembered per hour class and side. */
+/** Errors kept per hour class and side. */
 const REMEMBERED = 60;
-/** The prior weighs ten errors at first, and one less for every so many that were seen. */
+/** The prior starts with the weight of ten samples and loses one per this many observed errors. */
 const ERRORS_PER_PRIOR = 4;
-/** A forecast is never surer than this of the smallest steps. */
+/** Added to the error scale, so that steps with little turnover keep some uncertainty. */
 const FLOOR_WH = 50;
-/** Below it an imbalance is none. */
+/** Smaller imbalances count as zero. */
 const LEAST_WH = 10;
 
 /**
- * Errors before any was seen, bps of the turnover, ascending: the deciles of simulated homes by the hour (ten
- * mid-quantiles, 100 homes over a day), each taken a step lower, for the member's own home may be a worse one.
+ * Prior errors in bps of the turnover, ascending: the hourly deciles of simulated homes (ten mid-quantiles, 100 homes
+ * over a day), each shifted one step lower because the member's home may be less predictable.
  */
 const PRIOR_DEFICIT_BPS = [-7500, -5500, -4200, -3300, -2500, -1700, -800, 200, 2000, 8000];
 const PRIOR_SURPLUS_BPS = [-6000, -3500, -2200, -1300, -600, -100, 400, 800, 1400, 2500];
 
-/** First hours of the classes: night, morning, midday, evening; the night goes on at the end of the day. */
+/** Start hours of the classes; the night class wraps around midnight. */
 const MORNING = 7;
 const MIDDAY = 11;
 const EVENING = 17;
@@ -61,7 +60,7 @@ const HOUR_CLASSES = 4;
 
 export function createForecastErrors(): ForecastErrors {
   const seen = Array.from({ length: 2 * HOUR_CLASSES }, (): number[] => []);
-  /** Of the same classes, sorted; null: something was learnt since. */
+  /** Cached sorted sample per class; null when invalidated by a new error. */
   const samples: (Float64Array | null)[] = seen.map(() => null);
   const classOf = ({ hour, imbalanceWh }: ExpectedStep) => 2 * hourClass(hour) + (imbalanceWh > 0 ? 0 : 1);
   const drawSample = (expected: ExpectedStep): Float64Array => {

@@ -1,4 +1,4 @@
-/** What a member expects of its own home, learnt from its own meter. */
+/** Load and PV forecast of a member's home, learnt from its own meter. */
 import { createLoadForecaster } from '../forecast/load-forecaster.ts';
 import { createPvForecaster } from '../forecast/pv/forecaster.ts';
 import { calendarMs } from '../market/windows.ts';
@@ -12,7 +12,7 @@ export interface HomeEnergy {
 }
 
 export interface HomeForecast {
-  /** A delivered step; steps come in order, some may lack. */
+  /** Records a delivered step. Steps arrive in order, possibly with gaps. */
   learn(step: number, delivered: HomeEnergy): void;
   forecast(step: number): HomeEnergy;
 }

@@ -1,11 +1,11 @@
-/** The prosumer's agent: what it knows, what happens to it, what it does. Pure: `step(event) -> effects`. */
+/** The prosumer agent's inputs, events and effects. Pure: `step(event) -> effects`. */
 import type { HomeAttributes } from '../forecast/load-profile.ts';
 import type { BatteryGuide } from '../household/battery.ts';
 import type { Policy, TransactionBody } from '../protocol/types.ts';
 import type { NegotiationDecision } from './negotiation/decisions.ts';
 import type { ContractTerms, Intent, NegotiationMessage } from './negotiation/messages.ts';
 
-/** What a member knows of its own home. */
+/** Parameters of a member's home. */
 export interface Home {
   readonly attributes: HomeAttributes;
   readonly latitudeMicroDeg: number;
@@ -20,15 +20,15 @@ export interface Home {
   readonly connectionW: number;
 }
 
-/** What the chain shows to everybody when its tip moves. Nothing in it lies in the future. */
+/** Public chain state at a new tip. Contains no future information. */
 export interface MarketView {
   clockMs: number;
-  /** Of the tip. */
+  /** Tip height. */
   height: number;
   /** Last accepted reference price and temperature. */
   wholesaleMicroEurPerKwh: number;
   temperatureCentiC: number;
-  /** Reference prices of coming steps on which enough oracles have reported already. */
+  /** Reference prices of upcoming steps that already have enough oracle reports. */
   references: ReadonlyMap<number, number>;
   policy: Policy;
   /** Whether a step's deviations are netted between members. */
@@ -40,7 +40,7 @@ export interface MarketView {
   suspendedUntilStep: number;
 }
 
-/** What blocks that have just joined or left the main chain say of the market. */
+/** Market updates from blocks that just joined or left the main chain. */
 export interface ChainNews {
   /** Zone prices of steps that cleared. */
   cleared: readonly {
@@ -49,7 +49,7 @@ export interface ChainNews {
     agreedWh: number;
     zonePrices: readonly { zone: number; priceMicroEurPerKwh: number }[];
   }[];
-  /** What members had agreed among each other in settled steps, and what their meters said, Wh. */
+  /** Members' traded and metered energy in settled steps, Wh. */
   settled: readonly {
     step: number;
     member: number;
@@ -64,7 +64,7 @@ export interface ChainNews {
   excluded: readonly ContractTerms[];
 }
 
-/** What the member's own meter and battery said of a delivered step. */
+/** The member's meter and battery readings for a delivered step. */
 export interface DeliveredStep {
   step: number;
   loadWh: number;
@@ -73,9 +73,9 @@ export interface DeliveredStep {
   storedWh: number;
 }
 
-/** A delivered step as the agent learns of it. */
+/** A delivered step as reported to the agent. */
 export interface MeteredStep extends Omit<DeliveredStep, 'storedWh'> {
-  /** Null: nobody tells, and what the battery takes and gives is part of the load. */
+  /** Null if the charge is not reported; battery flows then count as load. */
   storedWh: number | null;
 }
 
@@ -101,10 +101,10 @@ export interface Decision {
   pvWh: number;
   storedBeforeWh: number;
   storedAfterWh: number;
-  /** Load minus PV after the battery: what is left to trade; negative: surplus. */
+  /** Load minus PV after the battery, i.e. the energy left to trade; negative: surplus. */
   imbalanceWh: number;
   side: 'bid' | 'ask' | 'none';
-  /** What was to be traded, and the part of it that negotiation settled before the order. */
+  /** Energy to trade, and the part contracted by negotiation before the order. */
   energyWh: number;
   contractedWh: number;
   limitMicroEurPerKwh: number;
@@ -113,7 +113,7 @@ export interface Decision {
 }
 
 export type AgentEffect =
-  /** Where orders are sealed, its node commits to it first and shows it later. */
+  /** With sealed orders, the node publishes a commitment first and reveals the order later. */
   | { type: 'order'; body: TransactionBody; decision: Decision }
   | { type: 'intent'; intent: Intent }
   | { type: 'send'; to: number; message: NegotiationMessage }
@@ -127,7 +127,7 @@ export interface Agent {
   nextTickMs(): number | null;
   /** The latest decisions, oldest first, bounded. */
   decisions(): readonly Decision[];
-  /** What was said in the latest negotiations, oldest first, bounded. */
+  /** Log of the latest negotiations, oldest first, bounded. */
   negotiations(): readonly NegotiationDecision[];
   /** Whether the step's negotiation can still read one more intent, or answer one more proposal. */
   hasRoomFor(step: number, what: 'intent' | 'proposal'): boolean;

@@ -1,4 +1,4 @@
-/** Sizing beside the chain: remembers what an agent expected until blocks say what came of it. */
+/** Connects order sizing to the chain: keeps each step's forecast until blocks report the outcome. */
 import { legFeeMicroEurPerKwh } from '../market/fees.ts';
 import { type AggregatorPrices, stepPrices } from '../market/tariff.ts';
 import { calendarMs } from '../market/windows.ts';
@@ -11,18 +11,18 @@ import { outsidePrices, priceBand, referenceOf } from './pricing.ts';
 import { createSizing, type SizedOrder, type SizingName } from './sizing.ts';
 
 const SUBSTITUTED = 1;
-/** Steps that are waited for; older ones will not come any more. */
+/** Maximum steps awaiting an outcome; older ones are assumed never to get one. */
 const MAX_WAITING = 256;
 
 export interface OrderSizing {
-  /** The order for a step of which `plan` is expected, at the strategy's limit; asked once per step. */
+  /** Sizes a step's order from the forecast `plan` and the strategy's limit. Call once per step. */
   order(
     step: number,
     plan: { imbalanceWh: number; loadWh: number; pvWh: number },
     given: { view: MarketView; limitMicroEurPerKwh: number },
   ): SizedOrder;
   news(news: ChainNews): void;
-  /** What came of a step that was expected before there were orders: import less export, Wh. */
+  /** Records the outcome of a warm-up step, before the first order: import minus export, Wh. */
   learn(expected: ExpectedStep, realisedWh: number): void;
 }
 
@@ -36,7 +36,7 @@ export function createOrderSizing(given: {
   const sizing = createSizing(given.sizing);
   const memory = createPriceMemory();
   const expected = new Map<number, ExpectedStep>();
-  /** The aggregator's prices of steps that this agent has decided on, and what the zone came to. */
+  /** Aggregator prices of the steps this agent has decided on, and the zone's clearing prices. */
   const tariffs = new Map<number, AggregatorPrices>();
   const cleared = new Map<number, number>();
 
@@ -89,7 +89,7 @@ export function createOrderSizing(given: {
         const { step, importWh, exportWh, flags } = position;
         sizing.settle(position, cleared.get(step) ?? null);
         const coming = expected.get(step);
-        // What was substituted for a reading says nothing of the home.
+        // A substituted reading carries no information about the home.
         if (coming !== undefined && (flags & SUBSTITUTED) === 0) sizing.learn(coming, importWh - exportWh);
         expected.delete(step);
         cleared.delete(step);

@@ -1,6 +1,6 @@
 /**
- * What everybody of a community can expect alike: wholesale prices, air temperature, a cloudless sky. It is told what the
- * chain shows and nothing else, so members of one process that see the same chain may share one.
+ * Community-wide forecasts: wholesale prices, air temperature and clear-sky output. Its only input is public chain
+ * data, so members in one process that follow the same chain may share an instance.
  */
 
 import { createPriceForecaster, type PriceForecaster } from '../forecast/prices/forecaster.ts';
@@ -13,7 +13,7 @@ import { getOrInsert } from '../util/maps.ts';
 import { HOUR_MS, QUARTER_MS } from '../util/time.ts';
 import type { MarketView } from './interface.ts';
 
-/** What is usual of an instant, UTC ms: neither is a forecast. */
+/** Typical values at an instant (UTC ms); neither is a forecast. */
 export interface Priors {
   readonly priceEurPerMwh: (utcMs: number) => number;
   readonly temperatureCentiC: (utcMs: number) => number;
@@ -25,27 +25,27 @@ export type ObservedMarket = Pick<
 >;
 
 export interface Outlook {
-  /** Takes what the chain shows now. */
+  /** Records the current chain state. */
   observe(market: ObservedMarket): void;
-  /** As reported for the step, else as forecast from what was reported before; integer. */
+  /** The reported price of the step, or else a forecast from earlier reports; integer. */
   wholesaleMicroEurPerKwh(step: number): number;
-  /** The last accepted one, moved along the usual course of day and year. */
+  /** The last accepted temperature, shifted along the typical daily and annual cycle. */
   temperatureCentiC(step: number): number;
   localTime(step: number): { readonly hour: number; readonly weekday: number; readonly month: number };
-  /** Output of roofs at a place in a step without clouds, in hours of nominal power; one function per place. */
+  /** Clear-sky PV output per step at a place, in hours of nominal power; one function per place. */
   cloudlessAt(place: Place): (step: number) => number;
 }
 
 const DAY_HOURS = 24;
-/** More than the steps of a day that a plan looks at; a power of two. */
+/** Exceeds the steps in a plan's one-day horizon; a power of two. */
 const KEPT_STEPS = 512;
 
-/** A function of the step alone, remembered for steps near each other. */
+/** Memoises a pure function of the step in a direct-mapped cache. */
 function byStep<T>(of: (step: number) => T): (step: number) => T {
   const steps = new Array<number>(KEPT_STEPS).fill(Number.NaN);
   const values = new Array<T>(KEPT_STEPS);
   return (step) => {
-    // The lowest bits, also of steps before the first.
+    // The mask also works for negative steps.
     const at = step & (KEPT_STEPS - 1);
     if (steps[at] !== step) {
       values[at] = of(step);
@@ -59,13 +59,13 @@ export interface OutlookOptions {
   readonly genesis: Genesis;
   readonly usual: Priors;
   /**
-   * Begins a forecast of wholesale prices. Default: with the shipped weights, because to calibrate them anew every day
-   * would hold up a node for seconds at times.
+   * Creates the wholesale price forecaster. The default uses the shipped weights, because daily recalibration can block
+   * a node for seconds.
    */
   readonly forecastPrices?: (() => PriceForecaster) | undefined;
 }
 
-/** Reported prices go to the forecaster in its own periods: hours, or quarters for steps that are no whole hours. */
+/** Feeds reported prices to the forecaster by the hour, or by the quarter hour if steps are not whole hours. */
 function createPrices({ genesis, usual, forecastPrices }: OutlookOptions) {
   const { stepNominalMs } = genesis.params;
   const lengthMs = stepNominalMs % HOUR_MS === 0 ? HOUR_MS : QUARTER_MS;
@@ -91,19 +91,19 @@ function createPrices({ genesis, usual, forecastPrices }: OutlookOptions) {
         reported.set(step, price);
         if (reported.size > KEPT_STEPS) reported.delete(reported.keys().next().value!);
         if (put(step, price) || !isNew) continue;
-        // Nobody reported anything for weeks: what was learnt is too old to go on from.
+        // No reports for weeks: the forecaster's history is stale, so restart it.
         forecaster = create();
         put(step, price);
       }
     },
-    /** Null: nothing was reported yet. */
+    /** Null before the first report. */
     at(step: number): number | null {
       const known = reported.get(step);
       if (known !== undefined) return known;
       const coming = forecaster.forecast();
       const [first] = coming;
       if (first === undefined) return null;
-      // Days after the forecast one are taken to be like it, and so are steps before it that nobody reported.
+      // Reuse the forecast day for later days and for earlier unreported steps.
       const hours = Math.floor((calendarMs(genesis, step) - first.startUtcMs) / HOUR_MS) % DAY_HOURS;
       return coming[(hours + DAY_HOURS) % DAY_HOURS]!.priceMicroEurPerKwh;
     },
@@ -118,7 +118,7 @@ export function createOutlook(options: OutlookOptions): Outlook {
   const usualTemperature = byStep((step) => usual.temperatureCentiC(calendarMs(genesis, step)));
   const clock = localClock(genesis.policy);
   const skies = new Map<string, (step: number) => number>();
-  /** Null: the chain has shown nothing yet. */
+  /** Null before the first observation. */
   let last: { step: number; wholesaleMicroEurPerKwh: number; temperatureCentiC: number } | null = null;
 
   return {

@@ -1,4 +1,4 @@
-/** What a battery should do in one step: bounds for self-consumption, and what it can sell to or buy from neighbours. */
+/** Plans a battery's step: self-consumption bounds, and quotes for selling to or buying from neighbours. */
 import { type Battery, type BatteryBounds, powerLimitWh } from '../household/battery.ts';
 import { BPS_ONE } from '../protocol/units.ts';
 import type { HomeEnergy } from './home-forecast.ts';
@@ -34,7 +34,7 @@ const OWN_HOME: Scenario = { load: 1, pv: 1, demand: 0, surplus: 0, days: 1 };
 /** A worse day than forecast and the night after it, so that the battery rarely sells what its home will need. */
 const SELLING: Scenario = { load: 1.1, pv: 0.8, demand: 1, surplus: 1, days: 1.5 };
 
-/** A few hours of sales are no record yet. */
+/** Confidence up to this level is ignored: a few hours of sales are not a track record. */
 const MIN_CONFIDENCE = 0.15;
 
 /** Without a record of sales, the battery buys only what its home will need within hours even on a good day. */

@@ -1,16 +1,16 @@
 /**
- * Which price to expect of a step, from the prices of earlier ones that everybody can read: where between the
- * aggregator's two prices a zone cleared, by the hour of the day and lately.
+ * Predicts a step's price from public clearing prices. Tracks where the zone cleared within the aggregator's spread,
+ * per hour of the day and in the latest step.
  */
 import type { AggregatorPrices } from '../market/tariff.ts';
 import { BPS_ONE } from '../protocol/units.ts';
 
 export interface PriceMemory {
-  /** A zone's price of a step that cleared, and the local hour of that step; steps come in order. */
+  /** Records a zone's clearing price and the step's local hour. Steps arrive in order. */
   learn(cleared: { step: number; hour: number; priceMicroEurPerKwh: number }, prices: AggregatorPrices): void;
   /**
-   * The price to expect, microEUR/kWh, inside the tariff, rounded to the nearest: the middle before anything cleared. A
-   * tariff whose prices cross gives the price that the aggregator pays.
+   * Expected price in microEUR/kWh, within the tariff, rounded to nearest; the midpoint before any clearing. If the
+   * tariff's prices cross, returns the feed-in price.
    */
   expected(coming: { step: number; hour: number }, prices: AggregatorPrices): number;
 }
@@ -18,7 +18,7 @@ export interface PriceMemory {
 const MIDDLE_BPS = BPS_ONE / 2;
 /** Weight of the newest price of an hour. */
 const LATEST_BPS = 4000;
-/** Steps after which a price says nothing of another hour. */
+/** The latest price informs other hours for at most this many steps. */
 const NEAR_STEPS = 4;
 
 export function createPriceMemory(): PriceMemory {

@@ -1,4 +1,4 @@
-/** At which price to trade: strategies as plug-ins. */
+/** Pluggable pricing strategies. */
 
 import { poolPrices } from '../market/sharing/terms.ts';
 import { type AggregatorPrices, penalisedPrice, stepPrices } from '../market/tariff.ts';
@@ -19,15 +19,15 @@ export interface PricingStrategy {
   limit(side: 'bid' | 'ask', situation: PricingSituation, rng: Rng): number;
 }
 
-/** The reference price of a step as far as it is known. */
+/** The step's reference price, or the last accepted one if it has none yet. */
 export function referenceOf(view: MarketView, step: number): number {
   return view.references.get(step) ?? view.wholesaleMicroEurPerKwh;
 }
 
 /**
- * A limit moved by the member's bonus factor: who gets part of its cost back may pay `limit x bonus`, who is paid more than
- * the price may ask `limit / bonus`, rounded to the member's advantage. It ends at the aggregator's price, so that a
- * trade is as good as the tariff also where the fund cannot pay the bonus. Without a bonus, and below 0, it stays.
+ * Adjusts a limit for the member's bonus factor: a buyer may bid `limit x bonus` and a seller may ask `limit / bonus`,
+ * rounded in the member's favour. The adjustment stops at the aggregator's price, so a trade is no worse than the
+ * tariff even if the fund cannot pay the bonus. Unchanged without a bonus or for a limit <= 0.
  */
 export function rewardedLimit(
   side: 'bid' | 'ask',
@@ -42,7 +42,7 @@ export function rewardedLimit(
     : Math.min(limit, Math.max(own.sellMicroEurPerKwh, Math.ceil((limit * BPS_ONE) / bonusBps)));
 }
 
-/** The aggregator's prices, and what a buyer pays on top of the price of energy from members. */
+/** The aggregator's prices, and the charges a buyer pays on energy from members. */
 export interface PriceBand extends AggregatorPrices {
   readonly chargesMicroEurPerKwh: number;
 }
@@ -85,8 +85,8 @@ const zeroIntelligence: PricingStrategy = {
   limit(side, situation, rng) {
     const own = outsidePrices(situation);
     const width = Math.max(0, own.buyMicroEurPerKwh - own.sellMicroEurPerKwh);
-    // Sellers stay in the lower half, buyers in the upper: both gain against the tariff and mostly meet.
-    // Under netting they keep to the outer thirds, so that sunshine sells before stored energy and homes buy before batteries.
+    // Sellers use the lower half and buyers the upper, so both beat the tariff and usually match. Under netting they
+    // use the outer thirds, so that PV sells before stored energy and homes buy before batteries.
     const isNetted = situation.view.isNetted(situation.step);
     const share = rng.next() / (isNetted ? 3 : 2);
     const offset = Math.round(width * (side === 'ask' ? share : 1 - share));
@@ -95,7 +95,7 @@ const zeroIntelligence: PricingStrategy = {
   },
 };
 
-/** The limit at which the member gains nothing against the aggregator: what it truly values the energy at. */
+/** Quotes the member's true valuation: the limit at which it breaks even against the aggregator. */
 const truthful: PricingStrategy = {
   name: 'truthful',
   limit(side, situation) {

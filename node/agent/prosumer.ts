@@ -1,7 +1,6 @@
 /**
- * The prosumer's three decisions for every step: balance with the own battery, agree with other members on how much of
- * the rest at which price, and take what remains to the local auction. What nobody takes is the aggregator's, by the
- * settlement.
+ * The prosumer's three decisions per step: balance with its battery, negotiate contracts for the remainder, and send
+ * the rest to the local auction. Settlement trades unmatched energy with the aggregator.
  */
 
 import { DEFAULT_EFFICIENCY_BPS, DEFAULT_WEAR_MICRO_EUR_PER_KWH } from '../household/battery.ts';
@@ -28,18 +27,18 @@ export interface ProsumerOptions extends OutlookOptions {
   home: Home;
   pricing: PricingStrategy;
   dispatcher: Dispatcher;
-  /** How much of an expected imbalance is traded, as the node's configuration says; absent: all of it. */
+  /** Order sizing rule from the node's configuration; default: trade the whole expected imbalance. */
   sizing?: SizingName;
   /** Absent: the battery serves its own home only. `homes`: the registry by account, null where not active. */
   trading?: { reserveWh: number; homes: () => readonly (Home | null)[] } | undefined;
-  /** What the home used and made before, in order; absent: nobody knows. */
+  /** The home's past load and PV, in order; absent if unknown. */
   past?: readonly PastStep[];
-  /** Null: the member takes everything to the auction. */
+  /** Null: no negotiation, everything goes to the auction. */
   negotiation: Omit<BargainingOptions, 'genesis' | 'account' | 'neighbourhood' | 'rng'> | null;
   rng: Rng;
 }
 
-/** A decision whose order is still to come. */
+/** A decision whose order has not been placed yet. */
 interface OpenDecision {
   readonly decision: Decision;
   readonly orderAtMs: number;
@@ -126,7 +125,7 @@ function onEvent(prosumer: Prosumer, event: AgentEvent): AgentEffect[] {
   return effects;
 }
 
-/** Decides on every step whose window for orders is a quarter old: by then the newest reading is in. */
+/** Decides each step once a quarter of its order window has passed; the newest reading has arrived by then. */
 function decide(prosumer: Prosumer, view: MarketView, nowMs: number): void {
   const { options, bargaining, decisions } = prosumer;
   const { genesis } = options;
@@ -135,7 +134,7 @@ function decide(prosumer: Prosumer, view: MarketView, nowMs: number): void {
     const { fromMs, untilMs } = sendWindow(genesis, step);
     const decideAtMs = fromMs + (untilMs - fromMs) / 4;
     if (nowMs < decideAtMs && view.clockMs < decideAtMs) break;
-    // The oracles' word on the step is worth some blocks of patience.
+    // Wait up to half of the window for the step's oracle reports.
     const patienceMs = fromMs + (untilMs - fromMs) / 2;
     if (!view.references.has(step) && nowMs < patienceMs) break;
     prosumer.decidedUntil = step + 1;
@@ -143,9 +142,9 @@ function decide(prosumer: Prosumer, view: MarketView, nowMs: number): void {
     const decision = prosumer.trader.decide(step, view);
     decisions.push(decision);
     if (decisions.length > MAX_DECISIONS) decisions.shift();
-    // Of a step whose commitments are closed already, the battery's plan is all that is left.
+    // Once a step's commitments have closed, only the battery plan applies.
     if (decision.side === 'none' || view.clockMs >= untilMs) continue;
-    // Contracts need some blocks before the gate, and so does the order for what is left.
+    // Contracts and the order for the remainder both need a few blocks before the gate.
     const endMs = Math.max(nowMs, fromMs + ((untilMs - fromMs) * 3) / 4);
     prosumer.open.set(step, { decision, orderAtMs: bargaining === null ? nowMs : endMs });
     if (bargaining === null || endMs <= nowMs) continue;
@@ -159,7 +158,7 @@ function mandateOf(decision: Decision, time: Pick<Mandate, 'startMs' | 'endMs'>)
   return { step, side: decision.side === 'bid' ? BID : ASK, energyWh, limitMicroEurPerKwh, ...time };
 }
 
-/** Orders for what negotiation has left of the decisions whose time has come. */
+/** Places an order for the uncontracted remainder of each decision that is due. */
 function placeOrders(prosumer: Prosumer, nowMs: number): AgentEffect[] {
   const effects: AgentEffect[] = [];
   for (const { decision, orderAtMs } of prosumer.open.values()) {

@@ -1,4 +1,4 @@
-/** How much of an expected imbalance to trade and at which limit, when what is agreed and not delivered costs money. */
+/** Chooses the quantity and limit of an order, given that undelivered energy costs money. */
 import type { AggregatorPrices } from '../market/tariff.ts';
 import { BPS_ONE } from '../protocol/units.ts';
 import { createForecastErrors, type ExpectedStep, type ForecastErrors } from './forecast-errors.ts';
@@ -14,27 +14,27 @@ export interface SizedOrder {
   readonly limitMicroEurPerKwh: number;
 }
 
-/** What an order meets, microEUR/kWh. */
+/** Market conditions for an order, microEUR/kWh. */
 export interface SizingMarket {
-  /** What the aggregator asks and pays, before any penalty. */
+  /** The aggregator's prices before any penalty. */
   readonly tariff: AggregatorPrices;
-  /** The same for this member, penalties included: at these a deviation settles. */
+  /** This member's aggregator prices, including penalties; deviations settle at these. */
   readonly own: AggregatorPrices;
   /** Deviations are netted between members first; default false. */
   readonly isNetted?: boolean;
   /** On shared energy, already deducted from the buying prices above; default 0. */
   readonly chargesMicroEurPerKwh?: number;
-  /** The member's bonus factor, 10 000 or more: what the fund adds to its trades with others. */
+  /** The member's bonus factor, >= 10 000; the fund pays the bonus on trades with other members. */
   readonly bonusBps: number;
-  /** Network fee of the member's zone where a trade leaves it, >= 0. */
+  /** Network fee of the member's zone leg in a cross-zone trade, >= 0. */
   readonly legMicroEurPerKwh: number;
-  /** At which price a trade is expected. */
+  /** Expected trade price. */
   readonly expectedMicroEurPerKwh: number;
-  /** The limit that the pricing strategy wants. */
+  /** The pricing strategy's limit. */
   readonly limitMicroEurPerKwh: number;
 }
 
-/** What was agreed with other members for a step, and what the meter said, Wh. */
+/** A step's traded and metered energy, Wh. */
 export interface SettledPosition {
   readonly step: number;
   readonly boughtWh: number;
@@ -43,17 +43,17 @@ export interface SettledPosition {
   readonly exportWh: number;
 }
 
-/** One member's rule; it learns from the member's own steps, after they were delivered. */
+/** One member's sizing rule; it learns from the member's delivered steps. */
 export interface Sizing {
-  /** The order for a step; asked once per step. */
+  /** Sizes a step's order. Call once per step. */
   order(step: number, expected: ExpectedStep, market: SizingMarket): SizedOrder;
-  /** What a delivered step came to: import less export, Wh. */
+  /** Records a delivered step's outcome: import minus export, Wh. */
   learn(expected: ExpectedStep, realisedWh: number): void;
-  /** A settled step, and the public price of the member's zone in it; null: none, and the order's limit stands for it. */
+  /** Records a settled step and the clearing price of the member's zone; if null, the order's limit is used. */
   settle(position: SettledPosition, priceMicroEurPerKwh: number | null): void;
 }
 
-/** All that is expected, at the strategy's limit. */
+/** Orders the whole expected imbalance at the strategy's limit. */
 function createPointSizing(): Sizing {
   return {
     order: (_step, { imbalanceWh }, { limitMicroEurPerKwh }) => ({
@@ -65,15 +65,15 @@ function createPointSizing(): Sizing {
   };
 }
 
-/** Shares outside say more of the sample than of the home. */
+/** Quantiles outside these bounds mostly reflect sampling noise. */
 const LEAST_SHARE_BPS = 500;
 const MOST_SHARE_BPS = 9000;
-/** With this probability not even what counts as sure is reached. */
+/** The quantile treated as safe: the probability of falling short of it. */
 const SURE_BPS = 1500;
-/** Orders whose step was never settled are let go of. */
+/** Bound on unsettled orders; the oldest is dropped. */
 const MAX_OPEN = 64;
 
-/** An order until its step is settled: what it puts at risk, and at which prices. */
+/** An unsettled order: the amount at risk and its prices. */
 interface OpenOrder {
   readonly stakeNanoEur: number;
   readonly own: AggregatorPrices;
@@ -81,24 +81,22 @@ interface OpenOrder {
 }
 
 /**
- * An order at a quantile of the imbalance, by the newsvendor's rule (Arrow, Harris, Marschak 1951, Econometrica 19,
- * 250-272; for energy that is promised before it is known: Bremnes 2004, Wind Energy 7, 47-54; Pinson, Chevallier,
- * Kariniotakis 2007, IEEE Transactions on Power Systems 22, 1148-1156). A Wh that is agreed and comes gains the distance
- * of the trade price from the own side of the tariff; one that is agreed and does not come loses the distance to the
- * other side. The expected cost is least where the probability of falling short is the first over the sum of both:
+ * Orders a quantile of the imbalance by the newsvendor rule (Arrow, Harris, Marschak 1951, Econometrica 19, 250-272;
+ * for energy committed under uncertainty: Bremnes 2004, Wind Energy 7, 47-54; Pinson, Chevallier, Kariniotakis 2007,
+ * IEEE Transactions on Power Systems 22, 1148-1156). A delivered Wh gains the distance from the trade price to the
+ * member's side of the tariff; an undelivered Wh loses the distance to the other side. Expected cost is minimal when
+ * the shortfall probability is gain / (gain + loss), in terms of the aggregator's prices:
  *
  *   deficit: (asked - price) / (asked - paid)      surplus: (price - paid) / (asked - paid)
  *
- * That is least on average, over many steps. So that few steps are no gamble either, only what is nearly sure is
- * ordered without having gained before; beyond that, no more is at stake than the member's trades have saved it so far
- * (a cushion, as in constant proportion portfolio insurance: Black and Perold 1992, Journal of Economic Dynamics and
- * Control 16, 403-426).
+ * This is optimal only on average over many steps. To bound short-term losses, a member without savings orders only the
+ * safe quantile; beyond that, it risks at most what its trades have saved so far (a cushion, as in constant proportion
+ * portfolio insurance: Black and Perold 1992, Journal of Economic Dynamics and Control 16, 403-426).
  *
- * The limit is the strategy's, moved to where an order gains on average what it is expected to lose, and at least to
- * the middle of the tariff, give or take the member's leg of the network fee: a Wh that fails then costs about what one
- * that comes brings, and zones can still trade. A bonus makes each Wh that comes worth more, and moves the limit by
- * as much (`rewardedLimit`). Energies are rounded down, limits to the member's advantage except that
- * the middle is shared by both sides.
+ * The strategy's limit is tightened until the expected gain covers the expected loss, and at least to the tariff's
+ * midpoint, relaxed by the member's leg fee: an undelivered Wh then costs about what a delivered one earns, and zones
+ * can still trade. A bonus raises the value of each delivered Wh and moves the limit accordingly (`rewardedLimit`).
+ * Energies are rounded down and limits in the member's favour, except that both sides share the midpoint.
  */
 function createHedgedSizing(): Sizing {
   const errors = createForecastErrors();
@@ -169,7 +167,7 @@ function nettedOrder(errors: ForecastErrors, expected: ExpectedStep, market: Siz
   };
 }
 
-/** What a Wh that is agreed and comes brings against the aggregator, bonus included, within the own tariff. */
+/** Gain of a traded and delivered Wh over the aggregator's price, bonus included, within the member's tariff. */
 function gainMicroEurPerKwh(isDeficit: boolean, market: SizingMarket): number {
   const { own, bonusBps, expectedMicroEurPerKwh } = market;
   const { buyMicroEurPerKwh: buy, sellMicroEurPerKwh: sell } = own;
@@ -189,7 +187,7 @@ function hedgedLimit(isDeficit: boolean, market: SizingMarket, shortfallBps: num
     const margin = Math.max(shortfall, Math.floor(width / 2) - leg, 0);
     return Math.min(limit, rewardedLimit('bid', own.buyMicroEurPerKwh - margin, market));
   }
-  // The public middle: above it nobody without a penalty buys.
+  // Midpoint of the public tariff: only penalised members bid above it.
   const middle = Math.floor((tariff.buyMicroEurPerKwh - tariff.sellMicroEurPerKwh) / 2);
   const least = own.sellMicroEurPerKwh + Math.max(shortfall, middle - leg, 0);
   return Math.max(limit, rewardedLimit('ask', least, market));

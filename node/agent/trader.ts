@@ -1,4 +1,4 @@
-/** What a member trades in a step and at which limit. Nodes and market-only studies decide with the same code. */
+/** Decides a member's order and limit for a step. Nodes and market-only studies share this code. */
 import { followsWholesale } from '../market/tariff.ts';
 import { calendarMs, connectionLimitWh } from '../market/windows.ts';
 import { localClock } from '../protocol/locale.ts';

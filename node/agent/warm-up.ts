@@ -1,12 +1,12 @@
 /**
- * Learning from the time before the first order: step by step, what would have been expected of the home when it was time
- * to order, and what came. So a new member knows its home and its own mistakes on the first day.
+ * Replays the home's history before the first order, comparing each step's forecast at order time with its outcome. A
+ * new member thus starts with a trained forecast and error distribution.
  */
 import { type Battery, greedyBattery } from '../household/battery.ts';
 import type { ExpectedStep } from './forecast-errors.ts';
 import type { HomeEnergy, HomeForecast } from './home-forecast.ts';
 
-/** A step that was metered before the agent came; its number may be below 0. */
+/** A step metered before the agent started; its number may be negative. */
 export interface PastStep extends HomeEnergy {
   readonly step: number;
 }
@@ -20,7 +20,7 @@ export interface WarmUpOptions {
   readonly learn: (expected: ExpectedStep, realisedWh: number) => void;
 }
 
-/** Lives through past steps, which follow each other, with a battery that begins empty and runs by the seed's rule. */
+/** Replays consecutive past steps with an initially empty battery under the greedy rule. */
 export function warmUp(options: WarmUpOptions, past: readonly PastStep[]): void {
   const { battery, durationMs, forecast, hourOf, learn } = options;
   const balance = ({ loadWh, pvWh }: HomeEnergy, storedWh: number) =>

@@ -29,7 +29,7 @@ export function expectedSurplus(view: NegotiationView, partner: Partner): number
   return (surplus * accepted * partner.reliabilityBps) / BPS_ONE;
 }
 
-/** What waiting for another offer is worth: the expected surplus, less with every moment that has passed. */
+/** Value of waiting for another offer: the expected surplus, discounted linearly with elapsed time. */
 function worthWaiting(view: NegotiationView, partner: Partner): number {
   return (expectedSurplus({ ...view }, partner) * (BPS_ONE - view.elapsedBps)) / BPS_ONE;
 }

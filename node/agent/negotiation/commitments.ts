@@ -1,4 +1,4 @@
-/** What a member has promised of its imbalance: never more than there is. */
+/** Tracks the energy a member has committed, so that it never commits more than its imbalance. */
 import { assert } from '../../util/errors.ts';
 import { type ContractTerms, contractKey } from './messages.ts';
 
@@ -12,21 +12,21 @@ export interface SignedContract {
 export interface Commitments {
   /** Neither offered nor signed nor included. */
   freeWh(): number;
-  /** Under signature or on the chain: not available to the auction either. */
+  /** Signed or included, and so unavailable to the auction too. */
   committedWh(): number;
-  /** Holds energy for an offer of one's own. */
+  /** Reserves energy for an outgoing offer. */
   hold(dialogue: string, energyWh: number): void;
   release(dialogue: string): void;
   /** A sequence that no offer or signature uses, or null when all are in use. */
   takeSequence(): number | null;
   returnSequence(sequence: number): void;
-  /** Own signature is out: the energy stays reserved until the chain decides. */
+  /** Records this member's signature. The energy stays reserved until inclusion or expiry. */
   sign(terms: ContractTerms): void;
-  /** The chain shows a contract of this member, known or (after a restart) not. */
+  /** Records the inclusion of one of this member's contracts, which may be unknown after a restart. */
   include(terms: ContractTerms): 'known' | 'new' | 'again';
-  /** A reorganisation took the contract out again: it may still come back before its expiry. */
+  /** A reorganisation removed the contract; it may be included again before it expires. */
   exclude(key: string): boolean;
-  /** Frees what can no longer be included at this height. */
+  /** Releases the contracts that can no longer be included at this height. */
   expire(height: number): ContractTerms[];
   contracts(): readonly Readonly<SignedContract>[];
 }
@@ -54,7 +54,7 @@ export function createCommitments(given: {
     terms.seller === given.account ? terms.sellerSequence : terms.buyerSequence;
 
   return {
-    // A restarted member may find contracts that it has forgotten: then less than nothing is free.
+    // The free energy can be negative after a restart, when forgotten contracts appear on the chain.
     freeWh: () => Math.max(0, freeWh()),
     committedWh,
     hold(dialogue, energyWh) {
@@ -80,7 +80,7 @@ export function createCommitments(given: {
       const known = signed.get(contractKey(terms));
       if (known?.included) return 'again';
       const sequence = sequenceOf(terms);
-      // What the chain holds counts, whatever was remembered of it.
+      // The chain's terms override the local record.
       signed.set(contractKey(terms), { terms, sequence, included: true });
       sequences.add(sequence);
       return known === undefined ? 'new' : 'known';

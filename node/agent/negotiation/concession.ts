@@ -1,10 +1,10 @@
 /**
  * Time-dependent concession (Faratin, Sierra and Jennings 1998, "Negotiation decision functions for autonomous agents",
- * Robotics and Autonomous Systems 24): what is asked moves from an ideal to the reservation price by
+ * Robotics and Autonomous Systems 24): the target price moves from an ideal to the reservation price by
  * alpha(t) = kappa + (1 - kappa) t^(1 / beta), here with kappa = 1/2 and beta = 1.
  *
- * Who has much to gain concedes from a better reservation price, so it reaches the expected price first: those pairs
- * trade first, marginal ones wait, and that order is what keeps the welfare high.
+ * A member with more to gain has a better reservation price, so it reaches the expected price first. Those pairs trade
+ * first and marginal ones wait, which keeps welfare high.
  */
 import { ASK } from '../../market/clearing/interface.ts';
 import { BPS_ONE } from '../../protocol/units.ts';
@@ -12,11 +12,11 @@ import type { Rng } from '../../util/rng.ts';
 import type { NegotiationStrategy, NegotiationView, Partner, RankedPartner } from './interface.ts';
 import { MAX_ROUNDS } from './messages.ts';
 
-/** Half of the way is conceded at the start: both sides with room to spare meet at the expected price at once. */
+/** Initial concession of one half, so that two sides with enough room meet at the expected price immediately. */
 const KAPPA_BPS = 5_000;
-/** Chance that a partner's score counts double, so that nobody is passed over for ever. */
+/** Probability of doubling a partner's score, so that no partner is starved. */
 const EXPLORATION = 0.1;
-/** Part of the remaining way that a further round of one dialogue stands for. */
+/** Each further round of a dialogue counts as 1 / ROUND_DIVISOR of the remaining time. */
 const ROUND_DIVISOR = 8;
 
 /** Share of the way from ideal to reservation that is conceded, 0..10 000, beta = 1. */
@@ -24,17 +24,17 @@ export function concededBps(elapsedBps: number): number {
   return KAPPA_BPS + Math.floor(((BPS_ONE - KAPPA_BPS) * elapsedBps) / BPS_ONE);
 }
 
-/** Rounds take no time worth speaking of, so each stands for an eighth of the time that is left. */
+/** Rounds take negligible time, so each counts as an eighth of the remaining time. */
 function inRound(elapsedBps: number, round: number): number {
   return elapsedBps + Math.floor(((BPS_ONE - elapsedBps) * (round - 1)) / ROUND_DIVISOR);
 }
 
-/** The sign of "better for me" in prices. */
+/** Sign of a price change that favours this member. */
 const direction = (view: NegotiationView) => (view.side === ASK ? 1 : -1);
 
 /**
- * What the member would settle for with this partner now; in favour of the member by less than 1. The ideal lies one
- * margin beyond the expected price; who has no room for that starts at its reservation price.
+ * The member's current target price with this partner, rounded in the member's favour. The ideal lies one margin beyond
+ * the expected price; a member without room for that starts at its reservation price.
  */
 export function aspiration(view: NegotiationView, partner: Partner): number {
   const sign = direction(view);
@@ -44,7 +44,7 @@ export function aspiration(view: NegotiationView, partner: Partner): number {
   return ideal - sign * Math.floor((room * concededBps(view.elapsedBps)) / BPS_ONE);
 }
 
-/** The worst price for the partner that one with room to spare would settle for now. */
+/** The worst price, from the partner's side, that a partner with enough room would accept now. */
 function partnerWouldTake(view: NegotiationView, partner: Partner): number {
   const swing = 2 * concededBps(view.elapsedBps) - BPS_ONE;
   return (
@@ -53,7 +53,7 @@ function partnerWouldTake(view: NegotiationView, partner: Partner): number {
   );
 }
 
-/** Partners by energy in reach x what is gained against the reservation price, shuffled by up to half. */
+/** Ranks partners by tradable energy x gain over the reservation price, randomly reduced by up to half. */
 export function rankByGain(
   view: NegotiationView,
   partners: readonly Partner[],

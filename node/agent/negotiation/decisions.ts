@@ -1,4 +1,4 @@
-/** The record of a negotiation: how much, at which price, with whom and why, and why not with others. */
+/** Negotiation log: quantities, prices, partners and reasons, including why others were not chosen. */
 
 export type NegotiationDecisionKind =
   | 'intent'
@@ -40,7 +40,7 @@ export interface DecisionLog {
   add(
     decision: Pick<NegotiationDecision, 'kind' | 'reason'> & Partial<NegotiationDecision>,
   ): NegotiationDecision;
-  /** Oldest first; the oldest give way to new ones. */
+  /** Oldest first; the oldest entries are evicted. */
   all(): readonly NegotiationDecision[];
 }
 

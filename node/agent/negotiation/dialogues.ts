@@ -26,8 +26,8 @@ import {
 /** Blocks by which two members' tips may differ when an expiry height is checked. */
 const TIP_TOLERANCE_BLOCKS = 2;
 /**
- * The height from which a restarted member may sign again: whatever it signed before is on the chain or void by then.
- * `height` is the tip's at the restart.
+ * The height from which a restarted member may sign again: its earlier contracts are included or void by then. `height`
+ * is the tip height at the restart.
  */
 export function quietUntil(given: {
   height: number;
@@ -37,7 +37,7 @@ export function quietUntil(given: {
   return given.height + given.contractLifeBlocks + TIP_TOLERANCE_BLOCKS + given.releaseDepth + 1;
 }
 
-/** Share of the negotiation after which a partner is asked again. */
+/** Retry delays after a rejection, as shares of the negotiation window. */
 const RETRY_PRICE_BPS = 1_500;
 const RETRY_BUSY_BPS = 500;
 const NEVER = BPS_ONE + 1;
@@ -53,7 +53,7 @@ function release(session: Session, dialogue: Dialogue): void {
   session.commitments.release(dialogue.key);
 }
 
-/** Ends a dialogue without own signature: energy and sequence are free again. */
+/** Ends a dialogue that this member has not signed, releasing its energy and sequence. */
 function end(session: Session, dialogue: Dialogue): void {
   release(session, dialogue);
   dialogue.phase = 'ended';
@@ -61,7 +61,7 @@ function end(session: Session, dialogue: Dialogue): void {
   dialogue.sequence = null;
 }
 
-/** No answer: the energy is free, the sequence stays taken, for a late accept names it. */
+/** Handles a missing response: releases the energy but keeps the sequence, which a late accept refers to. */
 export function lapse(session: Session, dialogue: Dialogue, reason: string): void {
   release(session, dialogue);
   dialogue.phase = 'lapsed';
@@ -79,7 +79,7 @@ function reject(
   send(session, to, { type: 'reject', step, opener, number, round, reason });
 }
 
-/** An offer of one's own within a dialogue: holds its energy. False when no sequence is left. */
+/** Sends an offer in a dialogue and reserves its energy. Returns false if no sequence is left. */
 function makeOffer(
   session: Session,
   dialogue: Dialogue,
@@ -132,7 +132,7 @@ export function propose(
   return true;
 }
 
-/** What is wrong with a message in this member's situation, before any dialogue is looked at; null if nothing. */
+/** Checks a message's step, sender, dialogue and turn. Returns the fault, or null. */
 export function contextFault(session: Session, from: number, message: NegotiationMessage): string | null {
   const { account, step, side } = session.options;
   if (message.step !== step) return `step ${message.step} is not ${step}`;
@@ -154,7 +154,7 @@ export function contextFault(session: Session, from: number, message: Negotiatio
   return null;
 }
 
-/** Why no contract may come of an offer at all, whatever its price; null if it may. */
+/** The reason to reject an offer regardless of its price, or null. */
 function obstacle(session: Session, offer: OfferMessage): RejectReason | null {
   const { options, height, commitments } = session;
   if (session.nowMs >= options.endMs) return 'closed';
@@ -172,7 +172,7 @@ export function handlePropose(session: Session, from: number, offer: OfferMessag
   const crossing = [...session.dialogues.values()].find(
     ({ partner, phase, opener }) => partner === from && phase === 'open' && opener !== from,
   );
-  // Two members that propose to each other at once: the lower account's proposal stands.
+  // If two members propose to each other at once, the lower account's proposal wins.
   if (crossing !== undefined && from < session.options.account) {
     release(session, crossing);
     crossing.phase = 'lapsed';
@@ -215,7 +215,7 @@ export function handleCounter(session: Session, from: number, offer: OfferMessag
   answer(session, dialogue, offer);
 }
 
-/** Asks the strategy and answers; the dialogue holds nothing at this point. */
+/** Responds as the strategy decides. The dialogue has no energy reserved at this point. */
 function answer(session: Session, dialogue: Dialogue, offer: OfferMessage): void {
   const { partner: from } = dialogue;
   const refuse = (reason: RejectReason, why: string, kind: 'reject' | 'fault' = 'reject') => {
@@ -300,7 +300,7 @@ function accept(session: Session, dialogue: Dialogue, offer: OfferMessage, reaso
   });
 }
 
-/** The other party has signed: countersign and submit, or leave its signature without effect. */
+/** Handles the other party's signature: countersigns and submits, or declines. */
 export function handleAccept(session: Session, from: number, message: AcceptMessage): void {
   const { options, commitments } = session;
   const dialogue = session.dialogues.get(keyOf(message))!;
@@ -341,7 +341,7 @@ export function handleAccept(session: Session, from: number, message: AcceptMess
   });
 }
 
-/** When a partner that said no may be asked again. */
+/** Sets when a partner may be approached again after a rejection. */
 function retryLater(session: Session, account: number, reason: RejectReason): void {
   const after = reason === 'price' ? RETRY_PRICE_BPS : reason === 'busy' ? RETRY_BUSY_BPS : NEVER;
   session.intents.leaveOut(account, elapsedBps(session) + after, `rejected: ${reason}`);

@@ -1,4 +1,4 @@
-/** Calls a strategy and believes nothing it returns. */
+/** Calls an untrusted strategy and validates its results. */
 import { ASK } from '../../market/clearing/interface.ts';
 import type { Rng } from '../../util/rng.ts';
 import type {
@@ -11,7 +11,7 @@ import type {
   Response,
 } from './interface.ts';
 
-/** A checked answer, or what was wrong with it. */
+/** A validated result or a fault. */
 export type Guarded<T> = { ok: true; value: T } | { ok: false; fault: string };
 
 export interface GuardedStrategy {
@@ -22,7 +22,7 @@ export interface GuardedStrategy {
 
 const fault = (text: string) => ({ ok: false, fault: text }) as const;
 
-/** Whether a contract price keeps the hard limit: sellers at or above it, buyers at or below. */
+/** Whether a contract price respects the hard limit: at or above it for sellers, at or below for buyers. */
 export function keepsLimit(view: NegotiationView, partner: Partner, priceMicroEurPerKwh: number): boolean {
   return view.side === ASK
     ? priceMicroEurPerKwh >= partner.limitMicroEurPerKwh
@@ -54,7 +54,7 @@ function attempt<T>(call: () => T): Guarded<T> {
   }
 }
 
-/** Checks inside `attempt` too: what a plug-in returns may throw when it is looked at. */
+/** Validation also runs inside `attempt`, as reading a plug-in's result may throw. */
 function guarded<T>(call: () => Guarded<T>): Guarded<T> {
   const outer = attempt(call);
   return outer.ok ? outer.value : outer;
@@ -98,7 +98,7 @@ function checkResponse(offer: ReceivedOffer, view: NegotiationView, given: Respo
     case 'reject':
       return { ok: true, value: { action: 'reject', reason } };
     case 'accept': {
-      // Too much energy is the negotiator's to cut; the price is not.
+      // The negotiator reduces excess energy, but never adjusts the price.
       const energyWh = Math.min(offer.energyWh, view.freeWh);
       const wrong = offerFault(view, offer.partner, { ...offer, energyWh });
       return wrong === null ? { ok: true, value: { action: 'accept', reason } } : fault(wrong);

@@ -1,4 +1,4 @@
-/** The intents of others: who wants to trade, how much of each side was announced, who was tried already. */
+/** Other members' intents: potential partners, announced volume per side, and partners already tried. */
 import { ASK, BID } from '../../market/clearing/interface.ts';
 import type { NegotiatorOptions, Partner } from './interface.ts';
 import { type ContractTerms, type Intent, intentFault } from './messages.ts';
@@ -6,34 +6,34 @@ import { reservationPrice, riskMargin, scarcityPrice } from './reservation.ts';
 
 /** Intents kept, one per account; further accounts are ignored. */
 export const MAX_INTENTS = 64;
-/** Share of the risk margin by which a member may be off the expected price and still speak up. */
+/** A member still publishes an intent if its limit misses the expected price by at most margin / SLACK_DIVISOR. */
 const SLACK_DIVISOR = 4;
 
 export interface IntentBook {
-  /** Null when the intent was taken, else why not. */
+  /** Returns null if the intent was added, or else the reason for refusing it. */
   add(intent: Intent, nowMs: number): string | null;
-  /** Whether it pays to be heard at the price expected now. */
+  /** Whether the limit is close enough to the expected price to publish an intent. */
   isWithinReach(): boolean;
-  /** From here on the expected price no longer follows the intents. */
+  /** Freezes the expected price; later intents no longer move it. */
   settle(): void;
   expectedMicroEurPerKwh(): number;
   marginMicroEurPerKwh(): number;
-  /** Another member as a partner; null for an account that is none. */
+  /** Describes another member as a partner; null if the account is not one. */
   partner(account: number, offeredWh: number): Partner | null;
-  /** Members with a live intent on the other side and no reason to leave them out now, and those left out. */
+  /** Members with an intent on the other side, split into eligible partners and those currently excluded. */
   candidates(at: { nowMs: number; elapsedBps: number }): {
     partners: Partner[];
     leftOut: { account: number; reason: string }[];
   };
-  /** A contract on the chain, of whomever: its parties have so much less to trade. */
+  /** Deducts any included contract from both parties' intents. */
   noteContract(terms: ContractTerms): void;
-  /** Leaves an account out until a share of the negotiation has passed. */
+  /** Excludes an account until a share of the negotiation has passed. */
   leaveOut(account: number, untilBps: number, reason: string): void;
 }
 
 type Reason = { untilBps: number; reason: string };
 
-/** How far the intents seen so far move the price expected in the own neighbourhood. */
+/** Shift of the expected price in this member's neighbourhood caused by the intents seen so far. */
 function scarcityShift(
   options: NegotiatorOptions,
   intents: ReadonlyMap<number, Intent>,
@@ -57,7 +57,7 @@ function scarcityShift(
   return scarcityPrice(given) - expectedMicroEurPerKwh;
 }
 
-/** Prices with every partner, from the public expectations moved by `shift`. */
+/** Computes the prices for a partner from the public expected prices plus `shift`. */
 function createPartner(
   options: NegotiatorOptions,
   account: number,
@@ -93,7 +93,7 @@ function createPartner(
   };
 }
 
-/** Why an intent is not taken whatever was heard before, or null. */
+/** The reason to refuse an intent regardless of earlier ones, or null. */
 function refusal(options: NegotiatorOptions, intent: Intent, nowMs: number): string | null {
   const wrong = intentFault(intent);
   if (wrong !== null) return `malformed: ${wrong}`;

@@ -1,11 +1,11 @@
-/** The negotiator of one member for one step: what happens to it, what it does, and how a strategy plugs in. */
+/** Events, effects and strategy interface of one member's negotiator for one step. */
 import type { Rng } from '../../util/rng.ts';
 import type { SignedContract } from './commitments.ts';
 import type { NegotiationDecision } from './decisions.ts';
 import type { ContractTerms, Intent, NegotiationMessage, Side } from './messages.ts';
 import type { TariffPrices } from './reservation.ts';
 
-/** What a strategy may know of its own position. Energy in Wh, prices in microEUR/kWh. */
+/** The member's position as exposed to a strategy. Energy in Wh, prices in microEUR/kWh. */
 export interface NegotiationView {
   readonly nowMs: number;
   /** Share of the negotiation that is over, 0..10 000. */
@@ -14,19 +14,19 @@ export interface NegotiationView {
   readonly account: number;
   readonly neighbourhood: number;
   readonly side: Side;
-  /** The member's imbalance, and what of it is neither offered nor promised. */
+  /** The member's imbalance, and the part that is neither offered nor committed. */
   readonly quantityWh: number;
   readonly freeWh: number;
   /** Smallest contract the member wants. */
   readonly minWh: number;
-  /** How far from the expected price the reservation lies. */
+  /** Distance between the expected price and the reservation price. */
   readonly marginMicroEurPerKwh: number;
   readonly messagesLeft: number;
 }
 
 /**
- * A member with an intent on the other side. All prices are contract prices with this partner: what the seller gets. The
- * buyer's are those that leave room for the fee.
+ * A member with an intent on the other side. All prices are contract prices with this partner, as received by the
+ * seller. A buyer's prices have the fee deducted.
  */
 export interface Partner {
   readonly account: number;
@@ -40,7 +40,7 @@ export interface Partner {
   readonly limitMicroEurPerKwh: number;
   /** Own reservation price (`reservationPrice`), never beyond the limit. */
   readonly reservationMicroEurPerKwh: number;
-  /** Where both sides' publicly expected prices meet. */
+  /** Midpoint of both sides' publicly expected prices. */
   readonly expectedMicroEurPerKwh: number;
   /** Share of its contracts that the partner delivered, 0..10 000. */
   readonly reliabilityBps: number;
@@ -56,7 +56,7 @@ export interface ReceivedOffer {
 
 export interface RankedPartner {
   account: number;
-  /** Why it stands where it stands. */
+  /** Reason for this rank. */
   reason: string;
 }
 
@@ -73,9 +73,9 @@ export type Response =
   | { action: 'reject'; reason: string };
 
 /**
- * Decides with whom, how much and at which price. A strategy keeps no state of its own, draws randomness from `rng` only
- * and answers at once. Whatever it returns is checked: energies are integers in 1..free, prices integers on the right
- * side of the partner's limit. Anything else, and anything thrown, is no agreement, with the reason in the log.
+ * Chooses partners, quantities and prices. A strategy is stateless and synchronous, and draws randomness only from
+ * `rng`. Results are validated: energies must be integers in 1..free, and prices integers within the limit for that
+ * partner. An invalid result or an exception means no agreement, and the reason is logged.
  */
 export interface NegotiationStrategy {
   readonly name: string;
@@ -92,7 +92,7 @@ export interface ContractSigner {
   verify(terms: ContractTerms, account: number, signature: Uint8Array): boolean;
 }
 
-/** What is publicly known of a member. */
+/** Public information about a member. */
 export interface KnownMember {
   readonly neighbourhood: number;
   readonly reliabilityBps: number;
@@ -114,16 +114,16 @@ export interface NegotiatorOptions {
   expectedMicroEurPerKwh: readonly number[];
   /** Fee of each neighbourhood's leg to the hub. */
   legFeeMicroEurPerKwh: readonly number[];
-  /** Null for accounts that are no active members. */
+  /** Null for accounts that are not active members. */
   member(account: number): KnownMember | null;
   /** Negotiation runs in [startMs, endMs); the end leaves time to include contracts before the gate. */
   startMs: number;
   endMs: number;
-  /** A dialogue without an answer lapses after this. */
+  /** Response timeout of a dialogue. */
   answerMs: number;
-  /** Blocks that an own offer leaves for its inclusion, and the most that another's may. */
+  /** Blocks that an outgoing offer allows for inclusion; also bounds the expiry of incoming offers. */
   contractLifeBlocks: number;
-  /** Last height whose block may take contracts of this step, as far as can be told. */
+  /** Estimated last height that may include contracts of this step. */
   lastHeight: number;
   /** Blocks beyond the expiry height before an absent contract counts as void. */
   releaseDepth: number;
@@ -146,8 +146,8 @@ export type NegotiationEvent = { nowMs: number } & (
   /** The stream to this account broke or could not be opened. */
   | { type: 'failed'; account: number }
   /**
-   * A block of the own branch holds a contract of this step: one's own, or (where the caller has the blocks) of others,
-   * which says who has traded already without a message.
+   * A main-chain block includes a contract of this step. If the caller has the blocks, it also reports other members'
+   * contracts, which show who has already traded at no message cost.
    */
   | { type: 'included'; terms: ContractTerms }
   /** A reorganisation removed such a block. */
@@ -165,7 +165,7 @@ export interface MessageCount {
   readonly used: number;
   readonly sent: number;
   readonly received: number;
-  /** Arrived beyond the budget and thrown away unread. */
+  /** Dropped unread because they exceeded the budget. */
   readonly dropped: number;
 }
 
@@ -173,15 +173,15 @@ export interface Negotiator {
   /** Valid directly after a tick: further ticks at that height have no effect before this time. */
   idleUntilMs(): number;
   step(event: NegotiationEvent): NegotiationEffect[];
-  /** Neither offered nor promised. */
+  /** Neither offered nor committed. */
   freeWh(): number;
-  /** What the auction may take: the imbalance less what is signed or included. */
+  /** Energy left for the auction: the imbalance minus signed and included contracts. */
   remainingWh(): number;
   contracts(): readonly Readonly<SignedContract>[];
   messages(): MessageCount;
   /**
-   * Whether the budget carries one more intent, or one more proposal and its answer. Otherwise the caller leaves the
-   * topics, or refuses the stream: what it delivers nevertheless is dropped unread.
+   * Whether the budget allows one more intent, or one more proposal and its response. If not, the caller unsubscribes
+   * from the topics or refuses the stream; messages delivered anyway are dropped unread.
    */
   hasRoomFor(what: 'intent' | 'proposal'): boolean;
   /** The latest decisions, oldest first, bounded. */

@@ -1,17 +1,17 @@
 import type { MessageCount } from './interface.ts';
 
 /**
- * What a member sends and reads for a step. Others cannot know when it is used up: what they still send comes on top, and
- * all together is to stay within 60.
+ * Messages a member sends and reads per step. Peers cannot tell when the budget is exhausted and may send more, so this
+ * leaves headroom for a total of at most 60.
  */
 export const MESSAGE_BUDGET = 56;
 
 /**
- * Counts what is sent and read. Every open offer keeps places for its answer and for the reply to that, so that the
- * budget never runs out in the middle of a dialogue: used + places held <= limit.
+ * Counts sent and read messages. Each open offer reserves capacity for its response and the reply to that, so the
+ * budget never runs out in the middle of a dialogue: used + reserved <= limit.
  */
 export interface MessageBudget {
-  /** Whether so many further messages fit beside the places held. */
+  /** Whether this many more messages fit in addition to the reserved ones. */
   hasRoom(messages: number): boolean;
   noteSent(): void;
   noteReceived(): void;

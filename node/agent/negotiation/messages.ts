@@ -1,4 +1,4 @@
-/** What members say to each other before a step, and which of it is well-formed. All fields are bounded integers. */
+/** Negotiation messages and their validation. All fields are bounded integers. */
 import { ASK, BID } from '../../market/clearing/interface.ts';
 
 export const MAX_ENERGY_WH = 2 ** 32 - 1;
@@ -12,8 +12,8 @@ const MAX_PRICE = 2 ** 31 - 1;
 export type Side = typeof BID | typeof ASK;
 
 /**
- * What a member would like to trade in a step, gossiped in its neighbourhood. No price stands in it: a limit in public
- * would be the first thing to be exploited.
+ * The energy a member wants to trade in a step, gossiped in its neighbourhood. It carries no price, because a public
+ * limit would be exploited.
  */
 export interface Intent {
   account: number;
@@ -34,20 +34,20 @@ export interface ContractTerms {
   buyer: number;
   buyerSequence: number;
   energyWh: number;
-  /** What the seller gets; the buyer pays the network fee of the crossed legs on top. */
+  /** The price the seller receives; the buyer also pays the network fee of the crossed legs. */
   priceMicroEurPerKwh: number;
   /** Height of the last block that may include the contract. */
   expiryHeight: number;
 }
 
-/** Names a dialogue: the account that opened it, and a number that this account never uses again in the step. */
+/** Identifies a dialogue by its opener and a number that is unique for that account and step. */
 export interface DialogueId {
   step: number;
   opener: number;
   number: number;
 }
 
-/** An offer: `propose` is round 1 by the opener, `counter` rounds 2..4 by turns. It binds nobody. */
+/** A non-binding offer: `propose` is round 1, sent by the opener; `counter` is rounds 2..4, alternating. */
 export interface OfferMessage extends DialogueId {
   type: 'propose' | 'counter';
   round: number;
@@ -60,7 +60,7 @@ export interface OfferMessage extends DialogueId {
   sequence: number;
 }
 
-/** Takes the offer of `round` as it stands, with the accepting party's sequence and signature over the terms. */
+/** Accepts the offer of `round` unchanged, with the accepting party's sequence and signature over the terms. */
 export interface AcceptMessage extends DialogueId {
   type: 'accept';
   round: number;
@@ -118,7 +118,7 @@ function offerFault(offer: OfferMessage): string | null {
   return null;
 }
 
-/** Why a message is malformed whatever was said before it, or null. */
+/** Why a message is malformed, regardless of dialogue state, or null. */
 export function messageFault(message: NegotiationMessage): string | null {
   if (!isInteger(message.step, 0, MAX_UINT32)) return 'step out of range';
   if (!isInteger(message.opener, 0, MAX_UINT32)) return 'opener out of range';

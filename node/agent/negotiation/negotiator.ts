@@ -16,21 +16,22 @@
  * offer countersigns and submits the contract transaction with both signatures. There is no third message; the answer is
  * the chain.
  *
- * **A crash in the middle.** Before the accept nothing is signed and nobody is bound: a dialogue without an answer lapses.
- * Between accept and inclusion one or both signatures exist: each side that signed keeps the energy reserved until a
- * block includes the contract or the expiry height (plus `releaseDepth`) has passed, after which it is void and the
- * energy is free. Nothing that the other side says shortens this, for its word cannot be taken back by the chain. A
- * member that restarts has forgotten what it signed: it stays quiet for as long (`quietUntilHeight`) and learns of its
- * contracts from the blocks. A party that withholds its countersignature gains a free option of a few blocks and no more.
+ * **Crash recovery.** Before the accept nothing is signed or binding, and an unanswered dialogue lapses. Between accept
+ * and inclusion one or both signatures exist. Each signer keeps the energy reserved until a block includes the contract
+ * or the expiry height (plus `releaseDepth`) passes, which voids it and frees the energy. No message from the other
+ * side shortens this, because it cannot revoke a signature on the chain. A restarted member has lost its record of
+ * signed contracts: it signs nothing for the same period (`quietUntilHeight`) and recovers its contracts from blocks. A
+ * party that withholds its countersignature gains only a free option for a few blocks.
  *
  * **Bounds.** Held by offers + signed + included <= imbalance, always; one side only; no price beyond the member's limit;
- * at most `messageBudget` messages sent and read. An offer keeps places for its answer and the reply; an intent or
- * a proposal beyond the budget is dropped unread (`messages().dropped`), and its author's dialogue lapses.
+ * at most `messageBudget` messages sent and read. An offer reserves budget for its response and the reply; an intent or
+ * a proposal beyond the budget is dropped unread (`messages().dropped`), and its sender's dialogue lapses.
  *
- * **What is wrong.** Malformed, replayed, out of turn, unknown, of another step or in another name: ignored, with an
- * `ignore` in the log; in place of an awaited answer it also ends the waiting. Well-formed but impossible (too much energy, no time, bad expiry): a counter-offer for what is left
- * or a reject. A strategy that throws or returns nonsense: no agreement, with a `fault` in the log. A strategy that never
- * returns cannot be stopped from here: run foreign ones in a worker.
+ * **Error handling.** A message that is malformed, replayed, out of turn, unknown, for another step or in another
+ * member's name is ignored and logged as `ignore`; if it replaces an awaited response, the dialogue also lapses. A
+ * well-formed but infeasible offer (too much energy, no time, bad expiry) gets a counter-offer for the remainder or a
+ * reject. A strategy that throws or returns an invalid result means no agreement, logged as `fault`. A strategy that
+ * never returns cannot be interrupted here: run third-party strategies in a worker.
  *
  * The caller delivers `included` for the blocks up to a height before the `tick` with that height, ticks at least every
  * `answerMs`, and never calls with a time before the last one.
@@ -64,9 +65,9 @@ import { createSession, decide, elapsedBps, isNegotiating, type Session, viewOf 
 
 /** Share of the negotiation in which intents are gathered and nobody proposes. */
 const GATHERING_BPS = 1_000;
-/** Attempts to open a dialogue come every 1..3 of these shares. */
+/** Attempts to open a dialogue are spaced by 1..3 times this share of the negotiation. */
 const PACE_BPS = 200;
-/** Messages that intents may use at most: the rest of the budget belongs to dialogues. */
+/** Maximum share of the message budget for intents; the rest is for dialogues. */
 const INTENT_SHARE_PERCENT = 50;
 
 interface Pace {
@@ -167,7 +168,7 @@ function handleMessage(session: Session, from: number, message: NegotiationMessa
       phase === 'open' && partner === from && number === message.number && opener === message.opener,
   );
   const offer = awaited?.offer;
-  // An answer has its places already; anything else needs one for itself and one for the reply.
+  // An awaited response has budget reserved. Other messages need room for themselves, and offers for a reply too.
   if (
     awaited === undefined &&
     !budget.hasRoom(message.type === 'propose' || message.type === 'counter' ? 2 : 1)
@@ -177,7 +178,7 @@ function handleMessage(session: Session, from: number, message: NegotiationMessa
   }
   budget.noteReceived();
   dispatch(session, from, message);
-  // Every offer holds places for one answer: a partner that sends another kind of thing has had its turn.
+  // An offer reserves budget for one response only, so an invalid response makes the dialogue lapse.
   if (awaited?.phase === 'open' && awaited.offer === offer)
     lapse(session, awaited, 'the response does not match the dialogue');
 }
@@ -207,7 +208,7 @@ function handleIncluded(session: Session, terms: ContractTerms): void {
   const known = session.commitments.include(terms);
   if (known === 'again') return;
   if (known === 'new') {
-    // Signed before a restart: what is offered now might be promised twice.
+    // Signed before a restart: open offers could commit the same energy twice.
     for (const dialogue of session.dialogues.values())
       if (dialogue.phase === 'open')
         lapse(session, dialogue, 'withdrawn: an earlier contract was discovered');
@@ -292,7 +293,7 @@ function wait(
   decide(session, given);
 }
 
-/** Opens at most one dialogue, when none of one's own offers is open. */
+/** Opens at most one dialogue, and only if no outgoing offer is open. */
 function attempt(session: Session, pace: Pace): void {
   const { options, commitments, budget, nowMs } = session;
   if (nowMs < pace.nextAttemptMs || !pace.published) return;

@@ -1,4 +1,4 @@
-/** How far a member keeps its contracts, from what the chain shows to everybody. */
+/** A member's delivery reliability, computed from public chain data. */
 import { BPS_ONE } from '../../protocol/units.ts';
 
 /** A member's past contracts. Delivered is metered and at most what was contracted. */
@@ -7,7 +7,7 @@ export interface DeliveryHistory {
   readonly deliveredWh: number;
 }
 
-/** Energy of a good record that everybody is credited with at the start. */
+/** Prior: every member starts with this much energy counted as fully delivered. */
 const PRIOR_WH = 2_000;
 
 /**

@@ -1,17 +1,17 @@
-/** Which price to expect, and beyond which price not to go. Prices in microEUR/kWh, any sign. */
+/** Expected and reservation prices, in microEUR/kWh, of any sign. */
 import { ASK } from '../../market/clearing/interface.ts';
 import { BPS_ONE } from '../../protocol/units.ts';
 import type { Side } from './messages.ts';
 
-/** What the aggregator pays and asks: the outside option of everybody. `sell` <= `buy`. */
+/** The aggregator's prices: every member's outside option. `sell` <= `buy`. */
 export interface TariffPrices {
-  /** What the aggregator pays for a surplus. */
+  /** Price the aggregator pays for a surplus. */
   readonly sellMicroEurPerKwh: number;
-  /** What the aggregator asks for a deficit. */
+  /** Price the aggregator charges for a deficit. */
   readonly buyMicroEurPerKwh: number;
 }
 
-/** How much of the tariff's spread certainty before the gate is worth, and how far expectations may be wrong. */
+/** Share of the tariff's spread that represents the value of certainty before the gate, and the forecast error. */
 export const RISK_MARGIN_BPS = 2_500;
 /** Weight of the latest clearing price against the older ones. */
 const LATEST_BPS = 4_000;
@@ -19,8 +19,8 @@ const LATEST_BPS = 4_000;
 const clamp = (value: number, low: number, high: number) => Math.min(high, Math.max(low, value));
 
 /**
- * The clearing price to expect in a zone: an exponentially weighted mean of what cleared there, latest last, inside the
- * tariff; the middle of the tariff where nothing has cleared. Rounded to the nearest integer.
+ * A zone's expected clearing price: the exponentially weighted mean of its past prices (latest last), clamped to the
+ * tariff; the tariff's midpoint without history. Rounded to the nearest integer.
  */
 export function expectedPrice(pastMicroEurPerKwh: readonly number[], tariff: TariffPrices): number {
   const { sellMicroEurPerKwh: low, buyMicroEurPerKwh: high } = tariff;
@@ -38,8 +38,8 @@ export function riskMargin(tariff: TariffPrices, riskMarginBps = RISK_MARGIN_BPS
 }
 
 /**
- * The worst price at which a member agrees: the better of the auction it expects and the tariff, less a risk margin,
- * since both lie in the future and a contract does not; never beyond the member's own limit.
+ * The worst price a member accepts: the better of the expected auction price and the tariff, relaxed by a risk margin
+ * because both are uncertain and a contract is not; never beyond the member's limit.
  *
  * A seller takes no less than max(limit, max(expected, feed-in) - margin), a buyer pays, fees included, no more than
  * min(limit, min(expected, tariff) + margin).
@@ -59,12 +59,12 @@ export function reservationPrice(given: {
 }
 
 /**
- * The expected price moved by what is scarce in the intents seen.
+ * The expected price adjusted for supply and demand in the intents seen.
  *
- * Those who speak up are the bids above `expected - slack` and the asks below `expected + slack`. With limits spread
- * evenly over the tariff, demand at p is D x (high - p) / (high - expected + slack) and supply
- * S x (p - low) / (expected + slack - low); the result is where they meet, at most `margin` away, rounded to the nearest
- * integer. Without intents on both sides the expectation stands.
+ * Intents come from bids above `expected - slack` and asks below `expected + slack`. With limits uniform over the
+ * tariff, demand at p is D x (high - p) / (high - expected + slack) and supply is S x (p - low) / (expected + slack -
+ * low). Returns their intersection, at most `margin` away, rounded to the nearest integer, or `expected` unless both
+ * sides have intents.
  */
 export function scarcityPrice(given: {
   expectedMicroEurPerKwh: number;

@@ -1,4 +1,4 @@
-/** What the parts of one negotiation share. */
+/** State shared by the modules of one negotiation. */
 import { BPS_ONE } from '../../protocol/units.ts';
 import type { Commitments } from './commitments.ts';
 import { createCommitments } from './commitments.ts';
@@ -13,9 +13,9 @@ import { createMessageBudget } from './message-budget.ts';
 import { MAX_ROUNDS, type NegotiationMessage, type OfferMessage } from './messages.ts';
 
 /**
- * - `open`: an offer of one's own waits for its answer, its energy is held
+ * - `open`: an outgoing offer awaits its response; its energy is reserved
  * - `lapsed`: no answer in time, energy free again; a late accept is still honoured if the energy is there
- * - `signed`: own signature is out
+ * - `signed`: this member has sent its signature
  * - `ended`: rejected, withdrawn or failed
  */
 export type DialoguePhase = 'open' | 'lapsed' | 'signed' | 'ended';
@@ -66,7 +66,7 @@ export function createSession(options: NegotiatorOptions): Session {
   return session;
 }
 
-/** An open offer waits for an answer and, unless no round is left, owes one to that. */
+/** Messages reserved for an open offer: its response and, unless it is the last round, the reply to that. */
 export function placesOf(round: number): number {
   return round < MAX_ROUNDS ? 2 : 1;
 }

@@ -1,4 +1,4 @@
-/** For tests only: what the chain shows to a member of the test community. */
+/** Test fixtures: the chain as seen by a member of the test community. */
 import { TEST_POLICY } from '../../market/testing/helpers.ts';
 import type { ChainNews, MarketView } from '../interface.ts';
 

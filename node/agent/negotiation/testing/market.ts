@@ -37,7 +37,7 @@ export interface Scenario {
   pastSteps: number;
   /** Share of direct messages and of gossip deliveries that get lost, percent. */
   lossPercent: number;
-  /** Members that fall silent for good at a random time, percent. */
+  /** Members that go permanently silent at a random time, percent. */
   silentPercent: number;
   /** Neighbourhoods besides the own one whose intents a member reads. */
   otherZones: number;
@@ -67,7 +67,7 @@ export interface Outcome {
   meanMessages: number;
   dropped: number;
   contracts: number;
-  /** Contracts that were accepted and never got onto the chain. */
+  /** Contracts that were accepted but never included. */
   voided: number;
 }
 
@@ -106,7 +106,7 @@ function clear(prosumers: readonly Prosumer[]) {
   return { welfare, prices: clearing.zonePriceMicroEurPerKwh };
 }
 
-/** What members expect per zone from the public prices of earlier, independent steps. */
+/** Expected price per zone, from the public prices of earlier, independent steps. */
 function expectations(rng: Rng, scenario: Scenario): number[] {
   const past: number[][] = Array.from({ length: ZONES }, () => []);
   for (let step = 0; step < scenario.pastSteps; step++) {
@@ -123,7 +123,7 @@ interface World {
   prosumers: Prosumer[];
   negotiators: Negotiator[];
   silentFromMs: number[];
-  /** Deliveries and sendings per member. */
+  /** Messages received and sent per member. */
   messages: number[];
   pool: Map<string, ContractTerms>;
   chain: Map<string, ContractTerms>;
@@ -266,7 +266,7 @@ export function runMarket(scenario: Scenario): Outcome {
   return measure(world);
 }
 
-/** Checks what the chain holds and compares it with the optimum; throws where a promise was broken. */
+/** Checks the included contracts and compares welfare with the optimum; throws if an invariant is violated. */
 function measure(world: World): Outcome {
   const { prosumers, chain, negotiators } = world;
   const rest = prosumers.map((prosumer) => ({ ...prosumer }));

@@ -18,7 +18,7 @@ export const STEP = 7;
 export const SELLER = 1;
 export const BUYER = 2;
 
-/** Offers everything to the first partner at 190 000 and answers as told. */
+/** Offers everything to the first partner at 190 000 and replies with `response`. */
 export function scripted(
   response: Response = { action: 'accept', reason: 'as told' },
   price = 190_000,
