@@ -1,4 +1,4 @@
-/** What an attack is, what it works with, and what is reported about it. */
+/** Types of an attack, its environment and its report. */
 import type { Names } from '../../node/p2p/names.ts';
 import type { Rng } from '../../node/util/rng.ts';
 import type { Forge } from './forge.ts';
@@ -6,8 +6,8 @@ import type { HostilePeer, PeerOptions } from './peer.ts';
 import type { TargetView } from './view.ts';
 
 /**
- * banned: cut off, and refused when it comes again. disconnected: cut off, and may come again. penalised: still linked,
- * with penalty points. refused: every attempt was turned away. ignored: no harm, no blame. skipped: not tried.
+ * banned: disconnected and refused on reconnection. disconnected: may reconnect. penalised: still connected, with
+ * penalty points. refused: every attempt was rejected. ignored: no harm and no penalty. skipped: not run.
  */
 export type Outcome = 'banned' | 'disconnected' | 'penalised' | 'refused' | 'ignored' | 'skipped';
 
@@ -16,31 +16,31 @@ export interface AttackReport {
   /** Bad messages, frames, streams or sockets sent. */
   sent: number;
   outcome: Outcome;
-  /** From the first bad byte to the end of the link; null while the link stands. */
+  /** Time from the first bad byte to the disconnection; null while connected. */
   disconnectedAfterMs: number | null;
-  /** The target's process ended, was another one afterwards, or did not answer any more. */
+  /** The target's process exited, restarted or stopped responding. */
   crashed: boolean;
   /** Growth of the target's resident memory over the attack, MiB; negative where it shrank. */
   rssGrowthMiB: number;
-  /** The target took a block after the attack and agrees with the honest nodes about the chain. */
+  /** The target accepted a block after the attack and agrees with the honest nodes on the chain. */
   honestTipAdvanced: boolean;
   /** The verdict: outcome and figures are within what the attack's row allows. */
   ok: boolean;
-  /** What was measured, and what is wrong where `ok` is false. */
+  /** The measurements, and the failures if `ok` is false. */
   detail: string;
 }
 
-/** What an attack did; the runner finds out what became of its sender. */
+/** The result of running an attack; the runner then determines how the target treated the sender. */
 export interface Deed {
   sent: number;
   /** Monotonic time of the first bad byte, ms. */
   sinceMs: number;
-  /** Whose link is looked at afterwards; null where the attack itself knows the outcome. */
+  /** The peer whose connection is checked afterwards; null if the attack determines the outcome itself. */
   culprit: HostilePeer | null;
   outcome?: Outcome;
   disconnectedAfterMs?: number | null;
   detail?: string;
-  /** A check of the attack's own that failed. */
+  /** Failure of an attack-specific check. */
   fault?: string | null;
 }
 
@@ -52,13 +52,13 @@ export interface Arena {
   readonly forge: Forge;
   readonly rng: Rng;
   readonly signal: AbortSignal;
-  /** Whether the target blames a peer that only ever asked for the chain; null: it does not. */
+  /** Describes the target's penalty on a peer that only requested the chain; null if there is none. */
   blameOfInnocent(): Promise<string | null>;
   /** Brings the forge to the target's tip. */
   refresh(): Promise<void>;
-  /** A new identity, connected to the target and known to it; it goes when the attack is over. */
+  /** Creates a new identity and connects it to the target; it is stopped after the attack. */
   meet(options?: Partial<PeerOptions>): Promise<HostilePeer>;
-  /** The same before it connects. */
+  /** Like `meet`, without connecting. */
   create(options?: Partial<PeerOptions>): Promise<HostilePeer>;
 }
 
@@ -75,7 +75,7 @@ export interface Attack {
   run(arena: Arena): Promise<Deed>;
 }
 
-/** Bad messages within which a sender must be out, where the row asks for it. */
+/** Maximum bad messages before the sender is disconnected, for attacks that set `outWithinMs`. */
 export const OUT_WITHIN_MESSAGES = 100;
-/** Bound of the target's growth in one attack. */
+/** Maximum growth of the target's resident memory in one attack. */
 export const MAX_RSS_GROWTH_MIB = 20;

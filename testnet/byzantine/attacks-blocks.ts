@@ -1,4 +1,4 @@
-/** Attacks by blocks: one rule of headers or bodies broken at a time. */
+/** Block attacks: each breaks one header or body rule. */
 
 import { signerFromSeed } from '../../node/crypto/ed25519.ts';
 import { blockId, transactionsRoot } from '../../node/protocol/codec.ts';
@@ -18,9 +18,9 @@ type Seal = (
   right: HeaderBody,
 ) => SignedHeader | Promise<SignedHeader>;
 
-/** Work and signature are right where a miner's key is held, so that only the changed field is wrong. */
+/** With a miner's key, the proof of work and signature are valid, so only the changed field is wrong. */
 const sealed: Seal = (forge, body, { target }) =>
-  // The work is that of the right target, also where the header names another.
+  // Mine against the correct target, even if the header declares another.
   forge.miner === null ? forge.unsealed(body) : forge.seal(body, { within: target });
 
 /** A block without transactions on the target's tip, sent once, with one field changed. */
@@ -37,10 +37,10 @@ async function header(
 
 const idOf = (signed: SignedHeader) => toHex(blockId(signed.header));
 
-/** A stranger's key: nobody admitted it. */
+/** A key that was never admitted. */
 const strangerOf = (arena: Arena) => signerFromSeed(randomBytes(arena.rng, 32));
 
-/** Valid headers with transactions that are not theirs; the true body must be welcome still. */
+/** Sends valid headers with mismatched bodies; the correct body must still be accepted. */
 async function wrongBody(arena: Arena): Promise<Deed> {
   const { forge } = arena;
   const liar = await arena.meet();
@@ -56,7 +56,7 @@ async function wrongBody(arena: Arena): Promise<Deed> {
       await liar.send(messageFrame(arena, 'block', encodeBlock(block.signedHeader, [order])));
       sent++;
     }
-    // The lie must have been read before the truth comes.
+    // The target must read the forged body before the correct one arrives.
     await arena.view.height();
     await honest.send(messageFrame(arena, 'block', encodeBlock(block.signedHeader)));
     const idHex = idOf(block.signedHeader);
@@ -66,7 +66,7 @@ async function wrongBody(arena: Arena): Promise<Deed> {
   return { sent, sinceMs, culprit: liar, fault, detail: 'the valid body was accepted after the forged one' };
 }
 
-/** A header that all accept, over a body that execution refuses. */
+/** Sends a valid header with a block that fails execution. */
 async function badExecution(
   arena: Arena,
   make: (arena: Arena) => { change: Partial<HeaderBody>; transactions: Transaction[] },
@@ -101,7 +101,7 @@ async function equivocate(arena: Arena): Promise<Deed> {
   return { ...deed, detail, fault: both ? 'both blocks of one height settled' : null };
 }
 
-/** Blocks that the target has had for long. */
+/** Replays blocks that the target already has. */
 async function replay(arena: Arena): Promise<Deed> {
   await arena.refresh();
   const { forge } = arena;

@@ -1,4 +1,4 @@
-/** Attacks on gossip itself: its control messages, its limits, and transactions that nobody may send. */
+/** Gossip attacks: control messages, size and rate limits, and invalid transactions. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { signerFromSeed } from '../../node/crypto/ed25519.ts';
 import { encode, transactionId } from '../../node/protocol/codec.ts';
@@ -13,13 +13,13 @@ import { waitFor } from './view.ts';
 const OUT_WITHIN_MS = 10_000;
 const FLOOD_PER_SECOND = 1000;
 const FLOOD_SECONDS = 5;
-/** Above what a message may hold, below what a frame may. */
+/** Above the message size limit, below the frame size limit. */
 const OVERSIZE_BYTES = 400_000;
 const LONGEST_BACKOFF = 2n ** 64n - 1n;
 /** The decoder refuses numbers that a double does not hold. */
 const LONGEST_DECODED_BACKOFF = 2n ** 53n - 1n;
 
-/** Transactions, one in a message, until the sender is out. */
+/** Sends one transaction per message until the sender is disconnected. */
 function transactions(arena: Arena, make: (i: number) => Transaction): Promise<Deed> {
   return gossipUntilOut(arena, 'tx', { most: 50 }, (i) => encode(TransactionBatch, [make(i)]));
 }
@@ -31,7 +31,7 @@ function forged(arena: Arena, i: number): Transaction {
   return forge.signed(forge.order(account), signerFromSeed(randomBytes(arena.rng, 32)));
 }
 
-/** A thousand forged orders a second, whatever comes of it. */
+/** Sends 1000 forged orders per second. */
 async function flood(arena: Arena): Promise<Deed> {
   await arena.refresh();
   const most = FLOOD_PER_SECOND * FLOOD_SECONDS;
@@ -67,7 +67,7 @@ async function control(
   return deed;
 }
 
-/** A message that names another source and carries its signature: the order in it is right. */
+/** Sends a valid order in a message with forged source and signature fields. */
 async function spoofed(arena: Arena): Promise<Deed> {
   await arena.refresh();
   const { forge } = arena;
@@ -87,7 +87,7 @@ async function spoofed(arena: Arena): Promise<Deed> {
   const idHex = toHex(transactionId(order));
   const taken = await arena.view.knowsTransaction(idHex);
   if (taken) return { ...deed, fault: 'the target accepted a message with a forged source' };
-  // The same order without the forgery: else the attack would have failed for another reason.
+  // Control: the same order must be accepted without the forgery, or the rejection had another cause.
   const { topic, data } = message;
   const honest = await arena.meet();
   await honest.send(gossipFrame({ messages: [{ topic, data }] }));

@@ -1,4 +1,4 @@
-/** Attacks by who one says to be: many at once, of another chain, or somebody else's address. */
+/** Identity attacks: Sybils, peers of another chain and forged addresses. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { encodeAddresses, MAX_TOLD_ADDRESSES } from '../../node/p2p/address-frame.ts';
 import { identityFromSeed } from '../../node/p2p/identity.ts';
@@ -11,7 +11,7 @@ import { waitFor } from './view.ts';
 
 const SYBILS = 40;
 
-/** Addresses at which nobody is, in the names of peers that do not exist. */
+/** Unreachable addresses with invented peer ids. */
 function inventedAddresses(arena: Arena): Uint8Array {
   return encodeAddresses(
     Array.from({ length: MAX_TOLD_ADDRESSES }, () => {
@@ -21,7 +21,7 @@ function inventedAddresses(arena: Arena): Uint8Array {
   );
 }
 
-/** Nothing but addresses is false. */
+/** Responds honestly except for the peer addresses. */
 function told(arena: Arena, protocol: string): Answer {
   if (protocol === 'peers') return inventedAddresses(arena);
   return protocol === 'status' ? statusBytes(arena) : NOTHING;
@@ -56,8 +56,8 @@ async function wrongChain(arena: Arena): Promise<Deed> {
   return { sent: 1, sinceMs, culprit: null, outcome: closed ? 'refused' : 'ignored', disconnectedAfterMs };
 }
 
-/** Says that honest-looking strangers live where nobody does, in the hope that the target dials for ever. */
-/** Links among the honest from which on nobody is short of peers. */
+/** Address poisoning advertises unreachable peers to keep the target dialling. */
+/** Number of links among honest nodes at which none needs more peers. */
 const WELL_LINKED = 40;
 
 async function poisonedAddresses(arena: Arena): Promise<Deed> {
@@ -70,7 +70,7 @@ async function poisonedAddresses(arena: Arena): Promise<Deed> {
   });
   const sinceMs = performance.now();
   await culprit.connect();
-  // A node that has peers enough asks one of them a minute: then there is nothing to poison in the time of an attack.
+  // A node with enough peers requests addresses from one of them per minute, so the attack may see no request.
   const isWellLinked = (await arena.view.honestLinks()).size >= WELL_LINKED;
   await waitFor(isWellLinked ? 6000 : 60_000, () => sent > 0, arena.signal);
   const fault = sent === 0 && !isWellLinked ? 'the target sent no request' : null;

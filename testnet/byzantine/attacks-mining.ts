@@ -1,4 +1,4 @@
-/** Attacks by valid blocks that are kept back: to waste the work of others, or to undo what is settled. */
+/** Attacks that withhold valid blocks, to waste other miners' work or revert final blocks. */
 import { decode, encode } from '../../node/protocol/codec.ts';
 import { BlocksAnswer, BlocksRequest, HeadersAnswer } from '../../node/protocol/wire.ts';
 import { toHex } from '../../node/util/bytes.ts';
@@ -10,16 +10,16 @@ import { waitFor } from './view.ts';
 
 /** Blocks that a selfish miner is ahead when it publishes. */
 const LEAD = 2;
-/** Tries to be ahead still when an honest block comes. */
+/** Attempts to still be ahead when an honest block arrives. */
 const RACES = 6;
 const HONEST_BLOCK_MS = 30_000;
 
-/** Whether what was final is final still; a fault otherwise. */
+/** Returns a failure message if the final block was reverted. */
 async function undone({ view }: Arena, finalHash: string): Promise<string | null> {
   return (await view.hasMainBlock(finalHash)) ? null : 'a final block was reverted';
 }
 
-/** Keeps two blocks back until an honest one comes, and takes its place with both. */
+/** Withholds two blocks until an honest block arrives, then publishes both to replace it. */
 async function selfish(arena: Arena): Promise<Deed> {
   const { forge, view } = arena;
   const culprit = await arena.meet();
@@ -43,7 +43,7 @@ async function selfish(arena: Arena): Promise<Deed> {
   return { sent, sinceMs, culprit, detail, fault: await undone(arena, finalHash) };
 }
 
-/** Blocks from below the target's final one on, by one miner alone, with more work than everybody's since. */
+/** Mines a single-miner fork from below the target's final block, with more work than the honest chain. */
 async function privateChain(arena: Arena): Promise<Tip[]> {
   const { forge, view } = arena;
   const finalHash = await view.finalBlock();
@@ -58,7 +58,7 @@ async function privateChain(arena: Arena): Promise<Tip[]> {
     const honest = forge.tip().node.work;
     return honest + (honest - fork.node.work) / share;
   };
-  // The others go on meanwhile, on a busy computer for long.
+  // The honest chain keeps growing meanwhile, by many blocks on a busy machine.
   for (let last = fork; last.node.work <= ahead(4n); await arena.refresh()) {
     for (const wanted = ahead(2n); last.node.work <= wanted; last = chain.at(-1)!) {
       // Half the spacing: the time since the fork holds twice as many blocks, and the target hardly falls.
@@ -69,7 +69,7 @@ async function privateChain(arena: Arena): Promise<Tip[]> {
   return chain;
 }
 
-/** Shows that chain to a node that asks, bodies and all. */
+/** Serves the private chain, including bodies, on request. */
 async function overpower(arena: Arena): Promise<Deed> {
   const finalHash = await arena.view.finalBlock();
   const chain = await privateChain(arena);

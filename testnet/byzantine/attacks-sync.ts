@@ -1,4 +1,4 @@
-/** Attacks by answers: a peer that says it knows more, and gives nothing, or something else. */
+/** Sync attacks: a peer claims a better chain, then sends no response or a wrong one. */
 
 import { type HeaderNode, linkHeader } from '../../node/consensus/header-chain.ts';
 import { encode } from '../../node/protocol/codec.ts';
@@ -10,13 +10,13 @@ import type { Answer } from './peer.ts';
 import { encodeBlock, messageFrame, randomBytes, sendUntilOut } from './tools.ts';
 import { waitFor } from './view.ts';
 
-/** A target asks every three seconds, on a busy computer less often. */
+/** A target sends a request every three seconds, less often on a busy machine. */
 const ROUND_MS = 8000;
 /** Blocks of one author on one parent. */
 const SIBLINGS = 100;
 const HUGE_WORK = 2n ** 200n;
 
-/** The status of a peer that has a little, or claims to have a lot. */
+/** An encoded status at the genesis block, with `change` applied. */
 export function statusBytes({ forge }: Pick<Arena, 'forge'>, change: Partial<Status> = {}): Uint8Array {
   const { node } = forge.genesisTip;
   return encode(Status, { ...Status.defaultValue(), genesisId: node.id, tipId: node.id, ...change });
@@ -32,11 +32,11 @@ interface Script {
   /** Requests of this protocol count as bad messages. */
   counts: string;
   answers(protocol: string, request: Uint8Array): Answer;
-  /** The attack is over when so many were answered. */
+  /** The attack ends after this many responses. */
   rounds: number;
 }
 
-/** Lets the target ask, and waits until the script has been played or the link has ended. */
+/** Serves the target's requests until the script completes or the connection closes. */
 export async function play(arena: Arena, script: Script): Promise<Deed> {
   let sent = 0;
   const culprit = await arena.create({
@@ -53,7 +53,7 @@ export async function play(arena: Arena, script: Script): Promise<Deed> {
   return { sent, sinceMs, culprit, fault };
 }
 
-/** Boasts of much work, and answers with these headers. */
+/** Claims a huge amount of work and responds with these headers. */
 function playHeaders(arena: Arena, headers: readonly SignedHeader[]): ReturnType<typeof play> {
   return play(arena, {
     counts: 'headers',
@@ -68,7 +68,7 @@ function playHeaders(arena: Arena, headers: readonly SignedHeader[]): ReturnType
 /** An empty list of anything. */
 export const NOTHING = new Uint8Array(0);
 
-/** Three headers on the target's tip that only the attacker has. The others may find as many while it does. */
+/** Mines three private headers on the target's tip; retries if the honest chain catches up meanwhile. */
 async function headersAhead(arena: Arena): Promise<{ headers: SignedHeader[]; node: HeaderNode }> {
   const { forge, signal } = arena;
   for (;;) {
@@ -86,7 +86,7 @@ async function headersAhead(arena: Arena): Promise<{ headers: SignedHeader[]; no
   }
 }
 
-/** Headers ahead of everybody, and bodies that the attacker will not give. */
+/** Serves headers beyond the honest tip without their correct bodies. */
 async function privateBranch(
   arena: Arena,
   answerBlocks: (arena: Arena) => Answer,
@@ -127,7 +127,7 @@ export const SYNC_ATTACKS: readonly Attack[] = [
     run: (arena) =>
       play(arena, {
         counts: 'status',
-        // Two make a ban only where no point decays in between.
+        // Two cause a ban only if no penalty point decays in between.
         rounds: 3,
         answers: (protocol) => (protocol === 'status' ? randomBytes(arena.rng, 11) : NOTHING),
       }),
@@ -140,7 +140,7 @@ export const SYNC_ATTACKS: readonly Attack[] = [
     run: (arena) =>
       play(arena, {
         counts: 'status',
-        // Five make a ban only where no point decays in between.
+        // Five cause a ban only if no penalty point decays in between.
         rounds: 7,
         answers: (protocol) =>
           protocol === 'status' ? { raw: requestFrame(new Uint8Array(1024), 0xffff_ffff) } : NOTHING,

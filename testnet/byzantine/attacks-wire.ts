@@ -1,4 +1,4 @@
-/** Attacks below the protocol: bytes that are no frames, frames that lie about themselves, streams that never end. */
+/** Transport attacks: unframed bytes, frames with false lengths and streams that never end. */
 import { connect, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { encode } from '../../node/protocol/codec.ts';
@@ -18,13 +18,13 @@ const MULTISTREAM = multistreamLine('/multistream/1.0.0');
 function socketOf(address: string): Socket {
   const parts = address.split('/');
   const socket = connect({ host: parts[2]!, port: Number(parts[4]) });
-  // A reset by the target is what is hoped for.
+  // A reset by the target is the expected outcome.
   socket.on('error', () => {});
   socket.resume();
   return socket;
 }
 
-/** Sockets that write something and are to be closed by the target. */
+/** Writes to raw sockets and waits for the target to close them. */
 async function rawSockets(arena: Arena, make: () => Uint8Array): Promise<Deed> {
   const sinceMs = performance.now();
   const sockets = Array.from({ length: SOCKETS }, () => socketOf(arena.address));
@@ -44,7 +44,7 @@ async function rawSockets(arena: Arena, make: () => Uint8Array): Promise<Deed> {
   }
 }
 
-/** Streams of a protocol with the same bytes each, until the link has ended. */
+/** Writes `make()` to one new stream after another until the connection closes. */
 async function streamsUntilOut(
   arena: Arena,
   plan: { protocol: string; most: number },
@@ -61,7 +61,7 @@ async function streamsUntilOut(
   return { sent, sinceMs, culprit, detail: `${refused} streams could not be written` };
 }
 
-/** One byte a second on as many streams as there are, in the hope that nobody counts the time. */
+/** Sends one byte per second on many streams to test the request timeout. */
 async function slowRequests(arena: Arena): Promise<Deed> {
   const culprit = await arena.meet();
   const sinceMs = performance.now();
@@ -90,7 +90,7 @@ async function streamFlood(arena: Arena): Promise<Deed> {
   const culprit = await arena.meet();
   const sinceMs = performance.now();
   let [opened, sent] = [0, 0];
-  // In waves: a process that chokes on its own flood is no good witness.
+  // Send in waves: overloading this process would distort the measurement.
   while (sent < FLOOD_STREAMS && culprit.isOpen()) {
     const wave = Array.from({ length: FLOOD_WAVE }, (_, i) =>
       writeStream(culprit, ['status', 'headers', 'blocks'][i % 3]!, new Uint8Array(1), true),

@@ -1,4 +1,4 @@
-/** The chain as the attacker follows it, and blocks and transactions on it with one thing wrong. */
+/** The attacker's copy of the chain, and builders of blocks and transactions with a single defect. */
 import { setImmediate } from 'node:timers/promises';
 import { digest64 } from '@chainsafe/as-sha256';
 import { buildBody, type Execution, executeBody, isViolation } from '../../node/consensus/apply-block.ts';
@@ -33,7 +33,7 @@ import type { Rng } from '../../node/util/rng.ts';
 
 /** A few milliseconds of work. */
 const HASHES_AT_ONCE = 4096;
-/** Requests for headers within which the tip is reached. */
+/** Maximum header requests to reach the tip. */
 const MAX_ROUNDS = 64;
 
 /** A block of the chain with the state after it. */
@@ -53,17 +53,17 @@ export interface Forge {
   tip(): Tip;
   /** The block at a height of the followed chain. */
   at(height: number): Tip;
-  /** A header body that is right on a parent, but for `change`. */
+  /** A valid header body on `parent`, with `change` applied. */
   headerOn(parent: HeaderNode, change?: Partial<HeaderBody>): HeaderBody;
   /** Finds a nonce within the body's target, or `within` another, and signs with the miner's key, or with `signer`. */
   seal(body: HeaderBody, by?: { signer?: Signer; within?: bigint }): Promise<SignedHeader>;
-  /** A header whose nonce was not searched and whose signature is none. */
+  /** A header with a random nonce and an invalid signature. */
   unsealed(body: HeaderBody): SignedHeader;
-  /** An empty block without a fault on a parent, by the held miner. */
+  /** A valid empty block on `parent`, signed by the held miner. */
   blockOn(parent: Tip): Promise<Block>;
   /** The header body of that block. */
   rightBody(parent: Tip): HeaderBody;
-  /** That block with its place, for others to be built on it; `timestampMs`: not the present time. */
+  /** That block as a `Tip` to build on; `timestampMs` overrides the current time. */
   next(parent: Tip, timestampMs?: number): Promise<Tip>;
   /** An order of a step whose window is open; `change` overrides what a correct one holds. */
   order(account: number, change?: Partial<Pick<TransactionBody, 'sequence' | 'step'>>): TransactionBody;
@@ -78,7 +78,7 @@ export interface ForgeOptions {
   now(): number;
 }
 
-/** Searches the nonce of a header body: SHA-256(root(body) || nonce) within its target. Lets others run meanwhile. */
+/** Finds a nonce with SHA-256(root(body) || nonce) within the target. Yields to the event loop periodically. */
 export async function findNonce(body: HeaderBody, rng: Rng, within = body.target): Promise<Uint8Array> {
   const message = concatBytes(HeaderBody.hashTreeRoot(body), new Uint8Array(32));
   const view = new DataView(message.buffer);
@@ -102,7 +102,7 @@ function minerOf(options: ForgeOptions): Forge['miner'] {
 export function createForge(options: ForgeOptions): Forge {
   const { genesis, nonce } = options.document;
   const { spacingMs } = genesis.params;
-  // What it follows was checked by the target already.
+  // The target has already verified the chain that the forge follows.
   const rules: ChainRules = { genesis, genesisRoot: genesisRoot(genesis), verifier: { verify: () => true } };
   const state = createGenesisState(genesis);
   const first = createGenesisBlock(genesis, state, nonce);
@@ -181,7 +181,7 @@ export function createForge(options: ForgeOptions): Forge {
   };
 }
 
-/** Headers after the last common block, then their bodies, executed; a branch that was left is forgotten. */
+/** Fetches the headers after the last common block, then executes their bodies; drops an abandoned branch. */
 async function follow(
   rules: ChainRules,
   main: Tip[],
@@ -205,7 +205,7 @@ async function follow(
     for (let i = 0; i < headers.length; i += MAX_BLOCKS) {
       const before = main.length;
       await fetchBodies(rules, main, headers.slice(i, i + MAX_BLOCKS), request);
-      // The target left that branch meanwhile, or its answer was full: ask for headers again.
+      // The target reorganised meanwhile, or its response was full: request headers again.
       if (main.length - before < Math.min(MAX_BLOCKS, headers.length - i)) break;
     }
   }

@@ -1,4 +1,4 @@
-/** Bytes of the protocols below ours, made by hand because the libraries would not make the wrong ones. */
+/** Encoders for the underlying protocols, needed because the libraries cannot produce invalid bytes. */
 import { concatBytes } from '../../node/util/bytes.ts';
 
 const utf8 = new TextEncoder();
@@ -15,12 +15,12 @@ export function varint(value: bigint | number): Uint8Array {
   return Uint8Array.from(out);
 }
 
-/** A payload behind its length as a varint: one frame of gossip, or one line of multistream. */
+/** A payload with a varint length prefix: one gossip frame or one multistream line. */
 export function prefixed(payload: Uint8Array): Uint8Array {
   return concatBytes(varint(payload.length), payload);
 }
 
-/** A payload behind its length in 4 bytes, big-endian, which may be another one: a frame of our requests. */
+/** A request frame: a payload with a 4-byte big-endian length prefix, which `length` can falsify. */
 export function requestFrame(payload: Uint8Array, length = payload.length): Uint8Array {
   const head = new Uint8Array(4);
   new DataView(head.buffer).setUint32(0, length);

@@ -77,7 +77,7 @@ async function comesBack(arena: Arena, culprit: HostilePeer): Promise<boolean> {
   return !(await waitFor(REDIAL_WATCH_MS, () => !culprit.isOpen(), arena.signal));
 }
 
-/** The least of the samples until it is low enough: memory that is given back was no growth. */
+/** Samples memory until growth is within the limit and uses the minimum: released memory is not growth. */
 async function growthMiB({ view, signal }: Arena, before: number): Promise<number> {
   let least = Number.POSITIVE_INFINITY;
   await waitFor(
@@ -91,14 +91,14 @@ async function growthMiB({ view, signal }: Arena, before: number): Promise<numbe
   return least - before;
 }
 
-/** Why the target does not go on with the honest nodes; null: it does. */
+/** Why the target does not advance with the honest nodes; null if it does. */
 async function standstill({ view, signal }: Arena, from: number): Promise<string | null> {
   const grown = await waitFor(TIP_WITHIN_MS, async () => (await view.height()) > from, signal);
   if (!grown) return `no block after height ${from}`;
   return lasting(() => view.disagreement(), TIP_WITHIN_MS, signal);
 }
 
-/** What is still wrong when the time is over; null as soon as nothing is. */
+/** Polls until `what` returns null; at the timeout, returns the remaining problem. */
 async function lasting(
   what: () => Promise<string | null>,
   limitMs: number,
@@ -116,7 +116,7 @@ async function lasting(
   return why;
 }
 
-/** What is wrong with the target's neighbourhood: links, mesh, readiness, blame of somebody innocent. */
+/** Checks the target's honest links, mesh and readiness, and that no innocent peer was penalised. */
 async function disorder(arena: Arena, before: Baseline): Promise<string[]> {
   const { view, signal } = arena;
   const checks = [
@@ -150,7 +150,7 @@ function faultsOf(attack: Attack, deed: Deed, seen: { outcome: Outcome; outMs: n
   return faults;
 }
 
-/** Whether the target answers as the process that it was: an honest node that fails is not its crash. */
+/** Whether the same target process still responds; an honest node's failure is not a crash of the target. */
 async function lives({ view }: Arena, before: Baseline): Promise<boolean> {
   try {
     return (await view.life()) === before.life;
@@ -159,7 +159,7 @@ async function lives({ view }: Arena, before: Baseline): Promise<boolean> {
   }
 }
 
-/** Looks at the sender, the target and the honest nodes until all is clear or the time is over. */
+/** Checks the sender, the target and the honest nodes until all checks pass or time out. */
 export async function judge(
   arena: Arena,
   given: { attack: Attack; before: Baseline; deed: Deed },

@@ -1,4 +1,4 @@
-/** A libp2p peer that answers, sends and stays silent as its script says: the library's own gossip is not asked. */
+/** A scripted libp2p peer that bypasses the library's gossip implementation. */
 import '../../node/util/polyfill.ts';
 import { noise } from '@chainsafe/libp2p-noise';
 import { identify } from '@libp2p/identify';
@@ -18,7 +18,7 @@ const MAX_REQUEST_BYTES = 65_536;
 const MAX_ANSWER_BYTES = 4_194_304;
 const TIMEOUT_MS = 10_000;
 
-/** The answer to a request: framed bytes, the raw bytes of a stream, or silence until the asker gives up. */
+/** A response: framed bytes, raw stream bytes, or silence until the requester times out. */
 export type Answer = Uint8Array | { raw: Uint8Array } | 'silence';
 
 export interface PeerOptions {
@@ -35,11 +35,11 @@ export interface HostilePeer {
   /** Dials the target and opens a gossip stream. Rejects where the target refuses. */
   connect(): Promise<void>;
   isOpen(): boolean;
-  /** Monotonic time at which the target's link ended; null while it stands. */
+  /** Monotonic time at which the connection to the target closed; null while open. */
   closedAtMs(): number | null;
-  /** Which side ended the link, and why; null while it stands. */
+  /** Which side closed the connection, and why; null while open. */
   closedBy(): string | null;
-  /** Sends bytes on the gossip stream as they are, waiting where the target is slow; false: they cannot be sent. */
+  /** Writes raw bytes to the gossip stream, respecting backpressure; false if they cannot be sent. */
   send(bytes: Uint8Array): Promise<boolean>;
   /** Opens a stream of a protocol of the chain, by its short name. */
   open(protocol: string): Promise<Stream>;
@@ -50,7 +50,7 @@ export interface HostilePeer {
 
 interface Link {
   connection: Connection;
-  /** Null until the target has taken it. */
+  /** Null until the target accepts the stream. */
   gossip: Stream | null;
   closedAtMs: number | null;
   closedBy: string | null;
@@ -125,7 +125,7 @@ export async function createHostilePeer(options: PeerOptions): Promise<HostilePe
   };
 }
 
-/** Everything that a peer of the chain is asked for, and the streams of its gossip, which nobody reads. */
+/** Registers handlers for all request protocols, and discards incoming gossip. */
 async function serve(node: Libp2p, { names, answer }: PeerOptions): Promise<void> {
   for (const protocol of [...PROTOCOLS, 'peers']) {
     await node.handle(names.id(protocol), (stream) => reply(stream, (request) => answer(protocol, request)));
@@ -147,7 +147,7 @@ async function reply(stream: Stream, answer: (request: Uint8Array) => Answer): P
   }
 }
 
-/** Unread bytes would pile up. */
+/** Discards incoming bytes, which would otherwise accumulate. */
 function swallow(stream: Stream): void {
   stream.addEventListener('message', () => {});
 }

@@ -1,4 +1,4 @@
-/** What several attacks do. */
+/** Helpers shared by the attacks. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { announce, BlockAnnouncement } from '../../node/protocol/announcement.ts';
 import { encode } from '../../node/protocol/codec.ts';
@@ -22,7 +22,7 @@ export function messageFrame(arena: Arena, topic: Topic, data: Uint8Array): Uint
 }
 
 export interface Repeat {
-  /** Sent at most. */
+  /** Maximum number of frames. */
   most: number;
   pauseMs?: number;
 }
@@ -54,7 +54,7 @@ export async function gossipUntilOut(
   return sendUntilOut(arena, culprit, { pauseMs: 20, ...repeat }, (i) => messageFrame(arena, topic, make(i)));
 }
 
-/** Opens a stream of a protocol, writes bytes and half-closes it unless it stays; false: it was refused. */
+/** Writes bytes to a new stream and half-closes it unless `stays` is set; false if it was refused. */
 export async function writeStream(
   peer: HostilePeer,
   protocol: string,

@@ -1,21 +1,21 @@
-/** The target and the honest nodes as RPC shows them: the only witness of the verdict. */
+/** RPC view of the target and the honest nodes: the only evidence for the verdict. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { callOf, type RpcCall } from '../../node/rpc/client-pool.ts';
 import type { Result } from '../../node/rpc/schema/methods.ts';
 
 const ANSWER_LIMIT_MS = 15_000;
-/** A kept connection may have ended meanwhile, as may the next one: only who stays away is gone. */
+/** Several keep-alive connections in a row may be stale; only repeated failure means that a node is down. */
 const CALL_ATTEMPTS = 5;
 const RETRY_MS = 300;
 const POLL_MS = 100;
-/** Blocks below the lowest tip at which all must agree: above, two may be the tip for a moment. */
+/** Depth below the lowest tip at which all nodes must agree; higher blocks may still compete. */
 const SETTLED_DEPTH = 2;
 const MIB = 1_048_576;
 
 type Peer = Result<'net_peers'>[number];
 
 export interface TargetView {
-  /** What identifies the target's process: it changes when the node was started again. */
+  /** Identifies the target's process; changes on restart. */
   life(): Promise<string>;
   height(): Promise<number>;
   /** The target's entry for a peer; null: not linked. */
@@ -23,21 +23,21 @@ export interface TargetView {
   rssMiB(): Promise<number>;
   /** CPU time that the target's process has used since its start, ms. */
   cpuMs(): Promise<number>;
-  /** Whether the transaction waits at the target or is in its chain. */
+  /** Whether the transaction is in the target's mempool or chain. */
   knowsTransaction(idHex: string): Promise<boolean>;
   /** Whether the block is in the target's main chain. */
   hasMainBlock(idHex: string): Promise<boolean>;
   /** Id of the target's final block. */
   finalBlock(): Promise<string>;
-  /** Links among target and honest nodes that stand now, as `name>peerId`. */
+  /** Current links among the target and the honest nodes, as `name>peerId`. */
   honestLinks(): Promise<Set<string>>;
   /** Honest nodes in the target's gossip mesh of blocks. */
   honestMesh(): Promise<number>;
-  /** What the target lacks to be ready; null: nothing. */
+  /** Why the target is not ready; null if it is. */
   unready(): Promise<string | null>;
   /** Why target and honest nodes do not agree on the blocks below their tips; null: they do. */
   disagreement(): Promise<string | null>;
-  /** The slowest answer since it was last asked for, ms. */
+  /** The longest response time since the previous call, ms. */
   slowestMs(): number;
 }
 
@@ -61,7 +61,7 @@ export async function waitFor(
   }
 }
 
-/** Asks again where a connection broke; a node that is down refuses every time. */
+/** Retries after a connection failure; a node that is down fails every attempt. */
 function callWithRetry(url: string): RpcCall {
   const call = callOf({ url, timeoutMs: ANSWER_LIMIT_MS });
   return async (...given) => {

@@ -1,4 +1,4 @@
-/** The faults of scenarios, done to real processes; what they do is counted. */
+/** Applies scenario faults to real processes and counts them. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { WattmeshError } from '../../node/util/errors.ts';
 import { killNode, startDownNode } from '../launcher/control.ts';
@@ -23,7 +23,7 @@ import { type ChaosActions, count, type Figures } from './scenario.ts';
 /** A port may linger for a moment after its process. */
 const START_TRIES = 20;
 const RETRY_MS = 250;
-/** A node that catches up on a busy machine answers later than one call waits. */
+/** A node that is syncing on a busy machine can take longer than one call's timeout. */
 const TIMEOUT_MS = 120_000;
 
 export interface ActionParts {
@@ -32,7 +32,7 @@ export interface ActionParts {
   figures: Figures;
   seed: bigint;
   log(text: string): void;
-  /** A node that nobody had killed was found dead. */
+  /** Called when a node has exited unexpectedly. */
   onDeath(name: string): void;
   /** The disk of a node is about to be damaged. */
   onDamage(name: string): void;
@@ -48,7 +48,7 @@ export function createActions(parts: ActionParts): ChaosActions {
     const record = runningNodes(testnet.dir, testnet.manifest).get(name);
     if (record !== undefined) await stopProcesses([record], STOP_GRACE_MS);
   };
-  /** What acts on a living node: where it died by itself, that is told, and it is started again first. */
+  /** Acts on a running node; if it exited unexpectedly, reports that and restarts it first. */
   const alive = async <T>(name: string, act: () => Promise<T> | T): Promise<T> => {
     try {
       return await patiently(parts, act);
@@ -60,7 +60,7 @@ export function createActions(parts: ActionParts): ChaosActions {
     }
   };
   const paused = new Set<string>();
-  /** Who stands still hears of its faults when it goes on, who is down when it starts; the others must know now. */
+  /** Retries unresponsive nodes, except paused ones, which receive their faults on resume. */
   const tellSlow = async (silent: readonly string[]): Promise<void> => {
     for (const name of silent) {
       if (!paused.has(name)) await alive(name, () => imposeFaults(testnet, name));
@@ -121,7 +121,7 @@ export function createActions(parts: ActionParts): ChaosActions {
   };
 }
 
-/** Calls again where a node did not answer in time; everything that is asked of one here may be asked twice. */
+/** Retries on RPC timeout; all calls made here are idempotent. */
 async function patiently<T>({ start }: ActionParts, act: () => Promise<T> | T): Promise<T> {
   const endMs = performance.now() + TIMEOUT_MS;
   for (;;) {
@@ -154,7 +154,7 @@ async function startAgain(parts: ActionParts, name: string): Promise<void> {
   log(`start ${name}`);
 }
 
-/** A database that LevelDB cannot open is refused by name, with what to do: move it away and fetch it from peers. */
+/** If the node reports STORE_DAMAGED, applies the remedy: moves the database away to resync from peers. */
 async function startDamaged(parts: ActionParts, name: string): Promise<boolean> {
   try {
     await startAgain(parts, name);

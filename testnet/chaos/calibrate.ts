@@ -1,4 +1,4 @@
-/** How fast this machine is at the moment: seconds measured on a starved one say nothing. */
+/** Measures the machine's current speed: timings from an overloaded machine are meaningless. */
 import { closeSync, fsyncSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
@@ -12,13 +12,13 @@ export interface Calibration {
   timerLagP99Ms: number;
   /** Processes of the whole machine that ran or waited for the processor, for each of its cores, in the last minute. */
   loadPerCore: number;
-  /** The machine was fit to judge by seconds. */
+  /** The machine was fast enough for timings to count. */
   sane: boolean;
 }
 
 const SYNCS = 50;
 const BYTES = 4096;
-/** Above these, a bar in seconds measures the machine and not the nodes. */
+/** Above these limits, a timing target measures the machine rather than the nodes. */
 const MAX_DISK_SYNC_MS = 250;
 const MAX_TIMER_LAG_MS = 250;
 const MAX_LOAD_PER_CORE = 4;

@@ -12,7 +12,7 @@ export interface Flip {
   offset: number;
 }
 
-/** Which bytes of files of these sizes a seed flips: every byte of all files is as likely. */
+/** Draws the bytes to flip from a seed, uniformly over all bytes of all files. */
 export function drawFlips(
   files: readonly { name: string; bytes: number }[],
   options: { seed: bigint; count: number },
@@ -70,7 +70,7 @@ function databaseFiles(folder: string): { name: string; bytes: number }[] {
     .map((name) => ({ name, bytes: readFileSync(join(folder, name)).length }));
 }
 
-/** Moves the database of a node aside, as the refusal to open a damaged one says; the new place. */
+/** Moves a node's database aside, as the STORE_DAMAGED remedy advises; returns the new path. */
 export function moveDatabaseAway(testnet: Testnet, name: string): string {
   const { chain } = dataFolder(nodeFolder(testnet.dir, name));
   const away = `${chain}-damaged-${Date.now()}`;

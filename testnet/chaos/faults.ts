@@ -1,4 +1,4 @@
-/** Faults that people impose on a running testnet; what stands is kept in `faults.json`, so that a restart brings it back. */
+/** Fault injection for a running testnet. Active faults are stored in `faults.json` to survive a restart. */
 import { readFileSync, rmSync } from 'node:fs';
 import * as z from 'zod';
 import { nodeFolder } from '../../node/community/folder.ts';
@@ -40,7 +40,7 @@ const Faults = z.object({
 });
 export type Faults = z.infer<typeof Faults>;
 
-/** What stands at present; a file that is missing or torn means no faults. */
+/** The active faults; a missing or corrupt file means none. */
 export function readFaults(dir: string): Faults {
   try {
     return Faults.parse(JSON.parse(readFileSync(faultsPath(dir), 'utf8')));
@@ -55,7 +55,7 @@ function writeFaults(dir: string, faults: Faults): void {
   else writeFileAtomic(faultsPath(dir), `${JSON.stringify(faults, null, 2)}\n`);
 }
 
-/** A call with the node's own token; it must run. Throws NODE_NOT_RUNNING. */
+/** An RPC caller with the node's own token. Throws NODE_NOT_RUNNING. */
 export function adminCall(testnet: Testnet, name: string): RpcCall {
   const root = nodeFolder(testnet.dir, name);
   const running = readRunningFile(root);
@@ -63,7 +63,7 @@ export function adminCall(testnet: Testnet, name: string): RpcCall {
   return callOf({ url: running.url, token: readToken(root), timeoutMs: ANSWER_LIMIT_MS });
 }
 
-/** Tells a running node the faults that stand for it. */
+/** Sends a running node its active faults. */
 export async function imposeFaults(testnet: Testnet, name: string): Promise<void> {
   const { links, skewsMs } = readFaults(testnet.dir);
   const call = adminCall(testnet, name);
@@ -71,7 +71,7 @@ export async function imposeFaults(testnet: Testnet, name: string): Promise<void
   await call('dev_setClockSkew', { skewMs: skewsMs[name] ?? 0 });
 }
 
-/** Tells every running node; those that do not answer hear of it when they are resumed or started. */
+/** Updates every running node; returns the unresponsive ones, which are updated on resume or start. */
 async function imposeEverywhere(testnet: Testnet): Promise<string[]> {
   const names = [...runningNodes(testnet.dir, testnet.manifest).keys()];
   const outcomes = await Promise.allSettled(names.map((name) => imposeFaults(testnet, name)));
@@ -86,7 +86,7 @@ async function imposeEverywhere(testnet: Testnet): Promise<string[]> {
 const isSilence = (code: string): boolean =>
   code === 'RPC_TIMEOUT' || code === 'NODE_UNREACHABLE' || code === 'NODE_NOT_RUNNING';
 
-/** The peer id of a node, whether it runs or not; null: it never ran and its key is its own. */
+/** The peer id of a node, running or not; null if it is down and its key does not derive from the seed. */
 export function peerIdOf({ dir, manifest }: Testnet, name: string): string | null {
   const running = readRunningFile(nodeFolder(dir, name));
   if (running !== null) return running.peerId;
@@ -104,7 +104,7 @@ function setRule(faults: Faults, node: string, name: string, rule: LinkRule | nu
   else delete faults.links[node];
 }
 
-/** The named sets and, as one more, everybody else; throws NODE_UNKNOWN, PARTITION_INVALID. */
+/** The named sets plus one set of all remaining nodes; throws NODE_UNKNOWN, PARTITION_INVALID. */
 export function partitionSets(testnet: Testnet, named: readonly (readonly string[])[]): string[][] {
   const seen = new Set<string>();
   for (const name of named.flat()) {
@@ -137,13 +137,13 @@ export function halves({ nodes }: Manifest): string[][] {
 
 export interface ImposedFaults {
   sets: string[][];
-  /** Nodes that did not answer; they hear of it when they are resumed or started. */
+  /** Nodes that did not respond; they receive the faults on resume or start. */
   silent: string[];
 }
 
 /**
- * Cuts the sets off from each other, in place of any earlier partition. One way: what the first set sends to the
- * others vanishes, while it still hears them.
+ * Partitions the sets, replacing any earlier partition. With `oneWay`, the first set's messages to the others are
+ * dropped, while it still receives theirs.
  */
 export async function partition(
   testnet: Testnet,
@@ -181,7 +181,7 @@ export interface Slowness {
   kbitPerSecond: number | null;
 }
 
-/** Everything that the node sends leaves later. Throws NODE_UNKNOWN, NODE_NOT_RUNNING. */
+/** Delays all of the node's outgoing traffic. Throws NODE_UNKNOWN, NODE_NOT_RUNNING. */
 export async function slowNode(testnet: Testnet, name: string, slowness: Slowness): Promise<void> {
   requireNode(testnet, name);
   const faults = readFaults(testnet.dir);
@@ -190,7 +190,7 @@ export async function slowNode(testnet: Testnet, name: string, slowness: Slownes
   await imposeFaults(testnet, name);
 }
 
-/** The node believes to be that far ahead of the machine's clock. Throws NODE_UNKNOWN, NODE_NOT_RUNNING. */
+/** Sets the node's clock `skewMs` ahead of the machine's. Throws NODE_UNKNOWN, NODE_NOT_RUNNING. */
 export async function skewNode(testnet: Testnet, name: string, skewMs: number): Promise<void> {
   requireNode(testnet, name);
   const faults = readFaults(testnet.dir);
@@ -200,7 +200,7 @@ export async function skewNode(testnet: Testnet, name: string, skewMs: number): 
   await imposeFaults(testnet, name);
 }
 
-/** SIGSTOP: the node stands still with all its connections open. Throws NODE_UNKNOWN, NODE_NOT_RUNNING, NODE_SHARED. */
+/** Pauses the node with SIGSTOP; its connections stay open. Throws NODE_UNKNOWN, NODE_NOT_RUNNING, NODE_SHARED. */
 export function pauseNode(testnet: Testnet, name: string): void {
   const sharers = sharersOf(testnet, name);
   if (sharers.length > 0) {

@@ -1,4 +1,4 @@
-/** What an observer has been told by the nodes, and which promises they broke. Pure: it is told everything. */
+/** Records the nodes' reports and detects invariant violations. Pure: the observer supplies all input. */
 import { getOrInsert } from '../../node/util/maps.ts';
 
 export interface BlockRef {
@@ -9,11 +9,11 @@ export interface BlockRef {
 export interface SeenTransaction {
   id: string;
   kind: string;
-  /** Who speaks: `p-0003`, `oracle-0`, `regulator`. */
+  /** The sender: `p-0003`, `oracle-0`, `regulator`. */
   account: string;
 }
 
-/** A promise that was broken. */
+/** A violated invariant. */
 export interface Violation {
   invariant: string;
   nodes: string[];
@@ -25,14 +25,14 @@ type Standing = 'pending' | 'included' | 'confirmed' | 'final';
 const RANK: Record<Standing, number> = { pending: 0, included: 1, confirmed: 2, final: 3 };
 
 interface TransactionRecord extends SeenTransaction {
-  /** The best that any node has ever said of it. */
+  /** The highest status that any node has reported. */
   best: Standing;
   /** Blocks of some node's main chain that held it. */
   blocks: Set<string>;
 }
 
 interface NodeMemory {
-  /** Main chain by height, as the node told it last. */
+  /** Main chain by height, as last reported by the node. */
   chain: Map<number, string>;
   tip: BlockRef | null;
   finalHeight: number;
@@ -47,18 +47,18 @@ export interface ChainView {
 }
 
 export interface Ledger {
-  /** The hash that a node named at a height last. */
+  /** The hash that a node last reported at a height. */
   hashAt(node: string, height: number): string | undefined;
   onView(node: string, view: ChainView): void;
   onPending(transactions: readonly SeenTransaction[]): void;
   /** The contents of a block; asked for once per hash of `missingBodies`. */
   onBody(hash: string, transactions: readonly SeenTransaction[]): void;
-  /** The disk of a node was damaged on purpose: it may forget, and must not contradict. */
+  /** Marks a node's disk as deliberately corrupted: it may lose final blocks, but not finalise others. */
   onDamage(node: string): void;
   /** Blocks named by a node whose contents are unknown, oldest first. */
   missingBodies(): { node: string; hash: string; height: number }[];
   violations(): readonly Violation[];
-  /** Judges every transaction by one node's main chain: the one that all agree on. */
+  /** Classifies every transaction against the main chain of the reference node, on which all agree. */
   account(reference: string): Accounts;
 }
 
@@ -71,9 +71,9 @@ export interface Held {
 export interface Accounts {
   finalLost: (Held & { id: string })[];
   confirmedLost: (Held & { id: string })[];
-  /** Left the chain with their block and are in it again. */
+  /** Reverted with their block and included again. */
   reincluded: string[];
-  /** Were in a block once, or waited, and are not in the chain: pending, or over. */
+  /** Previously included or pending, and not in the chain now: still pending, or expired. */
   outside: TransactionOutside[];
   transactions: number;
   final: number;
@@ -98,7 +98,7 @@ interface State {
   finals: Map<number, { hash: string; node: string }>;
   /** By block: its height, and the nodes on whose main chain it ever was. */
   places: Map<string, { height: number; nodes: Set<string> }>;
-  /** Standing of blocks whose contents are not here yet. */
+  /** Highest status by block, applied to its transactions once the body arrives. */
   standings: Map<string, Standing>;
   violations: Violation[];
   damaged: Set<string>;
@@ -152,7 +152,7 @@ function recordOf(
   return record;
 }
 
-/** A block reached a standing on some node: so did its transactions, when they are known. */
+/** Raises the status of a block and of its transactions, if they are known. */
 function raise(state: State, hash: string, standing: Standing): void {
   const known = state.standings.get(hash);
   if (known === undefined || RANK[standing] > RANK[known]) state.standings.set(hash, standing);
@@ -167,7 +167,7 @@ function onView(state: State, node: string, { tip, finalHeight, blocks }: ChainV
   state.nodes.set(node, memory);
   for (const { height, hash } of blocks) {
     const before = memory.chain.get(height);
-    // What a damaged node followed for a while where its final block had been was never final.
+    // A block that a corrupted node temporarily followed in place of its final block was never final.
     const wasFinal = height <= memory.finalHeight && state.finals.get(height)?.hash === before;
     if (before !== undefined && before !== hash && wasFinal) {
       onReplaced(state, { node, height, before, hash, isFinal: height <= finalHeight });
@@ -190,11 +190,11 @@ function onView(state: State, node: string, { tip, finalHeight, blocks }: ChainV
     } else if (height <= confirmedUntil) raise(state, hash, 'confirmed');
   }
   memory.tip = tip;
-  // A node that restarts may know less of what is final; what it has once called final stays so.
+  // A restarted node may report a lower final height; keep the highest reported.
   memory.finalHeight = Math.max(memory.finalHeight, finalHeight);
 }
 
-/** A node on a whole disk never lets go of a final block; one whose disk was damaged may fetch its chain anew. */
+/** A node with an intact disk never reverts a final block; a corrupted node may resync its chain. */
 function onReplaced(
   state: State,
   replaced: { node: string; height: number; before: string; hash: string; isFinal: boolean },
@@ -214,7 +214,7 @@ function claimFinal(state: State, node: string, { height, hash }: BlockRef): voi
   }
 }
 
-/** Each sort of violation once per set of nodes; its heights add up. */
+/** Records one violation per invariant and set of nodes, accumulating its heights. */
 function broken(state: State, invariant: string, nodes: string[], height: number, detail: string): void {
   const known = state.violations.find(
     (violation) => violation.invariant === invariant && violation.nodes.join() === nodes.join(),

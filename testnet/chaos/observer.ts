@@ -1,4 +1,4 @@
-/** Watches every node by RPC alone and tells the ledger; a node that does not answer is left out until it does. */
+/** Polls every node over RPC and updates the ledger; skips nodes while they do not respond. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { NodeAddress } from '../../node/reports/chain/collect.ts';
 import { callOf, type RpcCall } from '../../node/rpc/client-pool.ts';
@@ -11,13 +11,13 @@ const PAGE = 60;
 const PENDING_EVERY = 4;
 
 export interface Observer {
-  /** Asks everybody once, now; the names of those that answered. */
+  /** Polls all nodes now; returns the names of those that responded. */
   look(): Promise<string[]>;
-  /** Stops asking, and waits for what is under way. */
+  /** Stops polling and waits for the current round. */
   stop(): Promise<void>;
 }
 
-/** Asks the nodes in a rhythm until it is stopped; `onError` hears of what is not mere silence. */
+/** Polls the nodes until stopped; `onError` receives errors other than a missing response. */
 export function startObserver(
   addresses: () => readonly NodeAddress[],
   ledger: Ledger,
@@ -27,7 +27,7 @@ export function startObserver(
   let stopped = false;
   const busy = new Set<string>();
   const lookAt = async ({ name, url }: NodeAddress, withPending: boolean): Promise<boolean> => {
-    // A node that hangs must not be asked again meanwhile.
+    // Allow only one poll in flight per node.
     if (busy.has(name)) return false;
     busy.add(name);
     try {
@@ -64,7 +64,7 @@ export function startObserver(
   };
 }
 
-/** The node's main chain down to where it joins what it said before. */
+/** Reads the node's main chain back to where it joins the previously reported one. */
 async function readChain(call: RpcCall, node: string, ledger: Ledger): Promise<void> {
   const info = await call('chain_getInfo', {});
   const blocks: BlockRef[] = [];
@@ -103,7 +103,7 @@ async function readBodies(nodes: readonly NodeAddress[], ledger: Ledger): Promis
         transactions.flatMap((transaction) => (typeof transaction === 'string' ? [] : [transaction])),
       );
     } catch {
-      // It is asked for again in the next round, of whichever node names the block then.
+      // Retried in the next round, from whichever node reports the block then.
     }
   }
 }

@@ -1,4 +1,4 @@
-/** What the nodes say of transactions that are not in the chain. */
+/** Queries the status of transactions that are not in the chain. */
 
 import type { ManifestNode } from '../../node/community/manifest.ts';
 import type { NodeAddress } from '../../node/reports/chain/collect.ts';
@@ -6,12 +6,12 @@ import { callOf } from '../../node/rpc/client-pool.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
 import type { TransactionOutside } from './ledger.ts';
 
-/** `expired`: it was dropped and the node says why; `silent`: nobody asked knows it. */
+/** `expired`: dropped, with a reason from the node; `silent`: unknown to every queried node. */
 export type Outcome = 'pending' | 'included' | 'expired' | 'silent';
 
 const ANSWER_LIMIT_MS = 10_000;
 
-/** The node on which a transaction's owner would ask; null: nobody of this testnet. */
+/** The node of a transaction's owner; null if it is not in this testnet. */
 export function ownerOf(account: string, nodes: readonly ManifestNode[]): string | null {
   const member = /^p-(\d+)$/.exec(account)?.[1];
   const oracle = /^oracle-(\d+)$/.exec(account)?.[1];
@@ -23,7 +23,7 @@ export function ownerOf(account: string, nodes: readonly ManifestNode[]): string
   return owner?.name ?? null;
 }
 
-/** What one node says. A node that does not answer says nothing. */
+/** The status on one node; `silent` if it does not respond. */
 export async function outcomeAt({ url }: NodeAddress, id: string): Promise<Outcome> {
   try {
     const { status } = await callOf({ url, timeoutMs: ANSWER_LIMIT_MS })('tx_get', { id });

@@ -1,4 +1,4 @@
-/** The outcome of a scenario, for programs and for people. */
+/** The report of a scenario, as data and as text. */
 import { type Calibration, quantile } from './calibrate.ts';
 import type { Violation } from './ledger.ts';
 import type { Bar, Figures } from './scenario.ts';
@@ -26,7 +26,7 @@ export interface ChaosReport {
     confirmed: number;
     finalLost: number;
     confirmedLost: number;
-    /** Were in a block of some node's main chain, however shortly, and are in no block of the chain now. */
+    /** Transactions that were on some node's main chain, however briefly, and are not in the chain now. */
     leftForGood: number;
     reincluded: number;
     expired: number;
@@ -42,7 +42,7 @@ export interface ChaosReport {
   logLines: string[];
 }
 
-/** A bar that is passed is passed on any machine; one that is missed counts only on a sane one. */
+/** A met timing target passes on any machine; a missed one fails only if the machine was not overloaded. */
 export function judgeBar(bar: Bar, { sane }: Pick<Calibration, 'sane'>): JudgedBar {
   if (bar.valueMs <= bar.limitMs) return { ...bar, verdict: 'ok' };
   return { ...bar, verdict: sane ? 'failed' : 'inconclusive' };

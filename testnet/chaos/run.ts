@@ -1,4 +1,4 @@
-/** Runs a scenario on a testnet of real processes and judges it by what the nodes say. */
+/** Runs a scenario on a testnet of real processes and evaluates the nodes' reports. */
 import { existsSync, readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';

@@ -1,11 +1,11 @@
-/** What a chaos scenario is, and what it may do. */
+/** Types of a chaos scenario and its actions. */
 
 import type { NodeAddress } from '../../node/reports/chain/collect.ts';
 import type { Rng } from '../../node/util/rng.ts';
 import type { Testnet } from '../launcher/state.ts';
 import type { Violation } from './ledger.ts';
 
-/** A time that must not be too long, unless the machine was unfit to judge by. */
+/** A timing target; inconclusive if missed on an overloaded machine. */
 export interface Bar {
   name: string;
   valueMs: number;
@@ -27,7 +27,7 @@ export interface Figures {
 export interface ChaosActions {
   /** SIGKILL. */
   kill(name: string): Promise<void>;
-  /** SIGTERM, and its end. */
+  /** Sends SIGTERM and waits for the exit. */
   stop(name: string): Promise<void>;
   start(name: string): Promise<void>;
   pause(name: string): Promise<void>;
@@ -40,9 +40,9 @@ export interface ChaosActions {
   ): Promise<void>;
   skew(name: string, skewMs: number): Promise<void>;
   setMining(name: string, on: boolean): Promise<void>;
-  /** Stops the node where it runs and flips bytes of its database. */
+  /** Stops the node if it is running and flips bytes of its database. */
   corrupt(name: string, count: number): Promise<void>;
-  /** Starts a damaged node; where it refuses by name, does what it says. True: it refused. */
+  /** Starts a corrupted node; on STORE_DAMAGED, moves its database away, restarts it and returns true. */
   startDamaged(name: string): Promise<boolean>;
 }
 
@@ -63,7 +63,7 @@ export interface ChaosContext {
   miners(): string[];
   log(text: string): void;
   sleep(ms: number): Promise<void>;
-  /** Until the nodes share one tip; how long each of them took. Those that never do are a violation. */
+  /** Waits for a common tip and returns each node's time. Nodes that time out are a violation. */
   waitOneTip(options: { names?: readonly string[]; limitMs: number }): Promise<Map<string, number>>;
   /** Height of the highest tip by RPC. */
   topHeight(): Promise<number>;
@@ -79,8 +79,8 @@ export interface Scenario {
   /** Links are cut at some time: blocks of the losing side, however deep, may leave the chain. */
   partitions: boolean;
   /**
-   * Who must say what became of a transaction that is not in the chain: the node of its owner, or where nodes die, which
-   * may miss the moment, any node.
+   * Which node must report the status of a transaction outside the chain: its owner's, or any node in scenarios that
+   * kill nodes, where the owner may miss the event.
    */
   asked: 'owner' | 'anybody';
   run(context: ChaosContext): Promise<void>;
@@ -95,7 +95,7 @@ export function draw<T>(rng: Rng, items: readonly T[], count: number): T[] {
   );
 }
 
-/** A fault fired; scenarios whose faults never fire prove nothing. */
+/** Counts an injected fault; a scenario whose faults never fire proves nothing. */
 export function count(figures: Figures, fault: string): void {
   figures.faults[fault] = (figures.faults[fault] ?? 0) + 1;
 }

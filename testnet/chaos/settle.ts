@@ -1,4 +1,4 @@
-/** After the faults: waits until every promise can be judged, and judges them. */
+/** After the faults: waits for the network to settle, then checks the invariants. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ManifestNode } from '../../node/community/manifest.ts';
 import { callOf } from '../../node/rpc/client-pool.ts';
@@ -29,7 +29,7 @@ async function finalHeights(context: ChaosContext): Promise<{ name: string; heig
   );
 }
 
-/** Until every node calls a block final that none did when the faults ended. */
+/** Waits until every node finalises a block above the highest final height at the end of the faults. */
 async function waitFinality(context: ChaosContext): Promise<void> {
   const before = Math.max(0, ...(await finalHeights(context)).map(({ height }) => height ?? 0));
   const endMs = performance.now() + FINALITY_LIMIT_MS;
@@ -54,7 +54,7 @@ interface Question {
   outcome: Outcome;
 }
 
-/** Asks for every transaction outside the chain until none that was in a block waits any more. */
+/** Polls the transactions outside the chain until all previously included ones have expired, or the timeout. */
 async function askOutcomes(
   context: ChaosContext,
   parts: { scenario: Scenario; ledger: Ledger; observer: Observer; reference: () => string },
@@ -94,7 +94,7 @@ function whereHeld(held: readonly Held[]): Held {
   };
 }
 
-/** Which broken promises the accounts show. */
+/** The invariant violations in the transaction accounts. */
 export function accountViolations(
   scenario: Pick<Scenario, 'partitions' | 'asked'>,
   accounts: Accounts,
@@ -115,7 +115,7 @@ export function accountViolations(
   if (!scenario.partitions) lost('no confirmed transaction is lost', accounts.confirmedLost);
   const byOwner = scenario.asked === 'owner';
   const silent = questions.filter(({ transaction: { wasIncluded }, outcome }) =>
-    // What only ever waited may die with the one node that knew of it.
+    // A transaction that was never included may be lost with the only node that had it.
     wasIncluded ? outcome === 'silent' || outcome === 'pending' : byOwner && outcome === 'silent',
   );
   if (silent.length > 0) {
@@ -135,13 +135,13 @@ export function accountViolations(
   return found;
 }
 
-/** Waits for one tip, finality and outcomes; broken promises go to the context. */
+/** Waits for a common tip, finality and outcomes; reports violations to the context. */
 export async function settle(
   context: ChaosContext,
   parts: { scenario: Scenario; ledger: Ledger; observer: Observer; reference: () => string },
 ): Promise<Settled> {
   const together = await context.waitOneTip({ limitMs: ONE_TIP_LIMIT_MS });
-  // Where a node is missing the verdict is clear already: no need to wait for what cannot come.
+  // If a node missed the common tip, the run has already failed: skip the wait for finality.
   if (together.size === context.addresses().length) await waitFinality(context);
   const { accounts, questions } = await askOutcomes(context, parts);
   const violations = accountViolations(parts.scenario, accounts, questions, context.testnet.manifest.nodes);

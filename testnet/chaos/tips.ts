@@ -1,10 +1,10 @@
-/** Whether nodes share one tip, asked of them by RPC. */
+/** Checks over RPC whether nodes share one tip. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { NodeAddress } from '../../node/reports/chain/collect.ts';
 import { callOf } from '../../node/rpc/client-pool.ts';
 import type { BlockRef } from './ledger.ts';
 
-/** A node this much behind the highest one has caught up: blocks travel while we ask. */
+/** A node this far behind the highest counts as synced, because blocks propagate during polling. */
 const MAX_LAG = 2;
 const PERIOD_MS = 250;
 const ANSWER_LIMIT_MS = 3000;
@@ -16,7 +16,7 @@ export interface TipView {
   blocks: readonly BlockRef[];
 }
 
-/** Which nodes stand on the main chain of the highest one, at its tip or just below. */
+/** The nodes on the reference chain, at its tip or just below. */
 export function joined(views: readonly TipView[], reference: readonly BlockRef[]): Set<string> {
   const chain = new Map(reference.map(({ height, hash }) => [height, hash]));
   const top = reference[0]?.height ?? 0;
@@ -49,7 +49,7 @@ export interface TipWait {
   top: BlockRef | null;
 }
 
-/** Asks until all nodes of `wanted` share the tip of the highest of `all`, or the time is over. */
+/** Polls until all `wanted` nodes share the highest tip of `all`, or until the timeout. */
 export async function waitForOneTip(
   all: readonly NodeAddress[],
   wanted: readonly string[],
@@ -68,7 +68,7 @@ export async function waitForOneTip(
     const source = all.find(({ name }) => name === highest.name)!;
     const reference = highest.blocks.length === 0 ? [] : await lastBlocks(source, REFERENCE_BLOCKS);
     const inside = joined(views, reference);
-    // After the answers: a node that is slow to say where it stands is not there yet.
+    // Measured after the responses: a slow response counts towards the node's time.
     const heardMs = performance.now() - startMs;
     for (const name of wanted) {
       if (!inside.has(name)) times.delete(name);

@@ -1,14 +1,14 @@
-/** The feeder's meter in the verdict on a run: where every home was heard, it mostly agrees with them. */
+/** Run check: in steps with a reading from every home, the feeder meter must mostly agree with them. */
 
 import { isMinerOnly, type Manifest } from '../../node/community/manifest.ts';
 import type { ChainData } from '../../node/reports/chain/collect.ts';
 import type { Check } from '../../node/reports/chain/verdict.ts';
 
 /**
- * Only steps are judged in which every home of the testnet was read, and in the step before, so that nothing is caught up:
- * the simulated feeder serves those homes, and no household that joined since. Meters are read at moments a little apart,
- * on a busy computer further than the tolerance allows: a step may fail, most may not. A feeder that the chain never heard
- * of fails.
+ * Checks only steps in which every testnet home has a reading, as in the previous step, so there is no catch-up. The
+ * simulated feeder serves those homes, not households that joined later. Meters are read at slightly different times,
+ * on a busy machine beyond the tolerance, so up to half of the steps may fail. The check fails if the chain has no
+ * feeder reading.
  */
 export function feederCheck(
   { feederChecks, settlements }: Pick<ChainData, 'feederChecks' | 'settlements'>,

@@ -1,4 +1,4 @@
-/** What only the nodes' own logs tell of a run: how fast blocks travelled, and which transactions no block took in time. */
+/** Figures available only from node logs: block propagation time and expired transactions. */
 import { readFileSync } from 'node:fs';
 import { nodeFolder } from '../../node/community/folder.ts';
 import { dataFolder } from '../../node/config/data-folder.ts';
@@ -27,7 +27,7 @@ export function propagationMsOf(logs: readonly string[]): number | null {
   return delays.length === 0 ? null : delays.reduce((sum, delay) => sum + delay, 0) / delays.length;
 }
 
-/** Each once. */
+/** Expired transactions, deduplicated by id. */
 export function expiredIn(logs: readonly string[]): Expired[] {
   const lines = logs.flatMap((log) => log.split('\n')).filter((line) => line.includes('"event":"expired"'));
   const found = lines.map((line) => {

@@ -1,4 +1,4 @@
-/** Transactions that no block took in time: lost, or without a block that could have taken them. */
+/** Classifies expired transactions: lost, or without a block that could have included them. */
 import {
   commitWindow,
   orderWindow,
@@ -20,7 +20,7 @@ export interface Expired {
   expiryHeight?: number | undefined;
 }
 
-/** Windows in which blocks take what households send; anything else waits for as long as it must. */
+/** Inclusion windows of household transactions; other kinds have no window here. */
 const WINDOWS: Partial<Record<TransactionKind, typeof orderWindow>> = {
   order: sendWindow,
   sealedOrder: commitWindow,
@@ -29,16 +29,17 @@ const WINDOWS: Partial<Record<TransactionKind, typeof orderWindow>> = {
   contract: orderWindow,
   reading: readingWindow,
 };
-/** Less time than a transaction takes to the miners and into their next templates. */
+/** Minimum time for a transaction to reach the miners and enter their next templates. */
 const LEAST_MS = 2000;
 
 /**
- * How long miners worked at blocks that could hold it. Blocks come by chance: a gap between two may be as long as a whole
- * window, and nobody can send what only begins with it. The step is then settled without, and corrected by later readings.
+ * Time spent mining blocks that could include the transaction. Block times are random: a gap can span a whole window,
+ * leaving no chance to send a transaction that only becomes valid in it. The step is then settled without it and
+ * corrected by later readings.
  */
 function openMs(genesis: Genesis, blocks: readonly BlockSeen[], { kind, step }: Expired): number {
   const window = WINDOWS[kind]?.(genesis, step);
-  // Without the chain nobody can say, and that excuses nothing.
+  // Without the chain the time is unknown, which does not excuse the loss.
   if (window === undefined || blocks.length === 0) return Number.POSITIVE_INFINITY;
   return blocks.reduce((sum, { marketClockMs: clockMs, timestampMs }, i) => {
     const isOpen = window.fromMs <= clockMs && clockMs < window.untilMs;

@@ -1,4 +1,4 @@
-/** Stale blocks of a run beside those that follow from how long blocks travel. */
+/** Compares a run's stale block rate with the rate that its propagation delay predicts. */
 
 import { staleRateAt } from '../../node/reports/chain/stale-rate.ts';
 import type { Check } from '../../node/reports/chain/verdict.ts';

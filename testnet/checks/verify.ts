@@ -1,4 +1,4 @@
-/** The verdict on a testnet, by RPC alone: every node verifies its whole chain, and all must agree. */
+/** Verifies a testnet over RPC: every node verifies its whole chain, and all must agree. */
 import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import type { NodeAddress } from '../../node/reports/chain/collect.ts';
@@ -6,7 +6,7 @@ import type { Check, NodeVerdict, Verdict } from '../../node/reports/chain/verdi
 import { callOf } from '../../node/rpc/client-pool.ts';
 import { mapPool } from '../../node/rpc/concurrency.ts';
 
-/** Re-execution of a long chain takes its time. */
+/** Re-executing a long chain is slow. */
 const VERIFY_LIMIT_MS = 300_000;
 
 async function finalHeightOf(address: NodeAddress): Promise<number | null> {
@@ -63,12 +63,12 @@ function agreement(name: string, nodes: readonly NodeVerdict[], key: 'hash' | 's
   const groups = [...values].map(([value, names]) => `${names.join(' ')}: ${value.slice(0, 16)}`);
   if (ok) return { name, ok, detail: `${first}` };
   const sides = [...values.values()].sort((a, b) => b.length - a.length);
-  // Where no side is the largest, each of them may be wrong.
+  // Without a single largest group, any group may be wrong.
   const wrong = sides.slice((sides[0]?.length ?? 0) > (sides[1]?.length ?? Number.POSITIVE_INFINITY) ? 1 : 0);
   return { name, ok, detail: groups.join('; '), ...placed(wrong.flat(), [nodes[0]?.height ?? 0]) };
 }
 
-/** Where a check failed; nothing where it concerns nobody. */
+/** The nodes and heights at which a check failed; empty if no node is affected. */
 function placed(nodes: readonly string[], heights: readonly number[]): Pick<Check, 'nodes' | 'heights'> {
   return nodes.length === 0 ? {} : { nodes, heights: [...new Set(heights)] };
 }

@@ -1,4 +1,4 @@
-/** Verbs on single nodes and the end of a testnet. */
+/** Starts and stops single nodes, and stops a testnet. */
 import { rmSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { METERS, nodeFolder, processFolder } from '../../node/community/folder.ts';
@@ -63,7 +63,7 @@ export function sharersOf({ dir, manifest }: Testnet, name: string): string[] {
   return [...running].flatMap(([other, record]) => (other !== name && record.pid === pid ? [other] : []));
 }
 
-/** A node that shares its process is told to end; the others live on. */
+/** Shuts down a node that shares its process; the other nodes keep running. */
 async function endAlone(testnet: Testnet, name: string): Promise<ProcessRecord> {
   const root = nodeFolder(testnet.dir, name);
   const record = readNodeProcess(testnet.dir, name);
@@ -79,7 +79,7 @@ async function endAlone(testnet: Testnet, name: string): Promise<ProcessRecord> 
 }
 
 /**
- * SIGKILL, then waits until the process is gone; a node that shares its process ends in order instead. Throws
+ * Sends SIGKILL and waits for the exit; a node that shares its process shuts down gracefully instead. Throws
  * NODE_UNKNOWN, NODE_NOT_RUNNING.
  */
 export async function killNode(testnet: Testnet, name: string): Promise<ProcessRecord> {
@@ -132,7 +132,7 @@ export async function startDownNode(testnet: Testnet, name: string, options: Sta
   return running.url;
 }
 
-/** The simulated homes again; gives where they write what they say. */
+/** Restarts the meter simulator; returns its output folder. */
 async function startDownMeters(testnet: Testnet, options: StartOptions): Promise<string> {
   if (!options.bound && livingSupervisor(testnet.dir) !== null) requestStart(testnet.dir, METERS);
   else await startMeters(testnet, options);
@@ -140,7 +140,7 @@ async function startDownMeters(testnet: Testnet, options: StartOptions): Promise
 }
 
 export interface DownResult extends StopResult {
-  /** Ports of the testnet that somebody still listens on. */
+  /** Testnet ports that are still in use. */
   busyPorts: number[];
 }
 
@@ -172,7 +172,7 @@ export async function stopTestnet(testnet: Testnet, graceMs: number): Promise<Do
     left: [...total.left, ...stage.left],
   }));
   rmSync(faultsPath(dir), { force: true });
-  // A testnet that ended long ago has no claim on its ports.
+  // If nothing was running, other programs may be using the ports by now.
   const ports =
     result.stopped + result.killed + result.left.length === 0 ? [] : manifest.nodes.flatMap(portsOf);
   const busyPorts: number[] = [];

@@ -1,4 +1,4 @@
-/** Starts the processes of a testnet and waits until they are of use. */
+/** Starts the processes of a testnet and waits until they are ready. */
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
@@ -30,7 +30,7 @@ export interface StartOptions {
   /** The nodes die with this process, however it dies. */
   bound: boolean;
   signal: AbortSignal;
-  /** Limits of one node's start and of everybody's readiness. */
+  /** Timeouts for one node to start and for all nodes to become ready. */
   startLimitMs: number;
   readyLimitMs: number;
   onProgress(done: number, total: number, what: string): void;
@@ -76,7 +76,7 @@ async function answers(url: string): Promise<boolean> {
   }
 }
 
-/** The process is gone before Node.js tells us how it went. */
+/** The exit code or signal. Node.js may report it some time after the process is gone. */
 async function howItEnded(child: ChildProcess): Promise<string> {
   if (child.exitCode === null && child.signalCode === null) {
     await Promise.race([once(child, 'exit'), delay(EXIT_NEWS_MS)]);
@@ -117,13 +117,13 @@ async function startProcess(
     flags: testnet.manifest.nodes.some(isLight) ? LARGE_TESTNET_FLAGS : [],
     ...(nodes.length > 1 ? { youngHeapMb: SHARED_YOUNG_HEAP_MB } : {}),
   });
-  // The chain goes on whatever the households plan.
+  // Give the chain's nodes priority over household planning.
   if (nodes.every(isLight)) yieldToOthers(record);
   for (const { name } of nodes) {
     writeNodeProcess(testnet.dir, name, { ...record, startedMs: Date.now() });
   }
   const started: StartedNode[] = [];
-  // They start one after the other, and each has its time.
+  // The nodes start sequentially, each with its own timeout.
   for (const node of nodes) {
     started.push(await waitForAnswer(testnet, node, { options, process: record, child }));
   }
@@ -183,7 +183,7 @@ export async function startNodes(
   return started.sort((a, b) => nodes.indexOf(a.node) - nodes.indexOf(b.node));
 }
 
-/** What a node still lacks, in words; null when it is ready. */
+/** Why a node is not ready; null if it is. */
 async function missing(url: string, peersWanted: number): Promise<string | null> {
   try {
     const call = callOf({ url });
@@ -207,7 +207,7 @@ export async function waitUntilReady(
     options.signal.throwIfAborted();
     const lacks = await mapPool(left, PARALLEL_ASKS, ({ url }) => missing(url, peersWanted));
     const laggards = left.flatMap(({ name }, i) => (lacks[i] === null ? [] : [`${name} (${lacks[i]})`]));
-    // Who was ready once is not asked again: a large testnet has better things to do.
+    // Do not poll ready nodes again, to limit the load on a large testnet.
     left = left.filter((_, i) => lacks[i] !== null);
     options.onProgress(nodes.length - laggards.length, nodes.length, 'nodes ready');
     if (laggards.length === 0) return;

@@ -13,7 +13,7 @@ export interface LogLine {
   fields: Readonly<Record<string, unknown>>;
 }
 
-/** Keys that say nothing a reader of merged logs wants. */
+/** Keys omitted from the fields of merged logs. */
 const DULL = new Set(['level', 'time', 'msg', 'pid', 'hostname', 'name', 'node', 'v']);
 const CHUNK_BYTES = 65_536;
 
@@ -28,7 +28,7 @@ function timeOf(value: unknown): number {
   return typeof ms === 'number' && Number.isFinite(ms) ? ms : 0;
 }
 
-/** Reads one line; text that is no JSON object becomes a line of level error: it is what a crash leaves. */
+/** Parses one line; text that is not a JSON object, such as crash output, gets level error. */
 export function parseLogLine(node: string, text: string): LogLine {
   try {
     const record = JSON.parse(text) as Record<string, unknown>;
@@ -60,7 +60,7 @@ export function formatLogLine(line: LogLine): string {
   return `${time} ${line.node} ${line.level.toUpperCase().padEnd(5)} ${line.message}${fields.join('')}`;
 }
 
-/** What a reader asked to see. */
+/** The user's log filter. */
 export interface LogFilter {
   level: LogLevel;
   grep: RegExp | null;
@@ -73,7 +73,7 @@ export function matchesFilter(line: LogLine, filter: LogFilter): boolean {
 
 /** A file that grows, read line by line from where the last call stopped. */
 export interface LineReader {
-  /** Complete lines that were added since; none where the file is missing; from its start when it was cut. */
+  /** Complete lines added since the last call; none if the file is missing. Restarts after truncation. */
   read(): string[];
 }
 
@@ -120,7 +120,7 @@ export function createLineReader(path: string, maxBackBytes = Number.POSITIVE_IN
   };
 }
 
-/** The last lines of a node's log and of what it wrote past it, readable, oldest first. */
+/** The last lines of a node's log and process output, formatted, oldest first. */
 export function tailOf(node: string, paths: readonly string[], count: number): string[] {
   const lines = paths.flatMap((path) => createLineReader(path, 262_144).read().slice(-count));
   return lines.slice(-count).map((text) => formatLogLine(parseLogLine(node, text)));

@@ -20,7 +20,7 @@ export interface LogsOptions {
   /** Nodes to read; empty: all. */
   names: readonly string[];
   filter: LogFilter;
-  /** Lines to show of what is there already. */
+  /** Number of existing lines to show. */
   tail: number;
   follow: boolean;
   signal: AbortSignal;
@@ -45,7 +45,7 @@ export async function readLogs(
     const lines = readers.flatMap((source) =>
       source.reader.read().map((text) => {
         const line = parseLogLine(source.name, text);
-        // What is no JSON stays behind the line that it followed.
+        // A non-JSON line sorts after the line that preceded it.
         source.lastMs = line.timeMs || source.lastMs;
         return { line, sortMs: source.lastMs };
       }),

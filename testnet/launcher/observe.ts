@@ -1,4 +1,4 @@
-/** What a testnet looks like from outside: everything here was asked of the nodes by RPC. */
+/** The state of a testnet, as observed over RPC. */
 
 import type { NodeAddress } from '../../node/reports/chain/collect.ts';
 import type { Outcome } from '../../node/rpc/client-errors.ts';

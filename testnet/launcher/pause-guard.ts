@@ -1,8 +1,8 @@
-/** A paused process cannot notice that its supervisor has died; this lets it go on, so that it can. */
+/** A paused process cannot detect its supervisor's death; this guard resumes it so that it can. */
 import { spawn } from 'node:child_process';
 import { type ProcessRecord, resumeProcesses } from './processes.ts';
 
-/** Ends by itself: when the node goes on or is gone, or after it was resumed because the supervisor is gone. */
+/** Exits when the node resumes or exits, or after resuming the node because the supervisor is gone. */
 const WATCH = `
 const { readFileSync } = require('node:fs');
 const [supervisor, node] = process.argv.slice(1).map(Number);

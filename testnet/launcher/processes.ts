@@ -1,4 +1,4 @@
-/** Processes by pid and birth, so that a recycled pid is never taken for the process that had it before. */
+/** Identifies processes by pid and birth, so that a reused pid is never mistaken for the original process. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { setPriority } from 'node:os';
@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { WattmeshError } from '../../node/util/errors.ts';
 import { acquireLock, isLockHeld } from './process-lock.ts';
 
-/** A process that we started: `birth` tells it from a later one with the same pid. */
+/** A process that we started; `birth` distinguishes it from a later one with the same pid. */
 export interface ProcessRecord {
   pid: number;
   /** `BOOT_ID:START_TICKS` from /proc or, on other systems, `lock:PATH` of a file that the process keeps locked. */
@@ -94,15 +94,15 @@ export async function waitForExit(
   return left;
 }
 
-/** On a busy machine a process that yields gets what the others leave (`nice`). */
+/** The `nice` value of low-priority processes. */
 const YIELDING = 5;
 
-/** A machine that does not allow it runs the process like any other. */
+/** Lowers the process's priority, if the system allows it. */
 export function yieldToOthers({ pid }: ProcessRecord): void {
   try {
     setPriority(pid, YIELDING);
   } catch {
-    // Gone already, or not allowed: whoever started it finds out soon.
+    // Already exited, or not permitted; the caller detects an exit itself.
   }
 }
 
@@ -111,7 +111,7 @@ export interface StopResult {
   stopped: number;
   /** Needed SIGKILL. */
   killed: number;
-  /** Run even after SIGKILL. */
+  /** Still running after SIGKILL. */
   left: ProcessRecord[];
 }
 
@@ -129,11 +129,11 @@ export async function stopProcesses(records: readonly ProcessRecord[], graceMs: 
 export interface SpawnOptions {
   script: string;
   args: readonly string[];
-  /** What the process writes to stdout and stderr. */
+  /** File for the process's stdout and stderr. */
   outputPath: string;
-  /** Keep a pipe to its stdin open: it reads the end of it when we die, however we die. */
+  /** Keeps a pipe to its stdin open, so that it reads EOF however this process exits. */
   bound: boolean;
-  /** Room for what is new in memory; default: that of a single node. */
+  /** V8 semi-space size; default: that of a single node. */
   youngHeapMb?: number;
   /** Further options of Node.js. */
   flags?: readonly string[];
@@ -146,7 +146,7 @@ export interface SpawnedProcess {
 
 /** Many nodes share one machine: a smaller young heap each costs little time and saves tens of MB. */
 const YOUNG_HEAP_MB = 4;
-/** So do fewer threads that help V8 with its own work: with a dozen nodes they only wait for each other. */
+/** Likewise fewer V8 worker threads: with a dozen nodes they only compete for the CPU. */
 const V8_THREADS = 1;
 
 /** Starts a Node.js program in a session of its own, so that Ctrl-C in our terminal does not reach it. */

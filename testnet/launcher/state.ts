@@ -1,4 +1,4 @@
-/** What a testnet remembers about its processes, and which testnet was started last. */
+/** Stored state of a testnet's processes, and the pointer to the testnet started last. */
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
@@ -15,7 +15,7 @@ const Process = z.object({ pid: z.int().min(1), birth: z.string() });
 const TestnetState = z.object({
   version: z.literal(1),
   startedMs: z.int(),
-  /** The process that holds the nodes and takes them along when it dies; null: they live on their own. */
+  /** The process whose exit also stops the nodes; null if they are detached. */
   supervisor: Process.nullable(),
 });
 export type TestnetState = z.infer<typeof TestnetState>;
@@ -38,7 +38,7 @@ function writeJson(path: string, value: unknown): void {
 }
 
 const statePath = (dir: string): string => join(dir, 'testnet.json');
-/** What `faults.ts` keeps. */
+/** The file of active faults, written by `faults.ts`. */
 export const faultsPath = (dir: string): string => join(dir, 'faults.json');
 const processPath = (dir: string, name: string): string => join(processFolder(dir, name), 'process.json');
 
@@ -59,7 +59,7 @@ export function writeNodeProcess(dir: string, name: string, record: NodeProcess)
   writeJson(processPath(dir, name), record);
 }
 
-/** The node has ended although its process, which others share, goes on. */
+/** Deletes the process record of a node that stopped while its shared process keeps running. */
 export function forgetNodeProcess(dir: string, name: string): void {
   rmSync(processPath(dir, name), { force: true });
 }
@@ -80,7 +80,7 @@ export function livingSupervisor(dir: string): ProcessRecord | null {
   return supervisor !== null && isRunning(supervisor) ? supervisor : null;
 }
 
-/** Where wattmesh keeps what it remembers between commands (XDG base directories). */
+/** The directory for state kept between commands (XDG base directories). */
 export function stateHome(env: NodeJS.ProcessEnv = process.env): string {
   const home = env.XDG_STATE_HOME;
   const base = home !== undefined && isAbsolute(home) ? home : join(homedir(), '.local', 'state');
@@ -89,7 +89,7 @@ export function stateHome(env: NodeJS.ProcessEnv = process.env): string {
 
 const pointerPath = (env?: NodeJS.ProcessEnv): string => join(stateHome(env), 'current-testnet');
 
-/** Makes `dir` the testnet that commands without `--dir` mean. */
+/** Makes `dir` the default testnet of commands without `--dir`. */
 export function rememberTestnet(dir: string, env?: NodeJS.ProcessEnv): void {
   const path = pointerPath(env);
   mkdirSync(dirname(path), { recursive: true });

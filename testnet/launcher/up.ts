@@ -50,11 +50,11 @@ export interface UpOptions extends PolicyChoice {
   prosumers?: number | undefined;
   /** The user's own devices, `NODE=PAYLOAD[:DEVICE]` each. */
   meters?: readonly string[] | undefined;
-  /** Only a new testnet will do. */
+  /** Refuse to reuse an existing testnet. */
   fresh: boolean;
 }
 
-/** What a light node takes to start, on two cores. */
+/** Startup time of a light node, on two cores. */
 const START_MS_PER_NODE = 300;
 /** The same for a miner. One that starts after the genesis time mines stale blocks until it has synchronised. */
 const START_MS_PER_MINER = 2500;
@@ -80,7 +80,7 @@ export interface Opened {
   testnet: Testnet;
   /** Held until the nodes take them. */
   ports: PortRange;
-  /** Made just now: its calendar begins with it. */
+  /** Newly created, so its calendar starts now. */
   isNew: boolean;
 }
 
@@ -107,7 +107,7 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
       objective: options.objective,
       policyFile: options.policyFile && resolve(options.policyFile),
       seed: options.seed ?? DEFAULT_SEED,
-      // Its orders can be given once the households are there.
+      // Delay the genesis so that the households are up in time to place their orders.
       timeMs: Date.now() + (light === null ? 0 : startMs),
       portBase: ports.base,
       prices,
@@ -122,7 +122,7 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
   }
 }
 
-/** The testnet in `dir`, with the ports of those nodes held that do not run. */
+/** Opens the testnet in `dir` and reserves the ports of its stopped nodes. */
 async function reopenTestnet(dir: string, manifest: Manifest, options: UpOptions): Promise<Opened> {
   if (options.fresh) throw exists(dir, 'already contains a testnet');
   if (options.preset !== undefined && options.preset !== manifest.preset) {
@@ -161,7 +161,7 @@ export interface UpNode {
   dataDir: string;
 }
 
-/** Where to look at the community; a light node has no picture of it. */
+/** The dashboard URL, preferably of a full node: a light node has no view of the community. */
 export function dashboardLine(nodes: readonly UpNode[]): string {
   const { rpc } = nodes.find(({ roles }) => !roles.includes('light')) ?? nodes[0]!;
   return `Dashboard: ${rpc}`;

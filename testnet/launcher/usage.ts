@@ -1,4 +1,4 @@
-/** What a testnet costs this machine while its members trade (Linux; elsewhere nothing is known). */
+/** Resource usage of a testnet while its members trade (Linux only). */
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import type { Traffic } from '../../node/p2p/interface.ts';
@@ -15,7 +15,7 @@ interface ProcessFigures {
   memoryMb: number;
 }
 
-/** Counters of a moment; each begins anew with its process. */
+/** A sample of the counters; each resets when its process restarts. */
 export interface Counters {
   atMs: number;
   /** By pid. */
@@ -70,7 +70,7 @@ function groupsOf({ dir, manifest }: Testnet): RoleGroup[] {
   ];
 }
 
-/** Null where the system does not tell. A node that does not answer has no traffic. */
+/** Null on systems other than Linux. Omits the traffic of nodes that do not respond. */
 export async function readCounters(
   testnet: Testnet,
   addresses: readonly NodeAddress[],
@@ -91,12 +91,12 @@ export async function readCounters(
   return { atMs, processes: new Map(processes), traffic: new Map(traffic.flat()) };
 }
 
-/** How far a counter went on; one that is lower than before has begun anew. */
+/** The increase of a counter; a lower value means that it was reset. */
 const grown = (before: number, after: number): number => (after >= before ? after - before : after);
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
-/** What each role has used between two moments; roles that nobody has are left out. */
+/** Usage per role between two samples; omits roles without processes. */
 export function usageBetween(groups: readonly RoleGroup[], before: Counters, after: Counters): Usage {
   const roles = groups.flatMap(({ role, count, pids, names }): RoleUsage[] => {
     if (pids.length === 0) return [];
@@ -126,7 +126,7 @@ export function usageBetween(groups: readonly RoleGroup[], before: Counters, aft
   return { seconds: (after.atMs - before.atMs) / 1000, roles };
 }
 
-/** What the testnet has used since `before`; null where the system does not tell. */
+/** Usage since `before`; null on systems other than Linux. */
 export async function usageSince(
   before: Counters | null,
   testnet: Testnet,
@@ -138,7 +138,7 @@ export async function usageSince(
 
 const ROLE_NAMES = { full: 'full nodes', light: 'light nodes', homes: 'simulated homes' } as const;
 
-/** Lines for people; none where nothing is known. */
+/** Human-readable lines; none if the usage is unknown. */
 export function usageLines(usage: Usage | null): string[] {
   if (usage === null) return [];
   const { seconds, roles } = usage;

@@ -143,7 +143,7 @@ export function fitLine(line: string, width: number): string {
 
 export interface Screen {
   draw(lines: readonly string[]): void;
-  /** Leaves the last picture where it is. */
+  /** Leaves the last frame on the screen. */
   end(): void;
 }
 

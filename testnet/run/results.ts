@@ -47,7 +47,7 @@ function unsettledSteps(data: ChainData, steps: number): number[] {
   return Array.from({ length: steps }, (_, step) => step).filter((step) => !closed.has(step));
 }
 
-/** Declared hash powers and counters, as the miners state them. */
+/** Declared hash powers and block counters, as reported by the miners. */
 async function askMiners(watch: Watch): Promise<{ powers: MinerPower[]; mined: number; stale: number }> {
   const { hashUnit } = watch.preset.params;
   const full = watch.addresses.filter(({ isLight }) => isLight !== true);
@@ -97,7 +97,7 @@ function isReissued({ testnet }: Watch, kind: string): boolean {
   return testnet.manifest.policyFile !== undefined && ['suspend', 'expel', 'post'].includes(kind);
 }
 
-/** Those of them that no block holds. */
+/** The expired transactions that are in no block. */
 async function withoutBlock(watch: Watch, expired: readonly Expired[]): Promise<Expired[]> {
   const full = watch.addresses.find(({ isLight }) => isLight !== true)!;
   const held = await mapPool(expired, 4, ({ id }) =>
@@ -111,7 +111,7 @@ async function withoutBlock(watch: Watch, expired: readonly Expired[]): Promise<
 
 export async function judge(watch: Watch, finished: Check): Promise<Summary> {
   const { testnet, preset, steps, output } = watch;
-  // Before the verification, which is no part of a node's life.
+  // Measure before verification, which is not part of normal operation.
   const usage = await usageSince(watch.counters, testnet, watch.addresses);
   output.line('Verifying the chain on every node ...');
   const verdict = await verifyTestnet(watch.addresses, watch.startOptions.signal);
@@ -137,7 +137,7 @@ export async function judge(watch: Watch, finished: Check): Promise<Summary> {
   checks.push(homesCheck(data ?? NO_DATA, flowsOf));
   const miners = await askMiners(watch);
   const logged = readLoggedRun(testnet);
-  // What light nodes hand to others must arrive; a full node's own word is in the log.
+  // Transactions that light nodes submit must be included; full nodes report their own in the log.
   if (watch.addresses.some(({ isLight }) => isLight)) {
     const expired = await withoutBlock(
       watch,
@@ -175,7 +175,7 @@ export async function judge(watch: Watch, finished: Check): Promise<Summary> {
   return summary;
 }
 
-/** The calendar as some node states it; a chain that nobody showed has none. */
+/** The calendar reported by a node; zeros if no node returned the full chain. */
 async function calendarOf(data: ChainData): Promise<StepCalendar> {
   if (!data.complete) return { startMs: 0, stepMs: 0 };
   return askCalendar(nodeCall({ url: data.url }));
@@ -189,7 +189,7 @@ async function kpisOf({ testnet, steps }: Watch, { data, flowsOf, audit }: Books
   return kpisCsv(runKpis(data, { genesis, flowsOf, references }));
 }
 
-/** What the files of a run are made of. */
+/** Inputs of a run's result files. */
 interface Books {
   data: ChainData;
   flowsOf: FlowsOf;

@@ -1,4 +1,4 @@
-/** `testnet run`: a community trades a number of steps, is verified on every node, and leaves its books behind. */
+/** `testnet run`: trades a number of steps, verifies the chain on every node and writes the result files. */
 
 import { expectedMs, presetOf } from '../../node/community/configured.ts';
 import { buildGenesis } from '../../node/community/genesis.ts';
@@ -40,7 +40,7 @@ function introduction(testnet: Testnet, preset: Preset, steps: number): string[]
   ];
 }
 
-/** What `down` found, for people. */
+/** A human-readable summary of `down`. */
 export function downLine({ stopped, killed, left, busyPorts }: DownResult): string {
   const total = stopped + killed;
   const ended = total === 0 ? 'Nothing was running' : `Stopped ${total} node${total === 1 ? '' : 's'}`;
@@ -66,7 +66,7 @@ function stepsToRun({ testnet, isNew }: Opened, steps: number, output: RunOutput
   return passed + steps;
 }
 
-/** Runs a testnet from nothing to its verdict; tears it down whatever happens, unless it is to be kept. */
+/** Creates, runs and verifies a testnet; always stops it afterwards, unless `keep` is set and the run completes. */
 export async function runTestnet(options: RunOptions, output: RunOutput): Promise<RunResult> {
   const opened = await openTestnet(options);
   const { testnet } = opened;

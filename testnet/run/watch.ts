@@ -15,7 +15,7 @@ import { isPolicyComplete } from './policy.ts';
 
 export interface RunOutput {
   line(text: string): void;
-  /** How many of the nodes are there yet. */
+  /** Reports node startup progress. */
   progress(done: number, total: number, what: string): void;
   frame(frame: ViewFrame): void;
   /** The live view is over. */
@@ -23,7 +23,7 @@ export interface RunOutput {
 }
 
 const POLL_MS = 2000;
-/** Looking at many nodes must not cost them more than their work. */
+/** Polling slows with the node count so that it does not dominate the nodes' load. */
 const POLL_MS_PER_NODE = 60;
 /** How long nodes behind the others may take to make the last block final. */
 const STRAGGLER_MS = 30_000;
@@ -37,7 +37,7 @@ export interface Watch {
   steps: number;
   startOptions: StartOptions;
   output: RunOutput;
-  /** As all nodes were ready. */
+  /** Resource counters sampled when all nodes became ready. */
   counters: Counters | null;
 }
 
@@ -45,7 +45,7 @@ export function present({ dir, manifest }: Testnet): Testnet {
   return { dir, manifest: readManifest(dir) ?? manifest };
 }
 
-/** Starts nodes that another terminal asked for: they must hang on this process like the others. */
+/** Starts nodes requested from another terminal, so that they are bound to this process like the others. */
 async function serveRequests({ testnet: begun, startOptions, output }: Watch): Promise<void> {
   // Nodes may have joined since.
   const testnet = present(begun);
@@ -77,7 +77,7 @@ function frameOf(watch: Watch, view: TestnetView): ViewFrame {
   };
 }
 
-/** Where the step is settled, asked of the nodes in turn. */
+/** Queries the nodes in turn for a height at which the step is settled. */
 async function findSettled(addresses: readonly NodeAddress[], step: number): Promise<number | null> {
   for (const address of addresses) {
     const height = await settledHeight(address, step);

@@ -1,4 +1,4 @@
-/** Writes what the nodes of a testnet start from: genesis, configuration and keys in one data folder per node. */
+/** Writes one data folder per testnet node, with its genesis, configuration and keys. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { presetOf } from '../../node/community/configured.ts';
@@ -15,9 +15,9 @@ import { genesisFileText, writeNodeFolder } from '../../node/services/setup/node
 import { toHex } from '../../node/util/bytes.ts';
 import { deriveSeed } from '../../node/util/rng.ts';
 
-/** How many nodes everybody knows from the start; the others are found through them. */
+/** Number of seed nodes; the other peers are discovered through them. */
 const SEED_NODES = 3;
-/** Of a light node: its seeds, and neighbours that pass on what members would like to trade. */
+/** A light node's peers: its seeds, and neighbours that relay trading intents. */
 const LIGHT_TARGET_PEERS = 6;
 
 /** Where a node of the testnet is dialled, with its peer id. */
@@ -28,7 +28,7 @@ export async function peerAddress(manifest: Manifest, node: ManifestNode): Promi
 
 /** The nodes that a node dials first, never itself. */
 export function seedsOf({ nodes }: Manifest, node: ManifestNode): ManifestNode[] {
-  // Light nodes begin at different miners: the first ones could not hold links to all of them.
+  // Spread light nodes over the miners: the first few could not hold connections to all of them.
   const known = node.roles.includes('light')
     ? turned(
         nodes.filter(({ roles }) => roles.includes('miner')),
@@ -38,12 +38,12 @@ export function seedsOf({ nodes }: Manifest, node: ManifestNode): ManifestNode[]
   return known.filter(({ name }) => name !== node.name).slice(0, SEED_NODES);
 }
 
-/** Where a node of a testnet on this machine dials those. */
+/** The seed addresses of a node in a local testnet. */
 export function seedAddresses(manifest: Manifest, node: ManifestNode): Promise<string[]> {
   return Promise.all(seedsOf(manifest, node).map((seed) => peerAddress(manifest, seed)));
 }
 
-/** The list from another beginning. */
+/** Rotates a list left. */
 const turned = <T>(list: readonly T[], by: number): T[] => [
   ...list.slice(by % list.length),
   ...list.slice(0, by % list.length),
@@ -79,7 +79,7 @@ export function configOf(manifest: Manifest, node: ManifestNode, seeds: readonly
     metering: node.mqttPort === null ? null : { port: node.mqttPort, meters: node.meter ? [node.meter] : [] },
     log: {},
     ...(manifest.policyFile && node.roles.includes('regulator') && { policyFile: manifest.policyFile }),
-    // Its keys are no secret: a testnet is for play, and its faults are part of the play.
+    // Testnet keys are not secret, and fault injection needs the development methods.
     dev: true,
     lab: '../..',
   });

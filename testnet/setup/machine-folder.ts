@@ -1,4 +1,4 @@
-/** The data folder of one node of a testnet whose nodes run on machines apart: each makes its own, all the same chain. */
+/** Data folders for a testnet across machines: each node generates its own, and all derive the same chain. */
 import { existsSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { presetOf } from '../../node/community/configured.ts';
@@ -112,7 +112,7 @@ function machineConfig(
       allowedHosts: [...new Set(names)],
     },
     metering: options.broker === null ? null : { broker: options.broker },
-    // Nobody imposes faults on machines that others may reach, and there is no folder of the testnet to show.
+    // No fault injection on machines that others can reach, and there is no testnet folder to show.
     dev: false,
     lab: null,
   });
@@ -153,7 +153,7 @@ function manifestOf(options: MachineFolderOptions): Manifest {
   return createManifest({ protocol, preset, config, seed, timeMs, portBase: 1 });
 }
 
-/** Throws USAGE for an address that opens JSON-RPC to others without saying so. */
+/** Throws USAGE for a non-loopback JSON-RPC address without `insecureRpc`. */
 function checkRpc({ rpcHost, insecureRpc }: MachineFolderOptions): void {
   if (insecureRpc || /^(127\.|localhost$|::1$)/.test(rpcHost)) return;
   throw usageError(
@@ -181,9 +181,9 @@ function writeOne(
 }
 
 /**
- * Makes the data folder of one node. Everything in it follows from the options, its keys from the seed: whoever knows
- * the seed holds every key, so this is for play only. A folder that holds this node already is left as it is. Throws
- * USAGE, NODE_UNKNOWN, DATA_FOLDER_IN_USE and the codes of `presetOf`.
+ * Creates the data folder of one node. Its contents derive from the options and its keys from the seed. Anyone with the
+ * seed holds every key, so use this for testing only. A folder that already holds this node is kept. Throws USAGE,
+ * NODE_UNKNOWN, DATA_FOLDER_IN_USE and the codes of `presetOf`.
  */
 export async function writeMachineFolder(
   options: MachineFolderOptions & { node: string },
@@ -199,8 +199,8 @@ export async function writeMachineFolder(
 }
 
 /**
- * Makes the folders of all nodes below one, with their manifest: for what stands beside the nodes and knows their homes,
- * such as simulated meters. The same promises as `writeMachineFolder`.
+ * Creates the folders of all nodes under one directory, with their manifest, for services that need the nodes' homes,
+ * such as simulated meters. Gives the same guarantees as `writeMachineFolder`.
  */
 export async function writeCommunityFolder(
   options: MachineFolderOptions,

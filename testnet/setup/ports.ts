@@ -37,7 +37,7 @@ export async function isPortFree(port: number): Promise<boolean> {
   return true;
 }
 
-/** Holds all ports, or says which one is busy and holds none. */
+/** Reserves all ports, or none and returns the busy one. */
 async function hold(ports: readonly number[]): Promise<Map<number, Server> | number> {
   const held = new Map<number, Server>();
   for (const port of ports) {

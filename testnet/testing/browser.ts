@@ -26,7 +26,7 @@ export function launchBrowser(executablePath: string): Promise<Browser> {
   return chromium.launch({ executablePath, args });
 }
 
-/** What a page said and asked for while it was watched. */
+/** Errors and cross-origin requests recorded from a page. */
 export interface Watch {
   readonly errors: string[];
   /** Requests to other origins. */
@@ -57,7 +57,7 @@ export async function openPage(page: Page, origin: string, name: string): Promis
 export async function screenshot(page: Page, name: string): Promise<void> {
   mkdirSync(SCREENSHOTS, { recursive: true });
   const before = page.viewportSize()!;
-  // As high as the page: what sticks to the window's edge would else stand in the middle of the picture.
+  // Use the full page height; otherwise sticky elements would appear in the middle of the screenshot.
   const height = Number(await page.evaluate('document.documentElement.scrollHeight'));
   await page.setViewportSize({ width: before.width, height });
   await page.screenshot({ path: join(SCREENSHOTS, `${name}.png`) });

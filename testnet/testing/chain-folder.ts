@@ -29,7 +29,7 @@ const SILENT = { info() {}, warn() {} };
 export interface MadeChain {
   document: GenesisDocument;
   blocks: { height: number; id: Uint8Array; idHex: string; block: Block }[];
-  /** What a node wrote as it took the blocks, one batch for each. */
+  /** The batches that a node persisted, one per block. */
   batches: PersistBatch[];
 }
 

@@ -24,7 +24,7 @@ export interface Daemon {
   readonly peerId: string;
   readonly call: RpcClient['call'];
   readonly exit: Promise<Exit>;
-  /** SIGTERM, and its end; `ms` is how long that took. */
+  /** Sends SIGTERM and waits for the exit; `ms` is the time taken. */
   stop(): Promise<Exit & { ms: number }>;
   kill(): Promise<Exit>;
 }
@@ -39,7 +39,7 @@ export interface DaemonOptions {
   env?: NodeJS.ProcessEnv;
 }
 
-/** Starts a daemon and gives what became of it, up or not; it ends with the test process at the latest. */
+/** Spawns a daemon without waiting for its startup; it exits with the test process at the latest. */
 export function spawnDaemon(
   dataDir: string,
   { settings = [], secret = '', script = fromRoot('dist/node.mjs'), env }: DaemonOptions = {},
@@ -123,7 +123,7 @@ export function launchWattmesh(...argv: string[]): { child: ChildProcess; exit: 
     env: { ...process.env, NO_COLOR: '1' },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  // What nobody reads must not hold it up.
+  // Drain stderr so that unread output cannot block the process.
   child.stderr!.resume();
   return { child, exit: new Promise((resolve) => child.on('close', resolve)) };
 }

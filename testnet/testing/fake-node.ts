@@ -2,7 +2,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Runs under plain Node.js. Files in its data folder change its ways: `crash` (text to die with), `silent`. */
+/**
+ * Runs under plain Node.js. Files in its data folder change its behaviour: `crash` (error text), `stubborn` (ignore
+ * SIGTERM).
+ */
 const PROGRAM = `
 import { createServer } from 'node:http';
 import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -50,7 +53,7 @@ process.on('SIGTERM', () => {
 });
 `;
 
-/** Stands for the process of the simulated homes: lives until it is told to end. */
+/** Stub of the meter simulator: runs until SIGTERM. */
 const METERS = `process.on('SIGTERM', () => process.exit(0));
 setInterval(() => {}, 1000);
 `;

@@ -1,4 +1,4 @@
-/** For tests only: a testnet of real processes in a folder that goes with it. */
+/** For tests only: a testnet of real processes in a temporary folder. */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { wattmesh } from './daemon.ts';
 export interface TestnetHome {
   /** Where the testnet goes. */
   readonly dir: string;
-  /** Ends what still runs of it. */
+  /** Stops the testnet and deletes its folder. */
   remove(): Promise<void>;
 }
 
@@ -47,7 +47,7 @@ export function makeTestnetHome(): TestnetHome {
   };
 }
 
-/** The answer of a command that must work, as JSON. */
+/** Runs a command that must succeed and returns its JSON output. */
 export async function ask<T>(...argv: string[]): Promise<T> {
   const { code, out, err } = await wattmesh(...argv, '--json');
   expect({ argv, code, err: code === 0 ? '' : err }).toEqual({ argv, code: 0, err: '' });

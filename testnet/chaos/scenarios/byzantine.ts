@@ -1,4 +1,4 @@
-/** A hostile peer that speaks the protocol, against one node of a community that goes on trading. */
+/** A hostile peer attacks one node while the community keeps trading. */
 import { readFileSync } from 'node:fs';
 import { nodeFolder } from '../../../node/community/folder.ts';
 import { keySeedsOf } from '../../../node/community/genesis.ts';
@@ -7,7 +7,7 @@ import { genesisFromJson } from '../../../node/protocol/genesis-file.ts';
 import { peerAddress } from '../../setup/folders.ts';
 import { type ChaosContext, count, draw, type Scenario } from '../scenario.ts';
 
-/** One of each sort, where a short run is asked for. */
+/** Number of randomly drawn attacks in a quick run. */
 const QUICK_ATTACKS = 4;
 
 async function attackOne(context: ChaosContext): Promise<void> {

@@ -1,11 +1,11 @@
-/** Scenarios in which processes die and come back. */
+/** Scenarios that kill and restart processes. */
 import { quantile } from '../calibrate.ts';
 import { type ChaosContext, draw, type Scenario } from '../scenario.ts';
 
-/** Back at the tip after a SIGKILL: 95 of 100 within the first, all within the second. */
+/** Limits of the time from SIGKILL until back at the tip: 95th percentile and maximum. */
 const BACK_P95_MS = 15_000;
 const BACK_MAX_MS = 60_000;
-/** Most nodes that are down at one time: with three of ten miners gone the quorum still stands. */
+/** Maximum nodes down at once: with three of ten miners down, a quorum remains. */
 const MINORITY = 3;
 
 /** Kills nodes together, starts them at once, and waits for each at the tip; the time counts from the kill. */
@@ -55,7 +55,7 @@ export const killNineOfTen: Scenario = {
     await context.sleep(30_000);
     context.log(`the last miner mined ${(await context.topHeight()) - before} blocks alone`);
     const startMs = performance.now();
-    // As many at a time as one would start by hand; all at once they would wait for the processor.
+    // Start two at a time, as an operator would; all at once they would compete for the CPU.
     for (let i = 0; i < victims.length; i += 2) {
       await Promise.all(victims.slice(i, i + 2).map((name) => context.actions.start(name)));
     }

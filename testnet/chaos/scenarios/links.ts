@@ -1,4 +1,4 @@
-/** Scenarios in which processes live and cannot hear each other, or stand still. */
+/** Scenarios that partition or pause running processes. */
 import { quantile } from '../calibrate.ts';
 import { halves } from '../faults.ts';
 import type { ChaosContext, Scenario } from '../scenario.ts';
@@ -7,7 +7,7 @@ import { draw } from '../scenario.ts';
 const ONE_TIP_MS = 10_000;
 const ONE_TIP_LIMIT_MS = 120_000;
 
-/** Ends the faults and waits until all nodes share one tip; the time counts from before, the bar is on the slowest. */
+/** Ends the faults and waits for a common tip. Times include ending the faults; the target applies to the slowest. */
 export async function healToOneTip(context: ChaosContext, endFaults: () => Promise<void>): Promise<void> {
   const startMs = performance.now();
   await endFaults();

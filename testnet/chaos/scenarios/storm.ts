@@ -1,4 +1,4 @@
-/** Random faults, one every few seconds, several standing at a time. */
+/** Random, overlapping faults, one every few seconds. */
 
 import { between } from '../../../node/util/rng.ts';
 import { halves } from '../faults.ts';
@@ -9,7 +9,7 @@ const GAP_MS = [2000, 6000] as const;
 /** Nodes that are dead, paused or damaged at one time. */
 const MAX_DOWN = 4;
 
-/** A fault that stands until its end is due. */
+/** An active fault and its scheduled end. */
 interface Standing {
   node: string | null;
   untilMs: number;

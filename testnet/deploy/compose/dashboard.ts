@@ -2,7 +2,7 @@
 
 export interface Panel {
   title: string;
-  /** What a reader should know about it. */
+  /** The panel's description. */
   text: string;
   /** PromQL by legend. */
   queries: readonly (readonly [legend: string, expression: string])[];

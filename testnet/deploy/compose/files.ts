@@ -15,11 +15,11 @@ const GENESIS_PROTOCOL = '$' + '{WATTMESH_GENESIS_PROTOCOL:-}';
 const PROTOCOL_OPTION = '$$' + '{WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL}';
 const BROKER = 'mqtt://broker:1883';
 const NOTICE = '# Made by `node scripts/compose.mjs` from the preset. Do not edit.\n';
-/** What a variable of the environment must say before anything starts. */
+/** A required environment variable: Compose refuses to start without it. */
 const GENESIS_TIME =
   '$' + '{WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}';
 
-/** Words of a folder command that all services share: the same words give the same chain. */
+/** The `testnet folder` arguments shared by all services; the same arguments give the same chain. */
 function folderWords({ preset, seed }: ComposeOptions): string {
   return [
     `wattmesh testnet folder --preset ${preset} --seed ${seed} --genesis-time "$$WATTMESH_GENESIS_TIME"`,
@@ -29,15 +29,15 @@ function folderWords({ preset, seed }: ComposeOptions): string {
   ].join(' ');
 }
 
-/** A shell that makes the folder, then becomes the program. */
+/** A shell command that creates the folder, then execs the program. */
 const shell = (...commands: string[]): Yaml => ['sh', '-c', commands.join(' && ')];
 
-/** What every container has in common. */
+/** Settings of every container. */
 const COMMON: Record<string, Yaml> = {
   security_opt: ['no-new-privileges:true'],
   restart: 'unless-stopped',
 };
-/** What those of ours have besides: nothing is written but into the volume. */
+/** Additional settings of Wattmesh containers: read-only except for the volume and /tmp. */
 const HARDENED: Record<string, Yaml> = {
   ...COMMON,
   init: true,
@@ -87,7 +87,7 @@ function metersService(options: ComposeOptions): Record<string, Yaml> {
 function brokerService(): Record<string, Yaml> {
   return {
     image: 'eclipse-mosquitto:2',
-    // The image's own user: nothing has to be given up first.
+    // The image's own user, so no privileges need to be dropped.
     user: '1883:1883',
     ...COMMON,
     configs: [{ source: 'mosquitto', target: '/mosquitto/config/mosquitto.conf' }],

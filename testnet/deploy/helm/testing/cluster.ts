@@ -1,4 +1,4 @@
-/** The control plane of a Kubernetes on this machine, without computers that could run anything: it takes, checks and arranges. */
+/** A local Kubernetes control plane without worker nodes: it validates and reconciles objects but runs no pods. */
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
@@ -16,7 +16,7 @@ export const hasCluster = PROGRAMS.every(
 );
 
 export interface TestCluster {
-  /** Runs `kubectl` or `helm` against it; fails with what the program said. */
+  /** Runs `kubectl` or `helm` against the cluster; throws with the program's output. */
   run(program: 'kubectl' | 'helm', ...args: string[]): string;
   stop(): Promise<void>;
 }
@@ -59,7 +59,7 @@ export async function startCluster(): Promise<TestCluster> {
   return { run, stop };
 }
 
-/** Writes what the programs read into their folder; paths are relative to it. */
+/** Writes the programs' input files to `home` and returns their options, with paths relative to it. */
 async function optionsIn(home: string): Promise<Record<'etcd' | 'api' | 'manager', Record<string, string>>> {
   const url = async () => `http://127.0.0.1:${await freePort()}`;
   const [store, peers, port] = [await url(), await url(), String(await freePort())];
