@@ -51,7 +51,7 @@ export interface RawMessage {
   key?: Uint8Array;
 }
 
-/** What one frame of gossip carries (protobuf `RPC` of the pubsub specification, gossipsub 1.2). */
+/** The contents of one gossip frame (protobuf `RPC` of the pubsub specification, gossipsub 1.2). */
 export interface RawRpc {
   subscriptions?: readonly { subscribe: boolean; topic: string }[];
   messages?: readonly RawMessage[];

@@ -1,4 +1,4 @@
-/** A hostile peer: it speaks the protocol, sends one attack after the other, and judges by RPC what came of each. */
+/** A hostile peer that runs attacks in sequence and evaluates each over RPC. */
 import '../../node/util/polyfill.ts';
 import { isIPv4 } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -53,8 +53,8 @@ export interface ByzantineOptions {
 }
 
 /**
- * Runs the attacks one after the other and reports on each, up to the one that ends the target.
- * Errors: `BYZANTINE_TARGET` where the target is not on this machine, `BYZANTINE_ATTACK` for a name that is none.
+ * Runs the attacks in sequence and reports on each; stops if the target crashes. Errors: `BYZANTINE_TARGET` if the
+ * target is not on this machine, `BYZANTINE_ATTACK` for an unknown name.
  */
 export async function runByzantinePeer(options: ByzantineOptions): Promise<AttackReport[]> {
   requireLoopback(options);
@@ -105,7 +105,7 @@ async function perform(arena: OpenArena, attack: Attack): Promise<AttackReport> 
   }
 }
 
-/** An attack that cannot be made proves nothing: it counts as failed, and the others go on. */
+/** An attack that cannot run proves nothing: it counts as failed, and the others continue. */
 async function attempt(arena: Arena, attack: Attack): Promise<Deed> {
   try {
     return await attack.run(arena);
@@ -125,7 +125,7 @@ function lineOf(report: AttackReport): string {
 }
 
 interface OpenArena extends Arena {
-  /** Ends the peers of an attack. */
+  /** Stops the peers of an attack. */
   clear(): Promise<void>;
   close(): Promise<void>;
 }
@@ -147,7 +147,7 @@ async function createArena(options: ByzantineOptions): Promise<OpenArena> {
       answer: (protocol) => (protocol === 'status' ? statusBytes({ forge }) : NOTHING),
       ...given,
     });
-  /** It asks for the chain and does nothing else: it must be let be. */
+  /** An honest peer that only requests the chain; the target must not penalise it. */
   const scout = await make({});
   const open: OpenArena = {
     ...base,
@@ -183,7 +183,7 @@ async function createArena(options: ByzantineOptions): Promise<OpenArena> {
   };
   await scout.connect();
   await open.refresh();
-  // Its first links settle before anything is measured.
+  // Let the first connections settle before measuring.
   await delay(500, undefined, { signal });
   return open;
 }
@@ -204,7 +204,7 @@ function chosen(names: readonly string[] | undefined): readonly Attack[] {
 
 const isLoopback = (host: string) => isIPv4(host) && host.startsWith('127.');
 
-/** These are weapons against one's own nodes. */
+/** Attacks may only target local nodes. */
 function requireLoopback({ target }: ByzantineOptions): void {
   const host = new URL(target.rpc).hostname;
   const p2pHost = /^\/ip4\/([^/]+)\/tcp\//.exec(target.p2p)?.[1] ?? '';

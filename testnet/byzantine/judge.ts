@@ -1,4 +1,4 @@
-/** The verdict on an attack, out of what RPC tells before and after it. */
+/** Evaluates an attack from RPC responses before and after it. */
 import { setTimeout as delay } from 'node:timers/promises';
 import {
   type Arena,
@@ -12,7 +12,7 @@ import {
 import type { HostilePeer } from './peer.ts';
 import { waitFor } from './view.ts';
 
-/** How long a link that should end may take after the last message; the attack's own limit counts besides. */
+/** Time to wait for an expected disconnection after the last message; the attack's own limit also applies. */
 const END_WITHIN_MS = 4000;
 const REDIAL_WATCH_MS = 1500;
 /** For the next block: many times the mean spacing. */
@@ -39,7 +39,7 @@ export async function baselineOf({ view }: Arena): Promise<Baseline> {
     view.honestMesh(),
   ]);
   let rssMiB = 0;
-  // The highest of a few: what the collector has not come to yet is no growth.
+  // Use the maximum of a few samples, so that uncollected garbage does not count as growth.
   for (let i = 0; i < RSS_SAMPLES; i++) {
     rssMiB = Math.max(rssMiB, await view.rssMiB());
     await delay(50);
@@ -47,7 +47,7 @@ export async function baselineOf({ view }: Arena): Promise<Baseline> {
   return { life, height, links, mesh, rssMiB, cpuMs: await view.cpuMs() };
 }
 
-/** What became of the sender of an attack, and when its link ended. */
+/** How the target treated the attack's sender, and when it was disconnected. */
 async function outcomeOf(
   arena: Arena,
   deed: Deed,

@@ -133,7 +133,7 @@ export function findTestnet(dir: string | undefined): Testnet {
   return { dir: chosen, manifest };
 }
 
-/** The folder of a start request that a supervisor takes up. */
+/** The path of a start request for the supervisor. */
 const requestPath = (dir: string, name: string): string => join(processFolder(dir, name), 'start-request');
 
 /** Asks the supervisor to start a node. */
@@ -141,7 +141,7 @@ export function requestStart(dir: string, name: string): void {
   writeFileAtomic(requestPath(dir, name), '');
 }
 
-/** Whether a start was asked for; forgets the request. */
+/** Whether a start was requested; consumes the request. */
 export function takeStartRequest(dir: string, name: string): boolean {
   try {
     rmSync(requestPath(dir, name));

@@ -1,4 +1,4 @@
-/** `testnet status`: which processes live, and what the nodes say. */
+/** `testnet status`: the running processes and the state that the nodes report. */
 
 import { nodeFolder } from '../../node/community/folder.ts';
 import { readRunningFile } from '../../node/config/running-file.ts';
