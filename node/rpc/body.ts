@@ -1,4 +1,4 @@
-/** From the text of a request to checked envelopes. */
+/** Parses request text into validated JSON-RPC envelopes. */
 
 import type { ErrorCode } from '../util/error-codes/registry.ts';
 import { WattmeshError } from '../util/errors.ts';
@@ -15,7 +15,7 @@ export interface RpcRequest {
   id?: RpcId;
 }
 
-/** One member of a request: an envelope, or why it is none. */
+/** One entry of a request body: a valid envelope or its error. */
 export type ParsedEntry = ({ request: RpcRequest } | { id: RpcId; error: WattmeshError }) & {
   /** Source text of a numeric id that a double may not represent exactly. */
   idSource?: string;
@@ -26,7 +26,7 @@ export interface ParsedBody {
   entries: ParsedEntry[];
 }
 
-/** Never throws: what is wrong becomes an entry with an error. */
+/** Never throws: invalid input becomes an entry with an error. */
 export function parseBody(text: string, limits: RpcLimits): ParsedBody {
   let value: unknown;
   try {

@@ -1,14 +1,14 @@
-/** Every way a call can fail, as a WattmeshError. */
+/** Converts every call failure to a WattmeshError. */
 
 import type { ErrorCode } from '../util/error-codes/registry.ts';
 import { WattmeshError } from '../util/errors.ts';
 
-/** What one call of a batch came to. */
+/** The outcome of one call in a batch. */
 export type Outcome<T> = { ok: true; result: T } | { ok: false; error: WattmeshError };
 
 export const RETRY = Symbol('retry');
 
-/** The result or the error in an answer of the server. */
+/** Extracts the result or the error from a server response. */
 export function answerOf(answer: unknown, url: string): Outcome<unknown> {
   const given = (typeof answer === 'object' && answer !== null ? answer : {}) as Record<string, unknown>;
   if (typeof given.error === 'object' && given.error !== null) {
@@ -32,7 +32,7 @@ function serverError(error: Record<string, unknown>): WattmeshError {
   });
 }
 
-/** What went wrong on the way to the node; `code` as the operating system names it. */
+/** A transport error; `code` is the operating system's error code. */
 export function connectionError(code: string, url: string, cause?: unknown): WattmeshError {
   const common = { details: { url, code }, ...(cause === undefined ? {} : { cause }) };
   if (code === 'RPC_BAD_RESPONSE') {

@@ -1,4 +1,4 @@
-/** Clients of the nodes that this process talks to, one for each, with its connections kept open. */
+/** A pool of keep-alive clients, one per node. */
 import { createRpcClient, type RpcClient } from './client.ts';
 
 export type RpcCall = RpcClient['call'];

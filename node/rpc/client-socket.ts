@@ -31,7 +31,7 @@ interface Waiting {
   reject: (error: WattmeshError) => void;
 }
 
-/** Errors: `NODE_UNREACHABLE`, `RPC_TIMEOUT`, or what the node answered instead of the upgrade. */
+/** Errors: `NODE_UNREACHABLE`, `RPC_TIMEOUT`, or the node's response to a refused upgrade. */
 export async function connectSocket(options: {
   url: string;
   headers: Record<string, string>;
@@ -63,11 +63,11 @@ export async function connectSocket(options: {
       resolve();
     });
   });
-  // A failing connection also emits `close`, which is what ends the waiting calls.
+  // A failing connection also emits `close`, which rejects the pending calls.
   socket.on('error', () => undefined);
   socket.on('message', (data) => {
     const message = parse(String(data));
-    // Whatever answers there is no node; the calls that wait are rejected by the close.
+    // The server is not a node; closing rejects the pending calls.
     if (message === null) return socket.terminate();
     if (message.method === 'sub_event') {
       const event = message.params as SubscriptionEvent;
@@ -91,7 +91,7 @@ export async function connectSocket(options: {
           clearTimeout(timer);
           const outcome = answerOf(answer, url);
           if (!outcome.ok) return reject(outcome.error);
-          // At once, for events may follow in the same packet.
+          // Run synchronously, because events may follow in the same packet.
           onResult(outcome.result);
           resolve();
         },

@@ -1,4 +1,4 @@
-/** A typed client of the RPC, made from the same table as the server. */
+/** A typed RPC client, derived from the same method table as the server. */
 import { Agent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { WattmeshError } from '../util/errors.ts';
 import { answerOf, connectionError, type Outcome, RETRY } from './client-errors.ts';
@@ -41,7 +41,7 @@ export interface RpcClientOptions {
   url: string;
   /** Contents of the token file, for methods that need it. */
   token?: string;
-  /** From sending a request to the end of its answer; default 30 000. */
+  /** Time from sending a request to the end of its response; default 30 000. */
   timeoutMs?: number;
 }
 

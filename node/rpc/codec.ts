@@ -1,4 +1,4 @@
-/** How values larger than JavaScript's safe integers, and bytes, travel in JSON. */
+/** JSON encoding of bytes and of integers beyond JavaScript's safe range. */
 import { toHex } from '../util/bytes.ts';
 
 /** nanoEUR as a decimal string. */
@@ -18,7 +18,7 @@ export function targetToHex(target: bigint): string {
 
 export type JsonValue = string | number | boolean | null | JsonValue[] | { [key: string]: JsonValue };
 
-/** Any plain value as JSON: bytes as hex, bigint as a decimal string. Throws TypeError for what has no form. */
+/** Converts a plain value to JSON: bytes as hex, bigint as a decimal string. Throws TypeError if unsupported. */
 export function jsonOf(value: unknown): JsonValue {
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return value;
   if (typeof value === 'number' && Number.isFinite(value)) return value;

@@ -1,4 +1,4 @@
-/** Runs work on items, at most `width` at a time; results in the order of the items; the first failure ends it. */
+/** Maps items with at most `width` tasks at a time, preserving order; rejects on the first failure. */
 export async function mapPool<T, R>(
   items: readonly T[],
   width: number,

@@ -1,4 +1,4 @@
-/** JSON-RPC 2.0 without a transport: text of a request in, text of the answer out. */
+/** Transport-independent JSON-RPC 2.0: maps request text to response text. */
 import { type JSONRPCRequest, type JSONRPCResponse, JSONRPCServer } from 'json-rpc-2.0';
 import type * as z from 'zod';
 import { WattmeshError } from '../util/errors.ts';
@@ -32,17 +32,17 @@ export interface CallContext {
 }
 
 export interface Dispatcher {
-  /** null: nothing to answer, for there were only notifications. Never rejects. */
+  /** Null if the request held only notifications. Never rejects. */
   handle(text: string, context: CallContext): Promise<string | null>;
 }
 
 export interface DispatcherOptions {
   handlers: RpcHandlers;
   limits: RpcLimits;
-  /** Absent: none, where there is no server. */
+  /** Absent: no rate limits, for use without a server. */
   rates?: RateLimits;
   log: Log;
-  /** Answers that break the schema become internal errors. */
+  /** Results that violate the schema become internal errors. */
   checkResults: boolean;
 }
 
@@ -75,11 +75,11 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
     async handle(text, context) {
       const { batch, entries } = parseBody(text, limits);
       const answers: string[] = [];
-      // Every call must get an answer, so the room for its refusal and its comma is set aside first.
+      // Every call needs a response, so first reserve space for its error response and comma.
       const reserved = entries.map((entry) => (batch ? refusalBytes(entry, limits) : 0));
       let free = limits.maxResponseBytes - reserved.reduce((sum, bytes) => sum + bytes + 1, batch ? 1 : -1);
       let isFull = false;
-      // One after the other: a batch gets no more of the node at a time than a single request.
+      // Run sequentially, so that a batch loads the node no more at a time than a single request.
       for (const [index, entry] of entries.entries()) {
         const room = free + reserved[index]!;
         let next: string | null;
@@ -89,7 +89,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
           if (found === null) continue;
           const fits = found.bytes <= room;
           next = fits ? found.text : tooLarge(entry, limits, { executed: true });
-          // An answer that is too large by itself leaves its room to the others.
+          // A response that exceeds the limit by itself leaves its space to the others.
           isFull = !fits && found.bytes <= limits.maxResponseBytes;
           if (fits) free = room - found.bytes;
         }
@@ -101,7 +101,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
   };
 }
 
-/** `text` is null if the answer was too large to build; `bytes` is then a lower bound. */
+/** `text` is null if the response was too large to build; `bytes` is then a lower bound. */
 interface Answer {
   text: string | null;
   bytes: number;
@@ -151,7 +151,7 @@ function createServer(options: DispatcherOptions): JSONRPCServer<CallContext> {
   for (const name of METHOD_NAMES) {
     const definition = findMethod(name)!;
     const run = methodOf(name, options);
-    // Asynchronous, so that whatever a handler throws at once is mapped like a rejection.
+    // Async, so that a handler's synchronous exception is mapped like a rejection.
     server.addMethod(name, async (params: unknown, context: CallContext) => {
       checkAccess(name, definition, context);
       if (context.access === 'read') options.rates?.take(name);
@@ -221,7 +221,7 @@ function checkParams(definition: AnyMethod, given: unknown): unknown {
   });
 }
 
-/** Positional parameters by the order of the schema's keys; null leaves one out. */
+/** Names positional parameters in the order of the schema's keys; null omits one. */
 function named(
   definition: AnyMethod,
   schema: z.ZodObject,

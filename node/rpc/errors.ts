@@ -17,7 +17,7 @@ export function rpcCodeOf(reason: string): number {
   return categoryOf(reason).rpcCode;
 }
 
-/** What a client is told; anything but a WattmeshError is an internal error whose text stays in the log. */
+/** The error sent to a client. Anything but a WattmeshError becomes an internal error whose text is only logged. */
 export function toRpcError(error: unknown): RpcErrorObject {
   if (!(error instanceof WattmeshError)) return toRpcError(internalError());
   return {
@@ -49,7 +49,7 @@ export function notFound(what: Subject<ErrorCode>, message: string, remedy: stri
   return new WattmeshError({ code: `${what}_NOT_FOUND`, message, remedy });
 }
 
-/** For what the schema cannot check, as a damaged cursor. */
+/** For errors that the schema cannot detect, such as a corrupt cursor. */
 export function invalidParams(message: string, details: Record<string, unknown> = {}): WattmeshError {
   return new WattmeshError({
     code: 'RPC_INVALID_PARAMS',

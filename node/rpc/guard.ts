@@ -1,4 +1,4 @@
-/** Who may speak to the server at all: decided from the headers, before a body is read. */
+/** Access control from the request headers, before the body is read. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { isIP } from 'node:net';
 import type { ErrorCode } from '../util/error-codes/registry.ts';
@@ -11,7 +11,7 @@ export interface GuardOptions {
   /** The address the server is bound to. */
   host: string;
   token: Token;
-  /** Any IP address in Host is fine then: only names can be rebound to another address. */
+  /** Accept any IP address in Host: DNS rebinding only affects names. */
   nonLoopback: boolean;
   /** Further names of this node, as in a network of containers. */
   allowedHosts: readonly string[];

@@ -1,26 +1,26 @@
-/** What one client may ask of the server. */
+/** Resource limits of the RPC server. */
 export interface RpcLimits {
   maxBodyBytes: number;
   /** Nested arrays and objects. */
   maxDepth: number;
   maxBatch: number;
-  /** UTF-8 bytes of one response, which for a batch is all its answers together. */
+  /** UTF-8 bytes of one response; for a batch, of all its responses together. */
   maxResponseBytes: number;
   maxConnections: number;
-  /** HTTP requests in work at the same time. */
+  /** Concurrent HTTP requests. */
   maxInFlight: number;
   maxWebSocketClients: number;
   maxSubscriptionsPerClient: number;
-  /** Unhandled messages of a WebSocket client after which nothing more is read from it. */
+  /** Queued messages of a WebSocket client at which reading from it pauses. */
   maxQueuedMessages: number;
-  /** Unread events of a WebSocket client after which further ones are dropped and counted. */
+  /** Bytes buffered for a WebSocket client above which further events are dropped and counted. */
   maxBufferedBytes: number;
-  /** Events that wait while a subscription is sent its past. */
+  /** Events queued while a subscription replays past blocks. */
   maxWaitingEvents: number;
   headersTimeoutMs: number;
   requestTimeoutMs: number;
   keepAliveTimeoutMs: number;
-  /** Pause between two signs of life of a WebSocket client; a second without an answer ends it. */
+  /** Interval between WebSocket pings; a client that has not responded by the next one is disconnected. */
   heartbeatMs: number;
 }
 

@@ -1,4 +1,4 @@
-/** The port of a logger. */
+/** The logger interface. */
 export type Log = (
   level: 'debug' | 'info' | 'warn' | 'error',
   message: string,

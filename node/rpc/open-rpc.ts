@@ -1,4 +1,4 @@
-/** The OpenRPC 1.2.6 document, made from the table of methods (later versions are refused by its test tools). */
+/** The OpenRPC 1.2.6 document, generated from the method table (its test tools reject later versions). */
 import * as z from 'zod';
 import { RPC_CODES } from './errors.ts';
 import type { AnyMethod } from './schema/methods.ts';
@@ -102,7 +102,7 @@ function errorsOf(method: AnyMethod): { code: number; message: string }[] {
   return errors;
 }
 
-/** A schema whose recursive parts stand in the document's components. */
+/** Converts a schema to JSON Schema, moving its recursive parts to the document's components. */
 function jsonSchema(
   schema: z.ZodType,
   target: { io: 'input' | 'output'; prefix: string; schemas: Record<string, JsonSchema> },

@@ -1,4 +1,4 @@
-/** The pages of the dashboard, in the order of its navigation; each is an address of the node. */
+/** The dashboard's pages in navigation order; each is a URL path on the node. */
 export const PAGE_NAMES = [
   'live',
   'prices',

@@ -14,7 +14,7 @@ const TYPES: Record<string, string> = {
   '.json': 'application/json',
 };
 
-/** Only our own files run, nobody frames the page, and it speaks to this node alone. */
+/** Allow only same-origin resources and connections, and forbid framing. */
 const HEADERS = {
   'content-security-policy': [
     "default-src 'none'",
@@ -65,13 +65,13 @@ function loadPages(folder: string): Map<string, Page> {
 }
 
 export interface Pages {
-  /** Answers with the page of a path; false: there is none. */
+  /** Serves the file at a path; false if there is none. */
   serve(path: string, request: FastifyRequest, reply: FastifyReply): boolean;
 }
 
 /**
- * The dashboard in `folder`, read at the first request: many nodes are never looked at. Every path without a file type
- * gets the one page, which decides itself what it shows.
+ * Serves the dashboard in `folder`, loaded on the first request because many nodes never get one. Every path without an
+ * extension serves index.html, which routes on the client.
  */
 export function createPages(folder: string | null): Pages {
   let loaded: Map<string, Page> | null = null;

@@ -1,4 +1,4 @@
-/** The file of proofs out of a node's answers to `chain_getProof`; the same for the command line and the browser. */
+/** Builds a proof file from `chain_getProof` responses; shared by the CLI and the browser. */
 import { accountFromName, NOBODY } from '../protocol/accounts.ts';
 import { decode, encode } from '../protocol/codec.ts';
 import { type FinalityProof, type ProofFile, proofFileToText } from '../protocol/proof-file.ts';
@@ -60,8 +60,8 @@ function signedHeaderBytes(row: ProofRow['header']): Uint8Array {
 }
 
 /**
- * The text of a file of proofs out of a node's answers: every header and key stands in it once. Answers with headers
- * above their block make it a chain up to its last header. Throws PROOF_INVALID when the node's answers do not agree.
+ * The text of a proof file built from a node's responses, with each header and key included once. If responses include
+ * headers above their block, the file is a chain up to its last header. Throws PROOF_INVALID if the responses disagree.
  */
 export function proofTextOf(rows: readonly ProofRow[]): string {
   const headers = new Map<number, ProofRow['header']>();

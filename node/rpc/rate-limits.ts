@@ -1,7 +1,7 @@
-/** Calls of methods that cost much, counted: whoever has no token shares a budget, and the owner is never locked out. */
+/** Rate limits of expensive methods. Clients without the token share a budget; the owner is never limited. */
 import { limitExceeded } from './errors.ts';
 
-/** Calls a minute in all; a method that is not here has no limit of its own. */
+/** Total calls per minute; unlisted methods have no limit of their own. */
 const CALLS_PER_MINUTE: Readonly<Record<string, number>> = {
   billing_getActivity: 6000,
   chain_verify: 30,
@@ -16,7 +16,10 @@ export interface RateLimits {
   take(method: string): void;
 }
 
-/** A bucket per method that holds a minute's calls and fills evenly; `given` wins over the defaults, 0: never without the token. */
+/**
+ * One token bucket per method, holding a minute's calls and refilling evenly. `given` overrides the defaults; 0 makes a
+ * method require the token.
+ */
 export function createRateLimits(given: Readonly<Record<string, number>>, nowMs: () => number): RateLimits {
   const perMinute = new Map(Object.entries({ ...CALLS_PER_MINUTE, ...given }));
   const buckets = new Map<string, { calls: number; atMs: number }>();

@@ -22,7 +22,7 @@ export interface RpcServerOptions {
   host: string;
   /** 0 takes a free one. */
   port: number;
-  /** Where the token for writes is put while the server runs. */
+  /** Path of the write token's file while the server runs. */
   tokenPath: string;
   handlers: RpcHandlers;
   /** Prometheus text for `/metrics`. */
@@ -32,7 +32,7 @@ export interface RpcServerOptions {
   /** For `/evcc/grid`. */
   evccRates?: () => readonly object[];
   log: Log;
-  /** Folder of the built dashboard; null or absent: GET / only says what this is. */
+  /** Folder of the built dashboard; null or absent: GET / only identifies the server. */
   pagesDir?: string | null;
   insecureNonLoopback?: boolean;
   /** Names that Host may carry besides the bound address and those of this machine. */
@@ -40,14 +40,14 @@ export interface RpcServerOptions {
   /** Checks every result against its schema; default off. */
   checkResults?: boolean;
   limits?: Partial<RpcLimits>;
-  /** Calls by method that clients without the token may make in a minute; wins over the defaults. */
+  /** Calls per minute by method for clients without the token; overrides the defaults. */
   callsPerMinute?: Readonly<Record<string, number>> | undefined;
 }
 
 export interface RpcServer {
   /** Errors: `RPC_PORT_BUSY`, `RPC_LISTEN_FAILED`, `RPC_NOT_LOOPBACK`, `RPC_TOKEN_FILE`. */
   start(): Promise<{ url: string; port: number }>;
-  /** Removes the token, lets requests in work finish for a second, ends every connection; a stopped server is not started again. */
+  /** Removes the token, gives in-flight requests a second and closes all connections. Cannot be restarted. */
   stop(): Promise<void>;
   /** Sends an event to the subscribers of a topic. */
   emit<T extends Topic>(topic: T, data: TopicData<T>): void;
@@ -65,7 +65,7 @@ interface Parts {
   load: { requests: number; inFlight: number };
 }
 
-/** Requests in work when the server stops get this long to finish. */
+/** Grace period for in-flight requests when the server stops. */
 const STOP_GRACE_MS = 1000;
 
 const accessOf = new WeakMap<object, Access>();
@@ -139,8 +139,8 @@ function createApp(limits: RpcLimits): FastifyInstance {
 }
 
 /**
- * Ends a connection that asks for an upgrade while an answer is due on it. The plugin can do nothing with it and would
- * never let go of it, so that a few hundred of them would use up all connections.
+ * Closes a connection that requests an upgrade while a response is pending on it. The plugin cannot handle such a
+ * connection and would never release it, so a few hundred of them would exhaust the connection limit.
  */
 function guardUpgrades({ server }: FastifyInstance): void {
   const due = new WeakMap<object, number>();
@@ -248,7 +248,7 @@ function addEvccRoute({ app, options: { evccRates } }: Parts): void {
   });
 }
 
-/** An answer to what never became a call; the connection ends, for its body may be unread. */
+/** Rejects a request before dispatch and closes the connection, because its body may be unread. */
 function refuse(reply: FastifyReply, status: number, error: unknown): FastifyReply {
   return reply
     .code(status)

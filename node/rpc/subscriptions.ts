@@ -1,4 +1,4 @@
-/** WebSocket clients: messages in order, events bounded. */
+/** WebSocket sessions, with ordered message handling and bounded event buffers. */
 import { randomBytes } from 'node:crypto';
 import type { Dispatcher, SubscriptionPort } from './dispatch.ts';
 import { limitExceeded } from './errors.ts';
@@ -8,7 +8,7 @@ import type { Access } from './schema/method.ts';
 import type { Params, Result } from './schema/methods.ts';
 import type { Topic, TopicData } from './schema/rpc.ts';
 
-/** What we use of a WebSocket of the `ws` package. */
+/** The subset of the `ws` package's WebSocket that is used here. */
 export interface Socket {
   readonly bufferedAmount: number;
   readonly readyState: number;
@@ -26,7 +26,7 @@ export interface SessionsOptions {
   limits: RpcLimits;
   log: Log;
   dispatcher: Dispatcher;
-  /** A page of the main chain, ascending: what a subscription from a height is sent first. */
+  /** A page of the main chain, ascending; replayed first to a subscription that starts from a height. */
   blocksFrom(height: number): Promise<Result<'chain_getBlocks'>>;
 }
 
@@ -36,7 +36,7 @@ export interface Sessions {
   isFull(): boolean;
   emit<T extends Topic>(topic: T, data: TopicData<T>): void;
   stats(): SessionStats;
-  /** Tells every client that the node stops, and ends those that do not go. */
+  /** Notifies every client of the shutdown and terminates those that do not disconnect. */
   stop(): void;
 }
 
@@ -218,7 +218,7 @@ function portOf(session: Session, limits: RpcLimits, started: Subscription[]): S
   };
 }
 
-/** Sends the blocks since the wanted height, then what came meanwhile, then everything as it comes. */
+/** Replays blocks from the requested height, then the events queued meanwhile, then switches to live events. */
 async function goLive(
   session: Session,
   subscription: Subscription,
@@ -246,7 +246,7 @@ async function goLive(
   }
 }
 
-/** Keeps the latest of the hashes sent: what waits can only repeat those. */
+/** Keeps only the most recently sent hashes: queued events can only duplicate those. */
 function remember(sent: Set<string>, hash: string, most: number): void {
   sent.add(hash);
   if (sent.size > most) sent.delete(sent.values().next().value!);
@@ -270,7 +270,7 @@ function eventText(subscription: Subscription, data: string): string {
   return `${head},"seq":${seq},"dropped":${dropped},"data":${data}}}`;
 }
 
-/** Resolves when the text has left for the network; a client that has gone is no error. */
+/** Resolves when the text is written to the socket; a disconnected client is not an error. */
 function send(socket: Socket, text: string): Promise<void> {
   return new Promise((resolve) => {
     if (socket.readyState === OPEN) socket.send(text, () => resolve());

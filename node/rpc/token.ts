@@ -1,11 +1,11 @@
-/** The secret that writes need: new at every start, in a file that only its owner reads. */
+/** The secret required for writes: regenerated at every start and stored in an owner-only file. */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import { readFile, rm } from 'node:fs/promises';
 import { writeFileAtomic } from '../files/atomic-write.ts';
 import { WattmeshError } from '../util/errors.ts';
 
 export interface Token {
-  /** Whether this is the token, in time that does not depend on where it differs. */
+  /** Compares a value with the token in constant time. */
   matches(given: string): boolean;
   /** Writes the file atomically with mode 0600. Throws `RPC_TOKEN_FILE`. */
   publish(): Promise<void>;

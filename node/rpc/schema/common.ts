@@ -92,7 +92,7 @@ export function asOf() {
   return z.strictObject({ height: uint32(), hash: hash() });
 }
 
-/** Text for people. */
+/** Human-readable text. */
 export function text(max = 1000) {
   return z.string().max(max);
 }

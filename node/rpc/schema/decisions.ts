@@ -3,7 +3,7 @@ import { accountName, asOf, int32, limitParam, ms, text, uint32 } from './common
 import { method } from './method.ts';
 import { SAMPLE_AS_OF } from './samples.ts';
 
-/** `step`: balance, side and limit of a step; `negotiation`: what was said with whom, and why. */
+/** `step`: balance, side and limit of a step; `negotiation`: a negotiation decision, its counterparty and reason. */
 const DECISION_KINDS = ['step', 'negotiation'] as const;
 
 const NEGOTIATION_DECISION_KINDS = [

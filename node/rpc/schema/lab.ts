@@ -5,7 +5,7 @@ import { method } from './method.ts';
 import { NODE_ROLES } from './node.ts';
 import { SAMPLE_HASH } from './samples.ts';
 
-/** Verbs of `wattmesh testnet` that the laboratory may use. */
+/** The `wattmesh testnet` subcommands that the lab may use. */
 export const LAB_VERBS = [
   'kill',
   'start',
@@ -18,7 +18,7 @@ export const LAB_VERBS = [
   'corrupt',
 ] as const;
 
-/** up: it answers; silent: its process lives and does not answer; down: there is no process. */
+/** up: responds; silent: its process runs but does not respond; down: no process. */
 const LAB_STATES = ['up', 'silent', 'down'] as const;
 
 const nodeName = () => z.string().regex(/^[a-z][a-z0-9-]{0,31}$/);

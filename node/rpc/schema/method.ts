@@ -1,10 +1,10 @@
 import type * as z from 'zod';
 
-/** Rising rights: each includes those before it. */
+/** Access levels in ascending order; each includes the previous ones. */
 export const ACCESS_LEVELS = ['read', 'member', 'regulator', 'admin'] as const;
 export type Access = (typeof ACCESS_LEVELS)[number];
 
-/** One row of the table of methods: validation, types, documentation and client all follow from it. */
+/** One row of the method table, from which validation, types, documentation and the client derive. */
 export interface MethodDefinition<P extends z.ZodObject, R extends z.ZodType> {
   readonly summary: string;
   readonly access: Access;
@@ -14,7 +14,7 @@ export interface MethodDefinition<P extends z.ZodObject, R extends z.ZodType> {
   readonly params: () => P;
   readonly result: () => R;
   readonly example: () => { params: z.input<P>; result: z.input<R> };
-  /** Rewrites positional parameters whose first place takes several types. */
+  /** Rewrites positional parameters whose first position accepts several types. */
   readonly alignPositional?: (values: readonly unknown[]) => readonly unknown[];
 }
 

@@ -82,7 +82,7 @@ export type AnyMethod = MethodDefinition<z.ZodObject, z.ZodType>;
 
 export const METHOD_NAMES = Object.keys(METHODS) as MethodName[];
 
-/** A method by a name that may not exist; never finds what objects inherit. */
+/** Looks up a method by name, ignoring inherited object properties; null if unknown. */
 export function findMethod(name: string): AnyMethod | null {
   return Object.hasOwn(METHODS, name) ? (METHODS[name as MethodName] as unknown as AnyMethod) : null;
 }

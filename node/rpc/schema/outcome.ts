@@ -1,4 +1,4 @@
-/** What membership was worth over settled steps, for one member or the community. */
+/** The financial outcome of membership over settled steps, for one member or the community. */
 import * as z from 'zod';
 import { nanoEur, uint, uint32 } from './common.ts';
 

@@ -17,7 +17,7 @@ import {
 import { method } from './method.ts';
 import { SAMPLE_AS_OF, SAMPLE_HASH, SAMPLE_ID } from './samples.ts';
 
-/** Steps that accuracy looks at, at most and by default. */
+/** Maximum and default number of steps over which accuracy is measured. */
 const MAX_ACCURACY_STEPS = 2000;
 const ACCURACY_STEPS = 336;
 

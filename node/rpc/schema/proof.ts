@@ -1,11 +1,11 @@
-/** A proof up to the block hash as clients get it, and how one is asked for. */
+/** Schemas of a proof up to the block hash, and of the request for one. */
 import * as z from 'zod';
 import { accountParam, asOf, hash, hashParam, hexBytes, uint, uint32 } from './common.ts';
 import { ACTION_NAMES } from './regulator.ts';
 import { SAMPLE_AS_OF, SAMPLE_HASH, SAMPLE_HEADER, SAMPLE_ID, SAMPLE_PARENT } from './samples.ts';
 import { header } from './shared.ts';
 
-/** What a proof may speak of, in the protocol's order. */
+/** Proof subjects, in the protocol's order. */
 export const PROOF_SUBJECTS = [
   'trade',
   'transaction',

@@ -32,7 +32,7 @@ export const OBJECTIVE_NAMES = [
   'maximum-chaos',
 ] as const;
 
-/** Names of what receipts say the regulator did. */
+/** Names of the regulator's actions in receipts. */
 export const ACTION_NAMES = [
   'admit',
   'suspend',
@@ -67,7 +67,7 @@ export const ACTION_NAMES = [
   'meter-recorded',
 ] as const;
 
-/** What waits for its step. */
+/** Kinds of scheduled changes that take effect at a later step. */
 const PENDING_KINDS = [
   'policy',
   'expulsion',
@@ -139,7 +139,7 @@ export function policyFields() {
   };
 }
 
-/** A policy of which only what changes is named; what is not, stays. */
+/** A partial policy; omitted fields keep their values. */
 export function policyChange() {
   const terms = sharingTerms();
   const sharesBps = z
@@ -193,7 +193,7 @@ function proposal() {
   ]);
 }
 
-/** What became of an act of the regulator: on its way into a block, or short of signatures. */
+/** Status of a regulator transaction: pending inclusion, or lacking signatures. */
 function act() {
   return z.strictObject({
     status: z.enum(['pending', 'partly-signed']),

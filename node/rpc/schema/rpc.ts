@@ -1,4 +1,4 @@
-/** What the server answers by itself: the description of the interface, and subscriptions. */
+/** Methods handled by the server itself: interface discovery and subscriptions. */
 import * as z from 'zod';
 import { text, uint32 } from './common.ts';
 import { stepState } from './market.ts';
@@ -6,7 +6,7 @@ import { meterReading } from './meters.ts';
 import { method } from './method.ts';
 import { blockSummary, reorganisation } from './shared.ts';
 
-/** What can be subscribed to, and the data of one event. */
+/** Subscription topics and the data of their events. */
 export const TOPIC_DATA = {
   /** Each block that joined the main chain, oldest first. */
   newBlock: blockSummary,
@@ -73,7 +73,7 @@ export const rpcMethods = {
   }),
 };
 
-/** Parameters of the notification `sub_event`; a gap in `seq` is as wide as `dropped` grew. */
+/** Parameters of the notification `sub_event`; a gap in `seq` equals the increase in `dropped`. */
 export interface SubscriptionEvent<T extends Topic = Topic> {
   subscription: string;
   /** From 0 in each subscription; counts dropped events too. */

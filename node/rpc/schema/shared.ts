@@ -16,7 +16,7 @@ import {
 import { postingReceipt } from './membership.ts';
 
 export const TRADE_KIND_NAMES = ['P2P', 'AUCTION', 'GRID_BUY', 'GRID_SELL'] as const;
-/** Where a step stands: before its order window, taking orders, delivering, taking readings, due, done. */
+/** Phases of a step: before its order window, taking orders, delivering, taking readings, due, settled. */
 export const STEP_PHASES = ['waiting', 'orders', 'delivery', 'readings', 'settlement', 'settled'] as const;
 export type StepPhase = (typeof STEP_PHASES)[number];
 
@@ -24,7 +24,7 @@ export function stepPhase() {
   return z.enum(STEP_PHASES);
 }
 
-/** What a header says, with its id. */
+/** A header's fields and id. */
 export function header() {
   return z.strictObject({
     height: uint32(),
@@ -158,7 +158,7 @@ export function sharing() {
   });
 }
 
-/** All that a block decided. */
+/** All receipts of a block. */
 export function receipts() {
   return z.strictObject({
     trades: z.array(tradeReceipt()),

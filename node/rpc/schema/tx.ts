@@ -15,7 +15,7 @@ import { method } from './method.ts';
 import { SAMPLE_AS_OF, SAMPLE_HASH, SAMPLE_ID, SAMPLE_TRANSACTION } from './samples.ts';
 import { transaction } from './shared.ts';
 
-/** pending: waits for a block; included: in the main chain; confirmed: deep enough to rely on; final: for ever. */
+/** pending: awaits a block; included: in the main chain; confirmed: deep enough to rely on; final: irreversible. */
 export const TRANSACTION_STATUSES = ['pending', 'included', 'confirmed', 'final'] as const;
 
 export const txMethods = {

@@ -1,4 +1,4 @@
-/** For tests: a server on a free port whose handlers answer with the examples of the schema. */
+/** For tests: a server on a free port whose handlers return the schema's examples. */
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { type IncomingHttpHeaders, request } from 'node:http';
 import { connect } from 'node:net';
@@ -37,7 +37,7 @@ export async function temporaryFolder(): Promise<string> {
   return folder;
 }
 
-/** Starts a server that the end of the test stops. */
+/** Starts a server that stops when the test ends. */
 export async function startTestServer(options: Partial<RpcServerOptions> = {}): Promise<TestServer> {
   const tokenPath = options.tokenPath ?? join(await temporaryFolder(), 'token');
   const logs: TestServer['logs'] = [];
@@ -81,7 +81,7 @@ export function http(
   });
 }
 
-/** A JSON-RPC body over HTTP, its answer parsed. */
+/** Posts a JSON-RPC body over HTTP and parses the response. */
 // biome-ignore lint/suspicious/noExplicitAny: tests look into answers of any shape
 export async function rpc(url: string, body: unknown, headers: Record<string, string> = {}): Promise<any> {
   const { text } = await http(url, {
