@@ -1,4 +1,4 @@
-/** Makes a testnet, or takes one up again, and brings its nodes to life. */
+/** Creates or reopens a testnet and starts its nodes. */
 
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -27,13 +27,13 @@ import {
   writeState,
 } from './state.ts';
 
-/** How long a node has to end in order before it is killed. */
+/** Grace period for a node to shut down before it is killed. */
 export const STOP_GRACE_MS = 10_000;
 
 export interface UpOptions extends PolicyChoice {
   /** Undefined: the preset of the testnet that is there, or `demo`; with a configuration `polito-2025`. */
   preset: string | undefined;
-  /** Text of a configuration file that lies over the preset; null or left out: none. */
+  /** Text of a configuration file that overrides the preset; null or omitted: none. */
   config?: string | null;
   community?: LoadedCommunity | null;
   /** Undefined: a new folder under the state directory. */

@@ -3,7 +3,7 @@ import { accountName, accountParam, asOf, hash, int32, limitParam, ms, text, uin
 import { method } from './method.ts';
 import { SAMPLE_AS_OF, SAMPLE_HASH, SAMPLE_ID } from './samples.ts';
 
-/** Steps that one call verifies, at most. */
+/** Maximum steps that one call verifies. */
 const MAX_VERIFY_STEPS = 1000;
 const VERIFY_STEPS = 168;
 

@@ -1,4 +1,4 @@
-/** `market_getOrders` and `market_compareRules`: the book of a step, and what each rule makes of it. */
+/** `market_getOrders` and `market_compareRules`: a step's order book, and its outcome under each clearing rule. */
 import * as z from 'zod';
 import { accountName, asOf, int32, nanoEur, uint, uint32 } from './common.ts';
 import { method } from './method.ts';

@@ -118,7 +118,7 @@ function verification() {
   });
 }
 
-/** Subjects of a proof: exactly one is given. */
+/** Empty receipt fields for the examples. */
 const emptyReceipts = {
   clearings: [],
   settlements: [],

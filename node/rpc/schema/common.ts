@@ -1,7 +1,7 @@
 /** Building blocks of every schema: bounded integers, ids, money, lists. */
 import * as z from 'zod';
 
-/** Rows of a list at most, and by default. */
+/** Maximum and default number of rows in a list. */
 export const MAX_LIMIT = 500;
 export const DEFAULT_LIMIT = 100;
 /** Bytes of an encoded transaction that `tx_submit` takes. */
