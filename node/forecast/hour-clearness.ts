@@ -1,7 +1,7 @@
 import { HOUR_MS } from '../util/time.ts';
 import { clearSkyAt, type Place } from './solar.ts';
 
-/** Under less cloudless irradiance, W/m2, a ratio says nothing. */
+/** Minimum clear-sky irradiance for a meaningful ratio, W/m2. */
 const ENOUGH_WM2 = 20;
 
 /** Mean global irradiance of an hour under a cloudless sky, W/m2. */

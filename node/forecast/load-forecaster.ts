@@ -1,38 +1,37 @@
-/** What one home will use, learnt from its own meter step by step. */
+/** Online load forecast for one home, learnt from its meter. */
 import { centralEuropeanTime } from '../util/calendar.ts';
 import { assert } from '../util/errors.ts';
 import { HOUR_MS } from '../util/time.ts';
 import { expectedLoadW, type HomeAttributes } from './load-profile.ts';
 
 /**
- * Hours after which a memory has lost two thirds, and how many hours of what is typical it begins with. Chosen on 36
- * simulated homes over a year, two hours ahead, where they halve the mean error of the typical load; 17 measured homes
- * (CityLearn) agree.
+ * Decay time constant in hours, and the weight of the prior in hours of typical load. Tuned on 36 simulated homes over
+ * a year, two hours ahead, where they halve the mean error of the typical load; 17 measured homes (CityLearn) agree.
  */
 const SEASON = { hours: 1000, typicalHours: 36 } as const;
-/** Each hour of the day by itself: a month of its own hours. */
+/** Tracked separately per hour of the day, so 30 hours span a month. */
 const HOUR_OF_DAY = { hours: 30, typicalHours: 0.5 } as const;
 const TODAY = { hours: 12, typicalHours: 6 } as const;
-/** What the same hour of the other kind of day, workday or weekend, counts beside it. */
+/** Relative weight of the same hour on the other day type (workday or weekend). */
 const OTHER_DAYS = 0.15;
-/** What is left of today's deviation, such as an empty house, in the hours to come. */
+/** Share of today's deviation, such as an empty house, that persists into the forecast. */
 const TODAY_STAYS = 0.5;
 
 export interface MeteredLoad {
   /** UTC ms. */
   readonly startMs: number;
-  /** What the home used in the step, integer Wh >= 0. */
+  /** Consumption in the step, integer Wh >= 0. */
   readonly energyWh: number;
   readonly temperatureCentiC: number;
 }
 
 export interface LoadForecaster {
   /**
-   * Takes a delivered step; steps may lack, but each comes once and in order. False, and nothing learnt, for one that is
-   * not after the last, or whose energy is no integer >= 0.
+   * Records a delivered step. Steps arrive once each and in order, possibly with gaps. Returns false and ignores the
+   * step if it is not after the last one or its energy is not an integer >= 0.
    */
   learn(delivered: MeteredLoad): boolean;
-  /** Mean of what a step may use, integer Wh >= 0, rounded to the nearest. Reads delivered steps alone. */
+  /** Expected consumption of a step, integer Wh >= 0, rounded to nearest. Uses only delivered steps. */
   expectedWh(coming: { readonly startMs: number; readonly temperatureCentiC: number }): number;
 }
 
@@ -40,13 +39,13 @@ export interface LoadForecasterOptions {
   readonly attributes: HomeAttributes;
   /** Length of a step, ms. */
   readonly stepMs: number;
-  /** What the connection carries, W: more is a meter's mistake and must not become a belief. */
+  /** Connection capacity, W. Higher readings are meter errors and are clamped before learning. */
   readonly mostW: number;
   /** Default: Central European time. */
   readonly localTime?: (utcMs: number) => { hour: number; weekday: number; month: number };
 }
 
-/** Energy used beside the energy that was to be expected; older steps fade. */
+/** Exponentially decaying sums of actual and expected energy. */
 interface Ratio {
   used: number;
   expected: number;
@@ -60,8 +59,8 @@ function remember(ratio: Ratio, kept: number, used: number, expected: number): v
 }
 
 /**
- * The typical load of such a home (`expectedLoadW`), times what this home has used beside it in the season, at that hour
- * of workdays or weekends, and today. No wall clock, no randomness.
+ * Scales the typical load of such a home (`expectedLoadW`) by this home's ratio to it over the season, at that hour of
+ * workdays or weekends, and today. No wall clock, no randomness.
  */
 export function createLoadForecaster(options: LoadForecasterOptions): LoadForecaster {
   const { attributes, stepMs, mostW, localTime = centralEuropeanTime } = options;
@@ -75,7 +74,7 @@ export function createLoadForecaster(options: LoadForecasterOptions): LoadForeca
   const hours = Array.from({ length: 48 }, emptyRatio);
   let knownUntilMs = Number.NEGATIVE_INFINITY;
 
-  /** Powers to expect at a moment, W: of any such home, and of this one on a usual day. */
+  /** Expected power, W: for a typical home of this kind, and for this home on a normal day. */
   const usualAt = (startMs: number, temperatureCentiC: number) => {
     const { hour, weekday, month } = localTime(startMs);
     const typicalW = Math.max(

@@ -1,7 +1,7 @@
 import type { HeatingType } from '../protocol/households.ts';
 import { assert } from '../util/errors.ts';
 
-/** What heats a home; it decides how much of the cold reaches the electricity meter. */
+/** A home's heating type; determines how cold weather affects its electric load. */
 
 /** The attributes a member registers. */
 export interface HomeAttributes {
@@ -14,7 +14,7 @@ export interface HomeAttributes {
   readonly yearBuilt: number;
 }
 
-/** The moment a load is asked for, in the home's local time. */
+/** The time and temperature of a load estimate, in the home's local time. */
 export interface LoadMoment {
   /** 0..23 */
   readonly localHour: number;
@@ -86,7 +86,7 @@ const HEAT_W_PER_KELVIN_M2: readonly (readonly [beforeYear: number, wattsPerKelv
   [2016, 0.6],
   [Number.POSITIVE_INFINITY, 0.35],
 ];
-/** Sun and people heat a home down to here. */
+/** Above this temperature, solar and internal gains are enough to heat a home. */
 const HEATING_THRESHOLD_C = 15;
 const COOLING_THRESHOLD_C = 26;
 /** Half of Italian homes have air conditioning (ISTAT 2021), taken as 0.8 W of electricity per kelvin and m2. */
@@ -110,7 +110,7 @@ function applianceKwhPerYear(home: HomeAttributes): number {
   return lighting + HOT_WATER_KWH[home.heating] * home.residents;
 }
 
-/** Electric power for heating, W: people lower it from 22 to 6; a heat pump's coefficient of performance falls with the cold. */
+/** Electric heating power, W, with a setback from 22:00 to 06:00. A heat pump's COP falls in the cold. */
 function heatingW(home: HomeAttributes, moment: LoadMoment): number {
   const airC = moment.temperatureCentiC / 100;
   const kelvin = HEATING_THRESHOLD_C - airC;

@@ -1,6 +1,6 @@
-/** The little linear algebra that the price models need: dense rows in one array, lower triangles. */
+/** Minimal linear algebra for the price models: dense row-major arrays, lower triangles. */
 
-/** Sum of products of `count` numbers of two arrays; four partial sums, because one waits for itself. */
+/** Dot product of `count` elements. Four partial sums break the dependency chain of a single accumulator. */
 export function dot(a: Float64Array, aStart: number, b: Float64Array, bStart: number, count: number): number {
   let [s0, s1, s2, s3] = [0, 0, 0, 0];
   const whole = count - (count & 3);
@@ -15,12 +15,12 @@ export function dot(a: Float64Array, aStart: number, b: Float64Array, bStart: nu
   return s0 + s1 + (s2 + s3);
 }
 
-/** Below this a pivot is rounding noise: the matrix is singular in that direction, and a tiny ridge stands in. */
+/** Smaller pivots are rounding noise from a singular matrix; clamping them acts as a tiny ridge. */
 const MIN_PIVOT = 1e-10;
 
 /**
- * Row `i` of the Cholesky factor of a symmetric matrix, in place; rows before it must be done, and the row's numbers
- * before column `from`. `size`: numbers in a row.
+ * Computes row `i` of the Cholesky factor of a symmetric matrix in place. Earlier rows, and this row's columns before
+ * `from`, must be factored already. `size` is the row length.
  */
 export function factorRow(matrix: Float64Array, size: number, i: number, from = 0): void {
   const row = i * size;

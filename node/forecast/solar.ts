@@ -1,13 +1,13 @@
 import { utcTime } from '../util/calendar.ts';
 import { HOUR_MS } from '../util/time.ts';
 
-/** Where a roof stands; north and east are positive. */
+/** A roof's location; north and east are positive. */
 export interface Place {
   readonly latitudeMicroDeg: number;
   readonly longitudeMicroDeg: number;
 }
 
-/** How panels look at the sky, and how warm the air around them is. */
+/** Panel orientation and air temperature. */
 export interface Panel {
   /** Slope against the horizontal, degrees 0..90; default 40, near the best for northern Italy. */
   readonly tiltDeg?: number;
@@ -30,7 +30,7 @@ const DEFAULT_AZIMUTH_DEG = 180;
 /** Height above the sea in the turbidity formulas; Turin's. */
 const ALTITUDE_M = 240;
 const GROUND_ALBEDO = 0.2;
-/** Cables, dirt, inverter: the 14 % that PVGIS takes too. */
+/** Losses from cables, dirt and inverter: 14 %, as in PVGIS. */
 const SYSTEM_EFFICIENCY = 0.86;
 /** Power of crystalline silicon per kelvin of cell temperature. */
 const POWER_PER_KELVIN = -0.004;
@@ -38,7 +38,7 @@ const POWER_PER_KELVIN = -0.004;
 const CELL_KELVIN_PER_W_M2 = 25 / 800;
 const INTEGRATION_STEP_MS = 300_000;
 
-/** What the sun is to every place at an instant: whoever asks for many roofs finds it once. */
+/** Location-independent solar parameters of an instant; compute them once for many roofs. */
 export interface SunInstant {
   readonly dayOfYear: number;
   /** Minutes since midnight in true solar time at longitude 0. */
@@ -60,7 +60,7 @@ interface SunGeometry {
   readonly turbidity: number;
 }
 
-/** Sun and cloudless sky of one instant: where the sun stands, and the irradiances, W/m2. */
+/** Sun position and clear-sky irradiances (W/m2) at one instant. */
 export interface ClearSky extends SunGeometry {
   /** On the horizontal. */
   readonly global: number;
@@ -164,7 +164,7 @@ interface Slope {
   readonly cosAzimuth: number;
 }
 
-/** A panel without a place counts as northern. */
+/** A panel without a location is assumed to be in the northern hemisphere. */
 const isSouthern = ({ latitudeMicroDeg = 0 }: Panel & Partial<Place>): boolean => latitudeMicroDeg < 0;
 
 function slopeOf(panel: Panel): Slope {
@@ -199,7 +199,7 @@ export function clearSkyAt(utcMs: number, place: Place, instant = sunAt(utcMs)):
   if (sun.up <= 0) return null;
   const { east, north, up, extraterrestrialWM2, dayOfYear, turbidity } = sun;
   const { global, direct, diffuse } = clearSkyIrradiance(sun);
-  // Field by field: spreading costs more than the sky itself.
+  // Copy field by field: an object spread costs more than the irradiance calculation.
   return { east, north, up, extraterrestrialWM2, dayOfYear, turbidity, global, direct, diffuse };
 }
 

@@ -1,4 +1,4 @@
-/** What a price model has learned: rows of features and outputs, sums over windows, penalties, factored kernels. */
+/** Trained state of a price model: feature and output rows, moments per window, penalties and factored kernels. */
 import {
   createFeatureWriter,
   type FeatureWriter,
@@ -23,11 +23,11 @@ import {
   standardised,
 } from './regression.ts';
 
-/** Settings of a model, chosen on periods of validation; see docs/guides/forecasting.md. */
+/** Model settings, tuned on validation periods; see docs/guides/forecasting.md. */
 export interface ModelOptions {
   /** Whether an hour's forecast may use the hours of its day that went before it. */
   readonly usesEarlierHours: boolean;
-  /** Prices are counted from the recent level in units of the recent spread, or from the middle of the last four years. */
+  /** Price normalisation: by the recent level and spread, or by the median and deviation of the last four years. */
   readonly frame: 'recent' | 'steady';
   /** Days of the windows of each kind of model. */
   readonly ridgeWindows: readonly number[];
@@ -36,11 +36,14 @@ export interface ModelOptions {
   readonly kernelWindows: readonly number[];
   readonly kernelWidth: number;
   readonly kernelNoise: number;
-  /** Of the model with few inputs; day-ahead only, and always in the recent frame. */
+  /** Windows of the parsimonious expert model; day-ahead only, and always in the recent frame. */
   readonly expertWindows: readonly number[];
 }
 
-/** Everything but the newest rows and the coefficients is built anew when a day's number reaches a multiple of this. */
+/**
+ * The calibration is rebuilt when the day number is a multiple of this; in between, only new rows and the coefficients
+ * are updated.
+ */
 export const EPOCH_DAYS = 28;
 
 export interface Calibration {
@@ -76,7 +79,7 @@ function writeOutputs(table: PriceTable, frame: Frame, row: number, into: Float6
     into[at + hour] = toModel(frame, table.hourly[row * HOURS + hour]!);
 }
 
-/** Writes what is known of today's hours before `hour`, for models that use them. */
+/** Writes today's prices before `hour`, for models that use them. */
 export function writeEarlierHours(
   calibration: Calibration,
   table: PriceTable,
@@ -109,7 +112,7 @@ function momentsOf(
   return byWindow;
 }
 
-/** A row as the kernels see it, with the outputs that are written so far. Features begin with yesterday's hours. */
+/** A row as kernel input, with the outputs written so far. Features begin with yesterday's hours. */
 export function kernelDay(
   built: Pick<Calibration, 'rows' | 'width' | 'scale' | 'writer'>,
   row: number,
@@ -181,7 +184,7 @@ export function calibrate(
   };
 }
 
-/** Writes the features of a row, from the prices that stand in the table. */
+/** Writes a row's features from the table's current prices. */
 export function writeRow(calibration: Calibration, row: number): void {
   const { rows, writer, frames } = calibration;
   const at = featuresAt(calibration, row);
@@ -190,7 +193,7 @@ export function writeRow(calibration: Calibration, row: number): void {
   writer.write(row, frames[row]!, rows, at);
 }
 
-/** Takes in the days that have passed since `calibrate`, up to the features of `row`. */
+/** Adds the days since `calibrate`, up to the features of `row`. */
 export function advance(calibration: Calibration, table: PriceTable, row: number): void {
   const { rows, writer, frames } = calibration;
   for (; calibration.next <= row; calibration.next++) {

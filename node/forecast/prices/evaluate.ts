@@ -1,4 +1,4 @@
-/** A model and the naive forecasts on the same periods, each period forecast from what was known before it. */
+/** Backtests a model and the naive baselines on the same periods, without look-ahead. */
 import { createIntervals, type Intervals } from './intervals.ts';
 import { HOURS, type LocalPeriod, type PriceTable } from './market-days.ts';
 import { type Metrics, metricsOf, type Scored } from './metrics.ts';
@@ -6,7 +6,7 @@ import { FIRST_FORECAST_ROW, type PriceModel } from './model.ts';
 import { NAIVE_MODELS, type NaiveContext, priceBack } from './naive.ts';
 import { quarterShape } from './quarters.ts';
 
-/** Days before the first scored one whose errors the quantiles start from. */
+/** Days before the first scored day whose errors initialise the quantiles. */
 export const WARM_UP_DAYS = 91;
 
 export interface Evaluation {
@@ -29,7 +29,7 @@ export interface EvaluationInput {
   readonly cpuSeconds: () => number;
 }
 
-/** Where each period of a day stands: its price, and by forecaster the point forecasts. */
+/** Point forecasts for the periods of one day. */
 interface DayForecasts {
   readonly row: number;
   /** By forecaster: one number per traded period. */
@@ -39,7 +39,7 @@ interface DayForecasts {
 const MODEL = 'model';
 const hourOf = ({ slot }: LocalPeriod): number => Math.min(HOURS - 1, Math.floor(slot / 4));
 
-/** The last period before the cut of each period of a day: yesterday's last, or the last before the period's hour. */
+/** The last known period when each period is forecast: yesterday's last, or the last before the period's hour. */
 function lastKnown(table: PriceTable, row: number, horizon: 1 | 24): { row: number; period: LocalPeriod }[] {
   const today = table.periods[row]!;
   let before = row - 1;
@@ -48,7 +48,7 @@ function lastKnown(table: PriceTable, row: number, horizon: 1 | 24): { row: numb
   return today.map((period, i) => {
     if (horizon === 24) return yesterday;
     let k = i - 1;
-    // An autumn hour that is shown twice is two hours: the second may read the first.
+    // The repeated hour at the end of DST counts as two hours: the second may use the first.
     const startsHour = period.startUtcMs - (period.slot % 4) * 900_000;
     while (k >= 0 && today[k]!.startUtcMs >= startsHour) k--;
     return k < 0 ? yesterday : { row, period: today[k]! };
@@ -92,7 +92,7 @@ function forecastDay(input: EvaluationInput, row: number): DayForecasts | null {
   return { row, points: new Map([[MODEL, modelPoints(table, row, hourly, horizon)], ...naive]) };
 }
 
-/** Mean error of each hour of the clock face; hours without trade have none. */
+/** Mean error per wall-clock hour; NaN for hours that were not traded. */
 function hourErrors(periods: readonly LocalPeriod[], points: readonly number[]): number[] {
   const sums = new Float64Array(HOURS);
   const counts = new Float64Array(HOURS);

@@ -4,10 +4,10 @@ import type { Holidays } from './holidays.ts';
 import { HOURS, type PriceTable } from './market-days.ts';
 import { shippedInputs } from './shipped.ts';
 
-/** Ridge on the mean squares of inputs that are near one in size; the first input is the constant and has none. */
+/** Ridge penalty relative to mean squares, for inputs of order one. The first input, the constant, is unpenalised. */
 const PENALTY = 0.02;
 
-/** A row's inputs by hour, one after the other, and its outputs. */
+/** A row's inputs and output for each hour. */
 interface Known {
   readonly inputs: readonly (readonly number[])[];
   readonly outputs: readonly number[];
@@ -15,8 +15,8 @@ interface Known {
 
 export interface Expert {
   /**
-   * Forecasts, EUR/MWh, of a row's hours by window in days, from rows before `learned` (at most `row`), whose prices and
-   * those of the rows before `row` must stand in the table.
+   * Forecasts a row's hours in EUR/MWh, keyed by window length in days. Trains on the rows before `learned` (at most
+   * `row`). The table must hold the prices of all rows before `row`.
    */
   forecast(row: number, hours: readonly number[], learned: number): Map<number, number[]>;
 }
@@ -45,8 +45,8 @@ function solve(sums: Float64Array, size: number, days: number, hour: number): Fl
 }
 
 /**
- * The parsimonious model of the literature ("expert" model; Ziel and Weron 2018, Energy Economics 70): few inputs, chosen by
- * hand, fitted again every day by hour. It has little to learn wrongly and errs where the large models do not.
+ * The parsimonious "expert" model (Ziel and Weron 2018, Energy Economics 70): a few preselected inputs, refitted daily
+ * for each hour. It rarely overfits, and its errors complement those of the large models.
  */
 export function createExpert(table: PriceTable, holidays: Holidays, windows: readonly number[]): Expert {
   const rows: Known[] = [];

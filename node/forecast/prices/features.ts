@@ -1,26 +1,26 @@
-/** What the models look at: one row of numbers per day, from nothing that is not known before the day begins. */
+/** Model features: one row per day, using only data known before the day begins. */
 
 import { upperRankQuantile } from '../../util/statistics.ts';
 import type { Holidays } from './holidays.ts';
 import { HOURS, type PriceTable, weekdayOf } from './market-days.ts';
 
-/** Days whose prices a row repeats, hour by hour. */
+/** Lags of the hourly price features, days. */
 const PRICE_LAGS = [1, 2, 3, 7];
-/** Days whose exogenous forecasts a row repeats; 0 is the day itself. */
+/** Lags of the exogenous forecast features, days; 0 is the day itself. */
 const EXOGENOUS_LAGS = [0, 1, 7];
-/** Days of the level and of the spread that prices are counted from and in. */
+/** Windows for the level and spread that normalise prices, days. */
 const LEVEL_DAYS = 7;
 const SPREAD_DAYS = 28;
 /** The first row that has all its lags. */
 export const FIRST_ROW = SPREAD_DAYS;
-/** Keeps the spread away from 0 where prices stood still: a share of the level, and EUR/MWh. */
+/** Floor of the spread for flat prices: a share of the level, and EUR/MWh. */
 const SPREAD_FLOOR_SHARE = 0.02;
 const SPREAD_FLOOR = 0.5;
-/** Days that the scale of exogenous forecasts is read from. */
+/** Window for the scale of exogenous forecasts, days. */
 export const SCALE_DAYS = 1456;
 const YEAR_DAYS = 365.25;
 
-/** Where a day's prices lie: asinh((price - level) / spread) is what models see and forecast. */
+/** A day's price normalisation: models read and forecast asinh((price - level) / spread). */
 export interface Frame {
   /** Mean of the last seven days, EUR/MWh. */
   readonly level: number;

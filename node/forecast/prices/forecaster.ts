@@ -1,4 +1,4 @@
-/** Price forecasts for agents: fed with prices as they become known, answering with integers. */
+/** Online price forecasts for agents, with integer inputs and outputs. */
 import { centralEuropeanTime } from '../../util/calendar.ts';
 import { HOUR_MS } from '../../util/time.ts';
 import type { ModelOptions } from './calibration.ts';
@@ -9,11 +9,11 @@ import { centralEuropeanClock, HOURS, type LocalPeriod, type PriceTable, slotMea
 import { createPriceModel, historyDays, LIVE_OPTIONS } from './model.ts';
 import { shippedForecast } from './shipped.ts';
 
-/** What is left of the error of the last known hour, hour by hour, in the rest of its day. */
+/** Hourly decay of the last known hour's error over the rest of its day. */
 const ERROR_DECAY = 0.85;
-/** Days that no forecast reads go in batches, because a model is calibrated again afterwards. */
+/** Unused history is pruned in batches of at least this many days, because pruning forces a recalibration. */
 const FORGOTTEN_AT_ONCE = 91;
-/** Days over which a typical course is moved to the level of what was observed. */
+/** Days of observations used to shift the typical profile to the current level. */
 const LEVEL_DAYS = 7;
 
 /** A price that has become known. */
@@ -25,7 +25,7 @@ export interface ObservedPrice {
   readonly priceMicroEurPerKwh: number;
 }
 
-/** An hour to come. */
+/** Forecast for one hour. */
 export interface PriceForecast {
   readonly startUtcMs: number;
   readonly priceMicroEurPerKwh: number;
@@ -38,25 +38,25 @@ export interface PriceForecasterOptions {
   readonly holidays?: HolidayCalendar;
   /** A typical price of an instant, EUR/MWh, for the time before 7 days have been seen. */
   readonly typicalEurPerMwh?: (utcMs: number) => number;
-  /** Recalibrated every day; `[]` keeps to the weights that come with the program. */
+  /** Recalibrated daily; `[]` uses only the shipped weights. */
   readonly models?: readonly ModelOptions[];
 }
 
 export interface PriceForecaster {
   /**
-   * Takes prices in any order, twice too (the later one counts), gaps are bridged. False for what cannot be used: a time,
-   * length or price that is no such integer, a time more than 40 days ahead, or a day that is finished.
+   * Accepts prices in any order; a duplicate replaces the earlier price, and gaps are filled. Returns false for an
+   * invalid time, length or price, a time more than 40 days ahead, or a finished day.
    */
   observe(price: ObservedPrice): boolean;
-  /** The 24 hours from the end of the last period observed; empty before the first. The same until the next is observed. */
+  /** The 24 hours after the last observed period; empty before the first. Cached until the next observation. */
   forecast(): readonly PriceForecast[];
 }
 
 const LENGTHS_MS = new Set([900_000, 1_800_000, HOUR_MS]);
 const LENGTH_MIN_MS = 900_000;
-/** Further ahead nothing is published: such a time is a mistake. */
+/** No prices are published further ahead, so such a time is an error. */
 const MAX_AHEAD_MS = 40 * 24 * HOUR_MS;
-/** 20 EUR/kWh: beyond any auction's limit, so a mistake of units. */
+/** 20 EUR/kWh exceeds any auction's price cap and indicates a unit error. */
 const MAX_MICRO_EUR_PER_KWH = 20_000_000;
 
 function isUsable({ startUtcMs, lengthMs, priceMicroEurPerKwh }: ObservedPrice): boolean {
@@ -69,7 +69,7 @@ function isUsable({ startUtcMs, lengthMs, priceMicroEurPerKwh }: ObservedPrice):
   );
 }
 
-/** Mean by hour of what was traded so far; null where nothing was. */
+/** Mean price per hour so far; null for hours without prices. */
 function knownHours(periods: readonly LocalPeriod[]): (number | null)[] {
   const slots = slotMeans(periods);
   return Array.from({ length: HOURS }, (_, hour) => {
@@ -86,7 +86,7 @@ function knownHours(periods: readonly LocalPeriod[]): (number | null)[] {
 
 const microEur = (eurPerMwh: number): number => Math.round(1000 * eurPerMwh);
 
-/** Forecasts of the first week: the typical course at the present level, else past days. */
+/** Fallback for the first week: the typical profile shifted to the current level, or else past days. */
 function simpleHours(
   table: PriceTable,
   row: number,
@@ -115,17 +115,16 @@ function typicalByRow(table: PriceTable, typicalAt: PriceForecasterOptions['typi
   if (typicalAt === undefined) return null;
   return (row: number, hour: number): number => {
     const localMs = (table.firstDay + row) * 24 * HOUR_MS + hour * HOUR_MS;
-    // The offset an hour before: which of two it is matters in two nights of the year.
+    // Approximates the UTC offset by that of an hour earlier; this matters only on the two DST nights.
     return typicalAt(localMs - centralEuropeanTime(localMs - HOUR_MS).offsetMs);
   };
 }
 
 /**
- * An online forecaster of hourly prices by local day (Central European time). It begins with shipped weights after a week,
- * learns once a day from finished days when there are 63 of them, goes
- * on from the last known hour in the rest of that hour's day, and takes what it expects of today as known for tomorrow.
- * Prices are floats within and integers outside; their last digits may differ between machines, so nothing that a chain
- * contains may be computed from them without an agreement on the result.
+ * An online forecaster of hourly prices by local day (Central European time). It uses the shipped weights after a week,
+ * and retrains daily once it has 63 finished days. The rest of today is corrected by the last known hour's error, and
+ * tomorrow's forecast treats today's as known. Prices are floats internally and integers in the interface. Their last
+ * digits may differ between machines, so chain data must not be derived from them without agreement on the result.
  */
 export function createPriceForecaster(options: PriceForecasterOptions = {}): PriceForecaster {
   const live = createLiveTable(centralEuropeanClock);
@@ -136,7 +135,7 @@ export function createPriceForecaster(options: PriceForecasterOptions = {}): Pri
   const intervals = createIntervals();
   let endMs: number | null = null;
   let today: { readonly row: number; readonly hours: readonly number[] } | null = null;
-  /** Null: to be made when it is asked for. */
+  /** Cached forecast; null until requested. */
   let coming: readonly PriceForecast[] | null = null;
 
   const typical = typicalByRow(live.table, options.typicalEurPerMwh);
@@ -182,7 +181,7 @@ export function createPriceForecaster(options: PriceForecasterOptions = {}): Pri
       const hour = Math.floor(msOfDay / HOUR_MS);
       const isToday = day - live.table.firstDay === row;
       const point = (isToday ? expected : next)[hour]!;
-      // The error of an autoregression k hours after a known one; a day ahead it is the whole.
+      // Error scale of an autoregression k hours after the last known one; 1 for the next day.
       const share =
         isToday && lastKnown >= 0 ? Math.sqrt(1 - ERROR_DECAY ** (2 * Math.max(1, hour - lastKnown))) : 1;
       const quantiles = intervals

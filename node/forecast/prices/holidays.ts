@@ -1,7 +1,7 @@
 import { daysFromCivil, utcTime } from '../../util/calendar.ts';
 import { DAY_MS } from '../../util/time.ts';
 
-/** Whether nobody works although it may be a weekday; days are counted from 1970-01-01. */
+/** Whether a day, counted from 1970-01-01, is a public holiday. */
 export type Holidays = (day: number) => boolean;
 
 /** Sunday of Easter of the Gregorian calendar, days from 1970-01-01 (Meeus, Jones and Butcher's algorithm). */

@@ -3,13 +3,13 @@
 import { weibullQuantile } from '../../util/statistics.ts';
 import { LEVELS } from './metrics.ts';
 
-/** Days of errors that quantiles are read from. */
+/** Days of errors used for the quantiles. */
 const KEPT_DAYS = 91;
-/** Days after which an error counts half for the size that errors have now. */
+/** Half-life of the recent error scale, days. */
 const HALF_LIFE_DAYS = 10;
-/** Share of the long-run size in the size of now: a calm week is no promise. */
+/** Weight of the long-run scale in the current scale, so that a calm week does not narrow intervals too much. */
 const LONG_RUN_SHARE = 0.35;
-/** How fast the width answers to days that it covered too often or too rarely. */
+/** Gain with which the width adapts to over- or under-coverage. */
 const CONTROL_GAIN = 0.25;
 const TARGET_MISSES = 0.2;
 const HOURS = 24;
@@ -17,17 +17,17 @@ const HOURS = 24;
 const NEIGHBOURS = 1;
 const MIN_SIZE = 0.01;
 
-/** Errors (price minus point) of a day by hour of the clock face, EUR/MWh; NaN for hours that were not traded. */
+/** A day's errors (price minus point forecast) by wall-clock hour, EUR/MWh; NaN for hours that were not traded. */
 export type DayErrors = readonly number[];
 
 export interface Intervals {
   /** Quantiles by LEVELS of the price in an hour (0..23) of the next day, ascending. */
   quantiles(hour: number, point: number): number[];
-  /** Takes a day's errors; afterwards the next day can be asked for. */
+  /** Records a day's errors; `quantiles` then refers to the next day. */
   observe(errors: DayErrors): void;
 }
 
-/** Error size by hour, smoothed over time; the size of now and of the long run. */
+/** Error scale per hour: a blend of recent and long-run exponential averages. */
 function createSizes() {
   const recent = new Float64Array(HOURS);
   const longRun = new Float64Array(HOURS);
@@ -55,14 +55,14 @@ function createSizes() {
 }
 
 /**
- * Conformal intervals: empirical quantiles of the last 91 days' errors of the hour and its neighbours, each divided by the
- * size errors had before it, times the size they have now (locally weighted conformal prediction, Lei et al. 2018); the
- * width is corrected day by day so that the 80 % interval covers 80 % in the long run (adaptive conformal inference, Gibbs
- * and Candes 2021, here on the logarithm of the width).
+ * Conformal intervals: empirical quantiles of the last 91 days' errors for the hour and its neighbours, each normalised
+ * by the error scale at its time and multiplied by the current scale (locally weighted conformal prediction, Lei et al.
+ * 2018). The width is adjusted daily so that the 80 % interval has 80 % long-run coverage (adaptive conformal
+ * inference, Gibbs and Candes 2021, here on the logarithm of the width).
  */
 export function createIntervals(): Intervals {
   const sizes = createSizes();
-  /** Errors in units of the size expected for them, newest last, by hour. */
+  /** Normalised errors by hour, newest last. */
   const ratios: number[][] = Array.from({ length: HOURS }, () => []);
   const sorted: (number[] | null)[] = Array.from({ length: HOURS }, () => null);
   let logWidth = 0;

@@ -1,10 +1,10 @@
-/** Models that forecast a day as a weighted sum of the days that looked like it. */
+/** Ensemble members that forecast a day as a weighted sum of similar days. */
 
 import { dot } from '../matrix.ts';
 import { createKernelWindow } from './kernel.ts';
 import { HOURS } from './market-days.ts';
 
-/** A day as the kernels see it: standardised features, and the outputs in the day's own frame. */
+/** Kernel input for a day: standardised features, and outputs in the day's own frame. */
 export interface KernelDay {
   readonly features: Float64Array;
   /** 24 numbers; of a day that is being forecast, as many as are known. */
@@ -14,7 +14,7 @@ export interface KernelDay {
 }
 
 export interface KernelMember {
-  /** Takes in a day whose outputs are all known. */
+  /** Adds a day whose outputs are all known. */
   add(day: KernelDay): void;
   /** The output of an hour; an hour-ahead member reads the day's outputs before that hour. */
   forecast(day: KernelDay, hour: number): number;
@@ -28,7 +28,7 @@ export interface KernelSettings {
   readonly room: number;
 }
 
-/** Squared distances of rows of standardised features, each kept with its own square. */
+/** Squared distances between rows of standardised features, with cached squared norms. */
 function createRows(first: readonly KernelDay[], capacity: number, width: number) {
   const features = first[0]?.features.length ?? 1;
   const rows = new Float64Array(capacity * features);
@@ -68,7 +68,7 @@ function weighted(weights: Float64Array, targets: readonly number[]): number {
   return mean + share;
 }
 
-/** All hours of a day from the day before: one factor for 24 outputs. */
+/** Day-ahead kernel: one Cholesky factor for all 24 outputs. */
 export function createDayKernel(first: readonly KernelDay[], settings: KernelSettings): KernelMember {
   const capacity = first.length + settings.room;
   const rows = createRows(first, capacity, settings.width);
@@ -95,7 +95,7 @@ export function createDayKernel(first: readonly KernelDay[], settings: KernelSet
   };
 }
 
-/** How fast earlier hours of the day lose their say, hour by hour, and what the last one weighs (squared deviations). */
+/** Hourly decay of earlier hours' weight in the squared distance, and the weight of the latest hour. */
 const EARLIER_DECAY = 0.8;
 const EARLIER_WEIGHT = 0.1;
 
@@ -111,8 +111,8 @@ function outputDistances(first: readonly KernelDay[]) {
 }
 
 /**
- * Each hour from the one before it: days are alike when their features and their last hours were, and what is summed is the
- * step from the hour before. 24 factors.
+ * Hour-ahead kernel, with 24 Cholesky factors. Similarity covers the features and the latest hours; the target is the
+ * change from the previous hour.
  */
 export function createHourKernel(first: readonly KernelDay[], settings: KernelSettings): KernelMember {
   const n = first.length;

@@ -1,8 +1,8 @@
 import { factor, factorRow, solveFactored } from '../matrix.ts';
 
-/** Days whose likeness to each other is factored once; more can be added. */
+/** A window of days with a factored similarity matrix; days can be appended. */
 export interface KernelWindow {
-  /** Adds a day by its similarity to each of the days there are: a row of the factor instead of a new factor. */
+  /** Appends a day, given its similarity to each existing day. Adds one row to the factor without refactoring. */
   add(similarities: Float64Array): void;
   /** Weights of the window's days in the forecast of a day with these similarities: forecast = sum of weight x output. */
   weights(similarities: Float64Array): Float64Array;
@@ -10,8 +10,8 @@ export interface KernelWindow {
 
 /**
  * Kernel ridge regression (the mean of a Gaussian process; Rasmussen and Williams 2006, chapter 2) for any number of
- * outputs at once. `capacity` is how many days there may ever be, `noise` the ridge on the diagonal; `similarity` of two
- * of the first `count` days is 1 for a day with itself.
+ * outputs. `capacity` is the maximum number of days and `noise` the ridge on the diagonal. `similarity` compares two of
+ * the first `count` days; a day's similarity to itself is 1.
  */
 export function createKernelWindow(
   size: { readonly count: number; readonly capacity: number },

@@ -13,15 +13,15 @@ import {
 /** A table that grows: prices of unfinished days may still come in any order. */
 export interface LiveTable {
   readonly table: PriceTable;
-  /** Takes a period; false where its day is finished or lies before the first one. The later of two prices counts. */
+  /** Adds or replaces a period. Returns false if its day is finished or precedes the first day. */
   put(period: PricePeriod): boolean;
-  /** Closes all days before `row`: what is missing is filled and no longer changes. */
+  /** Closes all days before `row`: fills their gaps and freezes them. */
   finish(row: number): void;
-  /** Removes the first `days` rows, which must be closed; the others are numbered anew. */
+  /** Removes the first `days` rows, which must be closed, and renumbers the rest. */
   forget(days: number): void;
-  /** Rows that are closed. */
+  /** Number of closed rows. */
   readonly finished: number;
-  /** Replaces an unfinished day's hours; what is traded stays as it is. */
+  /** Sets provisional hourly prices for an unfinished day; its traded periods are unchanged. */
   supposeHours(row: number, hours: readonly number[]): void;
 }
 
@@ -76,7 +76,7 @@ export function createLiveTable(clock: LocalClock): LiveTable {
       if (table.days === 0) table.firstDay = day;
       const row = day - table.firstDay;
       if (row < finished) return false;
-      // Two more rows: models look from today at tomorrow.
+      // Keep a row for tomorrow, which the models forecast.
       growTo(row + 2);
       const periods = table.periods[row]!;
       const same = periods.findIndex(({ startUtcMs }) => startUtcMs === local.startUtcMs);

@@ -4,7 +4,7 @@ import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 
 const SLOT_MS = 900_000;
 export const HOURS = 24;
-/** Holes up to this length are bridged; the hour that spring skips is one. */
+/** Gaps up to this length repeat the previous price; this covers the hour skipped by DST. */
 const SHORT_HOLE_SLOTS = 8;
 /** Quarter hours of a regular day. */
 export const SLOTS = 96;
@@ -16,43 +16,43 @@ export interface PricePeriod {
   readonly eurPerMwh: number;
 }
 
-/** Which local day, counted from 1970-01-01, and which millisecond of its clock face an instant is. */
+/** Converts an instant to its local day, counted from 1970-01-01, and wall-clock millisecond. */
 export type LocalClock = (utcMs: number) => { readonly day: number; readonly msOfDay: number };
 
-/** Italy and its neighbours: clock faces jump over 02:00 in spring and show it twice in autumn. */
+/** Italy and its neighbours: 02:00 is skipped in spring and repeated in autumn. */
 export const centralEuropeanClock: LocalClock = (utcMs) => {
   const { year, month, day, msOfDay } = centralEuropeanTime(utcMs);
   return { day: daysFromCivil(year, month, day), msOfDay };
 };
 
-/** For series whose authors made all days 24 hours long already. */
+/** For series already normalised to 24-hour days. */
 export const regularClock: LocalClock = (utcMs) => {
   const day = Math.floor(utcMs / DAY_MS);
   return { day, msOfDay: utcMs - day * DAY_MS };
 };
 
-/** A period of a local day; `slot` is the quarter hour of the clock face at which it begins, `slots` its length. */
+/** A period of a local day; `slot` is its first wall-clock quarter hour, `slots` its length. */
 export interface LocalPeriod extends PricePeriod {
   readonly slot: number;
   readonly slots: number;
 }
 
-/** Prices over consecutive local days, as models read them; a row per day, never with a hole. */
+/** Model input: prices of consecutive local days, one row per day, without gaps. */
 export interface PriceTable {
   /** Local day of the first row, counted from 1970-01-01. */
   readonly firstDay: number;
   readonly days: number;
-  /** Mean price by hour of the clock face, EUR/MWh; the hour that spring skips repeats the one before, autumn's is a mean. */
+  /** Mean price by wall-clock hour, EUR/MWh. DST: a skipped hour copies the previous, a repeated one is averaged. */
   readonly hourly: Float64Array;
   /** The same by quarter hour; longer periods fill all their quarters. */
   readonly slots: Float64Array;
-  /** 1 where the day was traded in less than hours. */
+  /** 1 if the day has periods shorter than an hour. */
   readonly isFine: Uint8Array;
   /** 1 where hours were missing (other than by the clock change) and were filled from the week before. */
   readonly isFilled: Uint8Array;
-  /** Forecasts of others that are known before the day, such as load and wind: by hour, one array per quantity. */
+  /** Third-party forecasts known before the day, such as load and wind: hourly, one array per quantity. */
   readonly exogenous: readonly Float64Array[];
-  /** By day: what was traded, in order. */
+  /** The traded periods of each day, in order. */
   readonly periods: readonly (readonly LocalPeriod[])[];
 }
 
@@ -85,7 +85,7 @@ function localPeriods({ periods, clock }: TableInput): Map<number, LocalPeriod[]
   return byDay;
 }
 
-/** Means by quarter hour of the clock face; NaN where nothing was traded. */
+/** Mean price per wall-clock quarter hour; NaN where nothing was traded. */
 export function slotMeans(periods: readonly LocalPeriod[]): Float64Array {
   const sums = new Float64Array(SLOTS);
   const counts = new Float64Array(SLOTS);
@@ -98,7 +98,10 @@ export function slotMeans(periods: readonly LocalPeriod[]): Float64Array {
   return sums.map((sum, i) => sum / counts[i]!);
 }
 
-/** Fills holes of at most two hours with the price before them, longer ones from a week or a day before; never from later. */
+/**
+ * Fills gaps of up to two hours with the previous price, and longer ones from a week or a day earlier. Never uses later
+ * data.
+ */
 export function fillRow(slots: Float64Array, row: number): { longest: number } {
   const at = row * SLOTS;
   let longest = 0;

@@ -1,4 +1,4 @@
-/** How far forecasts were from what happened. */
+/** Forecast error metrics. */
 import { meanBy } from '../../util/statistics.ts';
 
 /** Levels at which every forecast states a quantile: the deciles. */
@@ -13,7 +13,7 @@ export interface Scored {
   readonly lastWeek: number;
 }
 
-/** Errors in EUR/MWh; null where there is nothing to divide by. */
+/** Errors in EUR/MWh; a ratio is null if its denominator is 0. */
 export interface Metrics {
   readonly MAE: number;
   readonly RMSE: number;
@@ -41,7 +41,7 @@ function pinballOf({ price, quantiles }: Scored): number {
   return losses.reduce((sum, loss) => sum + loss, 0) / LEVELS.length;
 }
 
-/** Figures over all periods alike. `scored` must not be empty. */
+/** Metrics with all periods weighted equally. `scored` must not be empty. */
 export function metricsOf(scored: readonly Scored[]): Metrics {
   const centre = meanBy(scored, ({ price }) => price);
   const mae = meanBy(scored, ({ price, point }) => Math.abs(price - point));

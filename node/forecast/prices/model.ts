@@ -69,18 +69,18 @@ const EXOGENOUS: ModelOptions = {
   expertWindows: [],
 };
 
-/** 24 hours ahead, with forecasts of load and wind: these say more, so that less of a day is noise. */
+/** 24 hours ahead with load and wind forecasts, which explain more variance and allow a lower noise term. */
 export const EXOGENOUS_OPTIONS: readonly ModelOptions[] = [EXOGENOUS, { ...EXOGENOUS, frame: 'steady' }];
 
 /** One hour ahead. */
 export const HOUR_AHEAD_OPTIONS: readonly ModelOptions[] = [HOUR_AHEAD, { ...HOUR_AHEAD, frame: 'steady' }];
 
-/** 24 hours ahead within a node: a tenth of the work, a few per cent less exact. */
+/** 24 hours ahead within a node: a tenth of the computation, a few per cent less accurate. */
 export const LIVE_OPTIONS: readonly ModelOptions[] = [
   { ...DAY_AHEAD, ridgeWindows: [], lassoWindows: [728], kernelWindows: [364], expertWindows: [728] },
 ];
 
-/** With fewer days than this behind its first row a model says nothing. */
+/** Minimum training days after the first row before a model forecasts. */
 const MIN_TRAINING_DAYS = 35;
 /** The first row that can be forecast. */
 export const FIRST_FORECAST_ROW = FIRST_ROW + MIN_TRAINING_DAYS;
@@ -101,14 +101,14 @@ const ALL_HOURS = Array.from({ length: HOURS }, (_, hour) => hour);
 
 export interface PriceModel {
   /**
-   * Forecasts of the single models by name, EUR/MWh, for the given hours (0..23 of the clock face, default all) of a row's
-   * day. A day-ahead model reads prices of rows before it, an hour-ahead model also those of the same row's hours before
-   * the one it forecasts; exogenous forecasts are read up to the row. Null with too few days behind the row.
+   * Forecasts of each ensemble member by name, EUR/MWh, for the given wall-clock hours (0..23, default all) of a row. A
+   * day-ahead model reads the prices of earlier rows; an hour-ahead model also reads the row's earlier hours. Exogenous
+   * forecasts are read up to the row. Null with too little history.
    */
   members(row: number, hours?: readonly number[]): ReadonlyMap<string, readonly number[]> | null;
   /** The mean of the members, in the order of `hours`. */
   forecast(row: number, hours?: readonly number[]): number[] | null;
-  /** Forecast of the day after `row` with what was learned before `row`, whose prices the caller has filled in as far as known. */
+  /** Forecasts the day after `row`, trained on earlier rows. The caller fills in `row` as far as it is known. */
   forecastNext(row: number): number[] | null;
 }
 
@@ -178,7 +178,7 @@ function membersOf(
 type Members = (
   row: number,
   hours: readonly number[],
-  /** 1: the day after `row`, with what was learned before `row`. */
+  /** 1: forecast the day after `row`, trained on the rows before `row`. */
   ahead?: 0 | 1,
 ) => Map<string, readonly number[]> | null;
 
@@ -210,11 +210,11 @@ function createSingleFrame(table: PriceTable, holidays: Holidays, options: Model
 }
 
 /**
- * A price model over a table, recalibrated for every day: the mean of ridge and LASSO regressions in the form of LEAR (Lago,
- * Marcjasz, De Schutter and Weron 2021, Applied Energy 293, 116983) and of kernel ridge regressions, over several windows,
- * all on prices in the frame of their recent level and spread. Windows grow by up to 27 days and are cut back, and LASSO
- * penalties chosen again by Akaike's criterion, every 28 days; coefficients follow every day. A forecast depends on the
- * table's rows before it and on nothing else, not even on what was asked before.
+ * A price model over a table, recalibrated daily: the mean of LEAR-style ridge and LASSO regressions (Lago, Marcjasz,
+ * De Schutter and Weron 2021, Applied Energy 293, 116983) and kernel ridge regressions over several windows, on prices
+ * normalised by level and spread. Coefficients are updated daily and windows grow by up to 27 days. Every 28 days the
+ * windows are trimmed and LASSO penalties reselected by Akaike's criterion. A forecast depends only on the table's
+ * earlier rows, not on previous calls.
  */
 export function createPriceModel(
   table: PriceTable,

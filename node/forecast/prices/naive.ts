@@ -1,7 +1,7 @@
-/** Forecasts that need no model; a model that does not beat them is not worth its computer. */
+/** Naive baselines that a price model must beat. */
 import { type LocalPeriod, type PriceTable, SLOTS, weekdayOf } from './market-days.ts';
 
-/** Mean of the quarter hours that a period of row `row` covered `daysBack` days earlier, by the clock face. */
+/** Mean price over the period's wall-clock quarter hours, `daysBack` days before `row`. */
 export function priceBack(table: PriceTable, row: number, period: LocalPeriod, daysBack: number): number {
   const at = Math.max(0, row - daysBack) * SLOTS;
   const end = Math.min(period.slot + period.slots, SLOTS);
@@ -10,7 +10,7 @@ export function priceBack(table: PriceTable, row: number, period: LocalPeriod, d
   return sum / (end - period.slot);
 }
 
-/** What is known when a period is forecast: the price of the last period before the cut. */
+/** Inputs of a naive forecast, including the last price known at forecast time. */
 export interface NaiveContext {
   readonly table: PriceTable;
   readonly row: number;
@@ -25,7 +25,7 @@ export type NaiveModel = (context: NaiveContext) => number;
 const yesterday: NaiveModel = ({ table, row, period }) => priceBack(table, row, period, 1);
 const lastWeek: NaiveModel = ({ table, row, period }) => priceBack(table, row, period, 7);
 
-/** Tuesday to Friday yesterday, else last week: the usual benchmark, with Monday, Saturday and Sunday of their own. */
+/** The standard benchmark: yesterday's price for Tuesday to Friday, last week's for Saturday to Monday. */
 const weekdayRule: NaiveModel = (context) => {
   const weekday = weekdayOf(context.table.firstDay + context.row);
   return weekday >= 1 && weekday <= 4 ? yesterday(context) : lastWeek(context);
@@ -40,7 +40,7 @@ const sevenDayStep: NaiveModel = ({ table, row, period, lastPrice, last }) => {
   return lastPrice + steps / 7;
 };
 
-/** By horizon: a day ahead the last known price says nothing, so it stands with the hour-ahead models only. */
+/** Baselines by horizon. The last known price is uninformative a day ahead, so only horizon 1 uses it. */
 export const NAIVE_MODELS: { readonly [horizon in 1 | 24]: Readonly<Record<string, NaiveModel>> } = {
   1: {
     persistence: ({ lastPrice }) => lastPrice,

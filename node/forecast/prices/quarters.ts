@@ -1,13 +1,13 @@
 import { HOURS, type LocalPeriod, type PriceTable, SLOTS } from './market-days.ts';
 
-/** Days that the shape within hours is read from. */
+/** Days used to estimate the intra-hour shape. */
 const SHAPE_DAYS = 28;
-/** Days of no shape at all that it is mixed with. */
+/** Weight of the flat prior, in days. */
 const PRIOR_DAYS = 4;
 
 /**
- * How far periods shorter than an hour lie from their hour's mean, EUR/MWh: the mean over the last 28 days that were traded
- * so, drawn towards 0 while these are few. Reads rows before `row` only.
+ * Offset of a sub-hourly period from its hour's mean, EUR/MWh: averaged over those of the last 28 days that have such
+ * periods, and shrunk towards 0 when they are few. Reads only rows before `row`.
  */
 export function quarterShape(table: PriceTable, row: number): (period: LocalPeriod) => number {
   const sums = new Float64Array(SLOTS);

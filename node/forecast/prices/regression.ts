@@ -27,8 +27,8 @@ export function copyMoments({ width, sums }: Moments): Moments {
 }
 
 /**
- * Means, deviations and correlations of all columns of a window, features first, outputs after them. Which columns a model
- * may use is said by a count: the first so many. A column that never changes has deviation 0 and counts nowhere.
+ * Means, standard deviations and correlations of a window's columns, features first, then outputs. A model uses a
+ * prefix of the columns. A constant column has deviation 0 and is ignored.
  */
 export interface Correlations {
   readonly count: number;
@@ -69,7 +69,7 @@ export function correlationsOf({ width, sums }: Moments): Correlations {
   return { count, columns, means, deviations, among };
 }
 
-/** The first `used` columns of a row in deviations from their means; columns that never changed become 0. */
+/** Z-scores of the first `used` columns of a row; constant columns become 0. */
 export function standardised(c: Correlations, rows: Float64Array, at: number, used: number): Float64Array {
   const z = new Float64Array(used);
   for (let i = 0; i < used; i++) {
@@ -78,7 +78,7 @@ export function standardised(c: Correlations, rows: Float64Array, at: number, us
   return z;
 }
 
-/** A forecast of an output column from its share of deviations. */
+/** Converts a z-score of an output column to a forecast. */
 const fromShare = (c: Correlations, output: number, share: number): number =>
   c.means[output]! + c.deviations[output]! * share;
 
@@ -111,12 +111,12 @@ export function ridgeForecast(
   );
 }
 
-/** Sweeps over the coefficients until none moves by more. */
+/** Convergence tolerance: the largest coefficient change in a sweep. */
 const TOLERANCE = 1e-3;
 const MAX_SWEEPS = 60;
 const PATH_STEPS = 25;
 const PATH_END = 1e-3;
-/** The path is left when Akaike's criterion has grown by this much over its best. */
+/** The path search stops when Akaike's criterion exceeds its best value by this much. */
 const PATIENCE = 20;
 
 /** Coefficients of one output over the first columns: minimises 1/2 b'Cb - c'b + penalty |b|_1. */
@@ -191,7 +191,7 @@ export function lassoByAkaike(c: Correlations, output: number, used: number): La
   return best;
 }
 
-/** Fits again with a known penalty, from the coefficients of an older fit. */
+/** Refits with the same penalty, warm-started from an older fit. */
 export function lassoFrom(c: Correlations, older: Lasso): Lasso {
   const coefficients = older.coefficients.slice();
   const used = coefficients.length;

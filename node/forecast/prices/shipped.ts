@@ -1,4 +1,4 @@
-/** A small model whose weights come with the program: for the weeks in which a node has too little history to learn from. */
+/** A small model with shipped weights, for the weeks in which a node has too little history to train on. */
 import { type Frame, frameOf, fromModel, toModel } from './features.ts';
 import type { Holidays } from './holidays.ts';
 import { HOURS, type PriceTable, weekdayOf } from './market-days.ts';
@@ -8,8 +8,9 @@ import { SHIPPED_WEIGHTS_MILLI } from './shipped-weights.ts';
 export const SHIPPED_MIN_DAYS = 7;
 
 /**
- * Inputs of an hour's forecast in the frame of its row: one, the same hour 1, 2 and 7 days before, yesterday's mean, least,
- * greatest and last hour, Monday, Saturday, Sunday or holiday. Reads rows before `row`, which must be 7 or more.
+ * Inputs of an hour's forecast in its row's frame: a constant; the same hour 1, 2 and 7 days earlier; yesterday's mean,
+ * minimum, maximum and last hour; flags for Monday, Saturday, and Sunday or holiday. Reads rows before `row`, which
+ * must be >= 7.
  */
 export function shippedInputs(
   { table, holidays }: { readonly table: PriceTable; readonly holidays: Holidays },

@@ -1,4 +1,4 @@
-/** Forecasts of a past period, each made from what was known before it, for comparison with what came. */
+/** Backtest of PV forecasts over a past period, without look-ahead. */
 import { assert } from '../../util/errors.ts';
 import { createErrorBands, type ErrorBands } from './bands.ts';
 import { createDayAhead, type WeatherOutlook } from './day-ahead.ts';
@@ -9,14 +9,14 @@ import { fitSite } from './site.ts';
 
 /** Days at a history's start that only fill the running means. */
 const WARM_UP_DAYS = 7;
-/** Days of forecasts before the period whose errors make the first intervals. */
+/** Days before the period whose forecast errors initialise the intervals. */
 const BAND_DAYS = 75;
-/** Least history before the period. */
+/** Minimum history before the period. */
 export const MIN_HISTORY_DAYS = 21;
 
 export interface BacktestOptions {
   readonly history: PvHistory;
-  /** Where each roof stands; slope and direction are estimated where they are not given. */
+  /** Location of each roof; tilt and azimuth are estimated unless given. */
   readonly sites: readonly (Pick<PvSite, 'latitudeMicroDeg' | 'longitudeMicroDeg'> & Partial<PvSite>)[];
   /** First and last day, counted from the history's start, both included. */
   readonly firstDay: number;
@@ -26,7 +26,7 @@ export interface BacktestOptions {
   /** Quantiles to forecast, ascending, in (0, 1). */
   readonly shares: readonly number[];
   readonly weather?: WeatherOutlook | undefined;
-  /** Called before and after each day's refit and forecasts: for a clock outside. */
+  /** Called before and after each day's refit and forecasts, for timing. */
   readonly onDay?: ((phase: 'begin' | 'end') => void) | undefined;
 }
 
@@ -34,7 +34,7 @@ export interface HourForecast {
   readonly roof: number;
   /** Hours since the history's start. */
   readonly index: number;
-  /** Cloudless output, 0 at night and of roofs that have given nothing so far. */
+  /** Clear-sky output; 0 at night and for roofs without any output so far. */
   readonly clear: number;
   /** kW per kW peak, >= 0. */
   readonly forecast: number;
@@ -48,7 +48,7 @@ export interface Backtest {
   readonly clear: readonly Float64Array[];
 }
 
-/** Slope, direction and scale from the days before the period; what the caller knows is kept. */
+/** Estimates tilt, azimuth and scale from the days before the period, unless the caller gave the orientation. */
 function sitesBefore({ history, sites, firstDay }: BacktestOptions): PvSite[] {
   return sites.map((site, roof) => {
     if (site.tiltDeg !== undefined && site.azimuthDeg !== undefined) return { scale: 1, ...site };

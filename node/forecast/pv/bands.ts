@@ -1,18 +1,18 @@
-/** Quantiles of what an hour will bring, from the recent errors of forecasts for hours like it. */
+/** Quantiles of an hour's PV output, from the recent forecast errors of similar hours. */
 
 import { partitionPoint } from '../../util/binary-search.ts';
 import { weibullQuantile } from '../../util/statistics.ts';
 import { DAY_HOURS } from './history.ts';
 
-/** Errors older than this many days are another season's. */
+/** Older errors belong to another season and are dropped. */
 const KEPT_DAYS = 75;
-/** Of the errors at this time of day, those whose forecast promised a clearness like this one's. */
+/** Share of the errors at this time of day to use: those with the nearest forecast clearness. */
 const ALIKE_SHARE = 0.3;
 const FEWEST_ALIKE = 40;
-/** Quantiles before enough forecasts were judged: half the forecast on either side, linear in the share. */
+/** Spread until there are enough errors: half the forecast on either side, linear in the quantile level. */
 const FIRST_SPREAD = 0.5;
 
-/** How fast the shares move when reality leaves the quantiles, per hour judged. */
+/** Learning rate of the quantile levels, per observed hour. */
 const ADAPTION = 0.001;
 
 interface Judged {
@@ -31,7 +31,7 @@ export interface ForecastHour {
 }
 
 export interface ErrorBands {
-  /** Takes a forecast and its quantiles, made before the hour, now that the value is known. */
+  /** Records the actual value of an hour against its forecast and quantiles. */
   judge(hour: ForecastHour, quantiles: readonly number[], value: number): void;
   /** Quantiles of an hour's output, in the order of the shares: within zero and a fifth above cloudless, 0 at night. */
   quantiles(hour: ForecastHour): number[];
@@ -60,11 +60,10 @@ function errorsAlike(sorted: readonly Judged[], clearness: number): Float64Array
 }
 
 /**
- * Empirical quantiles of the errors of the same hour of the day and its two neighbours in the last 75 days, relative to
- * the cloudless output, of the forecasts nearest in clearness: a promise of sun fails downwards, one of clouds upwards.
- * The shares read off adapt until reality stays below each as often as it should (Gibbs and Candes 2021, "Adaptive
- * conformal inference under distribution shift"), since a season's errors are not quite the next one's.
- * `shares` ascending, in (0, 1).
+ * Empirical quantiles of the last 75 days' errors for this hour of the day and its two neighbours, relative to
+ * clear-sky output. Uses the forecasts nearest in clearness, because sunny forecasts err high and cloudy ones low. The
+ * levels adapt until each has its nominal coverage (Gibbs and Candes 2021, "Adaptive conformal inference under
+ * distribution shift"), since errors drift with the season. `shares` must be ascending, in (0, 1).
  */
 export function createErrorBands(shares: readonly number[]): ErrorBands {
   /** Per hour of the day, its own and its neighbours' forecasts in order of clearness. */

@@ -1,9 +1,9 @@
-/** Clearness of hours and days: output over cloudless output, at every hour from the hours before it alone. */
+/** Clearness (output divided by clear-sky output) of hours and days, computed without look-ahead. */
 import type { PvHistory } from './history.ts';
 
-/** Clearness before anything was seen, near the mean of the reference data. */
+/** Prior clearness, near the mean of the reference data. */
 export const USUAL_CLEARNESS = 0.7;
-/** Cloudless output, kW per kW peak, added to both sides of a ratio, so that dusk does not shout. */
+/** Shrinkage in clear-sky output, kW per kW peak, that keeps the ratio stable at dusk. */
 const SHRINKAGE = 0.06;
 const MOST_INDEX = 1.3;
 /** Weight of the usual clearness in the running means, in hours of full sun. */
@@ -15,7 +15,7 @@ export function runningClearness(values: Float64Array, clear: Float64Array, deca
   let energy = PRIOR_WEIGHT * USUAL_CLEARNESS;
   let cloudless = PRIOR_WEIGHT;
   for (let i = 0; i < values.length; i++) {
-    // What stands at an hour is what was known when it began.
+    // Each hour's value uses only earlier hours.
     out[i] = energy / cloudless;
     if (clear[i]! <= 0 || Number.isNaN(values[i]!)) continue;
     energy = energy * decay + values[i]!;
@@ -24,7 +24,7 @@ export function runningClearness(values: Float64Array, clear: Float64Array, deca
   return out;
 }
 
-/** The history with running clearness in place of what is missing, so that sums over days exist. */
+/** Fills gaps in the history using the running clearness, so that daily sums are defined. */
 export function withoutGaps(history: PvHistory, clear: readonly Float64Array[]): Float64Array[] {
   return history.roofs.map((values, roof) => {
     if (!values.some(Number.isNaN)) return values;
@@ -33,7 +33,7 @@ export function withoutGaps(history: PvHistory, clear: readonly Float64Array[]):
   });
 }
 
-/** Clearness of every hour by itself, drawn to the usual one where the sun is low; usual at night. */
+/** Clearness of each hour, shrunk towards the prior when the sun is low; the prior at night. */
 export function hourlyClearness(values: Float64Array, clear: Float64Array): Float64Array {
   return values.map((value, i) => {
     return Math.min(MOST_INDEX, (value + SHRINKAGE * USUAL_CLEARNESS) / (clear[i]! + SHRINKAGE));

@@ -1,4 +1,4 @@
-/** The next day: an autoregression of daily clearness, and the weather service's word where there is one. */
+/** Day-ahead PV model: an autoregression of daily clearness, plus the weather forecast if available. */
 
 import { HOUR_MS } from '../../util/time.ts';
 import { runningClearness, withoutGaps } from './clearness.ts';
@@ -13,13 +13,13 @@ const BASE_CLEARNESS = 0.75;
 /** Running means over about five and twenty days. */
 const WEEK_DECAY = 0.8;
 const MONTH_DECAY = 0.95;
-/** A few hundred days carry thirteen inputs only with a firm penalty. */
+/** Thirteen inputs on a few hundred days need a strong penalty. */
 const RIDGE = { lambda: 0.1, neighbours: 2 } as const;
-/** Afternoons begin here, UTC hours; in other longitudes the input is another part of the day, and the ridge sees to it. */
+/** Start of the afternoon, UTC. At other longitudes this is another part of the day; the regression adapts. */
 const AFTERNOON_HOUR = 12;
 const AFTERNOON_SHRINKAGE = 0.05;
 
-/** What a weather service said of the hours before the day began; NaN where it said nothing. */
+/** Hourly weather forecasts issued before each day began; NaN where missing. */
 export interface WeatherOutlook {
   /** Share of the sky that is covered, 0..1, per hour of the history. */
   readonly cloudCover: Float64Array;
@@ -62,7 +62,7 @@ function dailyClearness(values: Float64Array, clear: Float64Array): DailyClearne
   };
 }
 
-/** Cover, irradiance and their bends; zeros where the service is silent, which the first input marks. */
+/** An availability flag, cloud cover, clearness and their nonlinear terms; zeros where there is no forecast. */
 function weatherInputs({ cloudCover, clearness }: WeatherOutlook, hour: number): number[] {
   const cover = cloudCover[hour] ?? Number.NaN;
   const clear = clearness[hour] ?? Number.NaN;
@@ -97,7 +97,7 @@ function dayInputs(options: DayAheadOptions): HourInputs {
 export interface DayAheadOptions {
   readonly history: PvHistory;
   readonly clear: readonly Float64Array[];
-  /** Forecasts as they stood before each day began; absent: none. */
+  /** Weather forecasts issued before each day began, if any. */
   readonly weather?: WeatherOutlook | undefined;
 }
 

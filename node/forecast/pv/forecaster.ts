@@ -1,4 +1,4 @@
-/** What one roof will give in the next day, learnt from its own meter step by step. */
+/** Online PV forecast for one roof up to a day ahead, learnt from its meter. */
 
 import { assert } from '../../util/errors.ts';
 import { DAY_MS, HOUR_MS } from '../../util/time.ts';
@@ -8,7 +8,7 @@ import { LEADS, leadOf } from './leads.ts';
 /** Cloudless output is averaged over instants this far apart at most. */
 const INSTANT_MS = 900_000;
 
-/** A running mean of clearness: what it begins with, as much of it, and how fast it forgets per hour of full sun. */
+/** A running mean of clearness: its prior, the prior's weight, and the decay rate per hour of full sun. */
 interface Memory {
   readonly first: number;
   readonly weight: number;
@@ -23,23 +23,23 @@ const MEMORIES: readonly Memory[] = [
   { first: FIRST_CLEARNESS, weight: 20, forgetting: 1 / 150 },
 ];
 const SEASON = 3;
-/** Each hour of the day by itself, for trees and chimneys: against the season's mean, with this much of it. */
+/** Per-hour memory for shading by trees and chimneys, shrunk towards the seasonal mean with this weight. */
 const HOUR_MEMORY: Memory = { first: 0, weight: 4, forgetting: 1 / 40 };
 const LEAST_HOUR_FACTOR = 0.1;
 const MOST_HOUR_FACTOR = 1.3;
-/** Clearness beyond this was never seen in the mean of five minutes. */
+/** No higher five-minute mean clearness has been observed. */
 const MOST_CLEARNESS = 1.2;
 export interface MeteredPv {
   /** UTC ms. */
   readonly startMs: number;
-  /** What the roof gave in the step, integer Wh >= 0. */
+  /** PV output in the step, integer Wh >= 0. */
   readonly energyWh: number;
 }
 
 export interface PvForecaster {
   /**
-   * Takes a delivered step; steps may lack, but each comes once and in order. False, and nothing learnt, for one that is
-   * not after the last, or whose energy is no integer >= 0.
+   * Records a delivered step. Steps arrive once each and in order, possibly with gaps. Returns false and ignores the
+   * step if it is not after the last one or its energy is not an integer >= 0.
    */
   learn(delivered: MeteredPv): boolean;
   /**
@@ -49,10 +49,7 @@ export interface PvForecaster {
   expectedWh(startMs: number): number;
 }
 
-/**
- * Output of a step under a cloudless sky, in hours of nominal power, a float >= 0. Without a temperature the month's usual
- * one counts.
- */
+/** Clear-sky output of a step in hours of nominal power, a float >= 0. The temperature defaults to the seasonal one. */
 export function cloudlessHours(roof: Place & Panel, step: { startMs: number; stepMs: number }): number {
   const { startMs, stepMs } = step;
   const instants = Math.ceil(stepMs / INSTANT_MS);
@@ -68,7 +65,7 @@ export interface PvForecasterOptions {
   readonly system: PvSystem;
   /** Length of a step, ms; the day is a whole number of steps. */
   readonly stepMs: number;
-  /** `cloudlessHours` of this roof without a temperature, where roofs of one place share it; default: its own. */
+  /** Shared `cloudlessHours` (without a temperature) for roofs at one place; by default computed for this roof. */
   readonly cloudlessAt?: (startMs: number) => number;
 }
 
@@ -85,11 +82,11 @@ function remember(ratio: Ratio, { forgetting }: Memory, seen: Ratio): void {
   ratio.cloudless = ratio.cloudless * kept + seen.cloudless;
 }
 
-/** What the metered steps have shown so far. */
+/** Running clearness statistics of the metered steps. */
 function createSkyMemory() {
   const ratios = MEMORIES.map(({ first, weight }): Ratio => ({ energy: first * weight, cloudless: weight }));
   const hours = Array.from({ length: 24 }, (): Ratio => ({ energy: 0, cloudless: 0 }));
-  /** What this hour of the day gives beside the mean of its season. */
+  /** Ratio of this hour's clearness to the seasonal mean. */
   const factorOf = (hour: number): number => {
     const season = Math.max(ratioOf(ratios[SEASON]!), 0.01);
     const { energy, cloudless } = hours[hour]!;
@@ -98,12 +95,12 @@ function createSkyMemory() {
   };
   return {
     learn(hour: number, seen: Ratio): void {
-      // Shade is the hour's, not the sky's: the shorter memories see the output without it.
+      // Shading depends on the hour, not the weather, so remove it for the shorter memories.
       const unshaded = { energy: seen.energy, cloudless: seen.cloudless * factorOf(hour) };
       ratios.forEach((ratio, i) => void remember(ratio, MEMORIES[i]!, i === SEASON ? seen : unshaded));
       remember(hours[hour]!, HOUR_MEMORY, seen);
     },
-    /** Clearness expected at an hour of the day, a lead away. */
+    /** Expected clearness for a lead index and an hour of the day. */
     clearness(lead: number, hour: number): number {
       const weights = LEADS[lead]!.weights;
       let mean = 0;
@@ -114,9 +111,9 @@ function createSkyMemory() {
 }
 
 /**
- * A forecaster of one roof. Its clearness is a mean of what the meter has shown within the hour, the day, the month and
- * the season, with weights per lead fitted to PVGIS for Turin (leads.ts); each hour of the day learns its own shade.
- * It keeps no wall clock and no randomness.
+ * Forecasts one roof. Clearness is a weighted mean of the metered clearness over the last hour, day, month and season,
+ * with weights per lead time fitted to PVGIS for Turin (leads.ts). Shading is learnt per hour of the day. No wall
+ * clock, no randomness.
  */
 export function createPvForecaster(options: PvForecasterOptions): PvForecaster {
   const { system, stepMs, cloudlessAt = (startMs) => cloudlessHours(system, { startMs, stepMs }) } = options;
@@ -134,7 +131,7 @@ export function createPvForecaster(options: PvForecasterOptions): PvForecaster {
       knownUntilMs = startMs + stepMs;
       if (system.pvWp <= 0) return true;
       const cloudless = cloudlessAt(startMs);
-      // More than any sky gives is a meter's mistake, and must not become a belief.
+      // Clamp physically impossible readings, so that meter errors are not learnt.
       const energy = Math.min(energyWh / system.pvWp, MOST_CLEARNESS * cloudless);
       if (cloudless > 0) sky.learn(hourOf(startMs), { energy, cloudless });
       return true;

@@ -1,4 +1,4 @@
-/** Hourly output of roofs that see one sky, and the cloudless output it is compared with. */
+/** Hourly output of roofs that share the same weather, and their clear-sky reference. */
 import { utcTime } from '../../util/calendar.ts';
 import { assert } from '../../util/errors.ts';
 import { HOUR_MS } from '../../util/time.ts';
@@ -10,19 +10,19 @@ export const DAY_HOURS = 24;
 export interface PvHistory {
   /** Midnight UTC of the first day, ms since 1970. */
   readonly startMs: number;
-  /** The minute of the hour at which the values were read, in ms; 0: they are means over the hour that begins. */
+  /** Offset within the hour at which values were sampled, ms; 0: values are means over the hour. */
   readonly stampMs: number;
   /** kW per kW peak, one array of whole days per roof, NaN where a value is missing. */
   readonly roofs: readonly Float64Array[];
 }
 
-/** A roof as its history shows it. */
+/** A roof's parameters as estimated from its history. */
 export interface PvSite extends Place, Panel {
   /** Output under a cloudless sky over that of the physical model. */
   readonly scale: number;
 }
 
-/** Mean over an hour by the midpoints of ten minutes, or one instant. */
+/** Sampling instants of an hour: six ten-minute midpoints, or the history's single stamp. */
 function instantsOf(history: Pick<PvHistory, 'startMs' | 'stampMs'>, hour: number): readonly number[] {
   const startMs = history.startMs + hour * HOUR_MS;
   if (history.stampMs !== 0) return [startMs + history.stampMs];
@@ -47,7 +47,7 @@ export function clearSkyShares(
   });
 }
 
-/** Sine of the sun's elevation in the middle of each hour, 0 at night: how high the sun stands for whole days of a place. */
+/** Sine of the sun's elevation at the middle or the stamp of each hour; 0 at night. */
 export function sunHeights(
   history: Pick<PvHistory, 'startMs' | 'stampMs'>,
   hours: number,

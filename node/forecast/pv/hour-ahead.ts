@@ -1,4 +1,4 @@
-/** The next hour: ridge on the clearness of the last hours, here and at the other roofs under the same sky. */
+/** Hour-ahead PV model: ridge regression on the recent clearness of this roof and nearby ones. */
 import { utcTime } from '../../util/calendar.ts';
 import { createRng } from '../../util/rng.ts';
 import { HOUR_MS } from '../../util/time.ts';
@@ -7,9 +7,9 @@ import { type PvHistory, type PvSite, sunHeights } from './history.ts';
 import { createPvModel, type HourInputs, type PvModel } from './model.ts';
 
 const PLAIN_INPUTS = 25;
-/** Enough waves to bend by; twice as many were no better. */
+/** Number of random Fourier features; twice as many were no better. */
 const WAVES = 60;
-/** Of the plain inputs, those along which the waves run: three hours here, the other roofs, the day, the sun's height. */
+/** Inputs of the Fourier features: the last three hours, the other roofs, the day's mean, the sun's height. */
 const WAVE_INPUTS = [1, 2, 3, 4, 6, 19] as const;
 /** Running means over about an hour and a half, half a day and three days of sun. */
 const DECAYS = { hours: 0.3, day: 0.85, days: 0.97 } as const;
@@ -31,7 +31,7 @@ interface Neighbourhood {
   /** Mean of the other roofs one and two hours ago; its own where there is no other. */
   readonly others: number;
   readonly othersBefore: number;
-  /** How much the roofs differed an hour ago: a broken sky. */
+  /** Standard deviation across roofs an hour ago, which indicates broken cloud. */
   readonly spread: number;
 }
 
@@ -56,8 +56,8 @@ function around(all: readonly Clearnesses[], roof: number, hour: number): Neighb
 }
 
 /**
- * Cosines in random directions, of which a linear model makes what a Gaussian kernel of width 1 would (Rahimi and Recht
- * 2007, "Random features for large-scale kernel machines"). The same ones every time.
+ * Random Fourier features that let a linear model approximate a Gaussian kernel of width 1 (Rahimi and Recht 2007,
+ * "Random features for large-scale kernel machines"). The seed is fixed.
  */
 function createWaves(): (inputs: Float64Array) => number[] {
   const rng = createRng(1n);
@@ -75,8 +75,9 @@ function createWaves(): (inputs: Float64Array) => number[] {
 }
 
 /**
- * Inputs of an hour: clearness one, two and three hours ago, products that let it bend, the other roofs, running means,
- * the season and the height of the sun, and waves over the most telling of them; the first three hours of a history repeat its first.
+ * Inputs of an hour: clearness one, two and three hours ago, nonlinear terms, the other roofs, running means, season,
+ * sun height, and Fourier features of the most informative ones. The first three hours of a history reuse the inputs of
+ * hour 3.
  */
 function hourInputs(
   history: PvHistory,

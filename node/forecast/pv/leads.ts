@@ -1,4 +1,4 @@
-/** What the age of the newest metered step does to a forecast: fitted to PVGIS for Turin, 2021-2023, four roofs. */
+/** Forecast weights by lead time, fitted to PVGIS for Turin, 2021-2023, four roofs. */
 
 interface Lead {
   /** Hours from the newest metered step to the end of the step that is forecast, at most. */
@@ -14,11 +14,11 @@ export const LEADS: readonly Lead[] = [
   { untilHours: 6, weights: [0.497, 0.039, 0.076, 0.389] },
   { untilHours: 12, weights: [0.245, 0.172, 0.074, 0.51] },
   { untilHours: 24, weights: [0.17, 0.228, 0.06, 0.543] },
-  // Fitted two days after: yesterday's clouds are gone by then.
+  // Fitted at a two-day lead, when recent cloud cover no longer matters.
   { untilHours: 72, weights: [0, 0, 0.214, 0.788] },
 ];
 
-/** Index of the lead that holds an age in hours; everything beyond has the last one's. */
+/** Index of the lead that covers `hours`; longer times use the last one. */
 export function leadOf(hours: number): number {
   const lead = LEADS.findIndex(({ untilHours }) => hours <= untilHours);
   return lead < 0 ? LEADS.length - 1 : lead;

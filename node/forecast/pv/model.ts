@@ -1,8 +1,8 @@
-/** What the two forecasting models of a PV history have in common. */
+/** Code shared by the hour-ahead and day-ahead PV models. */
 import { DAY_HOURS, type PvHistory } from './history.ts';
 import { createHourlyRidge, type HourlyRidgeOptions } from './ridge.ts';
 
-/** One hour of one roof as a model sees it before it happens. */
+/** Model inputs for one hour of one roof. */
 export interface HourView {
   /** Inputs of the ridge, the first is 1; valid until the next call. */
   readonly inputs: Float64Array;
@@ -10,26 +10,26 @@ export interface HourView {
   readonly base: number;
 }
 
-/** What a forecast of an hour may use, and nothing later. */
+/** Provides an hour's inputs without look-ahead. */
 export interface HourInputs {
   readonly size: number;
   /** `hour` counts from the history's start. */
   at(roof: number, hour: number): HourView;
 }
 
-/** A model that is taught day by day and asked hour by hour; all figures are kW per kW peak. */
+/** A model that trains by the day and forecasts by the hour; all values are kW per kW peak. */
 export interface PvModel {
-  /** Takes the values of a whole day in; days come in order, each once. */
+  /** Adds a day's values; call once per day, in order. */
   learnDay(day: number): void;
-  /** Computes the coefficients anew, from all days learnt. */
+  /** Recomputes the coefficients from all days added. */
   refit(): void;
-  /** Whether the days learnt hold any output: a roof without has no panels. */
+  /** Whether the roof had any output on the days added; if not, it is assumed to have no panels. */
   hasPanels(roof: number): boolean;
   /** Expected output of an hour: 0 at night and without panels, never negative, at most a fifth above the cloudless curve. */
   forecast(roof: number, hour: number): number;
 }
 
-/** Sun behind clouds' edges adds to the cloudless curve; more than this was never seen in an hour's mean. */
+/** Cloud-edge enhancement can exceed clear-sky output; no higher hourly mean has been observed. */
 const MOST_CLEARNESS = 1.2;
 
 export interface PvModelOptions {

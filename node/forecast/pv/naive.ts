@@ -1,11 +1,11 @@
-/** Forecasts that need no model: what every model has to beat. */
+/** Naive baselines that a PV model must beat. */
 import { utcTime } from '../../util/calendar.ts';
 import { HOUR_MS } from '../../util/time.ts';
 import { DAY_HOURS, type PvHistory } from './history.ts';
 
 const WEEK_HOURS = 168;
 const MONTHS = 12;
-/** Below this cloudless output, kW per kW peak, an hour says nothing about the sky. */
+/** Minimum clear-sky output for a meaningful clearness, kW per kW peak. */
 const CLEAR_ENOUGH = 0.02;
 const USUAL_INDEX = 0.7;
 const MOST_INDEX = 1.15;
@@ -19,7 +19,7 @@ interface NaiveOptions {
   readonly history: PvHistory;
   readonly clear: readonly Float64Array[];
   readonly roof: number;
-  /** Hours before this one make the table of means. */
+  /** The climatology uses the hours before this one. */
   readonly tableEnd: number;
 }
 
@@ -49,7 +49,7 @@ function climatology({ history, roof, tableEnd }: NaiveOptions): Float64Array {
   return values.map((_, i) => meanOf(monthOf(history, i), i % DAY_HOURS));
 }
 
-/** The value some hours ago; where that is missing, the table's. */
+/** The value `hours` earlier, or the climatology where that is missing. */
 function lagged(values: Float64Array, hours: number, table: Float64Array): Float64Array {
   return values.map((_, i) => {
     const before = values[i - hours] ?? Number.NaN;

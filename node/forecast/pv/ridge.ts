@@ -21,7 +21,7 @@ export function solveRidge(a: Float64Array, b: Float64Array, lambda: number): Fl
   return x;
 }
 
-/** What is known of one hour's output. */
+/** A training sample for one hour. */
 export interface HourSample {
   /** 0..23 */
   readonly hour: number;
@@ -68,7 +68,7 @@ export function createHourlyRidge({ inputs: n, lambda, neighbours }: HourlyRidge
   const squares = new Float64Array(n);
   let count = 0;
 
-  /** Mean and standard deviation of every input; the constant stays what it is. */
+  /** Mean and standard deviation of each input; the constant is not standardised. */
   const spread = () => {
     const mean = new Float64Array(n);
     const deviation = new Float64Array(n).fill(1);

@@ -1,4 +1,4 @@
-/** How a roof looks at the sky, read off its own output: slope, direction and the height of its cloudless curve. */
+/** Estimates a roof's tilt, azimuth and clear-sky scale from its output. */
 
 import { HOUR_MS } from '../../util/time.ts';
 import { type ClearSky, clearSkyAt, type Panel, type Place, panelShare } from '../solar.ts';
@@ -7,15 +7,15 @@ import type { PvHistory, PvSite } from './history.ts';
 /** Turin, where the reference data come from. */
 export const DEFAULT_PLACE: Place = { latitudeMicroDeg: 45_073_900, longitudeMicroDeg: 7_676_900 };
 
-/** Share of hours that a cloudless curve leaves below itself. */
+/** Share of hours that lie below the clear-sky curve. */
 const ENVELOPE = 0.9;
-/** Under a lower sun, horizon and haze say more than the panel does. */
+/** With a lower sun, horizon and haze dominate the panel's orientation. */
 const MIN_SUN = 0.1;
-/** Fewer sunny hours than this describe the weather, not the roof. */
+/** With fewer sunny hours, the fit reflects the weather more than the roof. */
 const MIN_HOURS = 240;
-/** Hours looked at, spread over the history. */
+/** Approximate number of hours sampled across the history. */
 const MAX_HOURS = 2500;
-/** What another scale would mean: a wrong nominal power, not a roof. */
+/** A scale outside these bounds indicates a wrong nominal power. */
 const MIN_SCALE = 0.3;
 const MAX_SCALE = 1.5;
 
@@ -58,8 +58,8 @@ function fitPanel(hours: readonly SunnyHour[], place: Place, panel: Panel): Fit 
 }
 
 /**
- * Slope and direction (to 5 degrees) and scale of a roof from the hours before `endHour`, as the cloudless curve that
- * nine tenths of the sunny hours stay below most closely. Without enough sunny hours: 40 degrees, south, scale 1.
+ * Fits a roof's tilt, azimuth (to 5 degrees) and scale to the hours before `endHour`, so that the clear-sky curve is
+ * the best 90 % quantile of the sunny hours. Without enough sunny hours: 40 degrees, south, scale 1.
  */
 export function fitSite(history: PvHistory, roof: Float64Array, place: Place, endHour: number): PvSite {
   const south = { tiltDeg: 40, azimuthDeg: 180 };

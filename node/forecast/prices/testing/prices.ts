@@ -1,4 +1,4 @@
-/** Prices made for tests: daily shape, weekend, slow level, seeded noise. */
+/** Synthetic test prices: daily shape, weekend effect, slowly drifting level and seeded noise. */
 import { createRng } from '../../../util/rng.ts';
 import { HOUR_MS } from '../../../util/time.ts';
 import { centralEuropeanClock, type PricePeriod, tableOf } from '../market-days.ts';

@@ -1,4 +1,4 @@
-/** A made-up roof under a made-up sky: days that remember one another, hours that scatter around their day. */
+/** Synthetic roofs and weather: autocorrelated daily clearness with hourly noise. */
 import { createRng } from '../../../util/rng.ts';
 import { clearSkyShares, DAY_HOURS, type PvHistory, type PvSite } from '../history.ts';
 
