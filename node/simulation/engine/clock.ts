@@ -2,7 +2,7 @@
 export interface SimClock {
   /** Wall clock of this computer, ms since 1970, at a virtual time. */
   wallMs(nowMs: number): number;
-  /** Virtual time that passes until this computer's wall clock has gone on by `wallMs`. */
+  /** Virtual time needed for this computer's wall clock to advance by `wallMs`. */
   virtualMs(wallMs: number): number;
   /** Sets how far ahead (or, negative, behind) the clock is, drift aside. */
   set(offsetMs: number): void;

@@ -5,14 +5,14 @@ import { createRng, deriveSeed } from '../../util/rng.ts';
 import { withRandomLocalTerms } from './local-terms.ts';
 import { withRandomSharing } from './sharing-terms.ts';
 
-/** What the seed of a community decides about its market. */
+/** Market settings derived from a community's seed. */
 interface Rules {
   readonly params: Partial<Params>;
   readonly policy: Policy;
   readonly hasFeeder: boolean;
-  /** Households join, and the regulator acts now and then. */
+  /** Households join, and the regulator acts occasionally. */
   readonly isRegulated: boolean;
-  /** A meter fails for several steps after one reading in so many; absent: never. */
+  /** After one in this many readings, a meter fails for several steps; absent: never. */
   readonly outageOneIn?: number;
 }
 

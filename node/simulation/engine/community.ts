@@ -23,8 +23,8 @@ export interface SimCommunity {
   members: { account: Signer; meter: Signer }[];
   oracles: Signer[];
   /**
-   * Transactions that a member's node submits when its tip changes: one order a step, contracts with others, readings,
-   * observations; and what the community's seed adds to that.
+   * Transactions that a member's node submits when its tip changes: one order per step, contracts, readings,
+   * observations, and any extra traffic that the community's seed enables.
    */
   traffic(node: number, core: Core): Transaction[];
   /** The signed upgrade to version 6. */
@@ -149,7 +149,7 @@ function household({ account, meter }: KeyPair, i: number): Member {
 
 type SimMember = ReturnType<typeof createSimMember>;
 
-/** 0 buys, 1 sells: mostly in turns, so that contracts find both sides. */
+/** 0 buys, 1 sells. Members mostly alternate, so that contracts find both sides. */
 const sideOf = (account: number, step: number) => (account + step) % 2;
 
 /** A member with random needs: enough variety to exercise every market rule, no strategy. */
@@ -160,7 +160,7 @@ function createSimMember(account: number, given: { rng: Rng; root: Uint8Array; f
   let appealed = new Uint8Array(32);
   const genesisOf = (core: Core) => core.chain.rules.genesis;
 
-  /** Steps whose window opened since the last call; orders that are sealed come before reveals begin. */
+  /** Steps whose window opened since the last call; sealed orders are placed before reveals begin. */
   const newSteps = (core: Core, what: 'ordered' | 'agreed' | 'observed', aheadMs = 0): number[] => {
     const first = Math.max(until[what], openSteps(genesisOf(core), core.clockMs() + aheadMs).first);
     const { end } = openSteps(genesisOf(core), core.clockMs());
@@ -179,7 +179,7 @@ function createSimMember(account: number, given: { rng: Rng; root: Uint8Array; f
       deliveryStartMs(genesis, step) - genesis.params.revealWindowMs;
     const due = secrets.filter((body) => fromMs(body) <= clockMs);
     secrets = secrets.filter((body) => fromMs(body) > clockMs);
-    // Now and then somebody forgets, and pays for it.
+    // Occasionally skip a reveal, which forfeits the deposit.
     return due.filter(() => rng.below(20) > 0);
   };
 
@@ -224,7 +224,7 @@ function createSimMember(account: number, given: { rng: Rng; root: Uint8Array; f
       });
     },
     readings: createSimMeter(account, rng, firstStep),
-    /** Against an expulsion that waits, once. */
+    /** Appeals once against a pending expulsion. */
     appeals(core: Core, state: StateStore): TransactionBody[] {
       const mine = state.pendingChanges().find(({ kind, member }) => kind === 0 && member === account);
       if (mine === undefined || equalBytes(mine.transaction, appealed)) return [];
@@ -265,7 +265,7 @@ function readingOf(
   return createBody({ kind: 'reading', step, account, sequence: 0, payload });
 }
 
-/** A household that asks to join until it may, and trades from then on. */
+/** A household that registers until it is admitted, and then trades. */
 function createNewcomer(member: Member, given: { rng: Rng; root: Uint8Array }) {
   const { rng } = given;
   const agents = new Map<number, SimMember>();
@@ -320,7 +320,7 @@ function version6Decree(
   return createBody({ kind: 'policy', ...slot, payload: { policy, fromStep } });
 }
 
-/** What is nobody's own: the feeder's meter, and a regulator that acts now and then. */
+/** Community-level actors: the feeder meter, and a regulator that acts occasionally. */
 function createOffices({ genesis, seed, hasFeeder }: { genesis: Genesis; seed: bigint; hasFeeder: boolean }) {
   const rng = createRng(deriveSeed(seed, 'offices'));
   const registers = { importRegisterWh: 0, exportRegisterWh: 0 };
@@ -345,7 +345,7 @@ function createOffices({ genesis, seed, hasFeeder }: { genesis: Genesis; seed: b
       case 1:
         return createBody({ kind: 'expel', ...slot, payload: { member, evidence } });
       default: {
-        // A lift, as often as not of somebody whose expulsion waits.
+        // A lift, often for a member with a pending expulsion.
         const waiting = state.pendingChanges()[0]?.member ?? member;
         const isLift = rng.below(2) === 0;
         const payload = {

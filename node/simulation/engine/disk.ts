@@ -1,4 +1,4 @@
-/** A simulated disk under the real `Store` interface: what was not synced when it loses power may be gone. */
+/** A simulated disk behind the real `Store` interface: unsynced writes may be lost on power failure. */
 
 import { shareDecoded } from '../../protocol/codec.ts';
 import type { Store, StoreEntry, StoreOp } from '../../storage/interface.ts';
@@ -15,21 +15,21 @@ import { assert, type WattmeshError } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/maps.ts';
 import type { Rng } from '../../util/rng.ts';
 
-/** Which of the un-synced batches a crash leaves behind. */
+/** Selects which unsynced batches survive a crash. */
 export type CrashMode = 'prefix' | 'subset' | 'torn';
 
 /** A disk that outlives the processes using it. */
 export interface SimDisk {
-  /** The store as a process opens it after a start; the previous one must have crashed or been closed. */
+  /** Opens the store, as a starting process does; the previous store must have crashed or been closed. */
   open(): Store;
   /**
-   * Power loss: the open store dies (later calls reject, those under way never settle). Of the un-synced batches
-   * there survive a prefix, any subset, or a prefix and some operations of the batch after it.
+   * Power loss: later calls on the open store reject, and calls in flight never settle. The unsynced batches that
+   * survive are a prefix, any subset, or a prefix plus some operations of the next batch.
    */
   crash(mode: CrashMode, rng: Rng): void;
-  /** Flips one bit of one durable record; its key, or null when nothing is stored. */
+  /** Flips one bit of one durable record. Returns its key, or null if the disk is empty. */
   flipBit(rng: Rng): Uint8Array | null;
-  /** While full, writes fail with STORE_NO_SPACE; a store that failed takes none until it is opened again. */
+  /** While full, writes fail with STORE_NO_SPACE; a failed store rejects all writes until it is reopened. */
   setFull(full: boolean): void;
   isFull(): boolean;
   /** Store operations begun so far, over all processes. */
@@ -55,12 +55,12 @@ interface OrderedRecords {
   between(from: string, to: string, limit: number): Change[];
 }
 
-/** One process's use of the disk, and the syncs that it waits for. */
+/** One process's use of the disk, with its pending syncs. */
 interface Session {
   alive: boolean;
   closing: Promise<void> | null;
   failure: WattmeshError | null;
-  /** Batches given before the sync ends, counted from the first of the disk; in the order of the calls. */
+  /** Pending syncs in call order; `upTo` is the number of batches covered, counted from the disk's first. */
   syncs: { upTo: number; resolve: () => void }[];
   lastSync: Promise<void>;
 }
@@ -75,13 +75,13 @@ interface Content {
 
 export interface DiskOptions {
   sync: (done: () => void) => void;
-  /** Nobody changes bytes that were written or read: records and what they hold are kept once for all nodes. */
+  /** Callers never mutate bytes written or read, so all nodes can share records and payloads. */
   sharesBytes?: boolean;
 }
 
 /**
- * An empty disk. `sync` is asked once for each synced write and calls `done` when the disk has it: by a virtual clock,
- * or by hand; the end of a later sync ends the earlier ones too.
+ * Creates an empty disk. `sync` is called once per synced write and calls `done` when the write is durable, driven by a
+ * virtual clock or manually. Completing a later sync also completes the earlier ones.
  */
 export function createSimDisk(options: DiskOptions): SimDisk {
   const content: Content = { durable: new Map(), volatile: orderedRecords([]), pending: [], firstPending: 0 };
@@ -286,12 +286,12 @@ const sharedFrames: Frames = {
   payloadOf,
 };
 
-/** By operation: nodes of one process write a block with the same ones. */
+/** Cached by operation: the nodes of one process write a block with the same operation objects. */
 const changes = new WeakMap<StoreOp, Change>();
 
-/** Records by the bytes that they hold: the nodes of one process store the same blocks. */
+/** Records cached by payload: the nodes of one process store the same blocks. */
 const records = new WeakMap<Uint8Array, { key: Uint8Array; record: Uint8Array }>();
-/** Payloads of records that were checked: a record is never changed in place. */
+/** Payloads of verified records; a record is never mutated in place. */
 const payloads = new WeakMap<Uint8Array, Uint8Array | null>();
 
 function recordOf(key: Uint8Array, value: Uint8Array): Uint8Array {
@@ -299,14 +299,14 @@ function recordOf(key: Uint8Array, value: Uint8Array): Uint8Array {
   if (known !== undefined && equalBytes(known.key, key)) return known.record;
   const record = encodeRecord(key, value);
   records.set(value, { key, record });
-  // Whoever reads this record gets the value that it frames; one that was changed since is another object.
+  // Reading this record returns the original value; a corrupted copy is a different object.
   payloads.set(record, value);
   keys.set(record, key);
   shareDecoded(value);
   return record;
 }
 
-/** Keys of records that are as they were written. */
+/** Keys of records that are unchanged since they were written. */
 const keys = new WeakMap<Uint8Array, Uint8Array>();
 
 function payloadOf(key: Uint8Array, record: Uint8Array): Uint8Array | null {
@@ -326,14 +326,14 @@ function applyTo(records: Map<string, Uint8Array>, batch: Batch): void {
   }
 }
 
-/** Where `hex` stands, or would stand, in a sorted list. */
+/** Index or insertion point of `hex` in a sorted list. */
 function placeIn(sorted: readonly string[], hex: string): number {
   return partitionPoint(0, sorted.length, (i) => sorted[i]! < hex);
 }
 
 function orderedRecords(records: Iterable<readonly [string, Uint8Array]>): OrderedRecords {
   const byKey = new Map(records);
-  /** By the two digits of the first byte. */
+  /** Keyed by the two hex digits of the first byte. */
   const lists = new Map<string, { keys: string[]; isSorted: boolean }>();
   const listOf = (hex: string) => getOrInsert(lists, hex.slice(0, 2), () => ({ keys: [], isSorted: true }));
 
@@ -343,7 +343,7 @@ function orderedRecords(records: Iterable<readonly [string, Uint8Array]>): Order
     list.keys.push(hex);
   }
 
-  /** Sorting waits until somebody asks: most keys come in order, and most lists are never walked. */
+  /** Sorts lazily: most keys arrive in order, and most lists are never iterated. */
   function sorted(list: ReturnType<typeof listOf>): string[] {
     if (!list.isSorted) list.keys.sort();
     list.isSorted = true;

@@ -7,25 +7,25 @@ import { equalBytes, toHex } from '../../util/bytes.ts';
 import { assert } from '../../util/errors.ts';
 import type { Rng } from '../../util/rng.ts';
 
-/** Results kept at once. */
+/** Maximum number of cached results. */
 const KEPT = 2000;
 const REPLAYED_ONE_IN = 64;
 
 type Result = ReturnType<ExecuteBlock>;
 
 export interface SharedExecutions {
-  /** How one node executes blocks. */
+  /** The block executor for one node. */
   of(node: number): ExecuteBlock;
-  /** What a miner made itself: an execution as any other. */
+  /** Caches a miner's execution of its own block like any other result. */
   offer(node: number, made: { parentState: StateStore; id: Uint8Array; execution: Execution }): void;
   counts(): { executed: number; shared: number; repeated: number };
 }
 
 /**
- * Executes a block once and gives the result to every node that stands on the same parent state; one in `repeatOneIn`
- * (1: all) is executed again by itself, and must come out the same. What a node has had before and replays after a
- * restart is executed again that much more rarely; with `repeatOneIn` 1, too, where each node makes its first
- * execution of every block itself.
+ * Executes a block once and shares the result with every node that has the same parent state. One in `repeatOneIn`
+ * cache hits (1: all) is re-executed and must give the same result. A block that the node has already executed, as in a
+ * replay after a restart, is re-executed `REPLAYED_ONE_IN` times less often. This also holds with `repeatOneIn` 1,
+ * where each node performs its first execution of every block itself.
  */
 export function createSharedExecutions(repeatOneIn: number, rng: Rng): SharedExecutions {
   const results = new Map<string, { result: Result; nodes: Set<number> }>();

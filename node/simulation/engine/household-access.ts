@@ -1,4 +1,4 @@
-/** The RPC handlers over a simulated node, which only read, and the regulator's access. */
+/** Read-only RPC handlers over a simulated node, and the regulator's access. */
 
 import { createHandlers } from '../../api/index.ts';
 import { followChain } from '../../api/policy-follower.ts';
@@ -18,7 +18,7 @@ import { assert, WattmeshError } from '../../util/errors.ts';
 import type { HouseholdNode } from './members.ts';
 import { type Machine, wallMs } from './world.ts';
 
-/** What such a node says that it is. */
+/** The agent name that a simulated node reports. */
 const AGENT = 'simulation';
 
 function refuse(): never {
@@ -29,7 +29,7 @@ function refuse(): never {
   });
 }
 
-/** What the handlers may see of a machine that is up; what would change it throws SIMULATED_NODE. */
+/** The handlers' view of a running machine; mutating calls throw SIMULATED_NODE. */
 export function createAccess(given: {
   machine: Machine;
   node: HouseholdNode;
@@ -130,12 +130,12 @@ function minerOf({ machine, node }: { machine: Machine; node: HouseholdNode }, t
 
 const PLACE = 'a simulated node';
 
-/** Calls by JSON text, as over the wire: parameters and results pass the schemas. Throws the node's own errors. */
+/** Calls through JSON text, as over the wire, so schemas check parameters and results. Throws the node's errors. */
 export function createCall(access: NodeAccess): RpcClient['call'] {
   const dispatcher = createDispatcher({
     handlers: createHandlers(access),
     limits: DEFAULT_LIMITS,
-    // What fails is answered as an error and thrown below.
+    // Failures are returned as error responses and thrown below.
     log: () => {},
     checkResults: true,
   });

@@ -1,4 +1,4 @@
-/** Verdicts on signatures, found by the object that holds the signature. */
+/** Caches signature verification results by the identity of the signature array. */
 import type { Verifier } from '../../protocol/signing.ts';
 import { equalBytes } from '../../util/bytes.ts';
 
@@ -9,8 +9,8 @@ interface Known {
 }
 
 /**
- * The same verdicts at less cost where nodes share what was decoded: all of them hold one signature in one array. The
- * verdict counts for the same key and message only; arrays that were once given must not change.
+ * A caching verifier for nodes that share decoded objects, and hence one array per signature. A cached result applies
+ * to the same key and message only; arrays passed in must not be mutated afterwards.
  */
 export function recognisingVerifier(verifier: Verifier): Verifier {
   const bySignature = new WeakMap<Uint8Array, Known>();

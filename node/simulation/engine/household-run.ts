@@ -1,6 +1,6 @@
 /**
- * The community of a testnet in one process: the daemon's households and oracles on every node, real signatures, real
- * work, a virtual clock. What is known of a node afterwards comes from its own RPC handlers.
+ * Runs a testnet's community in one process: the daemon's households and oracles on every node, real signatures, real
+ * proof of work and a virtual clock. Results are read through each node's own RPC handlers.
  */
 import type { DeliveredStep } from '../../agent/interface.ts';
 import type { NegotiationEffort } from '../../analytics/kpi/welfare-kpis.ts';
@@ -21,31 +21,31 @@ import { createSimulation, type Simulation } from './simulation.ts';
 import { createRealWork, type WorkPort } from './work.ts';
 
 export interface HouseholdRunOptions {
-  /** Links, delays and the times at which work succeeds follow from it. */
+  /** Determines links, delays and the times at which blocks are found. */
   seed: bigint;
   document: GenesisDocument;
   nodes: readonly HouseholdNode[];
-  /** Hashes per second of all miners together; each has the share that its hash power gives it. */
+  /** Total hashes per second of all miners, divided in proportion to hash power. */
   hashesPerSecond: number;
 }
 
 export interface HouseholdRun {
   readonly simulation: Simulation;
-  /** Asks a node as its RPC would be asked. Throws the node's own errors. */
+  /** `call` queries a node through its RPC handlers. Throws the node's own errors. */
   readonly nodes: readonly { name: string; call: RpcClient['call'] }[];
-  /** What lay behind the meters of the nodes, in their order: the chain does not know it. */
+  /** Behind-the-meter flows, in node order; they are not on the chain. */
   readonly deliveries: readonly (readonly DeliveredStep[])[];
-  /** What negotiation took so far, over all members. */
+  /** Negotiation effort so far, over all members. */
   negotiation(): NegotiationEffort;
   /** Hashes up to each winning nonce so far, over all miners. */
   hashes(): number;
 }
 
-/** Links per node, at least. */
+/** Minimum links per node. */
 const DEGREE = 3;
-/** Nothing is lost on these links, so peers ask each other how far they are less often than over a network, ms. */
+/** Status polling interval, ms. Longer than on a real network, because these links are lossless. */
 const STATUS_MS = 15_000;
-/** Of the nodes to which a block comes, one in so many executes it again instead of taking the result of another. */
+/** One in this many nodes that receive a block re-executes it instead of using the shared result. */
 const REPEAT_ONE_IN = 16;
 
 /** The same options give the same events, blocks and answers. */
@@ -102,7 +102,7 @@ function attach(nodes: readonly HouseholdNode[]): number[] {
 
 const isMiner = ({ config }: HouseholdNode) => config.roles.includes('miner');
 
-/** What the full nodes are; `attach` numbers them in the same order. */
+/** Options of the full nodes, in the order in which `attach` numbers them. */
 function minersOf({ nodes, document, hashesPerSecond }: HouseholdRunOptions) {
   const power = nodes.filter(isMiner).reduce((sum, { config }) => sum + config.mining.hashPower, 0);
   const full = nodes.filter(isMiner);
@@ -119,7 +119,7 @@ function minersOf({ nodes, document, hashesPerSecond }: HouseholdRunOptions) {
   });
 }
 
-/** Real work that is counted: the search of a node begins at 0 and stands in the last bytes of the nonce. */
+/** Real proof of work with a hash count: each search counts from 0 in the last bytes of the nonce. */
 function createCountingWork(realWork: WorkPort): { port: WorkPort; of(rng: Rng): number; total(): number } {
   const hashes = new Map<Rng, number>();
   return {
@@ -145,7 +145,7 @@ function callerOf(
   node: HouseholdNode,
 ): HouseholdRun['nodes'][number] {
   const { machine, services, work } = parts;
-  // A guest has no miner of its own, whatever the machine does.
+  // An attached member does not mine, even if its machine does.
   const hashesTotal = () => (isMiner(node) ? work.of(machine.rng) : 0);
   const access = createAccess({ machine, node, services, hashesTotal });
   return { name: node.config.name, call: createCall(access) };

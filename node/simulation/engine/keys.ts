@@ -1,4 +1,4 @@
-/** Signatures that cost a simulation little: real ed25519 with remembered verdicts, or a keyed hash in its place. */
+/** Cheap signatures for simulations: real ed25519 with cached results, or a keyed hash instead. */
 import { digest } from '@chainsafe/as-sha256';
 import type { Signer, Verifier } from '../../protocol/signing.ts';
 import { concatBytes, equalBytes, toHex } from '../../util/bytes.ts';
@@ -7,8 +7,8 @@ import { createLru } from '../../util/lru.ts';
 const SECRET = new TextEncoder().encode('simulated signature');
 
 /**
- * A signer whose signature is a hash that anybody in the simulation can make: only for runs in which nobody forges by
- * this means. Signatures are 64 bytes and pass the checks for points of small order.
+ * A signer whose signature is a hash that any node can compute: only for runs in which no adversary forges it.
+ * Signatures are 64 bytes and pass the checks for points of small order.
  */
 export function simulatedSigner(seed: Uint8Array): Signer {
   const publicKey = digest(concatBytes(SECRET, seed));
@@ -25,7 +25,7 @@ function simulatedSignature(publicKey: Uint8Array, message: Uint8Array): Uint8Ar
   return signature;
 }
 
-/** By the very bytes of the signature, which nodes that got one message share: what they were found to sign. */
+/** Verified key and message, by signature array; nodes that received the same message share that array. */
 const verified = new WeakMap<Uint8Array, { publicKey: Uint8Array; message: Uint8Array }>();
 
 export const simulatedVerifier: Verifier = {
@@ -40,10 +40,10 @@ export const simulatedVerifier: Verifier = {
   },
 };
 
-/** Verdicts remembered at once. */
+/** Maximum number of cached results. */
 const REMEMBERED = 50_000;
 
-/** The same verdicts, each made once: verification is a pure function, whichever node asks. */
+/** Memoises a verifier across nodes: verification is a pure function. */
 export function rememberingVerifier(verifier: Verifier): Verifier {
   const verdicts = createLru<string, boolean>(REMEMBERED);
   return {

@@ -24,9 +24,9 @@ import {
   wallMs,
 } from './world.ts';
 
-/** Points after which a host bans a peer. */
+/** Penalty points at which a host bans a peer. */
 const BAN_POINTS = 100;
-/** Messages that a stopped process finds when it goes on; beyond these the connections are full. */
+/** Maximum messages queued for a paused process; further ones are dropped, as if the connections were full. */
 const MAX_BACKLOG = 4000;
 
 export function createMachine(world: World, index: number, seed: bigint, options: SimNodeOptions): Machine {
@@ -38,7 +38,7 @@ export function createMachine(world: World, index: number, seed: bigint, options
     disk: createSimDisk({
       sharesBytes: true,
       sync(done) {
-        // Virtual time stands still during a start, which may write while it repairs the archive.
+        // Virtual time does not advance during startup, which may write while it repairs the archive.
         if (machine.core === null) return done();
         world.scheduler.after(machine.diskMs, () => {
           world.busy = true;
@@ -67,7 +67,7 @@ export function createMachine(world: World, index: number, seed: bigint, options
   return machine;
 }
 
-/** Starts the node from what its disk holds. */
+/** Starts the node from its disk. */
 export async function boot(machine: Machine): Promise<void> {
   const { world } = machine;
   const raw = openRetryingStore(machine);
@@ -93,7 +93,7 @@ export async function boot(machine: Machine): Promise<void> {
   scheduleMining(machine);
 }
 
-/** As the daemon's: writes wait while the disk is full. */
+/** As in the daemon, writes wait while the disk is full. */
 function openRetryingStore(machine: Machine): RetryingStore {
   const { disk, world } = machine;
   return createRetryingStore(disk.open(), {
@@ -110,7 +110,7 @@ function openRetryingStore(machine: Machine): RetryingStore {
   });
 }
 
-/** Ends the node at once; what was not synced survives as the mode says. */
+/** Kills the node; `mode` selects which unsynced writes survive. */
 export function crash(machine: Machine, mode: 'prefix' | 'subset' | 'torn' = 'prefix'): void {
   const { world } = machine;
   if (machine.core === null) return;
@@ -148,7 +148,7 @@ function restart(machine: Machine): Promise<void> {
   return start(machine);
 }
 
-/** Stops the process (SIGSTOP): what arrives waits. */
+/** Pauses the process (SIGSTOP); incoming events are queued. */
 export function pause(machine: Machine): void {
   machine.backlog ??= [];
 }
@@ -160,7 +160,7 @@ export function resume(machine: Machine): void {
   scheduleMining(machine);
 }
 
-/** Tells the core which neighbours came and went. */
+/** Notifies the core of connected and disconnected peers. */
 export function updatePeers(machine: Machine): void {
   if (machine.core === null) return;
   const now = machine.world.network.neighbours(machine.index).filter((peer) => !isBanned(machine, peer));
@@ -180,7 +180,7 @@ function isBanned(machine: Machine, peer: number): boolean {
   return machine.bans.length > 0 && machine.bans.some((ban) => ban.peer === peer);
 }
 
-/** Gives an event to the core and performs what it asks for. */
+/** Delivers an event to the core and performs the resulting effects. */
 function deliver(machine: Machine, event: CoreEvent): void {
   const { world } = machine;
   if (machine.core === null) return;
@@ -199,7 +199,7 @@ function deliver(machine: Machine, event: CoreEvent): void {
   world.observer.onEvent?.(machine, event);
 }
 
-/** Null: the core threw, which ends the node. */
+/** Null: the core threw, which crashes the node. */
 function step(machine: Machine, event: CoreEvent): Effect[] | null {
   const { world, core } = machine;
   try {
@@ -255,12 +255,12 @@ export function perform(machine: Machine, effect: Effect): void {
       if (world.traffic !== null) later(machine, 1, () => submitTraffic(machine));
       return world.eager ? undefined : scheduleMining(machine);
     default:
-      // Answers to requests are taken from the effects by who asked; a submission's by nobody.
+      // `answer` handles response effects itself; the result of a submission is ignored.
       return;
   }
 }
 
-/** Who made a block has executed it; it joins the chain alone, while the state of its parent is still here. */
+/** Shares a miner's execution of its own block, if it connects alone, so its parent state is still available. */
 function offerOwn({ core, index, options, world }: Machine, notice: Extract<Notice, { type: 'tip' }>): void {
   const [made] = notice.connected;
   if (notice.connected.length !== 1 || made?.node.author !== options.miner?.member) return;
@@ -273,7 +273,7 @@ export function messageId(machine: Machine, topic: string): string {
   return `${topic}/${machine.index}/${machine.boots}/${machine.messages++}`;
 }
 
-/** A wake that comes too early is harmless: an earlier one is not put off. */
+/** An early wake-up is harmless, so an earlier timer is never postponed. */
 function setWake(machine: Machine, atMs: number): void {
   const { scheduler } = machine.world;
   const nowMs = scheduler.nowMs();
@@ -310,7 +310,7 @@ function persist(machine: Machine, { batch }: Extract<Effect, { type: 'persist' 
   );
 }
 
-/** A node that cannot write ends, as the daemon does. */
+/** A node that cannot write exits, as the daemon does. */
 function writeFailed(machine: Machine, error: unknown): void {
   if (!isLackOfSpace(error)) machine.world.observer.onThrow(machine, 'write', error);
   crash(machine);
@@ -340,7 +340,7 @@ function loadState(machine: Machine, { requestId, height }: Extract<Effect, { ty
   respondLater(machine, state, (bytes) => deliver(machine, { type: 'answer', requestId, bytes }));
 }
 
-/** What a node answers to a peer's request. */
+/** Responds to a peer's request. */
 function answer(
   machine: Machine,
   from: number,

@@ -28,13 +28,13 @@ import type { Simulation } from './simulation.ts';
 import { type Machine, wallMs } from './world.ts';
 
 export interface SimMembers {
-  /** By the order of the given nodes. */
+  /** In the order of the given nodes. */
   readonly services: readonly MemberServices[];
-  /** By the same order: what lay behind each meter, step by step. */
+  /** In the same order: behind-the-meter flows, per step. */
   readonly deliveries: readonly (readonly DeliveredStep[])[];
-  /** What negotiation took so far, over all members. */
+  /** Negotiation effort so far, over all members. */
   negotiation(): NegotiationEffort;
-  /** What the members on a machine submit after its tip has moved. */
+  /** Transactions that a machine's members submit after its tip has changed. */
   onTip(machine: number): Transaction[];
   onNotice(machine: Machine, notice: Notice): void;
   onGossip(machine: number, topic: string, bytes: Uint8Array): 'accept' | 'ignore' | 'reject';
@@ -42,7 +42,7 @@ export interface SimMembers {
 
 interface SimMember {
   readonly services: MemberServices;
-  /** Topics that the member hears; others it only relays. */
+  /** Topics that the member subscribes to; it only relays the others. */
   readonly topics: readonly string[];
   /** The simulated full node that serves this member: its own, or the one to which its device is attached. */
   readonly machine: number;
@@ -50,7 +50,7 @@ interface SimMember {
   tickId: number | null;
 }
 
-/** A meter's memory that lasts as long as the simulation; `deliveries` keeps what lay behind it. */
+/** In-memory meter state for the duration of the simulation; `deliveries` collects the behind-the-meter flows. */
 function createMemoryFile(deliveries: DeliveredStep[]): HouseholdFile {
   let saved: SavedHousehold | null = null;
   return {
@@ -62,7 +62,7 @@ function createMemoryFile(deliveries: DeliveredStep[]): HouseholdFile {
   };
 }
 
-/** Sealed orders whose memory and salts last as long as the simulation; undefined: the community takes open ones. */
+/** Sealed orders with in-memory state and salts; undefined if the community uses open orders. */
 function createMemorySealed(genesis: Genesis, node: number): SealedOrders | undefined {
   if (!genesis.params.sealedOrders) return undefined;
   const rng = createRng(deriveSeed(BigInt(node), 'salts'));
@@ -77,7 +77,7 @@ function servedBy(machineOf: readonly number[]): Map<number, number[]> {
   return served;
 }
 
-/** Moves of each machine's tip that its members have not heard of yet. */
+/** Tip changes of each machine that have not been reported to its members yet. */
 function createMoves() {
   const moves = new Map<number, TipNotice[]>();
   return {
@@ -137,7 +137,7 @@ export function createSimMembers(given: SimMembersOptions): SimMembers {
         },
         send({ peerId }, bytes, failed) {
           const to = Number(peerId);
-          // What is lost on the way is noticed by the dialogue's own patience.
+          // Lost messages are detected by the dialogue's own timeout.
           between(node, to, bytes.length, () => {
             const outcome = members[to]!.services.onFrame(String(node), bytes);
             scheduleTick(to);
@@ -157,14 +157,14 @@ export function createSimMembers(given: SimMembersOptions): SimMembers {
   const served = servedBy(machineOf);
   const moves = createMoves();
 
-  /** From one member's node to another's; within a machine it takes a millisecond. */
+  /** Sends between two members' nodes; delivery within a machine takes one millisecond. */
   function between(from: number, to: number, bytes: number, deliver: () => void): void {
     const { network, world } = simulation();
     if (machineOf[from] === machineOf[to]) world.scheduler.after(1, deliver);
     else network.send(machineOf[from]!, machineOf[to]!, bytes, deliver);
   }
 
-  /** The members of a machine that hear a topic are given an intent; the verdict of all. */
+  /** Delivers an intent to a machine's members that subscribe to the topic; returns their combined verdict. */
   function hear(machine: number, topic: string, bytes: Uint8Array): 'accept' | 'ignore' | 'reject' {
     let verdict: 'accept' | 'ignore' | 'reject' = 'accept';
     for (const node of served.get(machine) ?? []) {
@@ -176,7 +176,7 @@ export function createSimMembers(given: SimMembersOptions): SimMembers {
     return verdict;
   }
 
-  /** The agent's next tick is asked for after whatever may have changed it. */
+  /** Reschedules the agent's next tick; call after anything that may have changed it. */
   function scheduleTick(node: number): void {
     const member = members[node]!;
     const { scheduler } = simulation().world;
@@ -211,13 +211,13 @@ export function createSimMembers(given: SimMembersOptions): SimMembers {
   };
 }
 
-/** One node as the daemon would find it in its data folder. */
+/** One node, as the daemon would load it from its data folder. */
 export interface HouseholdNode {
   config: NodeConfig;
   keys: MemberKeys;
   peerId: string;
   model?: HomeModel;
-  /** Negotiates for this member; absent: what its configuration names. */
+  /** This member's negotiation strategy. Default: the configured one. */
   strategy?: NegotiationStrategy | undefined;
   /** Source of this node's oracle reports. Default: the seeded climate and prices. */
   observations?: ObservationSource;

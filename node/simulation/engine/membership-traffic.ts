@@ -95,7 +95,7 @@ export function randomMembershipBody(rng: Rng, view: MembershipView, isShortRun 
   }
 }
 
-/** Such traffic for a simulated network, whose members keep their meter keys. */
+/** Membership traffic for a simulated network, whose members keep their meter keys. */
 export function createMembershipTraffic(
   rng: Rng,
   keys: { regulator: Signer; members: readonly { account: Signer }[] },

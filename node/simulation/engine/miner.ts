@@ -1,14 +1,14 @@
-/** When a simulated miner succeeds: drawn from its hash rate and the target; what it then proves, the work port says. */
+/** Simulated mining: block times are drawn from the hash rate and the target; the work port supplies the proof. */
 import { earliestTimestampMs, targetAfter } from '../../consensus/header.ts';
 import { workOf } from '../../consensus/target.ts';
 import { isWaiting, later, type Machine, wallMs } from './world.ts';
 
-/** Draws anew when this node's hashing succeeds; hashing has no memory, so this may be done at any time. */
+/** Redraws the time of this node's next block. Hashing is memoryless, so this is safe at any time. */
 export function scheduleMining(machine: Machine): void {
   const { world, core, options } = machine;
   if (world.eager || options.miner === null || core === null) return;
   world.scheduler.cancel(machine.miningId);
-  // A stopped process does not hash, nor one whose disk is full; it draws anew when it goes on.
+  // No hashing while paused or while the disk is full; the time is redrawn on resume.
   if (options.hashesPerSecond === 0 || machine.backlog !== null || isWaiting(machine)) return;
   const tip = core.chain.tip();
   const { spacingMs } = world.rules.genesis.params;
@@ -17,7 +17,7 @@ export function scheduleMining(machine: Machine): void {
   machine.miningId = later(machine, waitMs + foundMs, () => findBlock(machine));
 }
 
-/** The template is made when it is needed: the same block, without the work for those that are never found. */
+/** Builds the template lazily: the block is the same, and no time is spent on blocks that are never found. */
 function findBlock(machine: Machine): void {
   if (machine.backlog !== null) return;
   machine.deliver({ type: 'setMining', on: 'once' });
@@ -25,11 +25,11 @@ function findBlock(machine: Machine): void {
   const isDue = job !== null && wallMs(machine) >= job.earliestMs;
   if (isDue) seal(machine);
   if (machine.core?.mining()) machine.deliver({ type: 'setMining', on: false });
-  // A found block moved the tip, which draws anew; otherwise this parent may not be built on by this node yet.
+  // A found block changes the tip, which reschedules mining; otherwise this node may not build on this parent yet.
   if (!isDue) scheduleMining(machine);
 }
 
-/** Hashes for the present job, as the daemon's miner does. */
+/** Mines the current job, as the daemon's miner does. */
 export function mine(machine: Machine): void {
   const { world, job } = machine;
   world.scheduler.cancel(machine.miningId);

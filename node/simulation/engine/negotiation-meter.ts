@@ -1,4 +1,4 @@
-/** Counts what members say to each other, as it goes over the network. */
+/** Counts the negotiation messages that members send over the network. */
 import type { NegotiationEffort } from '../../analytics/kpi/welfare-kpis.ts';
 import { decode, shareDecoded } from '../../protocol/codec.ts';
 import { SignedFrame } from '../../protocol/negotiation-wire.ts';
@@ -6,12 +6,12 @@ import type { NegotiationPorts } from '../../services/member/negotiation-transpo
 import { assert } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/maps.ts';
 
-/** Types of a frame: an offer opens a round, an acceptance ends a dialogue. */
+/** Frame types: an offer opens a round, an acceptance ends a dialogue. */
 const COUNTER = 1;
 const ACCEPT = 2;
 
 export interface NegotiationMeter {
-  /** The same ports, heard. */
+  /** Wraps the ports to count their traffic. */
   watch(ports: NegotiationPorts): NegotiationPorts;
   effort(): NegotiationEffort;
 }

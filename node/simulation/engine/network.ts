@@ -6,7 +6,7 @@ import type { Scheduler } from '../../util/scheduler.ts';
 export interface LinkConditions {
   /** One-way delay, uniform in [min, max]. */
   delayMs: readonly [number, number];
-  /** Probabilities that a message is lost, comes twice, or is held back so that later ones overtake it. */
+  /** Probabilities that a message is lost, duplicated, or delayed so that later ones overtake it. */
   loss: number;
   duplication: number;
   reordering: number;
@@ -22,20 +22,20 @@ export const GOOD_LINKS: LinkConditions = {
   bytesPerMs: null,
 };
 
-/** What happened on the links so far, by kind. */
+/** Link event counts so far, by kind. */
 export interface LinkCounts {
   sent: number;
   lost: number;
   duplicated: number;
   reordered: number;
-  /** Sent into a direction that is cut. */
+  /** Sent in a direction that is cut. */
   cut: number;
   /** Had to wait for bandwidth. */
   slowed: number;
 }
 
 export interface SimNetwork {
-  /** Neighbours of a node whose link is open, as the node has noticed it. */
+  /** Neighbours with an open link, as seen by the node. */
   neighbours(node: number): readonly number[];
   /** Calls `deliver` at the other end unless the link is cut or the message is lost. */
   send(from: number, to: number, bytes: number, deliver: () => void): void;
@@ -51,9 +51,9 @@ export interface SimNetwork {
   setConditions(conditions: LinkConditions): void;
   /** Conditions of every link of one node; null: those of all. */
   setNodeConditions(node: number, conditions: LinkConditions | null): void;
-  /** Who is linked to whom from now on: nodes dial others when their peers are gone. */
+  /** Replaces the topology, as when nodes dial new peers after losing theirs. */
   setLinks(links: readonly (readonly number[])[]): void;
-  /** A restarted node knows no message any more. */
+  /** Clears a restarted node's seen-cache. */
   forget(node: number): void;
   linkBothWays(a: number, b: number): boolean;
   counts(): Readonly<LinkCounts>;
@@ -74,7 +74,7 @@ interface Handlers {
 
 /** Messages remembered per node, as a gossip seen-cache does. */
 const SEEN_MAX = 4000;
-/** How much later a held-back message comes, in greatest delays. */
+/** Largest extra delay of a reordered message, as a multiple of the maximum link delay. */
 const HELD_BACK = 8;
 
 interface Net {
@@ -243,7 +243,7 @@ export function drawLinks(nodes: number, topology: Topology, degree: number, rng
     if (topology !== 'random' && topology !== 'clusters') continue;
     for (let tries = 0; tries < 4 * degree && links[i]!.size < Math.min(degree, nodes - 1); tries++) {
       const other = rng.below(nodes);
-      // Two clusters hang together by the ring alone.
+      // The two clusters are connected only by the ring.
       if (topology === 'random' || i < half === other < half) join(i, other);
     }
   }

@@ -1,4 +1,4 @@
-/** Answers that a simulated node must read from its disk. */
+/** Responses that a simulated node must read from its disk. */
 import type { Effect } from '../../core/events.ts';
 import { encodeOnce, encodeShared } from '../../protocol/codec.ts';
 import { Block, type Block as BlockValue } from '../../protocol/types.ts';
@@ -18,7 +18,7 @@ export function respondLater(
   };
   world.busy = true;
   machine.reads++;
-  // As the daemon: what cannot be read is not answered.
+  // As in the daemon, a failed read gives a null response.
   answer.then(answered, () => answered(null));
 }
 

@@ -26,19 +26,19 @@ export interface SimulationOptions {
   verifier: Verifier;
   nodes: readonly SimNodeOptions[];
   conditions: LinkConditions;
-  /** Who is linked to whom; default: a ring with random chords, `degree` links per node. */
+  /** Adjacency lists. Default: a ring with random chords, `degree` links per node. */
   links?: readonly (readonly number[])[];
   degree?: number;
   /** Default: real hashing, for targets near the floor. */
   work?: WorkPort;
-  /** One execution in so many is done again where another node has done it; 1, the default: every node executes every block. */
+  /** One in this many shared executions is repeated. Default 1: every node executes every block. */
   repeatOneIn?: number;
-  /** Templates as the daemon makes them, not only when a block is found. */
+  /** Build templates continuously, as the daemon does, not only when a block is found. */
   eager?: boolean;
   limits?: Partial<CoreLimits>;
   /** Transactions that a node submits when its tip changes. */
   traffic?: (node: number, core: Core, wallMs: number) => Transaction[];
-  /** What a node does with gossip that is not the core's; `accept` relays it. */
+  /** Handles gossip on topics that the core does not own; `accept` relays it. */
   onGossip?: (node: number, topic: string, bytes: Uint8Array) => 'accept' | 'ignore' | 'reject';
   observer?: Partial<Observer>;
 }
@@ -47,12 +47,12 @@ export interface Simulation {
   readonly world: World;
   readonly machines: readonly Machine[];
   readonly network: SimNetwork;
-  /** Lets virtual time pass. */
+  /** Advances virtual time. */
   run(durationMs: number): Promise<void>;
   nowMs(): number;
   /** Performs an action at a virtual time. */
   at(timeMs: number, action: () => void | Promise<void>): void;
-  /** Kills a node: what was not synced may be gone. */
+  /** Kills a node; unsynced writes may be lost. */
   crash(node: number, mode?: 'prefix' | 'subset' | 'torn'): void;
   restart(node: number): Promise<void>;
   pause(node: number): void;
@@ -114,13 +114,13 @@ export async function createSimulation(options: SimulationOptions): Promise<Simu
   };
 }
 
-/** More events than these at one instant mean that one of them calls the next without end. */
+/** More events than this at one instant indicate an infinite event loop. */
 const EVENTS_AT_ONCE = 100_000;
 
-/** Promises that follow one another after a write has ended; there are a few less. */
+/** Microtask turns to wait after a write completes; slightly more than the promise chain needs. */
 const WRITE_TURNS = 12;
 
-/** Lets promises that can go on do so: with disks in memory nothing else is waited for. */
+/** Drains ready promises; with in-memory disks there is no other I/O to wait for. */
 async function settled(machines: readonly Machine[]): Promise<void> {
   if (machines.some(({ reads }) => reads > 0)) return new Promise((resolve) => setImmediate(resolve));
   for (let turn = 0; turn < WRITE_TURNS; turn++) await null;
@@ -182,7 +182,7 @@ function rethrow(_: Machine, where: string, error: unknown): void {
 
 const TICK_MS = 1000;
 
-/** What adversaries do unasked. */
+/** Runs the adversaries' periodic actions. */
 function startTicks(world: World): void {
   const acting = world.machines.filter((machine) => machine.options.adversary?.tick !== undefined);
   if (acting.length === 0) return;

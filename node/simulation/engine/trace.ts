@@ -1,10 +1,10 @@
 import type { CoreEvent } from '../../core/events.ts';
 
-/** The identity of a run. */
+/** The fingerprint of a run. */
 export interface Trace {
-  /** An event that a node was given, at a virtual time. */
+  /** Records an event delivered to a node at a virtual time. */
   event(atMs: number, node: number, type: CoreEvent['type']): void;
-  /** Whatever else happened. */
+  /** Records any other occurrence. */
   add(text: string): void;
   /** 16 hex digits. */
   digest(): string;
@@ -26,8 +26,8 @@ const TYPES: Readonly<Record<CoreEvent['type'], number>> = {
 };
 
 /**
- * Two hashes of 32 bits, the second over the states of the first: an identity for comparing runs, not a commitment.
- * Numbers go in as their bits, for there are many events, and texts of numbers are dear.
+ * Two 32-bit hashes, the second over the states of the first: a fingerprint for comparing runs, not a cryptographic
+ * commitment. Numbers are hashed by their bits, because events are many and formatting numbers is slow.
  */
 export function createTrace(): Trace {
   const time = new DataView(new ArrayBuffer(8));

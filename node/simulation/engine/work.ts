@@ -1,4 +1,4 @@
-/** Work in a simulation: real hashing where the target is easy, or a nonce that says so. */
+/** Simulated proof of work: real hashing for easy targets, or a marker in the nonce. */
 import { hashInto as wasmHashInto } from '@chainsafe/as-sha256';
 import type { HashInto } from '../../miner/native-hash.ts';
 import { createSearcher } from '../../miner/search.ts';
@@ -6,11 +6,11 @@ import { type Header, HeaderBody } from '../../protocol/types.ts';
 import { bytesFromBigint } from '../../util/bytes.ts';
 import type { Rng } from '../../util/rng.ts';
 
-/** How a miner proves its work, and how everybody checks it. */
+/** Produces and verifies proof of work. */
 export interface WorkPort {
-  /** A nonce for a header whose time has come. */
+  /** Finds a nonce for a header that is due. */
   find(body: HeaderBody, rng: Rng): Uint8Array;
-  /** Undefined: the rule of the protocol. */
+  /** Default: the protocol's rule. */
   readonly hasWork?: (header: Header, id: Uint8Array) => boolean;
 }
 
@@ -35,7 +35,7 @@ export const realWork = createRealWork(wasmHashInto);
 
 const WORKED = 0x57;
 
-/** The time that the work takes is drawn by the host; the nonce's last byte says that it was done. */
+/** The host draws the mining time; the nonce's last byte marks the work as done. */
 export const claimedWork: WorkPort = {
   find(_, rng) {
     const nonce = randomNonce(rng);

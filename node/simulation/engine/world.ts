@@ -1,4 +1,4 @@
-/** What the parts of one simulation share. */
+/** State and types shared by the parts of a simulation. */
 
 import type { ChainRules } from '../../consensus/header.ts';
 import type { CoreEvent, Effect, Notice, PersistBatch } from '../../core/events.ts';
@@ -24,21 +24,21 @@ export interface SimNodeOptions {
   miner: { member: number; signer: Signer } | null;
   hashesPerSecond: number;
   clock?: { offsetMs: number; driftPpm: number };
-  /** As the settings of the daemon. */
+  /** Same meaning as the daemon's settings. */
   keepBlocks?: number | null;
   fromSnapshot?: boolean;
   /** Archives old headers, as the daemon does. Slower: such nodes cannot share header objects. */
   archives?: boolean;
-  /** What this node does instead of what an honest one does. */
+  /** Overrides of honest behaviour. */
   adversary?: Adversary | undefined;
 }
 
-/** Departures from the honest node; each may be left out. */
+/** Deviations from an honest node; each is optional. */
 export interface Adversary {
   readonly kind: string;
-  /** True: the effect is taken care of. */
+  /** Returns true if it handled the effect. */
   perform?(machine: Machine, effect: Effect): boolean;
-  /** The answer to a peer; undefined: the honest one. */
+  /** The response to a peer; undefined: respond honestly. */
   answer?(machine: Machine, asked: RequestEffect): Uint8Array | null | undefined;
   /** Timestamp of a block of its own. */
   timestampMs?(machine: Machine, earliestMs: number): number;
@@ -48,12 +48,12 @@ export interface Adversary {
 
 export type RequestEffect = Extract<Effect, { type: 'request' }>;
 
-/** Who watches: the checkers of a run. Calls follow every event. */
+/** Hooks for the checkers of a run, called after every event. */
 export interface Observer {
   onEvent?(machine: Machine, event: CoreEvent): void;
   onNotice?(machine: Machine, notice: Notice): void;
   onPersisted?(machine: Machine, batch: PersistBatch): void;
-  /** A node gives one of its own blocks to the network. */
+  /** A node publishes one of its own blocks. */
   onPublish?(machine: Machine, bytes: Uint8Array): void;
   onPenalty?(machine: Machine, peer: number, reason: string): void;
   onBan?(machine: Machine, peer: number, reason: string): void;
@@ -79,9 +79,9 @@ export interface World {
   readonly eager: boolean;
   readonly traffic: ((node: number, core: Core, wallMs: number) => Transaction[]) | null;
   readonly trace: Trace;
-  /** Work of promises is under way that must end before the next event. */
+  /** Promises are in flight that must settle before the next event. */
   busy: boolean;
-  /** Starts of nodes and other actions that must end before the next event. */
+  /** Node starts and other actions that must finish before the next event. */
   readonly pending: Promise<void>[];
 }
 
@@ -107,13 +107,13 @@ export interface Machine {
   points: Map<number, number>;
   bans: { peer: number; reason: string }[];
   messages: number;
-  /** Answers that are still being read from the disk. */
+  /** Responses that are still being read from disk. */
   reads: number;
-  /** What waits while the process is stopped; null: it runs. */
+  /** Actions queued while the process is paused; null while it runs. */
   backlog: (() => void)[] | null;
   /** Requests for blocks that wait until the disk has space. */
   unasked: RequestEffect[];
-  /** Gives an event to the core and performs what it asks for. */
+  /** Delivers an event to the core and performs the resulting effects. */
   deliver(event: CoreEvent): void;
 }
 
@@ -129,12 +129,12 @@ export function later(machine: Machine, delayMs: number, action: () => void): nu
   });
 }
 
-/** Whether the node's disk is full: what it has waits to be written, and it takes no more. */
+/** Whether the node's disk is full: pending writes wait, and the node accepts no more data. */
 export function isWaiting({ store }: Machine): boolean {
   return store !== null && store.waiting() !== null;
 }
 
-/** As the daemon: blocks are asked for once there is space for them. */
+/** As in the daemon, block requests are deferred until the disk has space. */
 export function isUnasked(machine: Machine, effect: RequestEffect): boolean {
   if (effect.protocol !== 'blocks' || !isWaiting(machine)) return false;
   machine.unasked.push(effect);

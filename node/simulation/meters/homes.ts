@@ -23,14 +23,14 @@ export interface HomesChoice {
   readonly preset: string;
   /** Path of a configuration file. */
   readonly config: string | undefined;
-  /** The first so many of the preset's homes, or more than it has from its ranges; undefined: as it has. */
+  /** Number of homes: the preset's first ones, then extra ones drawn from its ranges. Default: the preset's count. */
   readonly meters: number | undefined;
   readonly seed: string;
-  /** Homes in a hundred with a car, 0..100. */
+  /** Percentage of homes with a car, 0..100. */
   readonly cars: number;
 }
 
-/** Nothing listens. */
+/** Placeholder: no port is opened. */
 const NO_PORTS = 1;
 const MOST_METERS = 10_000;
 /** 10 000 km a year at 18 kWh per 100 km; a charger of 16 A. */

@@ -5,40 +5,40 @@ import type { MeterFigures } from '../../metering/mqtt/publisher.ts';
 import type { SimulatedMeter } from './homes.ts';
 import type { HomeBroker } from './testnet.ts';
 
-/** Where the readings of one meter go. */
+/** Destination of one meter's readings. */
 export interface MeterPort {
-  /** Never waits. */
+  /** Never blocks. */
   publish(figures: MeterFigures): unknown;
-  /** What the home's devices show besides; absent: nobody asks. */
+  /** Publishes the home's device data; absent if not needed. */
   publishHome?(figures: HomeFigures): void;
-  /** Readings on their way. */
+  /** Number of readings in flight. */
   waiting(): number;
-  /** Resolves when none is, false: not within the time. */
+  /** Resolves when no reading is in flight; false on timeout. */
   settled(timeoutMs: number): Promise<boolean>;
   close(): Promise<void>;
 }
 
-/** The world of a simulation of meters, for tests. */
+/** I/O ports of the meter simulator, replaceable in tests. */
 export interface SimulateMetersPorts {
   nowMs(): number;
-  /** Rejects when the signal ends it. */
+  /** Rejects when the signal aborts. */
   sleep(ms: number, signal: AbortSignal): Promise<void>;
   connect(home: ConnectedHome): Promise<MeterPort>;
   note(text: string): void;
 }
 
-/** A home with its broker, where it has one of its own. */
+/** A home, with its own broker if it has one. */
 export type ConnectedHome = Pick<SimulatedMeter, 'meterId'> & {
   readonly broker?: HomeBroker;
-  /** Takes what the home's node tells its battery. */
+  /** Receives the battery bounds from the home's node. */
   readonly bound: HomeMeter['bound'];
 };
 
 export interface SimulateMetersArguments {
-  /** Of the broker, such as mqtt://127.0.0.1:1883. */
+  /** Broker URL, such as mqtt://127.0.0.1:1883. */
   broker: string;
   username: string | undefined;
-  /** Files: an argument can be read by everybody on the computer. */
+  /** Read from files, because command-line arguments are visible to all local users. */
   passwordFile: string | undefined;
   secretFile: string | undefined;
   confirm: 'puback' | 'stored';
@@ -48,20 +48,20 @@ export interface SimulateMetersArguments {
   seed: string;
   /** Such as 2s. */
   interval: string;
-  /** Simulated seconds in one; 0: as fast as possible. */
+  /** Simulated seconds per real second; 0: as fast as possible. */
   speed: number;
   /** Simulated instant of the first reading, ISO 8601; undefined: now. */
   from: string | undefined;
-  /** Simulated time after which it ends, such as 24h; undefined: until it is interrupted. */
+  /** Simulated duration, such as 24h; undefined: until interrupted. */
   for: string | undefined;
-  /** Of a hundred homes. */
+  /** Percentage of homes with a car. */
   cars: number;
-  /** Folder that lets the meters go on where they were. */
+  /** State folder, from which the meters resume after a restart. */
   state: string | undefined;
   stdout: boolean;
-  /** Folder of a testnet: its homes, each at the broker of its own node, by the calendar of its chain. */
+  /** Testnet folder: simulates its homes, each on its own node's broker, following the chain's calendar. */
   testnet: string | undefined;
-  /** Data folder of a node: its own home, sent to `broker`, by the calendar of its chain. */
+  /** A node's data folder: simulates its home and publishes to `broker`, following the chain's calendar. */
   dataDir: string | undefined;
   dieWithParent: boolean;
 }

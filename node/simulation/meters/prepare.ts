@@ -30,7 +30,7 @@ function instantMs(text: string): number {
   );
 }
 
-/** Simulated time of the computer's; with speed 0 it stands still. */
+/** Maps wall-clock time to simulated time; with speed 0 it does not advance. */
 export interface Clock {
   readonly speed: number;
   simulatedMs(wallMs: number): number;
@@ -52,7 +52,7 @@ function restoreAll(meters: readonly SimulatedMeter[], saved: MetersState | null
   }
 }
 
-/** The homes of nodes, by the calendar of their chain: a restart goes on where the calendar is. */
+/** Prepares the nodes' homes on their chain's calendar: a restart resumes at the current calendar time. */
 function prepareNodes(
   dir: string,
   { homes: meters, feeder, anchor, speed }: NodeHomes,
@@ -93,7 +93,7 @@ interface Prepared {
   readonly noteSteps?: (untilMs: number) => void;
 }
 
-/** Homes, clock and memory; nothing is connected yet. */
+/** Prepares the homes, clock and saved state; nothing is connected yet. */
 export function prepare(args: SimulateMetersArguments, ports: SimulateMetersPorts): Prepared {
   const { testnet, dataDir } = args;
   if (testnet !== undefined) {

@@ -11,30 +11,30 @@ import { type Clock, prepare } from './prepare.ts';
 export interface MetersSummary {
   readonly meters: number;
   readonly readings: number;
-  /** Left out because the computer was late; their energy is in the next registers. */
+  /** Readings skipped because the simulator fell behind; their energy is in the next registers. */
   readonly skipped: number;
   /** Simulated instant of the last reading; null: there was none. */
   readonly lastMs: number | null;
-  /** Of all registers together. */
+  /** Sum over all meters. */
   readonly importWh: number;
   readonly exportWh: number;
-  /** Whether everything has arrived where it was sent. */
+  /** Whether all readings were delivered. */
   readonly settled: boolean;
 }
-/** A computer that is later than this leaves readings out. */
+/** Readings are skipped when the simulator falls further behind than this. */
 const MOST_LATE_MS = 5000;
-/** With `--speed 0`, so many readings on their way make the meters wait. */
+/** With `--speed 0`, the meters pause while more readings than this are in flight. */
 const MOST_WAITING = 2000;
 const WAIT_MS = 5;
 const SAVE_EVERY_MS = 30_000;
 const SETTLE_MS = 10_000;
 
-/** The figures of a reading that leave the home. */
+/** The published fields of a reading. */
 function figuresOf({ utcMs, importWh, exportWh, gridW, pvW, temperatureCentiC }: HomeReading): MeterFigures {
   return { atMs: utcMs, importWh, exportWh, powerW: gridW, pvW, temperatureCentiC };
 }
 
-/** What a meter shows that all those homes hang on; nothing is lost on the way to them. */
+/** Reading of the feeder meter that serves these homes, assuming no line losses. */
 function feederFigures(atMs: number, homes: readonly HomeReading[]): MeterFigures {
   const sum = (of: (reading: HomeReading) => number) => homes.reduce((total, home) => total + of(home), 0);
   return {
@@ -47,17 +47,17 @@ function feederFigures(atMs: number, homes: readonly HomeReading[]): MeterFigure
 
 interface Fleet {
   readonly meters: readonly (SimulatedMeter & { readonly port: MeterPort })[];
-  /** Null: nobody reads the feeder's meter. */
+  /** Null: the feeder meter is not read. */
   readonly feeder: MeterPort | null;
   readonly clock: Clock;
   readonly intervalMs: number;
-  /** Simulated instants, the first reading and the last. */
+  /** Simulated times of the first and the last reading. */
   readonly firstMs: number;
   readonly untilMs: number;
   save(nextMs: number): void;
-  /** Notes what the homes did in the steps that end by then; absent: nobody asks. */
+  /** Records the homes' flows for the steps that end by `untilMs`; absent if not needed. */
   noteSteps?(untilMs: number): void;
-  /** Whether a battery was told other bounds since this was asked last. */
+  /** Whether any battery received new bounds since the last call. */
   isBoundAnew(): boolean;
 }
 
@@ -91,7 +91,7 @@ async function readMeters(fleet: Fleet, ports: SimulateMetersPorts, signal: Abor
       await ports.sleep(WAIT_MS, signal).catch(() => {});
       continue;
     }
-    // What follows from bounds may not be published before they are on disk: after a kill registers would go back.
+    // Save new bounds before publishing readings that depend on them, or registers could decrease after a kill.
     if (fleet.isBoundAnew() || ports.nowMs() - savedMs >= SAVE_EVERY_MS) {
       fleet.save(nextMs);
       savedMs = ports.nowMs();
@@ -139,7 +139,7 @@ export async function runMeters(
   const meters = await Promise.all(
     prepared.meters.map(async (home) => {
       const { meter } = home;
-      // The time since the last save passed under the bounds of then, not under those that come now.
+      // Simulate the time since the last save under the saved bounds, before new ones arrive.
       meter.readAt(prepared.firstMs);
       const bound: HomeMeter['bound'] = (bounds) => {
         meter.bound(bounds);

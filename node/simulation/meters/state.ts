@@ -1,4 +1,4 @@
-/** What simulated meters remember across restarts: their clock and their registers. */
+/** Persistent state of simulated meters: their clock and registers. */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,11 +9,11 @@ import type { SimulatedMeter } from './homes.ts';
 
 export interface MetersState {
   readonly version: 1;
-  /** Which homes these are: registers of others would be nonsense. */
+  /** Identifies the homes; saved registers are meaningless for others. */
   readonly homes: string;
   /** Simulated instant from which registers count. */
   readonly originMs: number;
-  /** An instant of the computer's clock and the simulated one that it was. */
+  /** A wall-clock time and the corresponding simulated time. */
   readonly wallMs: number;
   readonly simulatedMs: number;
   readonly snapshots: Readonly<Record<string, HomeMeterSnapshot>>;
@@ -21,7 +21,7 @@ export interface MetersState {
 
 const FILE = 'meters.json';
 
-/** A name for what the homes follow from. */
+/** A key for the parameters that determine the homes. */
 export function homesKey(parts: readonly (string | number | null)[]): string {
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
 }
@@ -38,7 +38,7 @@ function refuse(path: string, problem: string, cause?: unknown): never {
 
 const isTime = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
 
-/** Null: the folder holds none. Throws METERS_STATE for a damaged file or other homes. */
+/** Null if the folder has no state. Throws METERS_STATE for a damaged file or different homes. */
 export function loadMetersState(folder: string, homes: string): MetersState | null {
   const path = join(folder, FILE);
   if (!existsSync(path)) return null;

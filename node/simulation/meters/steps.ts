@@ -1,14 +1,14 @@
-/** Notes for the books of a testnet what its homes did in every step, which no chain tells. */
+/** Records the homes' flows per step for a testnet's books; they are not on the chain. */
 import { existsSync, mkdirSync, readFileSync, truncateSync } from 'node:fs';
 import { type HomesLine, homesPath } from '../../community/home-flows.ts';
 import { appendFileAtomic } from '../../files/atomic-write.ts';
 import type { SimulatedMeter } from './homes.ts';
 import type { NodeHomes } from './testnet.ts';
 
-/** A testnet may be left running: later steps are not noted, and books that reach so far say that they lack them. */
+/** A testnet may be left running: later steps are not recorded, and books that cover them report the gap. */
 export const MOST_STEPS = 2000;
 
-/** A line that a full disk or a power cut left unfinished would spoil the next one. */
+/** A partial line left by a full disk or power cut would corrupt the next one. */
 function dropUnfinishedLine(path: string): void {
   if (existsSync(path)) truncateSync(path, readFileSync(path).lastIndexOf('\n') + 1);
 }
@@ -23,9 +23,9 @@ function lineOf(step: number, atMs: number, meters: readonly SimulatedMeter[]): 
 }
 
 /**
- * Notes into the folder of the meters' state, and goes on from where they are. The function returned reads them at the end
- * of every step up to a simulated instant; it wants to be called before they are read there. The lines are on disk when it
- * returns, so before any later snapshot of the meters: what a crash takes away is lived through again.
+ * Records into the meters' state folder, resuming from their current time. The returned function reads the meters at
+ * the end of every step up to a simulated time; call it before reading them at that time. The lines are on disk when it
+ * returns, hence before any later meter snapshot, so steps lost in a crash are simulated again.
  */
 export function createStepNotes(
   folder: string,

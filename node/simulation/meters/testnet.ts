@@ -27,7 +27,7 @@ import { listenerUrl } from '../../util/hosts.ts';
 import { usageError } from '../../util/usage-error.ts';
 import type { SimulatedMeter } from './homes.ts';
 
-/** Where the readings of a home go, and how the meter signs them. */
+/** Destination of a home's readings, and the meter's signer. */
 export interface HomeBroker {
   readonly url: string;
   readonly password: string;
@@ -41,11 +41,11 @@ export interface NodeHome extends SimulatedMeter {
 
 export interface NodeHomes {
   readonly homes: readonly NodeHome[];
-  /** Of the feeder that serves them; null: nobody reads its meter. */
+  /** Broker of the homes' feeder meter; null if that meter is not read. */
   readonly feeder: HomeBroker | null;
-  /** A wall clock and the calendar's instant that it is. */
+  /** A wall-clock time and the corresponding calendar time. */
   readonly anchor: { readonly wallMs: number; readonly simulatedMs: number };
-  /** Calendar seconds in a second. */
+  /** Calendar seconds per real second. */
   readonly speed: number;
   /** Length of a step in the calendar. */
   readonly stepMs: number;
@@ -118,7 +118,7 @@ function calendarOf({ timeMs, params }: Genesis): Pick<NodeHomes, 'anchor' | 'sp
   };
 }
 
-/** The home of one node; its readings go to `url`, as the port of its broker may be any free one. Throws USAGE. */
+/** The home of one node. Readings go to `url`, because its broker may listen on any free port. Throws USAGE. */
 export function nodeHome(dataDir: string, url: string): NodeHomes {
   const { genesis } = readGenesis(dataFolder(dataDir).genesis, { development: true });
   const home = openHome(dataDir, genesis);

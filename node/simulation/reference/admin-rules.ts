@@ -21,7 +21,7 @@ const SEQUENCES = 65_536;
 const MOST_PART = 10_000_000;
 const NONE = new Uint8Array(32);
 
-/** Window, account and running number of everything that the regulator sends. */
+/** Checks the window, account and sequence number of any regulator transaction. */
 export function adminChecks(progress: Progress, body: TransactionBody): Check[] {
   const ahead = (body.sequence - progress.state.adminSequence + SEQUENCES) % SEQUENCES;
   return [
@@ -79,7 +79,7 @@ export function applySuspend(progress: Progress, body: TransactionBody): Progres
   return withAction({ ...progress, state: { ...lifted, pendingChanges: kept } }, 'lift', action);
 }
 
-/** Enters a change that comes into force after the time lock. */
+/** Schedules a change that takes effect after the time lock. */
 function withPending(
   progress: Progress,
   body: TransactionBody,
@@ -199,7 +199,7 @@ export function applyPolicy(progress: Progress, body: TransactionBody): Progress
   return withAction({ ...progress, state: { ...state, pendingPolicies } }, 'policy', action);
 }
 
-/** Window, member and sequence of what a member of any status may send once a step. */
+/** Checks window, member and sequence of transactions that a member of any status may send once per step. */
 export function complaintChecks(progress: Progress, body: TransactionBody): Check[] {
   return [
     ...orderTiming(progress, body.step),
@@ -226,7 +226,7 @@ export function applyAppeal(progress: Progress, body: TransactionBody): Progress
   return withAction({ ...progress, state: { ...state, pendingChanges } }, 'appeal', action);
 }
 
-/** What the headers alone show; work and signatures are not this model's business. */
+/** Checks the headers' fields only; the model does not verify work or signatures. */
 export function evidenceChecks(progress: Progress, body: TransactionBody): Check[] {
   const [first, second] = [
     payloadOf(body, 'evidence').first.header,

@@ -41,7 +41,7 @@ interface Margin {
   readonly netHigh: bigint;
 }
 
-/** What the marginal orders of one side of a zone may get, and what they offer. */
+/** Allocation bounds and offered energy of the marginal orders on one side of a zone. */
 interface Bounds extends Interval {
   readonly offered: bigint;
 }
@@ -63,7 +63,7 @@ function leastImport(zone: Zone, price: bigint): bigint {
   return energyOf(wanted) - energyOf(offered);
 }
 
-/** `N(P)`: what the zone imports at least at a hub price. */
+/** `N(P)`: the zone's minimum import at a hub price. */
 function leastImportAtHub(zone: Zone, hubPrice: bigint): bigint {
   return (
     greatest(0n, leastImport(zone, hubPrice + zone.fee)) + least(0n, leastImport(zone, hubPrice - zone.fee))
@@ -124,7 +124,7 @@ function marginOf(zone: Zone, hubPrice: bigint): Margin | null {
 
 const NOTHING: Bounds = { low: 0n, high: 0n, offered: 0n };
 
-/** Bounds of the marginal bids and asks of every zone, and what they get together. */
+/** Bounds of every zone's marginal bids and asks, and their total allocation. */
 function rationing(margins: readonly (Margin | null)[]) {
   const turns = margins.map((m) =>
     m === null ? 0n : movedInto(m.netLow, m.netHigh, m.bidsAbove + m.bidsAt - m.asksBelow - m.asksAt),
@@ -151,12 +151,12 @@ function rationing(margins: readonly (Margin | null)[]) {
     : { bids, asks, bidsTotal: leastBids, asksTotal: fullBids + leastBids - fullAsks };
 }
 
-/** Per zone the amount that a bound holds it at, or null where it shares the pool. */
+/** Per zone, the amount at which a bound clamps it, or null if it shares the pool. */
 function heldZones(bounds: readonly Bounds[], total: bigint): (bigint | null)[] {
   let held = bounds.map(({ low, high }) => (low === high ? low : null));
   for (;;) {
     const { amount, offered } = poolOf(bounds, held, total);
-    // Times `offered`, so that the shares are whole numbers.
+    // Scaled by `offered`, so that the shares are integers.
     const free = bounds.flatMap(({ low, high, offered: own }, zone) =>
       held[zone] === null
         ? [{ zone, excess: amount * own - high * offered, lack: low * offered - amount * own }]
@@ -180,7 +180,7 @@ function poolOf(bounds: readonly Bounds[], held: readonly (bigint | null)[], tot
   };
 }
 
-/** What each of the marginal orders of one side gets. */
+/** Allocation of each marginal order on one side. */
 function ration(
   orders: readonly AuctionOrder[],
   bounds: readonly Bounds[],

@@ -31,7 +31,7 @@ interface Observed {
   readonly staleFlags: number;
 }
 
-/** A trade between two members before its money moves. */
+/** A trade between two members, before payment. */
 interface MemberTrade {
   /** 0 contract, 1 auction. */
   readonly kind: number;
@@ -39,7 +39,7 @@ interface MemberTrade {
   readonly buyer: number;
   readonly energyWh: bigint;
   readonly sellerPrice: bigint;
-  /** What the buyer pays per kWh on top: to the network operator, and to the fund. */
+  /** The buyer's surcharges per kWh: to the network operator, and to the fund. */
   readonly networkFee: bigint;
   readonly rest: bigint;
 }
@@ -78,7 +78,7 @@ function closeObservations(progress: Progress, step: number): { state: Reference
   };
 }
 
-/** Where the genesis says so, the forecast of the step's reference price; null without one. */
+/** Forecast of the step's reference price, if the genesis enables it; otherwise, or without a forecast, null. */
 function forecastReference({ state, genesis }: Progress, step: number): bigint | null {
   if (genesis.params.referencePrice !== 1) return null;
   const forecast = state.referenceForecast;
@@ -115,7 +115,7 @@ function openRows(state: ReferenceState, step: number): Row[] {
   }));
 }
 
-/** Deposits of sealed orders that nobody revealed go to the fund. */
+/** Deposits of unrevealed sealed orders go to the fund. */
 function forfeitDeposits(progress: Progress, step: number): { state: ReferenceState; unrevealed: number } {
   const { depositNanoEur } = progress.genesis.params;
   let { state } = progress;
@@ -170,7 +170,7 @@ function auctionTrades(state: ReferenceState, matches: readonly Match[], referen
   });
 }
 
-/** What tariff and factors promise both parties, before the fund is asked; `most` is the highest price that counts. */
+/** Bonuses due to both parties by tariff and factors, before the fund's limit; `most` caps the price that counts. */
 function promised(
   state: ReferenceState,
   trade: MemberTrade,

@@ -16,7 +16,7 @@ import { type Check, orderTiming } from './timing.ts';
 
 const MAX_PRICE = 10_000_000n;
 
-/** As it stands in the book, for parties that exist. */
+/** The contract's book entry; both parties must exist. */
 function contractOf(state: ReferenceState, body: TransactionBody): ReferenceContract {
   const payload = payloadOf(body, 'contract');
   const price = BigInt(payload.priceMicroEurPerKwh);

@@ -1,4 +1,4 @@
-/** What a member may still offer in a step, over orders and contracts together, in the reference model. */
+/** A member's remaining headroom in a step, over orders and contracts together, in the reference model. */
 import { balanceNanoEur } from './money.ts';
 import { sumOf } from './numbers.ts';
 import { bookOf, type Progress, type ReferenceState } from './state.ts';
@@ -22,13 +22,13 @@ function sideWh(state: ReferenceState, step: number, account: number, side: numb
   return sumOf([...own, ...agreed].map((entry) => entry.energyWh));
 }
 
-/** What the member may still owe at worst. */
+/** Additional worst-case cost that the member may still commit to. */
 export function freeNanoEur(state: ReferenceState, account: number): bigint {
   const { creditLimitNanoEur } = state.members[account]!;
   return balanceNanoEur(state, account) + creditLimitNanoEur - state.reservedNanoEur[account]!;
 }
 
-/** Room of an existing member for more energy on a side. */
+/** Checks an existing member's headroom for more energy on a side. */
 export function headroomChecks(
   progress: Progress,
   step: number,

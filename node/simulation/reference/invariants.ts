@@ -1,4 +1,4 @@
-/** What must hold after every block whatever the market did, from the state and the receipts alone. */
+/** Invariants that hold after every block, checked from the state and the receipts alone. */
 
 import { AGGREGATOR, FUND, NETWORK_OPERATOR, TREASURY } from '../../protocol/accounts.ts';
 import type { Receipts, SettlementLine, Trade } from '../../protocol/receipts.ts';
@@ -29,7 +29,7 @@ function nettedWh({ sharing }: SettlementLine): bigint {
   return sharing === undefined ? 0n : BigInt(sharing.nettedBoughtWh - sharing.nettedSoldWh);
 }
 
-/** Owners of the sealed orders that a block's clearings found hidden, once per order. */
+/** Owners of the sealed orders that were unrevealed at a block's clearings, once per order. */
 function unrevealed({ parent, receipts }: ReferenceResult): number[] {
   return receipts.clearings.flatMap(({ step }) =>
     bookOf(parent, step)
@@ -38,7 +38,7 @@ function unrevealed({ parent, receipts }: ReferenceResult): number[] {
   );
 }
 
-/** What trades, sharing and lost deposits of a block change in the balances by account, the author's share left aside. */
+/** Balance changes by account from a block's trades, sharing and forfeited deposits, excluding the author's share. */
 function changesByReceipts(result: ReferenceResult, depositNanoEur: bigint): ReadonlyMap<number, bigint> {
   const changes = new Map<number, bigint>();
   const add = (who: number, amount: bigint) => void changes.set(who, (changes.get(who) ?? 0n) + amount);
@@ -91,7 +91,7 @@ function brokenBalances({ params }: Genesis, result: ReferenceResult): string[] 
     const change = balanceNanoEur(state, account) - (before ? balanceNanoEur(parent, account) : 0n);
     return change - (changes.get(account) ?? 0n);
   };
-  // Without a known share its two ends are looked at together.
+  // If the share is unknown, check its payer and payee together.
   const parts = accountsOf(state).map((account) => {
     const shared = account === author ? 1n : account === NETWORK_OPERATOR ? -1n : 0n;
     return { account, shared, unexplained: changeOf(account) - shared * (share ?? 0n) };
@@ -108,7 +108,7 @@ function brokenBalances({ params }: Genesis, result: ReferenceResult): string[] 
   ];
 }
 
-/** What open orders, contracts and deposits may cost at worst, by member. */
+/** Worst-case cost of open orders, contracts and deposits, by member. */
 function openReserves(genesis: Genesis, state: ReferenceState): ReadonlyMap<number, bigint> {
   const reserves = new Map<number, bigint>();
   const add = (who: number, amount: bigint) => void reserves.set(who, (reserves.get(who) ?? 0n) + amount);
@@ -142,7 +142,7 @@ function brokenMoney(genesis: Genesis, result: ReferenceResult): string[] {
   return broken;
 }
 
-/** Energy that a member took from others less what it gave, over some trades. */
+/** A member's energy bought minus energy sold in the given trades. */
 export function takenWh(trades: readonly Trade[], member: number): bigint {
   return sumOf(
     trades.map((trade) => {
@@ -178,7 +178,7 @@ function brokenLine(receipts: Receipts, line: SettlementLine): string[] {
   ];
 }
 
-/** Per member, the block's lines say how its registers and what was substituted moved. */
+/** Checks each member's change in registers and substituted energy against the block's lines. */
 function brokenRegisters({ state, parent, receipts }: ReferenceResult): string[] {
   return [...parent.members.keys()].flatMap((member) => {
     const [before, after] = [parent.accounts[member]!, state.accounts[member]!];
@@ -190,7 +190,7 @@ function brokenRegisters({ state, parent, receipts }: ReferenceResult): string[]
         continue;
       }
       netWh += BigInt(line.importWh) - BigInt(line.exportWh);
-      // A reading that corrects nothing found nothing, or came after the true-up and forgets it.
+      // A reading without a correction found no difference, or came after the true-up period and clears it.
       substitutedWh = line.correctedWh === 0 ? 0n : substitutedWh - BigInt(line.correctedWh);
     }
     const moved = after.importRegisterWh - after.exportRegisterWh;
@@ -231,7 +231,7 @@ function brokenEnergy(result: ReferenceResult): string[] {
   return broken;
 }
 
-/** Lists longer than their type have no root that others agree on; the library hashes them without a word. */
+/** Lists that exceed their type's limit have no agreed root, yet the library hashes them without an error. */
 export function brokenBounds(receipts: Receipts): string[] {
   const bounds = {
     trades: MAX_STEP_ENTRIES,
@@ -250,8 +250,8 @@ export function brokenBounds(receipts: Receipts): string[] {
 }
 
 /**
- * The identities of money and energy, and the bounds of lists, that a block's result breaks, in words; none for a sound one. That balances
- * follow from receipts is checked against the parent, so over a chain it holds from the genesis on.
+ * Describes the money and energy identities and list bounds that a block's result violates; empty for a valid one.
+ * Balances are checked against the parent and the receipts, so along a chain the check holds from the genesis on.
  */
 export function referenceInvariants(genesis: Genesis, result: ReferenceResult): string[] {
   return [...brokenMoney(genesis, result), ...brokenEnergy(result), ...brokenBounds(result.receipts)];

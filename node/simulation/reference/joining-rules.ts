@@ -1,4 +1,4 @@
-/** Households that ask to join, and their admission, in the reference model. */
+/** Registration and admission of households in the reference model. */
 import { kindOf, payloadOf } from '../../protocol/codec.ts';
 import type { Registration } from '../../protocol/state.ts';
 import { type Member, TransactionBody } from '../../protocol/types.ts';
@@ -13,12 +13,12 @@ const MOST_ENTRIES = 8192;
 const ZONES = 32;
 const MAX_CREDIT = 10n ** 18n;
 
-/** Registrations that have not been forgotten yet. */
+/** Registrations that have not expired. */
 export function waitingOf(state: ReferenceState): Registration[] {
   return state.registrations.filter(({ step }) => step + WAITING_STEPS > state.nextToClear);
 }
 
-/** The number that stands for a key that has no account yet. */
+/** Placeholder account number for a key that has no account yet. */
 export function registrantOf(key: Uint8Array): number {
   return key[0]! * 2 ** 24 + key[1]! * 2 ** 16 + key[2]! * 2 ** 8 + key[3]!;
 }

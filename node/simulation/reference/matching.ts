@@ -1,4 +1,4 @@
-/** The clearing rules beside `kda` in the reference model, from what their docstrings promise, and the pairing of fills. */
+/** The clearing rules other than `kda` in the reference model, written from their docstrings, and fill pairing. */
 import { type AuctionOrder, clearAuction } from './auction.ts';
 import { least, quotientDown, sumOf } from './numbers.ts';
 import type { StepPrices } from './prices.ts';
@@ -56,7 +56,7 @@ function pairUp(filled: Filled, zoneCount: number): Pair[] {
   return pairs;
 }
 
-/** Gives rows a total pro rata by energy: floors, then single Wh by largest remainder, ties by the order of the rows. */
+/** Divides a total among rows pro rata by energy: floors, then single Wh by largest remainder, ties by row order. */
 function shareOut(rows: readonly Row[], totalWh: bigint): Filled {
   const offeredWh = sumOf(rows.map((row) => row.energyWh));
   const shares = rows.map((row) => ({
@@ -71,7 +71,7 @@ function shareOut(rows: readonly Row[], totalWh: bigint): Filled {
 
 const byRank = (a: Row, b: Row): number => a.rank - b.rank;
 
-/** Fills the shorter of two sides and rations the longer; `first` orders those who are equal. */
+/** Fills the shorter side and rations the longer; `first` breaks ties. */
 function fillShorter(bids: readonly Row[], asks: readonly Row[], first = byRank): Filled {
   const energyOf = (rows: readonly Row[]) => sumOf(rows.map((row) => row.energyWh));
   const totalWh = least(energyOf(bids), energyOf(asks));
@@ -79,7 +79,7 @@ function fillShorter(bids: readonly Row[], asks: readonly Row[], first = byRank)
   return new Map([bids, asks].flatMap((rows) => [...shareOut([...rows].sort(first), totalWh)]));
 }
 
-/** Zone prices as the mean of what its buyers pay and its sellers get, by Wh, rounded down. */
+/** Zone prices as the energy-weighted mean of buyers' and sellers' prices, rounded down. */
 function withMeans(matches: readonly Match[], zoneCount: number): Matching {
   const zonePrices = Array.from({ length: zoneCount }, (_, zone) => {
     const parts = matches.flatMap(({ ask, bid, energyWh, sellerPrice, buyerPrice }) => [
@@ -105,7 +105,7 @@ const kda: Rule = (rows, { fees }) => {
   return { matches, zonePrices };
 };
 
-/** Best bid with best ask at their midpoint, ties by row; legs on top across zones, if both limits bear them. */
+/** Matches best bid and best ask at their midpoint, ties by row; cross-zone leg fees must fit both limits. */
 const pairwiseMidpoint: Rule = (rows, { fees }) => {
   const rest = new Map(rows.map((row) => [row, row.energyWh]));
   const byLimit = (side: number, sign: bigint) =>
@@ -134,7 +134,7 @@ const pairwiseMidpoint: Rule = (rows, { fees }) => {
   return withMeans(matches, fees.length);
 };
 
-/** The order that holds the Wh of this number, counted from 1. */
+/** The order that contains the given Wh, counted from 1. */
 function holderOf(sorted: readonly Row[], wh: bigint): number {
   let before = 0n;
   return sorted.findIndex((row) => {
@@ -143,7 +143,7 @@ function holderOf(sorted: readonly Row[], wh: bigint): number {
   });
 }
 
-/** Everybody at the hub; the marginal bid and ask, and all of their accounts on that side, set the prices and leave. */
+/** At the hub, the marginal bid and ask set the prices and drop out, with their accounts' orders on that side. */
 const tradeReduction: Rule = (rows, { fees }) => {
   const oneZone = rows.every((row) => row.zone === rows[0]!.zone);
   const leg = (row: Row) => (oneZone ? 0n : fees[row.zone]!);
@@ -176,7 +176,7 @@ const tradeReduction: Rule = (rows, { fees }) => {
   return withMeans(matches, fees.length);
 };
 
-/** One posted price: inside every zone for all who accept it, then what is left across zones with the legs. */
+/** One posted price: matches all who accept it within each zone, then the remainder across zones with leg fees. */
 const midMarketRate: Rule = (rows, { fees, grid }) => {
   const price = quotientDown(grid.buy + grid.sell, 2n);
   const accepts = (row: Row, leg: bigint) =>
@@ -219,10 +219,10 @@ const midMarketRate: Rule = (rows, { fees, grid }) => {
 
 const RULES: readonly Rule[] = [kda, pairwiseMidpoint, tradeReduction, midMarketRate];
 const MID_MARKET_RATE = 3;
-/** In receipts: the book was too thin for the rule. */
+/** Receipt code: the book was too thin for the rule. */
 const THIN = 255;
 
-/** Clears a book by the genesis's rule, or by the posted rate where too few members stand on a side. */
+/** Clears a book by the genesis's rule, or at the posted rate if a side has too few members. */
 export function matchBook(
   rows: readonly Row[],
   terms: RuleTerms,

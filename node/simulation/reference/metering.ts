@@ -1,4 +1,4 @@
-/** What a member's meter says of a step in the reference model: docs/protocol.md, section 11. */
+/** A member's metered energy for a step in the reference model: docs/protocol.md, section 11. */
 import { USAGE_SLOTS } from '../../protocol/types.ts';
 import { greatest, least, quotientDown } from './numbers.ts';
 import type { StepPrices } from './prices.ts';
@@ -17,7 +17,7 @@ const WEEK_MS = 7n * DAY_MS;
 const GREATEST_UINT53 = 2n ** 53n - 1n;
 
 export interface SettlingPrices extends StepPrices {
-  /** At which import is paid back that was settled by substitution. */
+  /** Refund price of import that was settled by substitution. */
   readonly refund: bigint;
 }
 
@@ -49,7 +49,7 @@ function usageOf(state: ReferenceState, member: number, week: number, hour: numb
   return state.usageWh[member * USAGE_SLOTS + week * 24 + hour] ?? 0n;
 }
 
-/** Prices at which energy since the first step without a reading settles: never the owner's gain. */
+/** Settlement prices for energy since the first step without a reading; never in the owner's favour. */
 function pricesSince(state: ReferenceState, member: number, step: number, now: StepPrices): SettlingPrices {
   const account = state.accounts[member]!;
   const isVersion6 = versionOfStep(state, step) === 6;
@@ -98,7 +98,7 @@ function substituted(
   };
 }
 
-/** A member's energies of the step, and the prices at which they settle; `now` are the step's. */
+/** A member's energies in the step and their settlement prices; `now` holds the step's prices. */
 export function readMeter(
   progress: Progress,
   step: number,
@@ -106,7 +106,7 @@ export function readMeter(
     member: number;
     reading: ReferenceReading | undefined;
     now: StepPrices;
-    /** Whether the member bought more of members than it sold. */
+    /** Whether the member bought more from members than it sold. */
     isBuyer: boolean;
   },
 ): Metered {

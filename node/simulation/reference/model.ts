@@ -1,6 +1,6 @@
 /**
- * A second, deliberately simple execution of blocks after docs/protocol.md. It shares types, encodings and ids with
- * the node and none of its rules, so that a defect of one shows as a difference of roots.
+ * A second, deliberately simple implementation of block execution, following docs/protocol.md. It shares types,
+ * encodings and ids with the node but no rules, so a defect in either shows as a root mismatch.
  */
 
 import { encode, kindOf } from '../../protocol/codec.ts';
@@ -23,7 +23,7 @@ export { ReferenceViolation } from './violation.ts';
 const CLOCK_BLOCKS = 5;
 const BLOCK_OVERHEAD_BYTES = 512;
 
-/** The state of block 0; docs/protocol.md, section 6. Does not judge the genesis. */
+/** The state of block 0; docs/protocol.md, section 6. Does not validate the genesis. */
 export function referenceGenesis(genesis: Genesis): ReferenceState {
   const nothing = { creditNanoEur: 0n, debitNanoEur: 0n };
   return {
@@ -114,9 +114,9 @@ function applyAll(begun: Progress, transactions: readonly Transaction[]): Progre
 }
 
 /**
- * Executes one block's transactions at its market clock (ms); signatures and header are not its business.
+ * Executes one block's transactions at its market clock (ms); does not check signatures or the header.
  *
- * @throws ReferenceViolation where the transactions break a rule; Error where the receipts outgrow their lists
+ * @throws ReferenceViolation if the transactions break a rule; Error if the receipts exceed their list limits
  */
 export function referenceBlock(
   genesis: Genesis,

@@ -14,7 +14,7 @@ export function greatest(...values: readonly bigint[]): bigint {
   return values.reduce((best, value) => (value > best ? value : best));
 }
 
-/** The nearest value in `low..high`. */
+/** Clamps a value to `low..high`. */
 export function movedInto(low: bigint, high: bigint, value: bigint): bigint {
   return least(greatest(value, low), high);
 }

@@ -12,7 +12,7 @@ export interface Audited {
   /** Agreed with members. */
   readonly boughtWh: bigint;
   readonly soldWh: bigint;
-  /** The deviation from that, with the aggregator. */
+  /** Deviation from the agreed energy, traded with the aggregator. */
   readonly gridBoughtWh: bigint;
   readonly gridSoldWh: bigint;
   /** Present in steps of version 6. */
@@ -59,16 +59,16 @@ const wasAvoidable = ({ sharing }: Audited): boolean => sharing === undefined ||
 const reasonsWhere = (conditions: readonly (readonly [Reason, boolean])[]): Reason[] =>
   conditions.flatMap(([reason, holds]) => (holds ? [reason] : []));
 
-/** More than a tenth of what was agreed. */
+/** More than a tenth of the agreed energy. */
 const exceeds = (energyWh: bigint, agreed: bigint): boolean => 10n * energyWh > agreed;
 
-/** Export less import of all who were read exactly. */
+/** Export minus import of all members with exact readings. */
 function netOf({ all }: AuditedStep): bigint {
   const read = all.filter((line) => line.metering === 'exact');
   return sumOf(read.map((line) => line.exportWh - line.importWh));
 }
 
-/** Whether a member buys more from the aggregator than those who were read exactly on average. */
+/** Whether a member buys more from the aggregator than the average member with an exact reading. */
 function buysAboveAverage(line: Audited, { all }: AuditedStep): boolean {
   const read = all.filter(({ metering }) => metering === 'exact');
   return line.gridBoughtWh * BigInt(read.length) > sumOf(read.map(({ gridBoughtWh }) => gridBoughtWh));
@@ -79,7 +79,7 @@ function brokenWh(line: Audited): bigint {
   return agreedWh(line) < 0n ? line.gridSoldWh : 0n;
 }
 
-/** Agreements broken by more than half, in a row: the second and every further one suspends. */
+/** Counts consecutive breaches of more than half the agreed energy; the second and each further one suspends. */
 function breach(line: Audited, { brokenSteps }: ReferenceAccount) {
   const agreed = abs(agreedWh(line));
   if (agreed === 0n || line.metering !== 'exact') return { suspension: null, brokenSteps };
@@ -153,7 +153,7 @@ const maximumChaos: Objective = (line, { brokenSteps }, step) => {
   };
 };
 
-/** By their number; without an objective counts run as under the first, and factors stay 1. */
+/** Indexed by objective number. Without an objective, counters run as under the first and factors stay 1. */
 const OBJECTIVES = [maximiseP2p, maximiseP2p, maximiseRenewables, maximiseCommunityProfit, maximumChaos];
 
 function factorBps(tiers: Policy['bonusTiers'], count: number): bigint {
@@ -163,7 +163,7 @@ function factorBps(tiers: Policy['bonusTiers'], count: number): bigint {
   return tier === undefined ? 10_000n : BigInt(tier.factorBps);
 }
 
-/** What the audit makes of a member. */
+/** Applies the audit's findings to a member. */
 function decide(progress: Progress, line: Audited, found: Found): Progress {
   const { member } = line;
   const { policy, nextToClear } = progress.state;

@@ -25,7 +25,7 @@ export function entryOf(body: TransactionBody): ReferenceOrder {
   };
 }
 
-/** The rules of an order however it comes. */
+/** Checks common to open and revealed orders. */
 export function orderEntryChecks(progress: Progress, body: TransactionBody, order: ReferenceOrder): Check[] {
   const { state, genesis } = progress;
   const { account, step, sequence } = body;

@@ -1,4 +1,4 @@
-/** Changes that waited for their step in the reference model. */
+/** Pending changes in the reference model. */
 import { NOBODY } from '../../protocol/accounts.ts';
 import type { PendingChange } from '../../protocol/state.ts';
 import type { Policy } from '../../protocol/types.ts';
@@ -19,14 +19,14 @@ function applyChange(progress: Progress, change: PendingChange): Progress {
   return withAction({ ...progress, state: changed }, name, action);
 }
 
-/** Another objective counts from nothing. */
+/** A change of objective resets the counters. */
 function withFreshCounts(state: ReferenceState, policy: Policy): ReferenceState {
   if (state.policy.objective === policy.objective) return state;
   const nothing = { p2pSteps: 0, gridSteps: 0, bonusBps: 10_000n, penaltyBps: 10_000n, brokenSteps: 0 };
   return { ...state, accounts: state.accounts.map((account) => ({ ...account, ...nothing })) };
 }
 
-/** Brings into force what is due at the clearing of a step: policies first, then expulsions and keys. */
+/** Applies the changes due at a step's clearing: policies first, then expulsions and keys. */
 export function applyPending(begun: Progress, step: number): Progress {
   const { pendingPolicies, pendingChanges } = begun.state;
   const isDue = ({ fromStep }: { fromStep: number }) => fromStep <= step;

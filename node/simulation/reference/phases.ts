@@ -6,9 +6,9 @@ import { bookOf, isHidden, type Progress, type ReferenceState, withExtension } f
 import { startMs } from './timing.ts';
 
 const MOST_PHASES = 4;
-/** Entries of the lists of trades and of settlement lines. */
+/** Capacity of the lists of trades and of settlement lines. */
 const LIST_ENTRIES = 8192;
-/** Blocks of so many authors that could hold reveals. */
+/** Required number of distinct authors of blocks that could include reveals. */
 const REVEAL_AUTHORS = 3;
 
 function readingsEndMs(progress: Progress, step: number): number {
@@ -16,7 +16,7 @@ function readingsEndMs(progress: Progress, step: number): number {
   return startMs(progress.genesis, step) + stepMs + readingWindowMs;
 }
 
-/** When clearing a step is due: later where sealed orders are hidden that few blocks could have revealed. */
+/** Time at which a step's clearing is due: later if sealed orders remain and few blocks could have revealed them. */
 function clearDueMs(progress: Progress, step: number): number {
   const { sealedOrders, revealWindowMs } = progress.genesis.params;
   const { sealed, revealAuthors } = bookOf(progress.state, step);
@@ -24,7 +24,7 @@ function clearDueMs(progress: Progress, step: number): number {
   return startMs(progress.genesis, step) + (waits ? revealWindowMs : 0);
 }
 
-/** End of the run of steps from `first`, below `limit`, that are over and in which nobody did anything. */
+/** End of the run of finished steps without activity, from `first` and below `limit`. */
 function outageEnd(progress: Progress, first: number, limit: number): number {
   let end = first;
   for (;;) {
@@ -80,7 +80,7 @@ function settlePhase(progress: Progress): Progress | null {
   };
 }
 
-/** Performs what is due at the block's market clock. */
+/** Runs the phases that are due at the block's market clock. */
 export function duePhases(progress: Progress): Progress {
   let done = progress;
   for (let i = 0; i < MOST_PHASES; i++) {

@@ -19,7 +19,7 @@ const NOT_OBSERVED = -(2n ** 31n);
 const times = (value: bigint, bps: bigint): bigint => quotientDown(value * bps, ONE);
 const targetsOf = <V>(of: (i: number) => V): V[] => Array.from({ length: TARGETS }, (_, i) => of(i));
 
-/** A household as its settlement left it. */
+/** A household after its settlement. */
 export interface PaidHousehold {
   readonly member: number;
   readonly importWh: bigint;
@@ -49,10 +49,10 @@ function errorOf(predicted: bigint, paid: bigint): bigint {
 
 const smooth = (old: bigint, now: bigint, weight: number): bigint => old + times(now - old, BigInt(weight));
 
-/** By decay: what is left after each number of steps. */
+/** Per decay rate, the remaining weight after each number of steps. */
 const fadings = new Map<number, bigint[]>();
 
-/** What fades, after so many steps. */
+/** Remaining weight after `steps` steps of decay. */
 function faded(decayBps: number, steps: number): bigint {
   const left = getOrInsert(fadings, decayBps, () => [ONE]);
   while (left.length <= steps) left.push(times(left.at(-1)!, BigInt(decayBps)));
@@ -117,7 +117,7 @@ function pastOf(progress: Progress, settledStep: number) {
 
 type Past = ReturnType<typeof pastOf>;
 
-/** The reference price's forecast of the targets from `first` on. */
+/** Reference price forecasts for the target steps from `first` on. */
 function references(progress: Progress, past: Past, newest: number, first: number) {
   const { params } = progress.genesis;
   const { prediction } = params;
@@ -163,7 +163,7 @@ function reported(progress: Progress, step: number): bigint | null {
   return ascending[Math.floor((ascending.length - 1) / 2)]!;
 }
 
-/** How the share of the settled step leaves its usual way, by cause. */
+/** Deviation of the settled step's share from its usual value, by cause. */
 function pushes(progress: Progress, inputs: PredictionInputs) {
   const { prediction } = progress.genesis.params;
   const usualWh = BigInt(inputs.usualDemandWh);
@@ -217,7 +217,7 @@ function communityOf(progress: Progress, inputs: PredictionInputs): Prediction {
   };
 }
 
-/** Factors of a household but its own, in their order. */
+/** A household's factors other than its own factor, in order. */
 function fixedFactors(progress: Progress, { member, importWh }: PaidHousehold): bigint[] {
   const { factors } = progress.genesis.params.prediction;
   const home = progress.state.members[member]!;
@@ -245,7 +245,7 @@ function productOf(factors: readonly bigint[]): bigint {
 
 const isShared = (shareBps: number): boolean => 0 < shareBps && shareBps < 10_000;
 
-/** What a household paid moves its own factor and error. */
+/** Updates a household's own factor and error from the price it paid. */
 function learned(
   progress: Progress,
   household: PaidHousehold,
@@ -292,7 +292,7 @@ function householdOf(
   };
 }
 
-/** The settled step joins the window, and is compared with what had been predicted for it. */
+/** Adds the settled step to the window and compares it with its prediction. */
 function remembered(progress: Progress, row: ReferenceRow): Progress {
   const { params } = progress.genesis;
   const { forecasts, priceErrorsBps, priceRows } = progress.state;

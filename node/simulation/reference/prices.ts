@@ -10,9 +10,9 @@ const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
 
 export interface StepPrices {
-  /** What a member pays the aggregator. */
+  /** Price that a member pays the aggregator. */
   readonly buy: bigint;
-  /** What a member gets from the aggregator. */
+  /** Price that the aggregator pays a member. */
   readonly sell: bigint;
 }
 
@@ -52,7 +52,7 @@ function localTime(policy: Policy, utcMs: number): { weekday: number; minute: nu
   };
 }
 
-/** What the aggregator asks and pays in a step, microEUR/kWh, under the policy of `progress.state`. */
+/** The aggregator's prices in a step, microEUR/kWh, under the policy of `progress.state`. */
 export function stepPrices(
   progress: Progress,
   step: number,
@@ -100,7 +100,7 @@ export function feeBetween(state: ReferenceState, from: number, to: number, pric
   return from === to ? 0n : legFee(state, from, price) + legFee(state, to, price);
 }
 
-/** What a purchase from the aggregator costs under a penalty factor. */
+/** Price of a purchase from the aggregator under a penalty factor. */
 export function penalisedPrice(price: bigint, penaltyBps: bigint): bigint {
   return price > 0n ? quotientUp(price * penaltyBps, ONE_BPS) : price;
 }

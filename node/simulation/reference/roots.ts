@@ -1,4 +1,4 @@
-/** State roots of the reference model, from plain values. Parts that did not change keep the root of their object. */
+/** State roots of the reference model, from plain values. Roots of unchanged parts are cached by object. */
 import { ContainerType, ListCompositeType, type ValueOf, VectorCompositeType } from '@chainsafe/ssz';
 import { MAX_PRICE_ROWS } from '../../protocol/prediction-params.ts';
 import { Uint32 } from '../../protocol/ssz-basic.ts';
@@ -22,7 +22,7 @@ import type {
 
 const { fields } = State;
 
-/** The shape of the state with the root of every field in the field's place: it has the same root. */
+/** The state's shape with every field replaced by its root; it has the same root as the state. */
 const FieldRoots = new ContainerType({
   genesisRoot: Bytes32,
   market: Bytes32,
@@ -209,7 +209,7 @@ export function stateValue(state: ReferenceState): ValueOf<typeof State> {
   };
 }
 
-/** The root of an object that is never changed, computed once. */
+/** Memoises the root of an immutable object. */
 function remembered<V extends object>(compute: (value: V) => Uint8Array): (value: V) => Uint8Array {
   const known = new WeakMap<V, Uint8Array>();
   return (value) => {

@@ -19,7 +19,7 @@ import { type Check, revealTiming, sealTiming, startMs } from './timing.ts';
 
 const MOST_AUTHORS = 3;
 
-/** What a commitment is the root of. */
+/** The container whose root is the commitment. */
 const SealedTerms = new ContainerType({
   genesisRoot: new ByteVectorType(32),
   step: Uint32,
@@ -29,7 +29,7 @@ const SealedTerms = new ContainerType({
   salt: new ByteVectorType(32),
 });
 
-/** The commitment to what a reveal says. */
+/** The commitment that matches a reveal. */
 export function commitmentOf(genesisRoot: Uint8Array, reveal: TransactionBody): Uint8Array {
   const { step, account, sequence } = reveal;
   return SealedTerms.hashTreeRoot({ genesisRoot, step, account, sequence, ...payloadOf(reveal, 'reveal') });
@@ -97,7 +97,7 @@ function withAuthor(book: ReferenceBook, author: number): ReferenceBook {
   return counts ? { ...book, revealAuthors: [...revealAuthors, author] } : book;
 }
 
-/** Notes in every step whose sealed orders may be revealed that this author made a block. */
+/** Records this block's author in every step whose reveal window is open. */
 export function noteRevealAuthor(progress: Progress): Progress {
   const { genesis, clockMs, author } = progress;
   if (!genesis.params.sealedOrders) return progress;

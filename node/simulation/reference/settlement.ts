@@ -56,7 +56,7 @@ function tradeWithAggregator(progress: Progress, step: number, trade: GridTrade)
   };
 }
 
-/** What the member delivered beside its agreements, and what earlier substitutions took too much. */
+/** Aggregator trades for the member's deviation from its agreements, and for excess earlier substitutions. */
 function gridTrades(line: SettledLine): GridTrade[] {
   const { member, prices, correctedWh, penaltyNanoEur, sharing } = line;
   const soldWh = line.gridSoldWh - BigInt(sharing?.nettedSoldWh ?? 0);
@@ -125,7 +125,7 @@ function purchasesOf({ state }: Progress, step: number, line: SettledLine) {
   return { member, importWh, paidNanoEur, purchasedWh: boughtWh + gridBoughtWh };
 }
 
-/** The feeder's registers beside the sum of the members', where the step has its reading. */
+/** Compares the feeder's registers with the sum of the members', if the step has a feeder reading. */
 function checkFeeder(progress: Progress, step: number, settled: readonly SettledLine[]): Progress {
   const { state, receipts } = progress;
   const reading = bookOf(state, step).readings.find((entry) => entry.account === NETWORK_OPERATOR);

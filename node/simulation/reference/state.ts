@@ -27,11 +27,11 @@ export interface ReferenceAccount extends Purse {
   readonly exportRegisterWh: bigint;
   readonly substitutedWh: bigint;
   readonly nextMeteredStep: number;
-  /** At which energy of unmetered steps settles once it is known. */
+  /** Settlement prices for the energy of unmetered steps, once it is known. */
   readonly worstBuyMicroEurPerKwh: bigint;
   readonly worstSellMicroEurPerKwh: bigint;
   readonly worstRefundMicroEurPerKwh: bigint;
-  /** What the household pays beside its predicted price, and how far off that was. */
+  /** The household's own factor on its predicted price, and the error of that prediction. */
   readonly ownFactorBps: bigint;
   readonly ownErrorBps: bigint;
 }
@@ -52,7 +52,7 @@ export interface ReferenceContract {
   readonly buyerSequence: number;
   readonly energyWh: bigint;
   readonly priceMicroEurPerKwh: bigint;
-  /** What the buyer pays on top. */
+  /** Fee that the buyer pays on top. */
   readonly feeMicroEurPerKwh: bigint;
 }
 
@@ -79,7 +79,7 @@ export interface ReferencePosition {
   readonly account: number;
   readonly boughtWh: bigint;
   readonly soldWh: bigint;
-  /** What its purchases cost; below 0 where they brought money. */
+  /** Cost of its purchases; negative if they earned money. */
   readonly paidNanoEur: bigint;
 }
 
@@ -114,7 +114,7 @@ export interface ReferenceForecast {
   readonly prices: readonly bigint[];
 }
 
-/** What version 6 adds to the state. */
+/** State added in version 6. */
 export interface ReferenceExtension {
   /** Absent until an oracle or regulator changes. */
   readonly authorities?: Authorities;
@@ -127,7 +127,7 @@ export interface ReferenceExtension {
   readonly nextOwnSteps: readonly number[];
 }
 
-/** What the protocol calls the state. Plain data: a block makes a new one and leaves its parent's as it is. */
+/** The protocol state as immutable data: a block creates a new state and leaves its parent's unchanged. */
 export interface ReferenceState {
   readonly genesisRoot: Uint8Array;
   readonly nextToClear: number;
@@ -154,7 +154,7 @@ export interface ReferenceState {
   readonly pendingPolicies: readonly PendingPolicy[];
   readonly pendingChanges: readonly PendingChange[];
   readonly offences: readonly Offence[];
-  /** By slot; null where nothing was written. */
+  /** By slot; null if never written. */
   readonly priceRows: readonly (ReferenceRow | null)[];
   readonly forecasts: readonly (ReferenceForecast | null)[];
   readonly priceErrorsBps: readonly bigint[];
@@ -163,7 +163,7 @@ export interface ReferenceState {
   readonly extension: ReferenceExtension | null;
 }
 
-/** How far a block's execution has come. */
+/** Intermediate state of a block's execution. */
 export interface Progress {
   readonly genesis: Genesis;
   readonly clockMs: number;
@@ -178,7 +178,7 @@ export interface ReferenceResult {
   readonly stateRoot: Uint8Array;
   readonly receiptsRoot: Uint8Array;
   readonly receipts: Receipts;
-  /** What the block was executed on, and by whom: receipts name neither. */
+  /** The block's parent state and author; the receipts contain neither. */
   readonly parent: ReferenceState;
   readonly author: number;
 }
@@ -268,7 +268,7 @@ export function withAccount(
   };
 }
 
-/** Adds to what a member's open orders, contracts and deposits may cost at worst; a negative amount releases. */
+/** Adds to a member's reserve for open orders, contracts and deposits; a negative amount releases. */
 export function withReserve(state: ReferenceState, member: number, amountNanoEur: bigint): ReferenceState {
   return {
     ...state,
@@ -283,7 +283,7 @@ export function worstCaseNanoEur(order: ReferenceOrder): bigint {
   return cost > 0n ? cost : 0n;
 }
 
-/** The same for a contract: of the buyer the price and the fee, of the seller a price below zero. */
+/** Worst-case cost of a contract: price plus fee for the buyer, a negative price for the seller. */
 export function contractReserves(contract: ReferenceContract): { seller: bigint; buyer: bigint } {
   const { energyWh, priceMicroEurPerKwh: price, feeMicroEurPerKwh: fee } = contract;
   const cost = energyWh * (price + fee);
@@ -329,7 +329,7 @@ export const ACTIONS = [
   'meter-recorded',
 ] as const;
 
-/** Receipt of something that changes rights; without a transaction its id is zero. */
+/** Adds the receipt of an action that changes rights; its id is zero if no transaction caused it. */
 export function withAction(
   progress: Progress,
   kind: (typeof ACTIONS)[number],

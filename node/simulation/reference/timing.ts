@@ -11,12 +11,12 @@ export function startMs(genesis: Genesis, step: number): number {
   return genesis.timeMs + genesis.params.firstStepDelayMs + step * genesis.params.stepMs;
 }
 
-/** What one reading may move a register by, and correct, at most, in a community of this size. */
+/** Maximum register change, and maximum correction, per reading in a community of this size. */
 export function meterLimitWh(members: number): bigint {
   return least(1_000_000_000n, 50_000_000_000n / BigInt(members));
 }
 
-/** The most energy of a connection in one step. */
+/** Maximum energy through a connection in one step. */
 export function connectionWh(genesis: Genesis, connectionW: number): bigint {
   return (BigInt(connectionW) * BigInt(genesis.params.stepNominalMs)) / 3_600_000n;
 }

@@ -51,7 +51,7 @@ function observationChecks(progress: Progress, body: TransactionBody): Check[] {
   ];
 }
 
-/** Of a register's move against what was settled and what the wires carry. */
+/** Checks a register change against the settled value and the connection's capacity. */
 function moveChecks(importWh: bigint, exportWh: bigint, mostWh: bigint): Check[] {
   return [
     ['READING_BACKWARDS', importWh < 0n || exportWh < 0n],
@@ -189,7 +189,7 @@ function applyReading(state: ReferenceState, body: TransactionBody): ReferenceSt
   return changeBook(state, body.step, (book) => ({ readings: [...book.readings, reading] }));
 }
 
-/** What a transaction about one member's market does to the state. */
+/** Applies a member's market transaction to the state. */
 function marketState(state: ReferenceState, body: TransactionBody, depositNanoEur: bigint): ReferenceState {
   switch (kindOf(body)) {
     case 'register':
@@ -213,7 +213,7 @@ function marketState(state: ReferenceState, body: TransactionBody, depositNanoEu
   }
 }
 
-/** What a transaction that breaks no rule does. */
+/** Applies a valid transaction. */
 export function applied(progress: Progress, body: TransactionBody): Progress {
   switch (kindOf(body)) {
     case 'amend':

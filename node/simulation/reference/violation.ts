@@ -1,7 +1,7 @@
 /** A rule that a block breaks: thrown by the reference model. */
 export class ReferenceViolation extends Error {
   readonly code: string;
-  /** All rules broken at that point: which of them is named first is not part of the protocol. */
+  /** All rules broken at that point; the protocol does not specify which is reported first. */
   readonly codes: readonly string[];
 
   constructor(codes: readonly [string, ...string[]], where: string) {

@@ -1,4 +1,4 @@
-/** What a hostile member of the community does. Each has the keys and the view of an honest node. */
+/** Behaviours of hostile members. Each has the keys and the view of an honest node. */
 import { latestTimestampMs } from '../../consensus/header.ts';
 import { announce, BlockAnnouncement } from '../../protocol/announcement.ts';
 import { blockId, createBody, decode, encode, transactionsRoot } from '../../protocol/codec.ts';
@@ -32,7 +32,7 @@ const MAKE: Readonly<Record<AdversaryKind, () => Behaviour>> = {
   stall,
 };
 
-/** Keeps blocks back for a while, or for ever. */
+/** Withholds blocks, temporarily or for ever. */
 function withhold(): Behaviour {
   return {
     perform(machine, effect) {
@@ -46,7 +46,7 @@ function withhold(): Behaviour {
   };
 }
 
-/** Mines on its own blocks in secret, and shows them when the others come near (Eyal, Sirer 2014). */
+/** Mines a private branch and publishes it when the others catch up (Eyal, Sirer 2014). */
 function selfish(): Behaviour {
   const secret: Uint8Array[] = [];
   let secretHeight = 0;
@@ -78,10 +78,10 @@ function publish(machine: Machine, bytes: Uint8Array): void {
   network.publish(machine.index, 'block', nextId(machine, 'block'), bytes);
 }
 
-/** An announcement that leaves nothing to be asked for. */
+/** An announcement with the full block, so that peers need no request. */
 const wholeBytes = (block: Block): Uint8Array => encode(BlockAnnouncement, announce(block));
 
-/** The own block that is about to be announced. */
+/** The node's own block that is about to be announced. */
 function blockOf(machine: Machine, bytes: Uint8Array): Block {
   const { header } = decode(BlockAnnouncement, bytes)!.signedHeader;
   return machine.core!.chain.block(toHex(blockId(header)))!;
@@ -91,7 +91,7 @@ function nextId(machine: Machine, topic: string): string {
   return `${topic}/${machine.index}/${machine.boots}/hostile ${machine.messages++}`;
 }
 
-/** Right blocks under signatures of nobody: a block's id does not cover its signature. */
+/** Valid blocks with invalid signatures: a block's id does not cover its signature. */
 const resigned: NonNullable<Behaviour['answer']> = ({ core }, { protocol, bytes }) => {
   if (protocol !== 'blocks') return undefined;
   const blocks = decode(BlocksRequest, bytes)!.map((id) => core!.chain.block(toHex(id)));
@@ -103,7 +103,7 @@ const resigned: NonNullable<Behaviour['answer']> = ({ core }, { protocol, bytes 
   return forged.length < blocks.length ? undefined : encode(BlocksAnswer, forged);
 };
 
-/** The right header with the wrong transactions first. */
+/** Sends a valid header with the wrong transactions first. */
 function badBody(): Behaviour {
   return {
     answer: resigned,
@@ -125,7 +125,7 @@ function sampleOrder(machine: Machine) {
   return { body, signatures: [new Uint8Array(64).fill(7)] };
 }
 
-/** A block whose header has work, a signature, and a state that no execution gives. */
+/** A block with valid work and signature but a state root that no execution produces. */
 function badState(): Behaviour {
   return {
     answer: resigned,
@@ -139,7 +139,7 @@ function badState(): Behaviour {
   };
 }
 
-/** The block with another header, worked for and signed. */
+/** The block with a modified header, mined and signed again. */
 function forge(machine: Machine, block: Block, change: Partial<HeaderBody>): Block {
   const { world, options } = machine;
   const body = { ...block.signedHeader.header.body, ...change };
@@ -197,7 +197,7 @@ function flood(): Behaviour {
   };
 }
 
-/** Says that it knows more than anybody, and gives nothing. */
+/** Claims to be ahead of every peer, and serves nothing. */
 function stall(): Behaviour {
   return {
     answer(machine, { protocol }) {

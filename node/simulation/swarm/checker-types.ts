@@ -22,7 +22,7 @@ export interface Checkers {
   blocksChecked(): number;
   /** Height of the highest block that an honest miner has published on any branch. */
   highestPublished(): number;
-  /** The disk of this node loses what it promised. */
+  /** Marks this node's disk as having lost synced data. */
   damage(node: number): void;
 }
 

@@ -1,4 +1,4 @@
-/** What must hold in every run, watched after every event. */
+/** Invariants of every run, checked after events. */
 
 import { ancestorAt, type HeaderNode } from '../../consensus/header-chain.ts';
 import type { Chain } from '../../core/chain.ts';
@@ -17,22 +17,22 @@ import { isAgainst } from './finality-checker.ts';
 import { createLedgerChecker, type LedgerChecker } from './ledger-checker.ts';
 import type { Plan } from './plan.ts';
 
-/** Violations kept: the first ones say what happened. */
+/** Maximum violations kept; the first ones show the cause. */
 const MAX_VIOLATIONS = 20;
 
 interface Watch {
-  /** Nodes that follow the rules; what the others report counts for nothing. */
+  /** Nodes that follow the rules; reports from the others are ignored. */
   readonly isHonest: (node: number) => boolean;
   readonly report: Checkers['report'];
   /** Final blocks by height, as any honest node reported them. */
   readonly finals: Map<number, string>;
-  /** What each node told others to be final. */
+  /** The final block that each node last reported. */
   readonly finalOf: Map<number, HeaderNode>;
-  /** Height that each node itself held to be final, on disk or not. */
+  /** Height that each node considered final, whether persisted or not. */
   readonly heldFinal: Map<number, number>;
   /** Own blocks of honest miners by author and parent. */
   readonly signed: Map<string, string>;
-  /** What each node was told is on its disk, and the work of that branch; null: it was let go of by then. */
+  /** Each node's last acknowledged commit, and the work of its branch; null if the branch was already pruned. */
   readonly synced: Map<number, PersistBatch['commit'] & { work: bigint | null }>;
   readonly publishedMs: Map<string, number>;
   readonly published: Map<number, { height: number; id: Uint8Array }[]>;
@@ -85,7 +85,7 @@ export function createCheckers(
       onThrow: (machine, where, error) =>
         report('throws', machine, `${where}: ${(error as Error).stack ?? String(error)}`),
       onEvent: (machine) => {
-        // What outgrows its bound stays there: looking at every eighth event finds it a little later.
+        // An oversized collection stays oversized, so checking every eighth event only delays detection.
         events++;
         if (events % 8 === 0) checkBounds(watch, machine);
       },
@@ -126,14 +126,14 @@ export function createCheckers(
   };
 }
 
-/** No two honest nodes ever call different blocks final, and none takes its word back. */
+/** Honest nodes never finalise conflicting blocks, and never revoke a final block. */
 function checkFinal(watch: Watch, machine: Machine): void {
   const { chain } = machine.core!;
   const final = chain.finalOnDisk();
   const before = watch.finalOf.get(machine.index);
   if (before === final) return;
   const there = before === undefined ? null : chain.mainChainAt(before.height);
-  // A node that lost records knows less, never otherwise.
+  // A node that lost records may have a shorter chain, but never a conflicting one.
   const isShort = there === null && watch.damaged.has(machine.index);
   if (before !== undefined && there?.idHex !== before.idHex && !isShort) {
     watch.report('final-revoked', machine, `left its final block ${before.height} ${before.idHex}`);
@@ -152,8 +152,8 @@ function checkFinal(watch: Watch, machine: Machine): void {
 }
 
 /**
- * What a start finds final agrees with what is final elsewhere. It may be more than the node had told, for the disk may
- * hold a branch that it had left.
+ * The final block after a restart must agree with other nodes. It may be higher than the node had reported, because the
+ * disk may hold a branch that the node had left.
  */
 function checkRestored(watch: Watch, machine: Machine): void {
   const before = watch.finalOf.get(machine.index);
@@ -172,7 +172,7 @@ function checkStanding(watch: Watch, machine: Machine, ledger: LedgerChecker): v
   if (justified !== standing.justified) {
     watch.report('finality', machine, `justified ${justified}, by the specification ${standing.justified}`);
   }
-  // A node that moved to a branch with less settled keeps the final block that it had.
+  // A node that switched to a branch with a lower settled height keeps its final block.
   const known = watch.heldFinal.get(machine.index) ?? 0;
   const allowed = Math.max(known, Math.min(standing.settled, tip.height - finalityDepth), 0);
   const final = chain.final().height;
@@ -180,7 +180,7 @@ function checkStanding(watch: Watch, machine: Machine, ledger: LedgerChecker): v
   watch.heldFinal.set(machine.index, Math.max(known, final));
 }
 
-/** The commit record on disk is that of the batch that its owner was told of, or of a later one. */
+/** The commit record on disk belongs to the acknowledged batch or a later one. */
 function checkCommit(watch: Watch, machine: Machine, { batch, commit }: PersistBatch): void {
   const record = machine.disk.stored(tipKey());
   const payload = record === undefined ? null : decodeRecord(tipKey(), record.slice());
@@ -199,7 +199,7 @@ function checkTip(watch: Watch, machine: Machine, notice: Extract<Notice, { type
   const left = notice.disconnected[0];
   if (left === undefined || tip.work > left.work) return;
   const before = chain.justifiedHeight(left);
-  // The blocks that justify it may stand on another branch above it.
+  // The blocks that justify it may be on another branch above it.
   const holdsHigher = [tip, ...chain.sideBlocks()].some((node) => {
     const height = chain.justifiedHeight(node);
     return height > before && height <= tip.height && ancestorAt(tip, height) === ancestorAt(node, height);
@@ -209,7 +209,7 @@ function checkTip(watch: Watch, machine: Machine, notice: Extract<Notice, { type
   watch.report('fork-choice', machine, detail);
 }
 
-/** An own block is on disk before anybody sees it, and is the only one of its author on its parent. */
+/** A miner's block is on disk before it is published, and is its author's only block on that parent. */
 function checkPublished(watch: Watch, machine: Machine, bytes: Uint8Array): void {
   const { header } = decode(BlockAnnouncement, bytes)!.signedHeader;
   const { height, parent, author } = header.body;
@@ -238,7 +238,7 @@ function checkPublished(watch: Watch, machine: Machine, bytes: Uint8Array): void
   watch.published.set(machine.index, mine);
 }
 
-/** Height of a block below the tip that its author has signed against without saying so; null: none. */
+/** Height of a block below the tip that the tip's author signed against without declaring it; null if none. */
 function hiddenConflict(
   chain: Chain,
   tip: { height: number; conflicts: Uint8Array },
@@ -250,7 +250,7 @@ function hiddenConflict(
     const block = chain.node(toHex(own.id));
     const holds = (height: number): boolean => {
       const held = chain.mainChainAt(height)!;
-      // Of a branch that is gone, the block alone is known.
+      // If the branch was pruned, only the block itself is known.
       if (block === undefined) return height !== own.height || equalBytes(held.id, own.id);
       return ancestorAt(block, height) === held;
     };
@@ -261,14 +261,14 @@ function hiddenConflict(
   return null;
 }
 
-/** What was on disk before a crash is there afterwards. */
+/** Data synced before a crash survives it. */
 function checkDurable(watch: Watch, machine: Machine, loaded: LoadedChain): void {
   const commit = watch.synced.get(machine.index);
-  // A flipped bit may cost records; what it must not cost is checked by the final blocks.
+  // A flipped bit may destroy records; the finality checks cover what must survive.
   if (commit === undefined || watch.damaged.has(machine.index)) return;
   const { chain } = machine.core!;
   const tip = chain.tip();
-  // It may choose a branch with more work that it had left for a justified block: what justified it stood beside.
+  // A restart may pick a branch with more work that the node had left for a block justified on a side branch.
   const isLess = commit.work === null ? tip.height < commit.tipHeight : tip.work < commit.work;
   if (chain.node(toHex(commit.tipId)) === undefined && isLess) {
     const [has, had] = [`${tip.height} (work ${tip.work})`, `${commit.tipHeight} (work ${commit.work})`];
@@ -279,14 +279,14 @@ function checkDurable(watch: Watch, machine: Machine, loaded: LoadedChain): void
     if (height > chain.final().height && !guards.has(toHex(id))) {
       watch.report('durability', machine, `starts without the guard of its block ${height}`);
     }
-    // Up to its base a node lets them go.
+    // A node prunes blocks up to its base height.
     if (height > chain.baseHeight() && machine.disk.stored(blockKey(height, id)) === undefined) {
       watch.report('durability', machine, `its published block ${height} is gone`);
     }
   }
 }
 
-/** A start stands on no less than its disk had promised: on the final block, and on the justified one. */
+/** A restart keeps at least the final and the justified block of the last synced commit. */
 function checkPromises(watch: Watch, machine: Machine, ledger: LedgerChecker): void {
   const commit = watch.synced.get(machine.index);
   if (commit === undefined || watch.damaged.has(machine.index)) return;
@@ -316,7 +316,7 @@ function checkBounds(watch: Watch, machine: Machine): void {
   }
 }
 
-/** What each collection of a node holds at most. */
+/** Maximum size of each of a node's collections. */
 function capsOf(world: World): [name: string, cap: number][] {
   const limits = { ...DEFAULT_LIMITS, ...world.limits };
   return Object.entries({
@@ -324,7 +324,7 @@ function capsOf(world: World): [name: string, cap: number][] {
     mempoolBytes: limits.mempoolBytes,
     later: limits.laterBlocks,
     incompletes: limits.incompleteBlocks,
-    // One branch may be as long as it is: it may be the one that wins.
+    // One branch is exempt from the limit, because it may win.
     sideHeaders: limits.sideHeaders + MAX_BRANCH,
     outbox: 2000,
     unpublished: 64,

@@ -31,7 +31,7 @@ export function withOutages(plan: Plan): Plan {
     outages.push(crashWhileHealing(random, { atMs: atMs + forMs, forMs, everyone }));
     atMs += forMs + Math.round(random.between(0.1, 1) * HOUR_MS);
   }
-  // The end of any cut heals all links, and a sleep of everybody would swallow an outage.
+  // The end of any cut heals all links, and pausing every node would mask an outage.
   const others = plan.faults.filter(
     (fault) => fault.atMs < atMs && fault.kind !== 'cut' && fault.kind !== 'pause',
   );

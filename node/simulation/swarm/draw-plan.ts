@@ -1,4 +1,4 @@
-/** From a seed to a plan: every feature is on in some seeds and off in others. */
+/** Draws a plan from a seed: every feature is on in some seeds and off in others. */
 
 import { WattmeshError } from '../../util/errors.ts';
 import { CHANGING_NODES, withMinerChanges } from './draw-miner-changes.ts';
@@ -13,8 +13,8 @@ export interface DrawOptions {
   /** Default 8. */
   repeatOneIn?: number | undefined;
   /**
-   * Spacing 5 s, every class of fault in every plan, and adversaries, whose kinds take turns from seed to seed: what the
-   * speed is measured at. How nodes are built stays as usual.
+   * Spacing 5 s, every fault class in every plan, and adversaries whose kinds rotate by seed: the configuration for
+   * speed measurements. Node configuration is drawn as usual.
    */
   everything?: boolean | undefined;
   /** Default 'lesson'. */
@@ -32,12 +32,12 @@ export type Pace = 'lesson' | 'pilot' | 'founded';
 
 interface Tempo {
   readonly spacingMs: number;
-  /** Of the safety phase. */
+  /** Length of the safety phase. */
   readonly spacings: number;
   readonly stepSpacings: number;
-  /** Between two faults of a plan with everything. */
+  /** Interval between faults in a plan with `everything`. */
   readonly spacingsPerFault: number;
-  /** Means of others, of which each plan draws one. */
+  /** Mean intervals for other plans; each plan draws one. */
   readonly drawnPerFault: readonly number[];
 }
 
@@ -53,7 +53,7 @@ const PILOT = {
   spacings: 2160,
   stepSpacings: 90,
   spacingsPerFault: 30,
-  // In long runs a fault every few blocks was nearly nothing but restarts, which short ones have as well.
+  // In long runs, a fault every few blocks tests little but restarts, which short runs already cover.
   drawnPerFault: [10, 30, 100],
 } satisfies Tempo;
 
@@ -148,7 +148,7 @@ function drawVersion5(seed: bigint, options: DrawOptions): Plan {
   return { ...plan, core, faults: calm ? [] : drawFaults(random, plan, tempo.drawnPerFault) };
 }
 
-/** Links of each node of a large pilot, as a node of gossipsub has: more than there are adversaries. */
+/** Links per node in a large pilot, as in gossipsub: more than the number of adversaries. */
 const PILOT_DEGREE = 8;
 
 /** Long runs are well connected, because nodes that are linked only through a banned adversary stay apart. */
@@ -181,12 +181,12 @@ function drawShares(random: PlanRng, miners: number): number[] {
     return shape === 'one' && i === 0 ? 0.8 * miners : random.between(0.6, 1.4);
   });
   const sum = raw.reduce((a, b) => a + b, 0);
-  // Some communities hash far more than the floor asks for, so that the target has to find its place.
+  // Some communities hash far faster than the floor requires, so that the target has to adjust.
   const total = random.pick([1.2, 2, 2, 20]);
   return raw.map((share) => (share / sum) * total);
 }
 
-/** Within half of the tolerance for clocks that run ahead: no two of these differ by more than it. */
+/** Offsets stay within half the tolerance for fast clocks, so no two clocks differ by more than the tolerance. */
 function drawClocks(random: PlanRng, nodes: number, spacingMs: number, isOff: boolean): Plan['clocks'] {
   const tolerance = Math.max(2 * spacingMs, 10_000) / 2 - 1000;
   return Array.from({ length: nodes }, () => ({
@@ -204,7 +204,7 @@ function drawAdversaries(random: PlanRng, miners: number): Plan['adversaries'] {
   return nodes.map((node) => ({ node, kind: random.pick(ADVERSARIES) }));
 }
 
-/** As many as there may be beside two honest miners. As many seeds in a row as there are kinds have all of them. */
+/** The maximum number of adversaries, leaving two honest miners. Any N consecutive seeds cover all N kinds. */
 function nextAdversaries(random: PlanRng, seed: bigint, miners: number): Plan['adversaries'] {
   const count = Math.min(MOST_ADVERSARIES, toleratedMiners(miners), miners - 2);
   const first = Number((seed * BigInt(MOST_ADVERSARIES)) % BigInt(ADVERSARIES.length));
@@ -229,7 +229,7 @@ function drawFaults(random: PlanRng, plan: Omit<Plan, 'faults' | 'core'>, means:
   const { rng } = random;
   const faults: Fault[] = [];
   const meanMs = random.pick(means) * spacingMs;
-  // A single miner that lost its own block may never sign on that parent again, and nobody else would.
+  // A sole miner that lost its own block may never sign on that parent again, and no other miner would.
   const isAlone = plan.miners - plan.adversaries.length < 2;
   const kinds = (Object.keys(DRAW) as (keyof typeof DRAW)[]).filter((kind) => !isAlone || kind !== 'flip');
   const wanted = kinds.filter(() => random.chance(0.5));
@@ -347,7 +347,7 @@ const DRAW = {
   }),
 } satisfies Readonly<Record<Fault['kind'] | 'crashAll' | 'sleep', DrawFault>>;
 
-/** What a plan with everything has: each class that is counted. */
+/** Faults of a plan with `everything`: one for each counted class. */
 const EVERY: readonly DrawFault[] = [
   ...CRASH_MODES.map(
     (mode): DrawFault =>
@@ -355,7 +355,7 @@ const EVERY: readonly DrawFault[] = [
   ),
   DRAW.crashAll,
   DRAW.pause,
-  // Longer, and there would be no time left for the others.
+  // A longer pause would leave no time for the other faults.
   (...given) => ({ ...DRAW.sleep(...given), forMs: 60_000 }),
   (...given) => ({ ...DRAW.cut(...given), bothWays: true }),
   (...given) => ({ ...DRAW.cut(...given), bothWays: false }),
@@ -368,7 +368,7 @@ const EVERY: readonly DrawFault[] = [
   DRAW.power,
 ];
 
-/** All of them in a drawn order, again and again, at a fixed rate. */
+/** Repeats all faults in random order at a fixed rate. */
 function drawEveryFault(
   random: PlanRng,
   plan: Omit<Plan, 'faults' | 'core'>,

@@ -1,9 +1,9 @@
-/** Performs the faults of a plan, and counts how often each class came to pass. */
+/** Injects a plan's faults and counts the occurrences of each class. */
 import type { Simulation } from '../engine/simulation.ts';
 import type { Machine } from '../engine/world.ts';
 import type { Fault, Plan } from './plan.ts';
 
-/** Every class of fault that a swarm must have seen. */
+/** The fault classes that a swarm must cover. */
 export const FAULT_CLASSES = [
   'crash-prefix',
   'crash-subset',
@@ -51,7 +51,7 @@ interface FaultContext {
   readonly simulation: Simulation;
   readonly plan: Plan;
   readonly counts: FaultCounts;
-  /** Faults end with the safety phase: what was to end later does not happen any more. */
+  /** Faults end with the safety phase; endings scheduled for later are skipped. */
   isOver: boolean;
   isPartitioned: boolean;
 }
@@ -63,7 +63,7 @@ export interface FaultPlayer {
   end(): void;
 }
 
-/** Arranges the faults of the plan on a simulation that has not begun. */
+/** Schedules the plan's faults on a simulation that has not started. */
 export function playFaults(simulation: Simulation, plan: Plan): FaultPlayer {
   const context: FaultContext = { simulation, plan, counts: noFaults(), isOver: false, isPartitioned: false };
   for (const name of standingClasses(plan)) context.counts[name]++;
@@ -89,7 +89,7 @@ export function playFaults(simulation: Simulation, plan: Plan): FaultPlayer {
   };
 }
 
-/** Classes that a run of the plan cannot but meet. */
+/** Classes that every run of the plan must encounter. */
 export function plannedClasses(plan: Plan): Set<FaultClass> {
   const { links, safetyMs } = plan;
   const planned = new Set([
@@ -107,7 +107,7 @@ export function plannedClasses(plan: Plan): Set<FaultClass> {
   return planned;
 }
 
-/** Classes that hold from the beginning. */
+/** Classes that are active from the start. */
 function standingClasses(plan: Plan): FaultClass[] {
   const classes = plan.adversaries.map(({ kind }): FaultClass => `adversary-${kind}`);
   if (plan.clocks.some(({ offsetMs }) => offsetMs !== 0)) classes.push('clock-offset');
@@ -119,7 +119,7 @@ function standingClasses(plan: Plan): FaultClass[] {
   return classes;
 }
 
-/** What a fault is as soon as it starts. */
+/** Classes counted as soon as a fault starts. */
 function classesOf(fault: Fault, { nodes }: Plan): FaultClass[] {
   switch (fault.kind) {
     case 'crash':
@@ -138,7 +138,7 @@ function classesOf(fault: Fault, { nodes }: Plan): FaultClass[] {
       return ['clock-step'];
     case 'power':
       return ['hash-shock'];
-    // What comes of these is counted where it happens.
+    // The effects of these are counted where they occur.
     case 'links':
     case 'flip':
       return [];
@@ -208,7 +208,7 @@ function honestRate({ plan }: FaultContext, node: number): number {
   return hashRate(plan, node);
 }
 
-/** Hashes per second of a miner as the plan has it. */
+/** A miner's hashes per second under the plan. */
 export function hashRate(plan: Plan, node: number): number {
   return (plan.hashShares[node] ?? 0) * (4096 / (plan.spacingMs / 1000));
 }

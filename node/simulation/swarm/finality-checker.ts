@@ -1,4 +1,4 @@
-/** Justified and settled heights once more, from the specification (docs/protocol.md, section 7), once per block. */
+/** Recomputes justified and settled heights from the specification (docs/protocol.md, section 7), once per block. */
 
 import { toHex } from '../../util/bytes.ts';
 import type { Standing } from './checker-types.ts';
@@ -22,7 +22,7 @@ const tagOf = ({ conflicts }: Pick<Link, 'conflicts'>): string =>
 export const checkpointOf = (block: Pick<Link, 'conflicts'>): string | null =>
   tagOf(block) === 'wattmesh/recover' ? toHex(block.conflicts.subarray(16, 48)) : null;
 
-/** Whether the author has signed against the block so high below its own, or cannot speak for it. */
+/** Whether the block's author signed against the block at `height`, or cannot vote for it. */
 export function isAgainst(block: { height: number; conflicts: Uint8Array }, height: number): boolean {
   const distance = block.height - height;
   if (distance < 1 || distance > WINDOW || tagOf(block).startsWith('wattmesh/')) return true;
@@ -58,7 +58,7 @@ export function standingOf(
     : { ...before, ...votes, pending };
 }
 
-/** What a block on top of `parent` justifies and settles. */
+/** Justified and settled heights for a block on top of `parent`. */
 function countVotes(
   block: { height: number; author: number; conflicts: Uint8Array },
   parent: Link,

@@ -1,4 +1,4 @@
-/** Every distinct block against the reference model of the market and independent rules of headers; once per block. */
+/** Checks each distinct block once against the market's reference model and independent header rules. */
 import type { Execution } from '../../consensus/apply-block.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { isMinerChange } from '../../market/rules/authorities.ts';
@@ -38,9 +38,9 @@ export interface LedgerChecker {
   /** A block that an honest node connected; its parent was connected before. */
   check(machine: Machine, connected: Connected): void;
   blocks(): number;
-  /** What the branch of a block has settled by the specification; null: the block was not judged. */
+  /** Finality state of a block's branch according to the specification; null if the block was not checked. */
   standing(idHex: string): Standing | null;
-  /** The highest justified block of the branch of a block; null: the block was not judged. */
+  /** The highest justified block of a block's branch; null if the block was not checked. */
   justified(idHex: string): { idHex: string; height: number } | null;
 }
 
@@ -55,14 +55,14 @@ interface Judged {
 }
 
 const FLOOR = 2n ** 244n - 1n;
-/** Judged blocks remembered, besides the tips of branches, which may go on after any time. */
+/** Number of checked blocks kept, besides branch tips, which may be extended at any time. */
 const KEPT = 1500;
 
 /** `upgrade` lists honest holders only. */
 export function createLedgerChecker(report: Checkers['report'], upgrade: Plan['upgrade']): LedgerChecker {
   const coverage = noCoverage();
   const judged = new Map<string, Judged>();
-  /** The same entries, for blocks without a judged child. */
+  /** The same entries, for blocks without a checked child. */
   const tips = new Map<string, Judged>();
   let count = 0;
 
@@ -155,7 +155,7 @@ function checkBilling(
   return bills;
 }
 
-/** Follows the miners by the transactions and the state, where the node follows them by headers. */
+/** Tracks the miner set from transactions and state, whereas the node tracks it from headers. */
 function linkOf(
   machine: Machine,
   { before, node, block, execution, coverage }: Judging,
@@ -225,7 +225,7 @@ function judge(machine: Machine, given: Judging, report: Checkers['report']): Ju
   return next;
 }
 
-/** The rules of headers once more, from the specification. */
+/** Rechecks the header rules independently, from the specification. */
 function checkHeaderRules(
   machine: Machine,
   { before, node }: { before: Judged; node: HeaderNode },
@@ -249,7 +249,7 @@ function checkHeaderRules(
     if (target < 1n) target = 1n;
   }
   if (body.target !== target) broken(`its target is ${body.target}, not ${target}`);
-  // The clock of the node that took it may itself be ahead; clocks and steps of a plan stay within this.
+  // The receiving node's clock may itself be ahead; a plan's clock offsets and jumps stay within this bound.
   const latest = machine.clock.wallMs(world.scheduler.nowMs()) + Math.max(2 * spacing, 10_000);
   if (body.timestampMs > latest) broken('it was accepted before its timestamp');
 }

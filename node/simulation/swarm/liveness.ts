@@ -1,4 +1,4 @@
-/** The liveness phase: a core of nodes is healed, the rest stays dead, and the core must come to one chain. */
+/** The liveness phase: a core of nodes is healed, the rest stay down, and the core must converge on one chain. */
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
 import { drawLinks } from '../engine/network.ts';
@@ -7,17 +7,17 @@ import type { Checkers } from './checker-types.ts';
 import { hashRate } from './faults.ts';
 import type { Plan } from './plan.ts';
 
-/** Blocks that the core makes before it must agree, and spacings that it then has. */
+/** Blocks that the core mines before it must agree, and also the spacings it then has to do so. */
 const HEALING_SPACINGS = 4;
 const LOOKS_PER_SPACING = 20;
-/** Time for requests that were lost to time out and be made again, whatever the spacing. */
+/** Time for lost requests to time out and be retried, independent of the spacing. */
 const SETTLE_MS = 40_000;
-/** Looks at whether all agree, a block apart, before it counts as a failure. */
+/** Agreement checks, one block apart, before a failure is reported. */
 const TIE_ROUNDS = 3;
-/** So long may the core be without a block while the target falls to what is left of the hash rate. */
+/** Maximum wait for a block while the difficulty adjusts to the remaining hash rate. */
 const TIMEOUT_SPACINGS = 4000;
 
-/** From healing until the core shared a chain that grew since, in spacings; null: it did not while it mined. */
+/** Returns the spacings from healing until the core shared a new block; null if it never did while mining. */
 export async function checkLiveness(
   simulation: Simulation,
   plan: Plan,
@@ -39,7 +39,7 @@ export async function checkLiveness(
     await simulation.run(plan.spacingMs);
   }
   const goesOn = Math.max(...heights()) >= begin + HEALING_SPACINGS;
-  // Blocks found at the same time may stand side by side until the next one: a single miner makes it.
+  // Simultaneous blocks may tie until the next block, so let a single miner produce it.
   for (let round = 0; round < TIE_ROUNDS; round++) {
     await stopMining(simulation, plan);
     if (isAgreed(simulation, plan)) break;
@@ -52,7 +52,7 @@ export async function checkLiveness(
     }
   }
   const first = machines[plan.core[0]!]!;
-  // The best branch may have fewer blocks than one that was left.
+  // The best branch may have fewer blocks than an abandoned one.
   if (!goesOn) {
     checkers.report('liveness', first, `no ${HEALING_SPACINGS} blocks after healing, tip ${begin}`);
   }
@@ -61,9 +61,9 @@ export async function checkLiveness(
 }
 
 /**
- * Mines until all tips of the core stand on one block made since healing. Once a branch has four such blocks, the others
- * have four spacings to come to it, and the time that lost requests take. The clock starts no sooner because finding
- * blocks is luck, and a core may be left with a small part of the hash rate.
+ * Mines until all tips of the core build on one block mined since healing. Once a branch has four such blocks, the
+ * other nodes have four spacings, plus the retry time of lost requests, to adopt it. The deadline starts no earlier
+ * because block times are random and the core may have only a small part of the hash rate.
  */
 async function joinChains(
   simulation: Simulation,
@@ -114,14 +114,14 @@ export async function checkFinality(simulation: Simulation, plan: Plan, checkers
   }
 }
 
-/** What a tip stands on that was made since healing, itself included, the oldest first. */
+/** The tip and its ancestors that were mined since healing, oldest first. */
 function newBlocks(tip: HeaderNode | undefined, isNew: (node: HeaderNode) => boolean): HeaderNode[] {
   const blocks: HeaderNode[] = [];
   for (let node = tip ?? null; node !== null && isNew(node); node = node.parent) blocks.push(node);
   return blocks.reverse();
 }
 
-/** The living find each other: what they were linked to may be dead. */
+/** Links the surviving nodes to each other, because their previous peers may be down. */
 function linksAmong(plan: Plan, size: number): number[][] {
   const { core, degree } = plan;
   const links = Array.from({ length: size }, (): number[] => []);
@@ -132,7 +132,7 @@ function linksAmong(plan: Plan, size: number): number[][] {
   return links;
 }
 
-/** Nobody mines until the last block has reached everybody. */
+/** Stops all mining until the last block has reached every node. */
 async function stopMining(simulation: Simulation, plan: Plan): Promise<void> {
   for (const node of plan.core) simulation.setHashRate(node, 0);
   await simulation.run(2 * SETTLE_MS);

@@ -37,7 +37,7 @@ export async function minimise(
   return { plan: search.plan, runs: search.runs };
 }
 
-/** A plan that correct nodes fail as well would hide what the first one found. */
+/** Skip plans that correct nodes also fail: they would mask the original failure. */
 async function tryPlan(search: Search, plan: Plan): Promise<boolean> {
   if (search.runs >= search.maxRuns || !isFair(plan)) return false;
   search.runs++;
@@ -57,7 +57,7 @@ async function dropFaults(search: Search): Promise<void> {
   }
 }
 
-/** Each: the plan without one of its features, null where it has none. */
+/** Each returns the plan without one feature, or null if the plan lacks that feature. */
 const SIMPLER: readonly ((plan: Plan) => Plan | null)[] = [
   (plan) => (plan.adversaries.length > 0 ? { ...plan, adversaries: [] } : null),
   (plan) => (plan.adversaries.length > 1 ? { ...plan, adversaries: plan.adversaries.slice(0, 1) } : null),

@@ -9,7 +9,7 @@ import { minimise } from './minimise.ts';
 import { Plan } from './plan.ts';
 import type { SeedResult } from './swarm.ts';
 
-/** Writes the smallest plan that still fails, and how to run it; the path of its file. */
+/** Writes the smallest plan that still fails, with instructions to run it. Returns the file's path. */
 export async function keepPlan(
   { plan, violations }: SeedResult,
   folder: string,

@@ -1,4 +1,4 @@
-/** A run of the simulation as data: everything that a seed decides in advance, so that a failure can be made smaller. */
+/** A simulation run as data: everything that a seed decides in advance, so that a failure can be minimised. */
 import * as z from 'zod';
 import { quorumOf } from '../../consensus/finality.ts';
 import { HEADER_WINDOW } from '../../services/chain/archive/window.ts';
@@ -29,7 +29,7 @@ export const Fault = z.discriminatedUnion('kind', [
     again: z.int().min(0).max(5),
   }),
   z.strictObject({ kind: z.literal('pause'), ...at, nodes: z.array(node), forMs: ms }),
-  /** What `from` sends to `to` is lost; two such make a partition. */
+  /** Messages from `from` to `to` are lost; two opposite cuts make a partition. */
   z.strictObject({
     kind: z.literal('cut'),
     ...at,
@@ -44,7 +44,7 @@ export const Fault = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('flip'), ...at, node, downMs: ms }),
   z.strictObject({ kind: z.literal('full'), ...at, node, forMs: ms }),
   z.strictObject({ kind: z.literal('disk'), ...at, node, syncMs: ms, forMs: ms }),
-  /** The clock is set, this far ahead or behind. */
+  /** Sets the clock ahead or behind by this offset. */
   z.strictObject({ kind: z.literal('clock'), ...at, node, offsetMs: z.number() }),
   z.strictObject({ kind: z.literal('power'), ...at, nodes: z.array(node), factor: z.number().positive() }),
 ]);
@@ -95,7 +95,7 @@ export const Plan = z.strictObject({
     .nullable()
     .default(null),
   minerChanges: MinerChanges.nullable().default(null),
-  /** What is still drawn while the run goes on follows from it: delays, block times, needs of members. */
+  /** Seeds the draws made during the run: delays, block times and members' demand. */
   seed: z.string().regex(/^\d{1,20}$/),
   spacingMs: z.int().min(1000).max(30_000),
   /** Length of a market step, in spacings. */
@@ -105,7 +105,7 @@ export const Plan = z.strictObject({
   /** Nodes that are members; the first `miners` of them mine. */
   nodes: z.int().min(1).max(200),
   miners: z.int().min(1).max(200),
-  /** Hash rate of each miner as a part of what makes one block per spacing at the floor. */
+  /** Each miner's hash rate, relative to the rate that finds one block per spacing at the floor. */
   hashShares: z.array(z.number().min(0)),
   topology: z.enum(['random', 'ring', 'star', 'full', 'clusters']),
   degree: z.int().min(1),
@@ -113,7 +113,7 @@ export const Plan = z.strictObject({
   diskMs: ms,
   clocks: z.array(z.strictObject({ offsetMs: z.number(), driftPpm: z.number() })),
   adversaries: z.array(z.strictObject({ node, kind: z.enum(ADVERSARIES) })),
-  /** Bounds of the nodes far below the usual ones. */
+  /** Node limits far below the defaults. */
   tinyLimits: z.boolean(),
   /** Absent: the usual one. */
   reorgDepth: z.int().min(1).max(720).optional(),
@@ -139,12 +139,12 @@ export function archivesHeaders({ protocol, upgrade, nodes, safetyMs, spacingMs 
   return isLong && nodes <= MAX_ARCHIVING_NODES && (protocol === 6 || upgrade !== null);
 }
 
-/** Miners that may break every rule without two conflicting blocks becoming final: quorums share more than these. */
+/** Number of Byzantine miners tolerated without conflicting final blocks: any two quorums share more than this. */
 export function toleratedMiners(miners: number): number {
   return Math.max(0, 2 * quorumOf(miners) - miners - 1);
 }
 
-/** Whether nodes without a defect hold under the plan: finality tolerates its adversaries, and its core can go on. */
+/** Whether correct nodes can pass the plan: finality tolerates its adversaries, and its core can make progress. */
 export function isFair(plan: Plan): boolean {
   const { miners, adversaries, core, faults, nodes, minerChanges } = plan;
   if (minerChanges?.changes.some(({ add, remove }) => Math.max(add ?? 0, remove ?? 0) >= nodes)) return false;

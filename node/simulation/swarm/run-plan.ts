@@ -32,7 +32,7 @@ export interface RunResult {
   deepestReorganisation: number;
   finalHeight: number;
   traceHash: string;
-  /** From healing until the core shared a chain that grew since; null: it never did, or the run ended before. */
+  /** Spacings from healing until the core shared a new block; null if it never did or the run ended earlier. */
   healingSpacings: number | null;
 }
 
@@ -48,7 +48,7 @@ const TINY: Partial<CoreLimits> = {
 
 let sodium: Verifier | null = null;
 
-/** The same plan gives the same result, trace hash included. What throws is a violation, and ends the run. */
+/** Deterministic, trace hash included. An exception counts as a violation and ends the run. */
 export async function runPlan(plan: Plan): Promise<RunResult> {
   const run: Run = { simulation: null, counts: noFaults(), transactions: 0, healingSpacings: null };
   const bad = new Set(plan.adversaries.map(({ node }) => node));
@@ -83,7 +83,7 @@ export async function runPlan(plan: Plan): Promise<RunResult> {
   };
 }
 
-/** What has come of a run so far. */
+/** State of a run in progress. */
 interface Run {
   simulation: Simulation | null;
   counts: FaultCounts;
@@ -162,7 +162,7 @@ function observerOf(
 
 const KEPT_BLOCKS = 1;
 
-/** Short enough that every run sees many steps whole. */
+/** Steps are short enough that every run completes many of them. */
 function marketParams({ spacingMs, stepSpacings, finalityDepth, authorSpacing }: Plan) {
   const stepMs = stepSpacings * spacingMs;
   return {

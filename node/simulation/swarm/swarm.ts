@@ -1,4 +1,4 @@
-/** Many seeds, one after the other, and what came of them. */
+/** Runs many seeds in sequence and summarises the results. */
 
 import { upperRankQuantile } from '../../util/statistics.ts';
 import type { Violation } from './checker-types.ts';
@@ -10,7 +10,7 @@ import { runPlan } from './run-plan.ts';
 
 export interface SwarmOptions extends DrawOptions {
   from: bigint;
-  /** Included. */
+  /** Inclusive. */
   to: bigint;
   signal?: AbortSignal | undefined;
   /** CPU time of this process, ms. */
@@ -33,16 +33,16 @@ export interface SwarmReport {
   deepestReorganisation: number;
   faults: FaultCounts;
   coverage: Coverage;
-  /** Classes that never came to pass. */
+  /** Classes that never occurred. */
   missing: FaultClass[];
-  /** Those of them that a plan had: a defect of the simulation. */
+  /** Missing classes that a plan contained: a defect of the simulation. */
   overdue: FaultClass[];
-  /** From healing until the core shared a chain that grew since, in spacings; null: no run came so far. */
+  /** Spacings from healing until the core shared a new block; null if no run got that far. */
   healingSpacings: { p50: number; p99: number; max: number } | null;
   violations: (Violation & { seed: string })[];
 }
 
-/** One seed in so many is run a second time, and must leave the same trace. */
+/** One in this many seeds is run twice and must produce the same trace. */
 const REPEAT_ONE_IN = 100n;
 
 export async function runSwarm(options: SwarmOptions): Promise<SwarmReport> {
@@ -97,8 +97,8 @@ function spread(values: number[]): SwarmReport['healingSpacings'] {
 }
 
 /**
- * Classes that stood in plans which ran, and did not come to pass: the swarm does not test what it says. How many seeds
- * it takes until the plans have every class is a matter of drawing them.
+ * Classes that executed plans contained but that never occurred, so the swarm does not test what it claims. The number
+ * of seeds needed for the plans to contain every class depends on how they are drawn.
  */
 export function overdueClasses(planned: Readonly<FaultCounts>, faults: Readonly<FaultCounts>): FaultClass[] {
   return FAULT_CLASSES.filter((name) => planned[name] > 0 && faults[name] === 0);

@@ -18,7 +18,7 @@ interface Options {
   limits?: Partial<CoreLimits>;
 }
 
-/** After an hour without faults. */
+/** Returns the network after an hour without faults. */
 export async function foundedNetwork({
   seed = 1n,
   hasHub = false,
@@ -29,7 +29,7 @@ export async function foundedNetwork({
   const params = { spacingMs: 30_000, authorSpacing: 1, finalityDepth: 12, ...timing };
   const signerFromSeed = simulatedSigner;
   const community = createSimCommunity({ seed, members: 10, miners: 10, version: 6, params, signerFromSeed });
-  /** The largest of each size that any node has had. */
+  /** Peak of each size over all nodes. */
   const peaks: Record<string, number> = {};
   const penalties: string[] = [];
   const simulation = await createSimulation({

@@ -1,4 +1,4 @@
-/** For tests only: a node without a host, a chain that honest peers mined, and the words of dishonest ones. */
+/** Test helpers: a node without a host, a chain mined by honest peers, and messages from dishonest ones. */
 import { beforeAll, expect } from 'vitest';
 import { createGenesisBlock } from '../../../consensus/genesis.ts';
 import type { HeaderNode } from '../../../consensus/header-chain.ts';
@@ -44,7 +44,7 @@ beforeAll(() => {
   }
 });
 
-/** `replay`: blocks on genesis that a restart found, and the heights of those that it found damaged. */
+/** `replay`: blocks on genesis loaded at a restart; `damagedHeights`: the heights found damaged. */
 export function createVictim(replay: Block[] = [], damagedHeights: number[] = []) {
   const root = genesisNode.signed.header.body;
   const core = createCore({
@@ -136,7 +136,7 @@ export const statusOf = (tip: HeaderNode, genesisId = genesisNode.id) =>
 
 export const headersOf = (headers: SignedHeader[]) => encode(HeadersAnswer, headers);
 
-/** A block on the trunk's block at `height` whose header differs from a right one. */
+/** A block with a modified header, built on the trunk block at `height`. */
 export function wrong(height: number, change: Parameters<typeof mineHeader>[2]): { block: Block } {
   const { node } = trunk[height - 1]!;
   const right = trunk[height]!.node.signed.header.body;

@@ -7,11 +7,11 @@ import { registrantOf } from '../joining-rules.ts';
 import type { ReferenceState } from '../state.ts';
 import { chance, pick, randomPolicy } from './genesis.ts';
 
-/** Communities stop growing here. */
+/** Maximum community size. */
 const MOST_MEMBERS = 16;
 const ZERO = new Uint8Array(32);
 
-/** Keys of households that were not there at first, and keys that replace others. */
+/** Keys of households that join later, and replacement keys. */
 const newcomerSigner = (number: number) => testSigner(`newcomer ${number}`);
 const newcomerMeterSigner = (number: number) => testSigner(`newcomer's meter ${number}`);
 export const latecomerSigners = Array.from({ length: 40 }, (_, i) => newcomerSigner(i));
@@ -47,7 +47,7 @@ function createRegistrations(
   };
 }
 
-/** What the regulator may order, each as account 0 and without a number yet. */
+/** Possible regulator transactions, each with account 0 and no sequence number yet. */
 function regulatorOrders(rng: Rng, genesis: Genesis, zones: number) {
   const evidence = (): Uint8Array =>
     chance(rng, 5) ? ZERO : Uint8Array.from({ length: 32 }, () => rng.below(256));
@@ -93,7 +93,7 @@ export function createAdminTraffic(rng: Rng, genesis: Genesis): AdminTraffic {
   const register = createRegistrations(rng, genesis, zones);
   const orders = regulatorOrders(rng, genesis, zones);
 
-  /** In canonical order and with the numbers that the state expects, mostly. */
+  /** Sorts canonically and, in most cases, assigns the sequence numbers that the state expects. */
   const numbered = (state: ReferenceState, bodies: TransactionBody[]): TransactionBody[] => {
     const sorted = bodies.map((body) => ({ body })).sort(compareTransactions);
     return sorted.map(({ body }, i) => ({

@@ -3,7 +3,7 @@ import type { Receipts } from '../../../protocol/receipts.ts';
 import { fullyNettedSteps } from '../billing.ts';
 import { bookOf, clearedStepOf, type ReferenceResult } from '../state.ts';
 
-/** What happened over all seeds, so that a comparison of nothing is seen. */
+/** Counts over all seeds, to detect a comparison that exercises nothing. */
 export const seen = new Map<string, number>();
 export function note(what: string, times = 1): void {
   if (times > 0) seen.set(what, (seen.get(what) ?? 0) + times);

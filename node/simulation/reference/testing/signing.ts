@@ -47,7 +47,7 @@ function keysOf(genesis: Genesis, state: ReferenceState, body: TransactionBody):
   }
 }
 
-/** Null where a key is unknown or nobody's. */
+/** Null if a key is unknown or has no owner. */
 export function signedTransaction(
   genesis: Genesis,
   state: ReferenceState,

@@ -13,7 +13,7 @@ export function unsigned(body: TransactionBody): Transaction {
   return { body, signatures: [new Uint8Array(64)] };
 }
 
-/** Where the next block stands: its market clock and height, and the state of its parent. */
+/** Context of the next block: its market clock, height and parent state. */
 export interface Before {
   readonly clockMs: number;
   readonly height: number;
@@ -23,7 +23,7 @@ export interface Before {
 /** Candidates for the next block, in canonical order and without equal slots; many break a rule. */
 export type Traffic = (before: Before) => Transaction[];
 
-/** `regulatorWeight`: by how much the regulator acts more often than rarely. */
+/** `regulatorWeight` scales the otherwise low rate of regulator transactions. */
 export function randomTraffic(rng: Rng, genesis: Genesis, regulatorWeight?: number): Traffic {
   const { params } = genesis;
   const market = createMarketTraffic(rng, genesis);
@@ -73,7 +73,7 @@ function createMarketTraffic(rng: Rng, genesis: Genesis) {
   const orderStep = (clockMs: number): number => {
     const first = stepAt(clockMs) + 1;
     const last = stepAt(clockMs + params.orderWindowMs);
-    // Mostly the next steps, so that books fill; now and then any open one, or one beside the windows.
+    // Mostly the next steps, so that books fill; occasionally any open step, or one outside the windows.
     const nearest = first + rng.below(Math.max(1, Math.min(3, last - first + 1)));
     const any = first - 1 + rng.below(last - first + 3);
     return Math.max(0, chance(rng, 85) ? nearest : any);
@@ -138,14 +138,14 @@ function createMarketTraffic(rng: Rng, genesis: Genesis) {
   };
 }
 
-/** Sealed orders, and what reveals most of them in time. */
+/** Sealed orders, most of which are revealed in time. */
 function createSealing(rng: Rng, genesis: Genesis) {
   const { params } = genesis;
   const { revealWindowMs } = params;
   const startMs = (step: number) => genesis.timeMs + params.firstStepDelayMs + step * params.stepMs;
   let secrets: TransactionBody[] = [];
   return {
-    /** Seals an order and remembers what reveals it. */
+    /** Seals an order and stores its reveal. */
     seal(
       before: Before,
       slot: { step: number; account: number; sequence: number },
@@ -196,7 +196,7 @@ function createMeters(rng: Rng, genesis: Genesis) {
     if (step - meter.step > 200) meter.step = step - 200;
     while (meter.step < step) {
       meter.step++;
-      // Every fourth has more sun than it needs.
+      // Every fourth member has a PV surplus.
       const isSunny = member % 4 === 0;
       if (chance(rng, isSunny ? 20 : 70))
         meter.importWh += chance(rng, 10) ? limitWh : rng.below(limitWh + 1);
