@@ -1,6 +1,6 @@
 /**
- * Baselines: what published mechanisms would have made of one step. They share this input and outcome, so that a market
- * can be compared with each of them member by member.
+ * Baselines: the outcomes of published mechanisms for one step. They share this input and outcome type, so that a
+ * market can be compared with each of them member by member.
  */
 
 import type { ZoneTariff } from '../../market/clearing/interface.ts';
@@ -16,8 +16,8 @@ export interface BaselineMember {
   /** Index into the tariff's zones. */
   zone: number;
   /**
-   * What a kWh is worth to a deficit, or costs a surplus; default: what the grid would ask or pay for it. Bills stay
-   * at or below the grid's as long as it lies within the grid's prices.
+   * Value of a kWh to a buyer, or its cost to a seller. Default: the grid's price for that side. Bills never exceed the
+   * grid-only bill while it lies between the grid's prices.
    */
   valueMicroEurPerKwh?: number;
 }
@@ -25,19 +25,19 @@ export interface BaselineMember {
 /** One step of a community. Prices are 32-bit integers, the grid's buying price at least its selling price. */
 export interface BaselineStep {
   members: readonly BaselineMember[];
-  /** What a member pays the grid per kWh. */
+  /** Price that a member pays the grid. */
   gridBuyMicroEurPerKwh: number;
-  /** What the grid pays a member per kWh. */
+  /** Price that the grid pays a member. */
   gridSellMicroEurPerKwh: number;
   tariff: ZoneTariff;
 }
 
-/** Energy of one member that goes to another. */
+/** Energy traded from one member to another. */
 export interface BaselineTrade {
   seller: number;
   buyer: number;
   energyWh: number;
-  /** What the seller gets; the buyer pays the network fee on top. Null where a pool sets the bills. */
+  /** The seller's price; the buyer pays the network fee on top. Null if a pool sets the bills. */
   priceMicroEurPerKwh: number | null;
   /** Both legs where the trade crosses zones, else 0. */
   feeNanoEur: bigint;
@@ -54,22 +54,22 @@ export interface BaselineMemberOutcome {
   costNanoEur: bigint;
 }
 
-/** Members' costs = what the grid got + network fees + the community's remainder, exactly. */
+/** Members' costs = the grid's net revenue + network fees + the community's remainder, exactly. */
 export interface BaselineOutcome {
   /** In the order of the input. */
   members: readonly BaselineMemberOutcome[];
   trades: readonly BaselineTrade[];
-  /** What the grid is paid for its deliveries less what it pays for its purchases. */
+  /** Payments to the grid for its deliveries, minus its payments for purchases. */
   gridNanoEur: bigint;
   networkFeesNanoEur: bigint;
-  /** What rounding leaves to the community: 0 or more, below 1 nanoEUR per member. */
+  /** Rounding remainder kept by the community: 0 or more, below 1 nanoEUR per member. */
   communityNanoEur: bigint;
 }
 
-/** A mechanism; those without chance leave `rng` alone. */
+/** A mechanism; deterministic ones do not use `rng`. */
 export type Baseline = (step: BaselineStep, rng: Rng) => BaselineOutcome;
 
-/** A member with something to trade; `row` is its place in the input. */
+/** A member with energy to trade; `row` is its index in the input. */
 export interface Trader {
   row: number;
   zone: number;
@@ -132,9 +132,9 @@ function checkStep(step: BaselineStep): void {
 }
 
 /**
- * Those with a deficit and those with a surplus, in the order of the input.
+ * Buyers (deficit) and sellers (surplus), in input order.
  *
- * @throws {WattmeshError} code BASELINE_INPUT_INVALID where the step is not sound
+ * @throws {WattmeshError} code BASELINE_INPUT_INVALID if the step is invalid
  */
 export function tradersOf(step: BaselineStep): { buyers: Trader[]; sellers: Trader[] } {
   checkStep(step);
@@ -168,7 +168,7 @@ function tradesOf(step: BaselineStep, rowTrades: readonly RowTrade[]): BaselineT
   });
 }
 
-/** Energies of every member after trades; what is left goes to the grid. */
+/** Each member's energies after the trades; the remainder goes to the grid. */
 function settleEnergy(step: BaselineStep, rowTrades: readonly RowTrade[]): BaselineMemberOutcome[] {
   const outcomes = step.members.map(({ member }) => ({
     member,
@@ -234,9 +234,9 @@ export interface ExactAmount {
 }
 
 /**
- * Settles a pool that pays its sellers one amount for all their surplus, what the grid takes of it included. Buyers
- * pay the same, what the grid delivers and takes balanced; both sides bear half of the network fees. Every member's
- * part is in proportion to its net energy: buyers rounded up, sellers down, to whole nanoEUR.
+ * Settles a pool that pays its sellers one amount for their whole surplus, including the part sold to the grid. Buyers
+ * pay that amount plus the net cost of the grid exchange; each side bears half of the network fees. Shares are
+ * proportional to net energy and rounded to whole nanoEUR: up for buyers, down for sellers.
  */
 export function settlePool(
   step: BaselineStep,
@@ -256,7 +256,7 @@ export function settlePool(
     if (netWh > 0) deficitWh += BigInt(netWh);
     else surplusWh -= BigInt(netWh);
   }
-  // All amounts over twice the divisor, so that half a fee is a whole number.
+  // All amounts are over twice the divisor, so that half a fee is an integer.
   const sold = 2n * dividendNanoEur - fees * divisor;
   const bought = 2n * (dividendNanoEur + grid * divisor) + fees * divisor;
   for (const [row, { netWh }] of step.members.entries()) {

@@ -5,7 +5,7 @@ import { billSharing, midMarketRate, supplyDemandRatio } from './pool.ts';
 import { randomBilateral } from './random-bilateral.ts';
 import { zeroIntelligence } from './zero-intelligence.ts';
 
-/** Every baseline by the name it has in reports, in their order. */
+/** Every baseline by its name in reports, in report order. */
 export const BASELINES = {
   'grid-only': gridOnly,
   'mid-market-rate': midMarketRate,

@@ -1,6 +1,6 @@
 /**
- * Pools: one price per side, set by the community's total deficit and surplus. They ask nobody for a value: all energy
- * that can be shared is, also where private values would speak against it.
+ * Pools: one price per side, set by the community's total deficit and surplus. They ignore private values: all energy
+ * that can be shared is shared, even if that reduces welfare.
  */
 import { createBook } from '../../market/clearing/book.ts';
 import { ASK, BID } from '../../market/clearing/interface.ts';
@@ -9,7 +9,7 @@ import { pairFills } from '../../market/clearing/pairing.ts';
 import type { Baseline, BaselineStep, ExactAmount, RowTrade } from './baseline.ts';
 import { settlePool, tradersOf } from './baseline.ts';
 
-/** What a pool's price depends on, as bigint for exact products. */
+/** Inputs of a pool's price, as bigint for exact products. */
 interface PoolTotals {
   deficitWh: bigint;
   surplusWh: bigint;

@@ -17,10 +17,10 @@ function randomOrder(count: number, rng: Rng): Uint32Array {
 }
 
 /**
- * Random bilateral trade: every buyer meets every seller once, in random order. Where the value covers cost and network
- * fee they trade as much as both have left, halfway: the seller gets floor((value + cost - fee) / 2), the buyer pays
- * that plus the fee. Nobody looks for a better partner; at 100 truthful traders about 0.74 of the optimum remains.
- * O(buyers x sellers).
+ * Random bilateral trade: every buyer meets every seller once, in random order. If the value covers cost and network
+ * fee, they trade as much as both have left at the midpoint: the seller gets floor((value + cost - fee) / 2), the buyer
+ * pays that plus the fee. Traders do not search for a better partner; 100 truthful traders reach about 0.74 of the
+ * optimum. O(buyers x sellers).
  *
  * @throws {WattmeshError} code BASELINE_TOO_LARGE above 2^24 meetings
  */

@@ -2,7 +2,7 @@ import { assert } from '../../util/errors.ts';
 import type { CommunityStep } from '../kpi/community-step.ts';
 import type { BaselineOutcome, BaselineStep } from './baseline.ts';
 
-/** What happened behind a member's meter: load + charged - PV - discharged is its net position. */
+/** Behind-the-meter flows: load + charged - PV - discharged is the member's net position. */
 export interface HouseholdFlows {
   loadWh: number;
   pvWh: number;
@@ -11,10 +11,10 @@ export interface HouseholdFlows {
 }
 
 /**
- * A baseline's outcome as a step of the KPIs, delivered as planned. Local trades count as contracts or as auction fills;
- * what rounding left to the community is the fund's.
+ * Converts a baseline's outcome to a KPI step, delivered as planned. Local trades count as contracts or as auction
+ * fills; the rounding remainder goes to the fund.
  *
- * @param given flows in the order of the members
+ * @param given flows in member order
  */
 export function communityStepFromOutcome(
   input: BaselineStep,

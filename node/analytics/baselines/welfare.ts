@@ -2,8 +2,8 @@ import type { BaselineStep } from './baseline.ts';
 import { tradeFeeMicroEurPerKwh } from './baseline.ts';
 
 /**
- * Welfare of trades: the sum of energy x (buyer's true value - seller's true cost - network fee), exact. Prices play no
- * part, they only divide it. With the default values it is what the community saves against the grid.
+ * Welfare of trades: the exact sum of energy x (buyer's true value - seller's true cost - network fee). Prices only
+ * distribute it. With the default values it equals the community's saving against the grid.
  */
 export function welfareNanoEur(
   step: BaselineStep,

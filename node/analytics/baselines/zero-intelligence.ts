@@ -9,7 +9,7 @@ const SHOUTS_PER_TRADER = 100;
 interface OpenOrder {
   trader: Trader;
   priceMicroEurPerKwh: number;
-  /** Running number of its shout: the older of two equally good orders trades. */
+  /** Sequence number of its shout; the older of two equally good orders trades. */
   shout: number;
 }
 
@@ -21,7 +21,7 @@ interface Party {
   isBuyer: boolean;
 }
 
-/** Uniform over what cannot lose: from the grid's sale price to the value, or from the cost to its purchase price. */
+/** Uniform over loss-free prices: from the grid's sale price to the value, or from the cost to its purchase price. */
 function randomPrice({ trader, isBuyer }: Party, step: BaselineStep, rng: Rng): number {
   const limit = trader.limitMicroEurPerKwh;
   const low = isBuyer ? Math.min(step.gridSellMicroEurPerKwh, limit) : limit;
@@ -29,7 +29,7 @@ function randomPrice({ trader, isBuyer }: Party, step: BaselineStep, rng: Rng): 
   return low + rng.below(high - low + 1);
 }
 
-/** The open order of the other side that leaves the most after the network fee; undefined where none is met. */
+/** The best opposite open order after the network fee; undefined if none matches. */
 function bestCounterpart(
   party: Party,
   priceMicroEurPerKwh: number,
@@ -49,7 +49,7 @@ function bestCounterpart(
   return best?.order;
 }
 
-/** Trades what both have left at the open order's price: a seller's own, or a buyer's less the fee. */
+/** Trades the smaller remaining energy at the open order's price: a seller's own, or a buyer's minus the fee. */
 function tradeAt(party: Party, open: OpenOrder, step: BaselineStep): RowTrade {
   const buyer = party.isBuyer ? party.trader : open.trader;
   const seller = party.isBuyer ? open.trader : party.trader;

@@ -1,11 +1,11 @@
-/** Two replays of one chain side by side. */
+/** Compares two replays of one chain. */
 import { KPI_CATALOGUE, type KpiKey, type KpiTable, kpisOf } from '../kpi/kpi-table.ts';
 import type { ChainReplay } from './replay.ts';
 import type { MemberTally, PolicySuspension, Tally } from './tally.ts';
 
 /**
- * The KPIs that the chain alone gives and a policy can move without anybody answering to it. What lies behind the
- * meters (own use, batteries) is not on the chain, and metered flows are the same in both replays.
+ * KPIs that follow from the chain alone and that a policy can change without members reacting. Behind-the-meter flows
+ * (own use, batteries) are not on the chain, and metered flows are the same in both replays.
  */
 export const POLICY_KPIS = [
   'steps',
@@ -62,7 +62,7 @@ export interface PolicyDifference {
   /** Ascending by member. */
   readonly members: readonly MemberPair[];
   readonly suspensions: Pair<readonly PolicySuspension[]>;
-  /** Transactions of the chain that the other policy's run refused, by code; none in the actual run. */
+  /** Transactions rejected under the other policy, by code; the actual run rejects none. */
   readonly refused: readonly { readonly code: string; readonly count: number }[];
 }
 
@@ -89,7 +89,7 @@ function kpiPairs(tables: Pair<KpiTable>): KpiPair[] {
   }));
 }
 
-/** Compares two replays that took the same blocks. */
+/** Compares two replays of the same blocks. */
 export function differenceOf(replays: Pair<ChainReplay>): PolicyDifference {
   const tallies = pairOf((replay) => replay.tally(), replays);
   const members = [...tallies.actual.members.keys()].sort((a, b) => a - b);

@@ -1,7 +1,7 @@
 /**
- * The same chain under another policy: every block's transactions at their own market clock, executed by the rules of
- * the market on a state in which another policy is in force. Nobody answers to it: orders, contracts, readings and
- * observations stay as they were, so what differs is what the policy itself did.
+ * Replays a chain under another policy: executes every block's transactions at their original market clock on a state
+ * with that policy in force. Members do not react: orders, contracts, readings and observations are unchanged, so any
+ * difference is the policy's direct effect.
  */
 
 import { executeBlock } from '../../market/pipeline.ts';
@@ -12,7 +12,7 @@ import type { Genesis, Policy, TransactionBody } from '../../protocol/types.ts';
 import { rulesOfStep, stateVersion } from '../../protocol/versions.ts';
 import { createTallyBook, type Tally } from './tally.ts';
 
-/** What of a block its execution reads. */
+/** The parts of a block that execution reads. */
 export interface ReplayedBlock {
   readonly height: number;
   /** Market clock of the block. */
@@ -31,16 +31,16 @@ export interface ChainReplay {
   fundNanoEur(): bigint;
   policy(): Policy;
   tally(): Tally;
-  /** Transactions that broke a rule here, by the code of the rule. */
+  /** Number of transactions rejected in this replay, by rule code. */
   refused(): ReadonlyMap<string, number>;
 }
 
 export interface ReplayOptions {
   readonly genesis: Genesis;
   readonly genesisRoot: Uint8Array;
-  /** After the genesis or the block before the first one taken; the replay takes it over and changes it. */
+  /** State after the genesis or before the first replayed block; the replay owns and mutates it. */
   readonly state: StateStore;
-  /** In force from `fromStep` on, whatever the chain's regulators ordered; null: as the chain had it. */
+  /** In force from `fromStep` on, overriding the regulators' changes; null: the chain's own policies. */
   readonly policy: Policy | null;
   /** Steps that are tallied, inclusive; Infinity: to the end. */
   readonly fromStep: number;
@@ -48,9 +48,9 @@ export interface ReplayOptions {
 }
 
 /**
- * A replay of a chain from a state. With the chain's own policy it gives the chain's own state roots. From
- * `fromStep` on, changes of policy that the chain's regulators ordered are replaced; all their other acts stand. As with
- * any change of policy, a version 5 step that cleared before `fromStep` and settles after it is billed under the new policy.
+ * Replays a chain from a state. With the chain's own policy it reproduces the chain's state roots. From `fromStep` on,
+ * the regulators' policy changes are replaced; their other transactions still apply. As with any policy change, a
+ * version 5 step that cleared before `fromStep` and settles after it is billed under the new policy.
  */
 export function createChainReplay(options: ReplayOptions): ChainReplay {
   const { genesis, genesisRoot, state, policy, fromStep } = options;
@@ -83,7 +83,7 @@ export function createChainReplay(options: ReplayOptions): ChainReplay {
   };
 }
 
-/** From step 0 on it is the policy that the chain begins with: fees of contracts for step 0 are fixed before it clears. */
+/** From step 0, it replaces the initial policy, because contract fees for step 0 are fixed before that step clears. */
 function enforce(state: StateStore, policy: Policy, fromStep: number): void {
   if (fromStep === 0) state.setPolicy(policy);
   else schedule(state, policy, fromStep);
@@ -95,13 +95,13 @@ function schedule(state: StateStore, policy: Policy, fromStep: number): void {
   state.setPendingPolicies([...earlier, { fromStep, policy }]);
 }
 
-/** Pending policies count in the order of the list: the one that was entered first must not be undone by an earlier step's. */
+/** Pending policies apply in list order: one entered first must not be overridden by one for an earlier step. */
 function sortPending(state: StateStore): void {
   const pending = state.pendingPolicies();
   if (pending.length > 1) state.setPendingPolicies([...pending].sort((a, b) => a.fromStep - b.fromStep));
 }
 
-/** A change of policy within the replay's range orders the replay's policy instead. */
+/** A policy change within the replay's range schedules the replay's policy instead. */
 function underPolicy(
   body: TransactionBody,
   { fromStep, state }: ReplayOptions,

@@ -1,4 +1,4 @@
-/** What a replayed chain brought every member over a window of steps, out of the receipts of its blocks. */
+/** Per-member totals of a replayed chain over a window of steps, from block receipts. */
 
 import { energyByTier, indexTrades, paymentsOf } from '../../accounting/member-step.ts';
 import { ACTION_KINDS } from '../../market/actions.ts';
@@ -19,7 +19,7 @@ export interface MemberTally {
   bonusNanoEur: bigint;
   /** Surcharges on purchases from the aggregator. */
   penaltyNanoEur: bigint;
-  /** Between members: bought and sold. */
+  /** Energy bought from and sold to other members. */
   boughtWh: number;
   soldWh: number;
   /** From and to the aggregator. */
@@ -29,11 +29,11 @@ export interface MemberTally {
   penaltyCount: number;
   bonusBps: number;
   penaltyBps: number;
-  /** Times that the policy suspended it. */
+  /** Number of suspensions by the policy. */
   suspensions: number;
 }
 
-/** A suspension that a policy decided: the member trades with nobody in steps below `untilStep`. */
+/** A suspension imposed by a policy: the member cannot trade in steps below `untilStep`. */
 export interface PolicySuspension {
   member: number;
   fromStep: number;
@@ -42,18 +42,18 @@ export interface PolicySuspension {
 
 export interface Tally {
   readonly members: ReadonlyMap<number, Readonly<MemberTally>>;
-  /** Settled steps of the window. Load and PV are what the meters saw: own use behind a meter is not on the chain. */
+  /** Settled steps of the window. Load and PV are the metered values: behind-the-meter use is not on the chain. */
   readonly steps: readonly CommunityStep[];
   readonly suspensions: readonly PolicySuspension[];
 }
 
 export interface TallyBook {
-  /** Takes the receipts of the next block; `policy` is the one in force after it. */
+  /** Adds the receipts of the next block; `policy` is the one in force after it. */
   add(receipts: Receipts, policy: Policy): void;
   tally(): Tally;
 }
 
-/** What a step has until it is settled. */
+/** Data collected for a step until it is settled. */
 interface OpenStep {
   trades: Trade[];
   wholesaleMicroEurPerKwh: number;

@@ -1,4 +1,4 @@
-/** The greatest welfare that trade between members can have where all of them value energy at the aggregator's prices. */
+/** Maximum welfare of trade between members when all of them value energy at the aggregator's prices. */
 import type { BaselineStep } from '../baselines/baseline.ts';
 
 interface Zone {
@@ -18,9 +18,9 @@ function zonesOf({ members, tariff }: BaselineStep): Zone[] {
 }
 
 /**
- * The optimum of the linear programme in `baselines/optimum.ts` for members without values of their own, exact, in
- * nanoEUR. As every kWh then gains the same but for its fee, energy goes first to the own zone, which costs nothing, then
- * over the cheapest legs, as long as they leave a gain.
+ * The exact optimum, in nanoEUR, of the linear programme in `baselines/optimum.ts` for members without private values.
+ * Every kWh then gains the same apart from its fee, so energy is matched first within its zone, which is free, then
+ * over the cheapest legs while a gain remains.
  */
 export function bestWelfareNanoEur(step: BaselineStep): bigint {
   const marginMicroEurPerKwh = step.gridBuyMicroEurPerKwh - step.gridSellMicroEurPerKwh;

@@ -73,7 +73,7 @@ export function createBillTotals() {
   return { add, result };
 }
 
-/** What the community pays as a whole: its members' bills less what its fund gained. */
+/** The community's total cost: its members' bills minus the fund's gain. */
 export function communityCostNanoEur(steps: readonly CommunityStep[]): bigint {
   let cost = 0n;
   for (const step of steps) {
@@ -85,7 +85,7 @@ export function communityCostNanoEur(steps: readonly CommunityStep[]): bigint {
 
 /**
  * Participation willingness: the share of members whose bill is at most their stand-alone cost; null without members.
- * Zhou, Wu, Long (2018), Applied Energy 222, 993-1022. Who saves nothing counts as willing.
+ * Zhou, Wu, Long (2018), Applied Energy 222, 993-1022. A member with zero saving counts as willing.
  */
 export function participationWillingness(bills: readonly MemberBill[]): number | null {
   const willing = bills.filter((bill) => bill.savingsNanoEur >= 0n).length;

@@ -1,6 +1,6 @@
 /**
- * What every KPI is computed from: one delivered step of a community, member by member. Receipts of a chain, a
- * simulation and a user's table can all fill it; nothing here knows where the figures come from.
+ * The input of every KPI: one delivered step of a community, member by member. It is independent of the source, which
+ * may be a chain's receipts, a simulation or a user's table.
  */
 import { WattmeshError } from '../../util/errors.ts';
 
@@ -19,7 +19,7 @@ export interface MemberStep {
   /** Bilateral contracts with other members. */
   boughtContractWh: number;
   soldContractWh: number;
-  /** The local auction, or whatever pool stands in for it. */
+  /** The local auction, or the pool that replaces it. */
   boughtAuctionWh: number;
   soldAuctionWh: number;
   /** Netted with other members after metering. */
@@ -41,13 +41,13 @@ export interface MemberStep {
 /** One step of the whole community. */
 export interface CommunityStep {
   step: number;
-  /** What a member pays the grid per kWh. */
+  /** Price that a member pays the grid. */
   gridBuyMicroEurPerKwh: number;
-  /** What the grid pays a member per kWh. */
+  /** Price that the grid pays a member. */
   gridSellMicroEurPerKwh: number;
   /** Every member once; the members of a series need not be the same in every step. */
   members: readonly MemberStep[];
-  /** Change of the community fund: what came in less what was paid out. */
+  /** Change of the community fund: income minus payouts. */
   fundDeltaNanoEur: bigint;
   /** Rewards and refunds paid. Default: the fund's net loss. */
   fundOutNanoEur?: bigint;
@@ -84,7 +84,7 @@ function invalid(message: string, details: Record<string, unknown>): WattmeshErr
 }
 
 /**
- * Checks what the KPIs rely on: whole energies >= 0, whole prices, every member at most once in a step.
+ * Checks the KPIs' preconditions: integer energies >= 0, integer prices, every member at most once per step.
  *
  * @throws {WattmeshError} code KPI_INPUT_INVALID, naming step, member and field
  */
@@ -114,7 +114,7 @@ export function checkCommunitySteps(steps: readonly CommunityStep[]): void {
   }
 }
 
-/** Adds whole numbers exactly, whatever their sum comes to; every operand must be a safe integer. */
+/** Adds integers exactly, however large the sum; every operand must be a safe integer. */
 export interface ExactSum {
   add(value: number): void;
   addBig(value: bigint): void;
@@ -122,7 +122,7 @@ export interface ExactSum {
   total(): bigint;
 }
 
-/** An exact sum that stays with plain numbers as long as they hold it. */
+/** An exact sum that uses plain numbers while they are safe. */
 export function createExactSum(): ExactSum {
   let carried = 0n;
   let small = 0;

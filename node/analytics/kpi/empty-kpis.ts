@@ -1,4 +1,4 @@
-/** Why a KPI can be empty, and where it can be had: one sentence for every reader of a table with an empty cell. */
+/** One-sentence explanations of why a KPI is empty and where to obtain it. */
 import { KPI_KEYS, type KpiKey, type KpiTable } from './kpi-table.ts';
 
 const BEHIND_THE_METER = 'behind-the-meter data is missing for some households, so use wattmesh simulate run';
@@ -44,12 +44,12 @@ const REASONS: Partial<Record<KpiKey, string>> = {
   proofCheckMs: 'requires wall-clock time: wattmesh testnet run measures it',
 };
 
-/** Why the KPI is null, in words; of others than KPIs, and where nothing special is known, that it is not defined. */
+/** Explains why a KPI is null. Other keys, and KPIs without a specific reason, get a generic "not defined". */
 export function whyEmpty(key: string): string {
   return REASONS[key as KpiKey] ?? 'not defined: the denominator is zero';
 }
 
-/** The reasons for all that is null, by key. */
+/** The reason for each null KPI, by key. */
 export function emptyKpis(kpis: KpiTable): Record<string, string> {
   return Object.fromEntries(KPI_KEYS.flatMap((key) => (kpis[key] === null ? [[key, whyEmpty(key)]] : [])));
 }

@@ -4,10 +4,10 @@ import type { CommunityStep } from './community-step.ts';
 import { absolute, ratioOf, sumWh } from './community-step.ts';
 
 /**
- * PV energy the community used itself, Wh: the sum over steps of min(D, G + S), with D the load of all members, G
- * their PV and S what their batteries gave (negative while they charge). PV that goes through a battery thus counts
- * when it is used, less its losses; what is still stored at the end does not count; energy a battery took from the
- * grid counts out when charged and in when used.
+ * PV energy that the community used itself, Wh: the sum over steps of min(D, G + S), with D the load of all members, G
+ * their PV and S their batteries' output (negative while charging). PV that passes through a battery thus counts when
+ * it is used, minus losses; energy still stored at the end does not count; grid energy in a battery is subtracted when
+ * charged and added when used.
  *
  * Luthander, Widen, Nilsson, Palm (2015), "Photovoltaic self-consumption in buildings: A review", Applied Energy 142,
  * 80-94, eq. 2-3, with the community as one building.
@@ -86,7 +86,7 @@ export function deviationRate(totals: EnergyTotals): number | null {
   return ratioOf(totals.deviatedWh, totals.positionWh);
 }
 
-/** Wh by which members' purchases from each other miss their sales, summed over steps and tiers; 0 in a sound market. */
+/** Mismatch in Wh between members' local purchases and sales, summed over steps and tiers; 0 in a correct market. */
 export function conservationErrorWh(steps: readonly CommunityStep[]): bigint {
   let error = 0n;
   for (const step of steps) {

@@ -54,7 +54,7 @@ export function jainIndex(amounts: readonly bigint[]): number | null {
  */
 export function qualityOfExperience(prices: readonly number[], low: number, high: number): number | null {
   if (prices.length === 0 || high <= low) return null;
-  // Taken from the first price, so that equal prices give exactly 1.
+  // Computed relative to the first price, so that equal prices give exactly 1.
   const first = prices[0]!;
   const mean = prices.reduce((sum, price) => sum + (price - first), 0) / prices.length;
   const variance = prices.reduce((sum, price) => sum + (price - first - mean) ** 2, 0) / prices.length;
@@ -62,8 +62,8 @@ export function qualityOfExperience(prices: readonly number[], low: number, high
 }
 
 /**
- * Min-max fairness: the least price over the greatest (Moret and Pinson 2019), 1 when all are equal. Null without
- * prices, and where the least is negative or the greatest is 0: a ratio across zero orders nothing.
+ * Min-max fairness: the lowest price over the highest (Moret and Pinson 2019), 1 when all are equal. Null without
+ * prices, or if the lowest is negative or the highest is 0: a ratio across zero is meaningless.
  */
 export function minMaxRatio(prices: readonly number[]): number | null {
   if (prices.length === 0) return null;
@@ -78,9 +78,9 @@ export interface UnitPrices {
 }
 
 /**
- * Average price per member and direction, microEUR/kWh, ascending by member: what it paid in the steps it bought in on
- * balance over what it bought net, and what it earned in the others over what it sold net. A step without a net trade
- * counts nowhere; members that never stood on a side do not appear there.
+ * Average price per member and direction, microEUR/kWh, ascending by member: cost over net energy bought in its
+ * net-buying steps, and revenue over net energy sold in its net-selling steps. Steps without a net trade are ignored; a
+ * member that never traded in a direction is omitted from it.
  */
 export function createUnitPrices() {
   const purchases = new Map<number, { nanoEur: bigint; wh: bigint }>();

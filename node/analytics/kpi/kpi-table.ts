@@ -119,9 +119,9 @@ export const KPI_KEYS = Object.keys(KPI_CATALOGUE) as KpiKey[];
 /** Null where a KPI is undefined for the run, or needs a reference that was not given. */
 export type KpiTable = Record<KpiKey, number | bigint | null>;
 
-/** What a run cannot know of itself; every part may be left out, and its KPIs are null then. */
+/** External references for a run. Each is optional; without it, its KPIs are null. */
 export interface KpiReferences {
-  /** Value of the run's trades and the greatest possible. */
+  /** Welfare of the run's trades, and the maximum possible. */
   welfare?: { welfareNanoEur: bigint; optimumNanoEur: bigint };
   /** The community's cost at the optimum of the same steps. */
   optimumCostNanoEur?: bigint;
@@ -130,13 +130,13 @@ export interface KpiReferences {
   negotiation?: NegotiationEffort;
   /** Bonuses over the run. */
   bonuses?: { paidNanoEur: bigint; promisedNanoEur: bigint };
-  /** Best responses that were searched for under the run's rule. */
+  /** Results of the best-response search under the run's rule. */
   manipulation?: readonly { honestNanoEur: bigint; bestNanoEur: bigint }[];
   priceForecasts?: readonly PricePair[];
   audit?: AuditOutcome;
   /** Net exchange per step to compare peaks with; default: load less PV of the same steps. */
   exchangeWh?: readonly number[];
-  /** Energy left in the batteries at the end, which were empty at the begin. */
+  /** Energy left in the batteries at the end; they start empty. */
   storedWh?: number;
   /** The same in the stand-alone baseline. */
   standAloneStoredWh?: number;
@@ -147,7 +147,7 @@ export interface KpiReferences {
 /**
  * All KPIs of a run.
  *
- * @throws {WattmeshError} code KPI_INPUT_INVALID where a step is not sound (`checkCommunitySteps`)
+ * @throws {WattmeshError} code KPI_INPUT_INVALID if a step is invalid (`checkCommunitySteps`)
  */
 export function kpisOf(steps: readonly CommunityStep[], references: KpiReferences = {}): KpiTable {
   const totals = createRunTotals();
@@ -221,7 +221,7 @@ function moneyRows({ sums }: RunTotals, bills: readonly MemberBill[]) {
   };
 }
 
-/** What is left in the batteries brings at least what the aggregator pays, here its mean over the run, rounded down. */
+/** Values energy left in batteries at its minimum worth: the aggregator's mean feed-in price, rounded down. */
 function storedRows({ sums, exchangeWh }: RunTotals, { storedWh }: KpiReferences) {
   if (storedWh === undefined || exchangeWh.length === 0) return { storedWh: null, storedValueNanoEur: null };
   const value = valueNanoEur(storedWh, Math.floor(Number(sums.sellMicroEurPerKwh) / exchangeWh.length));

@@ -1,7 +1,7 @@
 /** The effects of a regulator's policy file, by step and by member. */
 import type { PolicyAmounts } from '../../accounting/member-step.ts';
 
-/** What reached the chain for one step. The limits on postings keep the amounts safe integers. */
+/** Amounts posted to the chain for one step. The limits on postings keep them safe integers. */
 export interface PolicyResult {
   readonly step: number;
   error: string | null;

@@ -1,4 +1,4 @@
-/** KPIs of what stands behind a market: how far bonuses were covered, rules can be bent, prices foretold, damage found. */
+/** KPIs of market quality: bonus coverage, manipulability, price forecast errors and tamper detection. */
 import { assert } from '../../util/errors.ts';
 import { mean } from '../../util/statistics.ts';
 import { ratioOf } from './community-step.ts';
@@ -27,11 +27,11 @@ export function manipulationGain(
   return greatest;
 }
 
-/** A forecast of one step's price beside what it came to, microEUR/kWh. */
+/** A step's price forecast and the actual price, microEUR/kWh. */
 export interface PricePair {
   realisedMicroEurPerKwh: number;
   forecastMicroEurPerKwh: number;
-  /** Of the same hour before, the naive forecast; null on the first day. */
+  /** The naive forecast: the previous day's price at the same hour; null on the first day. */
   naiveMicroEurPerKwh: number | null;
   /** Forecast quantiles by level in 0..1, ascending; may be empty. */
   quantiles: readonly { level: number; priceMicroEurPerKwh: number }[];
@@ -74,18 +74,18 @@ export function priceErrors(pairs: readonly PricePair[]): PriceErrors {
   };
 }
 
-/** What an audit found of damage that was planted, and what its proofs took. */
+/** An audit's detection of planted damage, and the cost of its proofs. */
 export interface AuditOutcome {
   planted: number;
   /** At most `planted`. */
   detected: number;
-  /** Of the largest proof beyond its headers, and of the one whose check takes longest. */
+  /** Size of the largest proof, excluding headers; `checkMs` is the slowest verification. */
   proofBytes: number;
   /** Null where it was not measured. */
   checkMs: number | null;
 }
 
-/** Tampering detection rate: changes that were found / changes that were made; the target is 1. Null where none was. */
+/** Tamper detection rate: changes detected / changes made; the target is 1. Null if none was made. */
 export function tamperDetection({ planted, detected }: AuditOutcome): number | null {
   assert(detected >= 0 && detected <= planted, 'what is found was planted');
   return ratioOf(BigInt(detected), BigInt(planted));

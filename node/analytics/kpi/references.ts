@@ -1,4 +1,4 @@
-/** What the settled steps of a run are measured by: the best trade among the same wishes and among the same meters. */
+/** References for a run's settled steps: the optimal trade for the same demand and for the same metered flows. */
 
 import { indexTrades, meteredCostNanoEur, meteringOf, paymentsOf } from '../../accounting/member-step.ts';
 import { ASK } from '../../market/clearing/interface.ts';
@@ -34,7 +34,7 @@ export function netLoadsOf(genesis: Genesis, settled: SettledStep): BaselineStep
   };
 }
 
-/** What every member wanted from others, by contract and by order, valued as `loads` are. */
+/** Each member's desired trade with others, from contracts and orders, valued like `loads`. */
 function wantedOf(genesis: Genesis, settled: SettledStep, loads: BaselineStep): BaselineStep {
   const netWh = new Map<number, number>();
   const add = (member: number, wh: number) => void netWh.set(member, (netWh.get(member) ?? 0) + wh);
@@ -55,7 +55,7 @@ function wantedOf(genesis: Genesis, settled: SettledStep, loads: BaselineStep): 
   };
 }
 
-/** What a run leaves in the batteries; nothing where somebody's is not known. */
+/** Energy left in the batteries after a run; omitted if unknown for any member. */
 export function storedAfter(
   last: SettledStep | undefined,
 ): Pick<KpiReferences, 'storedWh' | 'standAloneStoredWh'> {
@@ -76,11 +76,11 @@ export function storedAfter(
 }
 
 export interface ReferenceBook {
-  /** Takes the settled steps in order; none of them is kept. */
+  /** Adds the settled steps in order, without retaining them. */
   add(settled: SettledStep): void;
   /**
-   * Welfare and its optimum, the least that the community could have paid for the same net loads, bonuses beside those
-   * that trades earned (absent: not known), and what is left in the batteries.
+   * Welfare and its optimum, the community's minimum cost for the same net loads, bonuses paid against those that
+   * trades earned (absent if unknown), and the energy left in the batteries.
    */
   references(): KpiReferences & Required<Pick<KpiReferences, 'welfare' | 'optimumCostNanoEur'>>;
 }
@@ -120,7 +120,7 @@ export function createReferenceBook(genesis: Genesis): ReferenceBook {
   };
 }
 
-/** Of steps that are at hand. */
+/** The references for steps that are already in memory. */
 export function referencesOf(genesis: Genesis, steps: readonly SettledStep[]) {
   const book = createReferenceBook(genesis);
   for (const settled of steps) book.add(settled);

@@ -25,7 +25,7 @@ function sumsOf(steps: readonly CommunityStep[]) {
 }
 
 export interface RunTotals {
-  /** Takes the steps in order. Throws KPI_INPUT_INVALID. */
+  /** Adds the steps in order. Throws KPI_INPUT_INVALID. */
   add(step: CommunityStep): void;
   readonly sums: Readonly<ReturnType<typeof sumsOf>>;
   /** The community's net import by step, as metered and without batteries. */

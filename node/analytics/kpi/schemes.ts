@@ -1,4 +1,6 @@
-/** Every scheme on the same community: the chain's rules under policies, rules of others, and the baselines. */
+/**
+ * Compares schemes on the same community: the chain's rules under policies, other systems' rules, and the baselines.
+ */
 
 import type { Genesis } from '../../protocol/types.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
@@ -28,13 +30,13 @@ export interface SchemeResult {
   readonly bills: readonly MemberBill[];
 }
 
-/** What all schemes of a community are measured by. */
+/** The common reference for all schemes of a community. */
 export interface Yardstick {
   /** The community's cost under the reference rule without a policy. */
   readonly referenceCostNanoEur: bigint;
 }
 
-/** A baseline over the metered net loads of a run; chance follows from the seed. */
+/** A baseline over the metered net loads of a run; the seed determines its random draws. */
 function baselineSteps(
   genesis: Genesis,
   steps: readonly SettledStep[],
@@ -86,8 +88,8 @@ export function yardstickOf(reference: readonly SettledStep[]): Yardstick {
 }
 
 /**
- * A run of the chain's rules, or of a replica. Welfare: trades at the aggregator's prices beside the best trade among the
- * same orders. Price of regulation: what the community pays more than under the reference, fund included.
+ * A run of the chain's rules, or of a replica. Welfare: trades at the aggregator's prices, against the optimal trade
+ * for the same orders. Price of regulation: the community's extra cost over the reference, fund included.
  */
 export function schemeOfRun(
   genesis: Genesis,

@@ -1,4 +1,4 @@
-/** A settled step as the KPIs want it, and how its trades compare with the aggregator's tariff. */
+/** Converts a settled step to KPI input, and compares its trades with the aggregator's tariff. */
 
 import type { RegulatedLine } from '../../accounting/member-step.ts';
 import {
@@ -34,7 +34,7 @@ export interface SettledStep {
   readonly orders: readonly Pick<OrderEntry, 'account' | 'side' | 'energyWh'>[];
   /** Of all kinds, in the order of their numbers. */
   readonly trades: readonly Trade[];
-  /** Bonuses that its trades earned, whatever the fund could pay of them; absent: not known. */
+  /** Bonuses that its trades earned, whether or not the fund could pay them; absent if unknown. */
   readonly bonusesDueNanoEur?: bigint;
   /** Ascending by member; expelled members have none. */
   readonly lines: readonly RegulatedLine[];
@@ -42,11 +42,11 @@ export interface SettledStep {
   readonly flows: readonly (HomeStep | undefined)[];
 }
 
-/** What happened behind a meter. */
+/** Behind-the-meter flows of one step. */
 export interface HomeStep extends HouseholdFlows {
   /** At the end of the step. */
   readonly storedWh?: number;
-  /** Only simulations know it. */
+  /** Available in simulations only. */
   readonly standAlone?: StandAloneFlow | undefined;
 }
 
@@ -61,10 +61,7 @@ export function isBetweenMembers(trade: Pick<Trade, 'kind'>): boolean {
   return trade.kind === P2P || trade.kind === AUCTION;
 }
 
-/**
- * The step as the KPIs see it, from receipts and what happened behind the meters. What a member earns by mining is no
- * part of its bill.
- */
+/** Builds the KPI input from receipts and behind-the-meter flows. Mining income is not part of a member's bill. */
 export function communityStepOf(settled: Omit<SettledStep, 'clearing' | 'orders'>): CommunityStep {
   const { step, prices, trades, lines, flows } = settled;
   const tradesOf = indexTrades(trades);
@@ -129,7 +126,7 @@ export function breakEvenPrices({ policy }: Genesis, prices: AggregatorPrices): 
   return { ...prices, buyMicroEurPerKwh: prices.buyMicroEurPerKwh - chargesMicroEurPerKwh };
 }
 
-/** Trades between members beside the tariff without penalties: what both would have had from the aggregator. */
+/** Trades between members, compared with the aggregator's tariff without penalties. */
 export interface TradeQuality {
   trades: number;
   energyWh: number;

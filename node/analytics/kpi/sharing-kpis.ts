@@ -1,4 +1,4 @@
-/** KPIs of metered energy: what members physically shared, and how much of it they had agreed ahead. */
+/** KPIs of metered energy: the energy that members physically shared, and how much of it was agreed in advance. */
 import { type CommunityStep, type MemberStep, sumWh } from './community-step.ts';
 
 const netImportWh = (line: MemberStep) => (line.inexact ? 0 : Math.max(0, line.importWh - line.exportWh));

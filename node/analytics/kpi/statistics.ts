@@ -65,7 +65,7 @@ export function summarise(values: readonly number[]): Summary {
   if (count === 0) {
     return { count, mean: null, standardDeviation: null, ci95Low: null, ci95High: null };
   }
-  // Taken from the first value, so that equal values have a deviation of exactly 0.
+  // Computed relative to the first value, so that equal values have a deviation of exactly 0.
   const first = values[0]!;
   const shift = values.reduce((sum, value) => sum + (value - first), 0) / count;
   const mean = first + shift;

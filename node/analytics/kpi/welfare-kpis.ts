@@ -1,4 +1,4 @@
-/** KPIs that compare a market with what was possible, with another policy, or with its own effort. */
+/** KPIs that compare a market with the optimum, with another policy, or with its negotiation effort. */
 import { ratioOf } from './community-step.ts';
 
 /**
@@ -32,7 +32,7 @@ export function priceOfRegulationNanoEur(welfare: {
   return welfare.withoutPolicyNanoEur - welfare.withPolicyNanoEur;
 }
 
-/** What negotiation took, over all members of a run. */
+/** Negotiation effort over all members of a run. */
 export interface NegotiationEffort {
   messages: number;
   bytes: number;

@@ -1,7 +1,7 @@
-/** Hand-written steps for the tests of this folder. */
+/** Step fixtures for the tests of this folder. */
 import type { CommunityStep, MemberStep } from '../community-step.ts';
 
-/** A member of which only the given figures differ from 0. */
+/** A member whose figures are 0 except for the given ones. */
 export function memberStep(fields: Partial<MemberStep> & { member: number }): MemberStep {
   return {
     loadWh: 0,
@@ -24,7 +24,7 @@ export function memberStep(fields: Partial<MemberStep> & { member: number }): Me
   };
 }
 
-/** A step at 300 000 / 100 000 microEUR/kWh unless told otherwise. */
+/** A step at 300 000 / 100 000 microEUR/kWh by default. */
 export function communityStep(
   members: readonly (Partial<MemberStep> & { member: number })[],
   fields: Partial<Omit<CommunityStep, 'members'>> = {},
