@@ -6,7 +6,7 @@ import { createAr1 } from './noise.ts';
 
 const CACHED_DAYS = 64;
 
-/** How much of the clear sky's power arrives, the same for a whole community, integer Bps (10 000 = clear sky). */
+/** Community-wide fraction of clear-sky power, integer Bps (10 000 = clear sky). */
 export interface Clearness {
   clearnessBpsAt(utcMs: number): number;
 }
@@ -53,8 +53,8 @@ function spread(month: ClearnessModel['months'][number], share: number, logits: 
 }
 
 /**
- * The sky over one community: seeded, readable at any instant, linear between the hours. The first day of a calendar
- * that begins at `calendarStartMs` lies between its month's quartiles for every seed, so that a one-day run is typical.
+ * Seeded clearness for one community at any instant, interpolated linearly between hours. The first day of a calendar
+ * starting at `calendarStartMs` lies between its month's quartiles for every seed, so that a one-day run is typical.
  * All other days cover the whole distribution.
  */
 export function createClearness(

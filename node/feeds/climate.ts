@@ -25,7 +25,7 @@ export interface Climate {
   temperatureAt(utcMs: number): number;
 }
 
-/** Linear interpolation of a periodic monthly table whose values stand for the middle of their month. */
+/** Linear interpolation of a periodic table of mid-month values. */
 function monthly(table: readonly number[], utcMs: number): number {
   const date = new Date(utcMs);
   const length =
@@ -50,8 +50,8 @@ export function usualTemperatureAt(utcMs: number): number {
 }
 
 /**
- * Weather for a place without a weather service: Turin's climatology plus an AR(1) deviation from day to day
- * (phi 0.75, sigma 2.8 K, linear between the days), the same for everybody who knows the seed.
+ * Synthetic temperature for use without a weather service: Turin's climatology plus a daily AR(1) deviation (phi 0.75,
+ * sigma 2.8 K, interpolated linearly). Deterministic for a given seed.
  */
 export function createClimate(seed: bigint): Climate {
   const deviation = createAr1(seed, 'temperature-day', DAY_PHI);
@@ -66,7 +66,7 @@ export function createClimate(seed: bigint): Climate {
   };
 }
 
-/** `createClimate(seed).temperatureAt(utcMs)` for one look; keep a `Climate` where many are needed. */
+/** One-off `createClimate(seed).temperatureAt(utcMs)`; keep a `Climate` for repeated lookups. */
 export function temperatureAt(utcMs: number, seed: bigint): number {
   return createClimate(seed).temperatureAt(utcMs);
 }

@@ -7,7 +7,7 @@ export function gaussian(rng: Rng): number {
   return sum;
 }
 
-/** Innovations kept in memory; older ones are drawn again from their seed when asked for. */
+/** Size of the innovation cache; evicted values are regenerated from their seed. */
 const KEPT_INNOVATIONS = 4096;
 
 /**

@@ -3,8 +3,9 @@ import { DAY_MS, HOUR_MS } from '../util/time.ts';
 import { createAr1 } from './noise.ts';
 
 /**
- * Mean national price (PUN) by month, kind of day and local hour (Europe/Rome), whole EUR/MWh, over the 20 423 hours from
- * 2023-01-01 to 2025-04-30, the time after the crisis of 2021-22; weekend is Saturday and Sunday, holidays are not apart.
+ * Mean national price (PUN) by month, day type and local hour (Europe/Rome), whole EUR/MWh, over the 20 423 hours from
+ * 2023-01-01 to 2025-04-30, after the crisis of 2021-22. The weekend is Saturday and Sunday; holidays are not treated
+ * separately.
  */
 export const MEAN_EUR_PER_MWH: readonly {
   readonly workday: readonly number[];
@@ -132,7 +133,7 @@ export const MEAN_EUR_PER_MWH: readonly {
 
 /**
  * Residuals around the table: standard deviation 24.6 EUR/MWh (5 % below -43.5, 5 % above +39.9), autocorrelation 0.944
- * after 1 h and 0.748 after 24 h, which one AR(1) cannot have; so a part per local day and a part per hour.
+ * after 1 h and 0.748 after 24 h. One AR(1) cannot match both, so there is a daily and an hourly component.
  */
 export const RESIDUAL = {
   daySigmaEurPerMwh: 21.7,
@@ -143,7 +144,7 @@ export const RESIDUAL = {
 
 const TIME_ZONE = 'Europe/Rome';
 
-/** The mean price of an instant's month, kind of day and local hour, EUR/MWh: what is typical, not what will be. */
+/** Mean price for an instant's month, day type and local hour, EUR/MWh; not a forecast. */
 export function typicalPriceAt(utcMs: number): number {
   const local = localTimeAt(utcMs, TIME_ZONE);
   const means = MEAN_EUR_PER_MWH[local.month - 1]!;
@@ -152,7 +153,7 @@ export function typicalPriceAt(utcMs: number): number {
 
 /**
  * A year of hourly wholesale prices that needs no file: the means above plus seeded AR(1) residuals, never below zero.
- * It knows any date, repeats for equal seeds and says nothing about a real day. Integer microEUR/kWh.
+ * Covers any date and is deterministic per seed, but does not reflect real days. Integer microEUR/kWh.
  * Refit and compare: `npx vitest run node/feeds/synthetic-year.test.ts` with the PUN file in place.
  */
 export function createSyntheticYear(seed: bigint): { at(utcMs: number): number } {

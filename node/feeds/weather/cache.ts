@@ -1,4 +1,4 @@
-/** Where answers of the weather and price services are kept: in memory, or in a folder that outlives the process. */
+/** Response caches for the weather and price services, in memory or on disk. */
 import { createHash } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,12 +7,12 @@ import { writeFileAtomic } from '../../files/atomic-write.ts';
 import { MAX_BYTES, readTextFile } from '../../files/read-file.ts';
 
 export interface CachedAnswer {
-  /** UTC ms at which the service gave it. */
+  /** Time of the response, UTC ms. */
   readonly savedAtMs: number;
   readonly text: string;
 }
 
-/** Answers by question. A cache that fails is one that holds nothing: it never throws. */
+/** Responses by request key. Never throws: a failure is a cache miss. */
 export interface ResponseCache {
   get(key: string): CachedAnswer | null;
   put(key: string, answer: CachedAnswer): void;
@@ -20,7 +20,7 @@ export interface ResponseCache {
 
 const KEPT_ANSWERS = 64;
 
-/** The newest 64 answers, until the process ends. */
+/** Keeps the newest 64 responses in memory. */
 export function createMemoryCache(): ResponseCache {
   const answers = new Map<string, CachedAnswer>();
   return {
@@ -35,7 +35,7 @@ export function createMemoryCache(): ResponseCache {
 
 const CachedFile = z.object({ key: z.string(), savedAtMs: z.int(), text: z.string() });
 
-/** One file per question in a folder, which is made when the first is written; damaged files count as none. */
+/** One file per key, in a folder created on the first write. A corrupt file is a cache miss. */
 export function createFolderCache(folder: string): ResponseCache {
   const memory = createMemoryCache();
   const pathOf = (key: string) =>
@@ -57,7 +57,7 @@ export function createFolderCache(folder: string): ResponseCache {
         mkdirSync(folder, { recursive: true });
         writeFileAtomic(pathOf(key), JSON.stringify({ key, ...answer }));
       } catch {
-        // A full disk costs the copy that outlives the process, no more.
+        // A failed write, such as on a full disk, only loses the persistent copy.
       }
     },
   };

@@ -1,4 +1,4 @@
-/** Weather for one place: from the service, else from what it said before, else what is usual. */
+/** Weather for one place: from the service, falling back to the cache and then to the climatology. */
 
 import { localDayStartUtcMs } from '../../time/local-time.ts';
 import { WattmeshError } from '../../util/errors.ts';
@@ -18,11 +18,11 @@ import {
 } from './open-meteo.ts';
 import { ASK_LIMITS, type AskLimits, type AskPorts, ask } from './retry.ts';
 
-/** Answers younger than this are not asked for again. */
+/** Cached responses younger than this are served without a request. */
 const FRESH_MS = { current: HOUR_MS / 4, forecast: HOUR_MS, archive: 30 * DAY_MS } as const;
-/** Answers older than this are no better than what is usual. */
+/** Older responses are no better than the climatology. */
 const USABLE_MS = { current: 3 * HOUR_MS, forecast: 2 * DAY_MS, archive: Number.POSITIVE_INFINITY } as const;
-/** After a failure the service is left alone this long, or as long as it says. */
+/** Back-off after a failure, unless the service requests a longer one. */
 const QUIET_MS = 300_000;
 const LONGEST_QUIET_MS = DAY_MS;
 const FORECAST_DAYS = 3;
@@ -30,19 +30,19 @@ const MOST_ARCHIVE_DAYS = 366;
 
 /** Where the weather of a report comes from. */
 export type WeatherSource =
-  /** The service, now or within the time an answer stays fresh. */
+  /** A new response, or a cached one that is still fresh. */
   | 'service'
-  /** An older answer, because the service gives none. */
+  /** An older cached response, because the service failed. */
   | 'stale'
-  /** The built-in climatology: what is usual, not what is or will be. */
+  /** The built-in climatology: typical values, not an observation or forecast. */
   | 'climatology';
 
 export interface WeatherReport<T> {
   readonly source: WeatherSource;
-  /** When the service gave it, UTC ms; null: it did not. */
+  /** Time of the response, UTC ms; null for the climatology. */
   readonly askedAtMs: number | null;
   readonly weather: T;
-  /** Why the service did not serve, null when it did. */
+  /** The service's failure, or null on success. */
   readonly problem: WattmeshError | null;
 }
 
@@ -60,11 +60,11 @@ export interface WeatherClientOptions {
   readonly cache: ResponseCache;
   readonly limits?: AskLimits;
   readonly addresses?: ServiceAddresses;
-  /** Aborted when nobody needs answers any more. */
+  /** Aborts pending requests. */
   readonly signal?: AbortSignal;
 }
 
-/** Hours as they usually are at this time of year, without a word on the sky. */
+/** Climatological hours: temperature only, without cloud cover or irradiance. */
 function usualHours(fromMs: number, hours: number): WeatherHour[] {
   return Array.from({ length: hours }, (_, i) => ({
     startMs: fromMs + i * HOUR_MS,
@@ -94,8 +94,8 @@ interface Task<T> {
 }
 
 /**
- * A client of Open-Meteo, or of a service that speaks like it. It asks when asked, once for all who ask at a time, keeps
- * answers in the cache, leaves a failing service alone, and always has an answer: reports say where it comes from.
+ * A client for Open-Meteo or a compatible service. It fetches on demand, coalesces concurrent requests, caches
+ * responses and backs off after failures. It always returns a report, which names its source.
  */
 export function createWeatherClient(options: WeatherClientOptions): WeatherClient {
   const { place, ports, cache, limits = ASK_LIMITS, addresses = OPEN_METEO } = options;
@@ -103,11 +103,11 @@ export function createWeatherClient(options: WeatherClientOptions): WeatherClien
   const underway = new Map<string, Promise<WeatherReport<unknown>>>();
   const failed = new Map<string, { problem: WattmeshError; untilMs: number }>();
 
-  /** A cached answer that still parses and is young enough; null otherwise. */
+  /** The cached response if it parses and is at most `mostMs` old; otherwise null. */
   const cached = <T>(key: string, task: Task<T>, mostMs: number) => {
     const answer: CachedAnswer | null = cache.get(key);
     const ageMs = answer === null ? 0 : ports.nowMs() - answer.savedAtMs;
-    // An answer from the future is one from before the clock was set back: not to be kept for fresh for ever.
+    // A future timestamp means the clock was set back; such an entry must not stay fresh indefinitely.
     if (answer === null || ageMs > mostMs || ageMs < -HOUR_MS) return null;
     try {
       return { askedAtMs: answer.savedAtMs, weather: task.parse(answer.text) };

@@ -7,7 +7,7 @@ const WEATHER_OPTION_REMEDIES = {
   format: 'save an hourly Open-Meteo response with cloud_cover or shortwave_radiation, as JSON',
 };
 
-/** Hours of a saved answer of Open-Meteo (JSON). Throws WEATHER_FILE_MISSING, WEATHER_FILE_FORMAT. */
+/** Reads the hours of a saved Open-Meteo response (JSON). Throws WEATHER_FILE_MISSING, WEATHER_FILE_FORMAT. */
 export function readWeatherFile(path: string, remedies = WEATHER_OPTION_REMEDIES): WeatherHour[] {
   let text: string;
   try {

@@ -1,7 +1,7 @@
 /**
- * Open-Meteo's answers (https://open-meteo.com/en/docs, data CC BY 4.0): what is asked, and what is taken from the JSON.
- * The service gives times without a zone mark; `utc_offset_seconds` holds it, and we ask for GMT. Irradiances are means
- * over the hour before their stamp, everything else is the state at it. Values may be null, near the horizon's end above all.
+ * Open-Meteo request URLs and response parsing (https://open-meteo.com/en/docs, data CC BY 4.0). Timestamps carry no
+ * zone; `utc_offset_seconds` gives the offset, and requests specify GMT. Irradiances are means over the hour before
+ * their timestamp; other values are instantaneous. Values may be null, especially near the end of the horizon.
  */
 import * as z from 'zod';
 import { WattmeshError } from '../../util/errors.ts';
@@ -15,7 +15,7 @@ export interface WeatherHour {
   readonly temperatureCentiC: number | null;
   /** Share of the sky that is covered when the hour begins, 0..10 000. */
   readonly cloudCoverBps: number | null;
-  /** Means over the hour, W/m2: on the horizontal, in all and diffuse, and on a plane that faces the sun. */
+  /** Hourly mean irradiance, W/m2: global horizontal, diffuse horizontal and direct normal. */
   readonly globalWM2: number | null;
   readonly diffuseWM2: number | null;
   readonly directNormalWM2: number | null;
@@ -27,7 +27,7 @@ export type CurrentWeather = Pick<WeatherHour, 'temperatureCentiC' | 'cloudCover
   readonly atMs: number;
 };
 
-/** Names at the service; the first two are states, the others means over the preceding hour. */
+/** Open-Meteo variable names: STATES are instantaneous, MEANS are averages over the preceding hour. */
 const STATES = ['temperature_2m', 'cloud_cover'] as const;
 const MEANS = ['shortwave_radiation', 'diffuse_radiation', 'direct_normal_irradiance'] as const;
 /** Ten years of an archive. */
@@ -80,20 +80,20 @@ function parse<T>(text: string, schema: z.ZodType<T>): T {
   throw answerError(`${issue!.path.join('.')}: ${issue!.message}`);
 }
 
-/** A number in its unit's whole parts, null outside what nature allows. */
+/** Scales a value to an integer; null if it is missing or physically implausible. */
 function within(value: number | null | undefined, [least, most]: readonly [number, number], factor: number) {
   return value == null || value < least || value > most ? null : Math.round(value * factor);
 }
 
 const centiC = (value: number | null | undefined) => within(value, [-90, 60], 100);
 const bps = (value: number | null | undefined) => within(value, [0, 100], 100);
-// Some models give tiny negative irradiances at night; more than the solar constant is nobody's.
+// Some models give tiny negative irradiances at night; values above the solar constant are invalid.
 const wM2 = (value: number | null | undefined) =>
   within(value == null ? value : Math.max(0, value), [0, 1400], 1);
 
 /**
- * Hours of a forecast's or an archive's answer, ascending. Throws WEATHER_ANSWER for anything that is no such answer:
- * other shapes, series of unequal length, stamps off the hour or out of order.
+ * Parses a forecast or archive response into ascending hours. Throws WEATHER_ANSWER for a wrong shape, series of
+ * unequal length, or timestamps that are invalid or not one hour apart.
  */
 export function parseHourly(text: string): WeatherHour[] {
   const { utc_offset_seconds: offsetSeconds, hourly } = parse(text, HourlyAnswer);
@@ -122,7 +122,7 @@ export function parseHourly(text: string): WeatherHour[] {
   );
 }
 
-/** The moment of an answer to a question for the current weather. Throws WEATHER_ANSWER. */
+/** Parses a current-weather response. Throws WEATHER_ANSWER. */
 export function parseCurrent(text: string): CurrentWeather {
   const { utc_offset_seconds: offsetSeconds, current } = parse(text, CurrentAnswer);
   const atMs = Date.parse(`${current.time}Z`) - offsetSeconds * 1000;
@@ -130,7 +130,7 @@ export function parseCurrent(text: string): CurrentWeather {
   return { atMs, temperatureCentiC: centiC(current.temperature_2m), cloudCoverBps: bps(current.cloud_cover) };
 }
 
-/** What is asked. Dates are UTC days, YYYY-MM-DD. */
+/** A weather request. Dates are UTC days, YYYY-MM-DD. */
 export type WeatherQuestion =
   | { readonly kind: 'current' }
   | { readonly kind: 'forecast' }
@@ -151,10 +151,10 @@ export const OPEN_METEO: ServiceAddresses = {
   archive: 'https://archive-api.open-meteo.com/v1/archive',
 };
 
-/** Degrees to a hundredth, about a kilometre: the service need not know the house. */
+/** Rounds to 0.01 degrees, about a kilometre, to hide the exact location from the service. */
 const degrees = (microDegrees: number): string => (Math.round(microDegrees / 10_000) / 100).toFixed(2);
 
-/** The address that answers a question. */
+/** The URL of a request. */
 export function questionUrl(question: WeatherQuestion, place: WeatherPlace, addresses = OPEN_METEO): string {
   const url = new URL(question.kind === 'archive' ? addresses.archive : addresses.forecast);
   url.searchParams.set('latitude', degrees(place.latitudeMicroDeg));

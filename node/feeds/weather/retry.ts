@@ -3,7 +3,7 @@ import pRetry from 'p-retry';
 import { WattmeshError } from '../../util/errors.ts';
 import { MINUTE_MS } from '../../util/time.ts';
 
-/** What asking needs of the world. */
+/** I/O dependencies of a request. */
 export interface AskPorts {
   readonly fetch: (url: string, options: { signal: AbortSignal }) => Promise<Response>;
   readonly nowMs: () => number;
@@ -29,12 +29,12 @@ export const ASK_LIMITS: AskLimits = {
   maxBytes: 4_000_000,
 };
 
-/** The text of an answer, or why there is none and when to ask again at the earliest. */
+/** The response body, or the failure and the earliest retry time. */
 export type Asked =
   | { readonly text: string }
   | { readonly problem: WattmeshError; readonly notBeforeMs: number | null };
 
-/** Milliseconds to wait by a Retry-After header (RFC 9110, 10.2.3: seconds or a date), null without a sensible one. */
+/** Delay in ms from a Retry-After header (RFC 9110, 10.2.3: seconds or a date); null if absent or invalid. */
 export function retryAfterMs(header: string | null, nowMs: number): number | null {
   if (header === null) return null;
   if (/^\d{1,9}$/.test(header.trim())) return Number(header) * 1000;

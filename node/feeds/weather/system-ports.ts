@@ -2,13 +2,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { AskPorts } from './retry.ts';
 
-/** Ports of this process; pauses do not keep it alive. */
+/** The real network and clock. Sleep timers do not keep the process alive. */
 export function createSystemPorts(accept = 'application/json'): AskPorts {
   return {
     fetch: (url, { signal }) => fetch(url, { signal, headers: { accept } }),
     nowMs: () => Date.now(),
     async sleep(durationMs, signal) {
-      // Aborted: the pause is over, and whoever paused looks at the signal.
+      // An abort ends the sleep early; the caller checks the signal.
       await pause(durationMs, undefined, { signal, ref: false }).catch(() => {});
     },
   };

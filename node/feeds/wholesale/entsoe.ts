@@ -111,7 +111,7 @@ function unitOf(series: XmlNode, given: PriceUnit | undefined): PriceUnit {
   return unit;
 }
 
-/** The prices of one zone. Throws TableError, with the platform's reason for an answer without data. */
+/** The prices of one zone. Throws TableError, with the platform's reason for a response without data. */
 export function entsoePrices(document: XmlNode, options: PriceReadOptions): PriceFileContent {
   const [refusal] = children(document, 'Acknowledgement_MarketDocument');
   if (refusal !== undefined)

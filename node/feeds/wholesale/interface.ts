@@ -1,4 +1,4 @@
-/** Wholesale prices as files give them, whatever the file's form. */
+/** Format-independent types and checks for wholesale price files. */
 import { TableError } from '../../tables/table.ts';
 import { DAY_MS, HOUR_MS, QUARTER_MS } from '../../util/time.ts';
 import { optionName } from './options.ts';
@@ -30,10 +30,10 @@ export interface PriceFileContent {
 const LENGTHS_MS = [QUARTER_MS, HOUR_MS / 2, HOUR_MS];
 /** A longer file has a mistyped year, and forecasts allocate every day between its ends. */
 const MAX_YEARS = 50;
-/** Beyond the harmonised limits of the European auctions by far: a larger number is a mistake of units. */
+/** Far beyond the harmonised limits of the European auctions; a larger value indicates a unit error. */
 const MAX_EUR_PER_MWH = 20_000;
 
-/** EUR/MWh as an integer price; throws TableError for what cannot be a wholesale price. */
+/** Converts EUR/MWh to integer microEUR/kWh. Throws TableError for an implausible wholesale price. */
 export function priceOf(eurPerMwh: number, line: number): number {
   if (Number.isNaN(eurPerMwh)) throw new TableError(line, 'the price is not a number', 'correct the price');
   if (Math.abs(eurPerMwh) > MAX_EUR_PER_MWH) {

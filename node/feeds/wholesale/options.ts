@@ -1,4 +1,4 @@
-/** Options that decide what a price file leaves open. The keys are those of `feeds` in `node.json`. */
+/** Options that resolve ambiguities in a price file. The keys are those of `feeds` in `node.json`. */
 export const PRICE_UNITS = ['EUR/MWh', 'EUR/kWh', 'ct/kWh'] as const;
 export type PriceUnit = (typeof PRICE_UNITS)[number];
 

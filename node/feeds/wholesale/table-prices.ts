@@ -10,7 +10,7 @@ import { optionName, type PriceReadOptions, type PriceUnit, wantedZone } from '.
 import { checkAssumedUnit, checkCurrency, currencyIn, EUR_PER_MWH, statedUnit } from './units.ts';
 import { zoneNamedIn } from './zones.ts';
 
-/** What a publisher's files imply without stating it. */
+/** Implicit conventions of a publisher's files. */
 export interface Format extends TimeOptions {
   readonly name: string;
   readonly unit?: PriceUnit;

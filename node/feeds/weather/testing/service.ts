@@ -1,11 +1,11 @@
-/** A weather service and a clock of tests: answers in a row, pauses that pass at once. */
+/** A mock weather service and clock: scripted responses, and sleeps that return immediately. */
 import { ASK_LIMITS, type AskPorts } from '../retry.ts';
 
 export const NO_BACKOFF = { ...ASK_LIMITS, firstPauseMs: 0 };
 
 export interface TestService {
   readonly ports: AskPorts;
-  /** Addresses asked, in order. */
+  /** Requested URLs, in order. */
   readonly asked: string[];
   /** Pauses taken, ms. */
   readonly pauses: number[];
@@ -14,7 +14,7 @@ export interface TestService {
 
 export type TestAnswer = string | Error | { status: number; text?: string; retryAfter?: string };
 
-/** Gives the answers one after the other, the last for ever. */
+/** Returns the responses in order, then repeats the last. */
 export function createTestService(answers: readonly TestAnswer[], startMs: number): TestService {
   let nowMs = startMs;
   const asked: string[] = [];
@@ -47,7 +47,7 @@ export function createTestService(answers: readonly TestAnswer[], startMs: numbe
 
 const isoMinute = (utcMs: number): string => new Date(utcMs).toISOString().slice(0, 16);
 
-/** An hourly answer as the service gives it; each value stands for one hour from `startMs`. */
+/** An hourly response in the service's format, with one value per hour from `startMs`. */
 export function hourlyAnswer(
   startMs: number,
   values: Readonly<Record<string, readonly (number | null)[]>>,
