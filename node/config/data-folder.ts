@@ -1,4 +1,4 @@
-/** Where things stand in a node's data folder: one table. */
+/** Layout of a node's data folder. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -13,7 +13,7 @@ export interface DataFolder {
   readonly keys: string;
   /** LevelDB. */
   readonly chain: string;
-  /** LevelDB of a light node: headers and what was proven of them. */
+  /** LevelDB of a light node: headers and the data proven against them. */
   readonly headers: string;
   /** Token for writes by RPC, mode 0600, new at every start. */
   readonly token: string;
@@ -25,7 +25,7 @@ export interface DataFolder {
   readonly household: string;
   /** Steps in which the meter's readings came from `meters simulate`. */
   readonly simulated: string;
-  /** The member's sealed orders until they are shown, mode 0600. */
+  /** The member's sealed orders until they are revealed, mode 0600. */
   readonly sealed: string;
   /** JSON lines: why transactions were dropped. */
   readonly dropped: string;
@@ -33,7 +33,7 @@ export interface DataFolder {
   readonly abandoned: string;
   /** LevelDB of the readings of the node's meters. */
   readonly readings: string;
-  /** Answers of the weather service, for an oracle. */
+  /** An oracle's cache of weather service responses. */
   readonly weather: string;
   /** A miner's signed upgrade file. */
   readonly upgrade: string;

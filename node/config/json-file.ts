@@ -16,7 +16,7 @@ export function readJsonFile<T>(path: string, schema: z.ZodType<T>, maxBytes = M
   }
   let parsed: unknown;
   try {
-    // JSON.parse would quote the text around a mistake, which may be a key.
+    // JSON.parse would quote the text around a syntax error, which may contain a secret key.
     parsed = readJsonText(readTextFile(path, maxBytes)).value;
   } catch (cause) {
     rethrowTooLarge(cause, 'CONFIG_INVALID');

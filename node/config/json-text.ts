@@ -1,7 +1,7 @@
-/** JSON5, and the line of every value: people write configurations by hand, and ask where a setting comes from. */
+/** Parses hand-written JSON5 and records each key's line, so that a setting's origin can be reported. */
 import JSON5 from 'json5';
 
-/** A text that is no JSON5; the line counts from 1. */
+/** Invalid JSON5; `line` is 1-based. */
 export class JsonTextError extends Error {
   readonly line: number;
 
@@ -12,7 +12,7 @@ export class JsonTextError extends Error {
   }
 }
 
-/** Comments, strings of both kinds, words and numbers, marks, ends of lines. */
+/** Comments, single- and double-quoted strings, words and numbers, punctuation, newlines. */
 const TOKENS =
   /\/\/[^\n]*|\/\*[\s\S]*?\*\/|"(?:[^"\\]|\\[\s\S])*"|'(?:[^'\\]|\\[\s\S])*'|[{}[\],:\n]|[^\s"'{}[\],:/]+/g;
 

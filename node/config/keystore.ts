@@ -1,4 +1,4 @@
-/** Secrets under a password, in the JSON form of ERC-2335 (version 4). */
+/** Password-encrypted secrets in the JSON format of ERC-2335 (version 4). */
 import {
   createCipheriv,
   createDecipheriv,
@@ -15,7 +15,7 @@ import { toHex } from '../util/bytes.ts';
 const hex = (bytes?: number) =>
   z.string().regex(bytes === undefined ? /^(?:[0-9a-f]{2})+$/ : new RegExp(`^[0-9a-f]{${bytes * 2}}$`));
 
-/** Bounds keep a foreign file from asking for hours of work or gigabytes of memory. */
+/** The bounds stop an untrusted file from demanding hours of work or gigabytes of memory. */
 const KdfModule = z.discriminatedUnion('function', [
   z.object({
     function: z.literal('scrypt'),
@@ -45,7 +45,7 @@ const KdfModule = z.discriminatedUnion('function', [
 ]);
 type KdfModule = z.infer<typeof KdfModule>;
 
-/** How a password becomes a key; pbkdf2 is for computers without 256 MB to spare. */
+/** Key derivation functions; pbkdf2 is for computers without 256 MB to spare. */
 export const KDFS = ['scrypt', 'pbkdf2'] as const;
 export type Kdf = (typeof KDFS)[number];
 
@@ -67,14 +67,14 @@ export const Keystore = z.object({
 });
 export type Keystore = z.infer<typeof Keystore>;
 
-/** What the format recommends: about a second and 256 MB. */
+/** The standard's recommended parameters: about a second and 256 MB. */
 const SCRYPT = { n: 2 ** 18, p: 1, r: 8 } as const;
 
 export interface EncryptOptions {
   description: string;
   /** Hex; empty where the secret is more than one key. */
   publicKey: string;
-  /** Absent: fresh ones. */
+  /** Salt and IV are random by default. */
   salt?: string;
   iv?: string;
   kdf?: Kdf;
@@ -91,11 +91,11 @@ function derive(password: string, kdf: KdfModule): Buffer {
   const salt = Buffer.from(kdf.params.salt, 'hex');
   if (kdf.function === 'pbkdf2') return pbkdf2Sync(secret, salt, kdf.params.c, kdf.params.dklen, 'sha256');
   const { n, r, p, dklen } = kdf.params;
-  // What scrypt needs is 128 N r bytes, and some for p.
+  // scrypt needs 128 N r bytes, plus some for p.
   return scryptSync(secret, salt, dklen, { N: n, r, p, maxmem: 128 * r * (n + p + 2) });
 }
 
-/** SHA-256 over the second half of the derived key and the ciphertext: a wrong password shows before anything is used. */
+/** SHA-256 of the derived key's second half and the ciphertext; detects a wrong password before decryption. */
 function checksumOf(key: Buffer, ciphertext: Uint8Array): Buffer {
   return createHash('sha256').update(key.subarray(16, 32)).update(ciphertext).digest();
 }
@@ -128,7 +128,7 @@ export function encryptSecret(secret: Uint8Array, password: string, options: Enc
   };
 }
 
-/** Null: the password is another one, or the file was changed. */
+/** Returns null if the password is wrong or the file was modified. */
 export function decryptSecret({ crypto }: Keystore, password: string): Uint8Array | null {
   const key = derive(password, crypto.kdf);
   const ciphertext = Buffer.from(crypto.cipher.message, 'hex');

@@ -15,7 +15,7 @@ export type Origin =
 
 export interface LayeredConfig {
   readonly config: NodeConfig;
-  /** By the path of the setting, such as `p2p.port`; what is in none comes from the defaults. */
+  /** Keyed by setting path, such as `p2p.port`; settings without an entry have their default. */
   readonly origins: ReadonlyMap<string, Origin>;
 }
 
@@ -31,7 +31,7 @@ const PREFIX = 'WATTMESH_';
 
 type Schema = z.core.$ZodType;
 
-/** The schema without null, default and optional around it. */
+/** Unwraps nullable, default and optional schemas. */
 function bare(schema: Schema): Schema {
   let inner = schema;
   while (inner instanceof z.ZodNullable || inner instanceof z.ZodDefault || inner instanceof z.ZodOptional) {
@@ -57,22 +57,22 @@ export function variableOf(setting: string): string {
   return PREFIX + setting.replaceAll('.', '_').replace(/[A-Z]/g, '_$&').toUpperCase();
 }
 
-/** The text of a variable as the value that its setting takes: JSON, a plain word, or words with commas between them. */
+/** Parses a variable's text to fit its setting: as JSON, a plain string or a comma-separated list. */
 function parsed(setting: string, text: string): unknown {
   const candidates: unknown[] = [];
   try {
     candidates.push(JSON.parse(text));
   } catch {
-    // No JSON: a word.
+    // Not JSON: try it as a string or list.
   }
   candidates.push(text, text === '' ? [] : text.split(',').map((word) => word.trim()));
   const schema = SETTINGS.get(setting)!;
   const fitting = candidates.filter((value) => z.safeParse(schema, value).success);
-  // What is right in its kind and wrong in its size is refused for that.
+  // If none fits, prefer the JSON value, so that an out-of-range number gets a range error, not a type error.
   return fitting.length === 0 ? candidates[0] : fitting[0];
 }
 
-/** Puts a value at a path; an object on the way that is missing or null is made. */
+/** Sets the value at a path, creating missing or null parent objects. */
 function put(root: Record<string, unknown>, path: string, value: unknown): void {
   const keys = path.split('.');
   const last = keys.pop()!;
@@ -88,7 +88,7 @@ function invalid(message: string, remedy: string, details: Record<string, unknow
   return new WattmeshError({ code: 'CONFIG_INVALID', message, remedy, details });
 }
 
-/** Every path of a value down to its lists and plain values. */
+/** Paths of all leaves of a value; a list counts as a leaf. */
 function* pathsOf(value: unknown, prefix = ''): Generator<string> {
   if (isObject(value)) {
     for (const [key, inner] of Object.entries(value))
@@ -120,7 +120,7 @@ function readFile(path: string) {
 
 function parseSetting(text: string): [string, string] {
   const at = text.indexOf('=');
-  // The value may be a secret, in the wrong place.
+  // Never echo the value: it may be a misplaced secret.
   const [path] = /^[\w.]*/.exec(text)!;
   if (path.length === at && SETTINGS.has(path)) return [path, text.slice(at + 1)];
   throw new WattmeshError({
@@ -131,7 +131,7 @@ function parseSetting(text: string): [string, string] {
   });
 }
 
-/** What a person calls the place of a value. */
+/** Human-readable origin of a value. */
 export function originText(origin: Origin): string {
   if (origin.layer === 'file')
     return origin.line === null ? origin.path : `${origin.path}: line ${origin.line}`;
@@ -139,7 +139,7 @@ export function originText(origin: Origin): string {
   return origin.layer === 'flag' ? `--set ${origin.setting}` : 'default';
 }
 
-/** Where the value at a path, or what it stands in, comes from. */
+/** The origin of a path, or of its nearest ancestor that has one. */
 export function originOf(origins: ReadonlyMap<string, Origin>, path: string): Origin {
   for (let at = path; at !== ''; at = at.slice(0, Math.max(0, at.lastIndexOf('.')))) {
     const origin = origins.get(at);
@@ -149,7 +149,7 @@ export function originOf(origins: ReadonlyMap<string, Origin>, path: string): Or
 }
 
 /**
- * Reads and checks the configuration. A variable that names no setting is none of ours: other programs may set it.
+ * Reads and validates the configuration. Unknown environment variables are ignored: other programs may set them.
  * Throws CONFIG_MISSING, CONFIG_INVALID and CONFIG_KEY_UNKNOWN, each with the file and line, variable or flag.
  */
 export function readNodeConfig(layers: ConfigLayers): LayeredConfig {
@@ -201,7 +201,7 @@ function applyLayers(
   );
 }
 
-/** The line of a path, or of the nearest thing around it. */
+/** The line of a path, or of its nearest ancestor. */
 function lineOf(lines: ReadonlyMap<string, number>, path: string): number | null {
   for (let at = path; at !== ''; at = at.slice(0, Math.max(0, at.lastIndexOf('.')))) {
     const line = lines.get(at);

@@ -10,7 +10,7 @@ export const ROLES = ['miner', 'prosumer', 'regulator', 'oracle', 'network-opera
 
 const seed = z.string().regex(/^\d+$/);
 
-/** Locations are kept to a hundredth of a degree, about a kilometre: the chain shows them to everybody. */
+/** Locations are rounded to 0.01 degrees, about a kilometre, because they are public on the chain. */
 export const LOCATION_GRID_MICRO_DEG = 10_000;
 
 const uint16 = z.int().min(0).max(0xffff);
@@ -21,12 +21,12 @@ const location = (degrees: number) =>
     .max(degrees * 1_000_000)
     .multipleOf(LOCATION_GRID_MICRO_DEG);
 
-/** What to do about a mistake, where its setting knows more than that it has to be mended. */
+/** The specific remedy that a setting's schema attaches to a validation issue, if any. */
 export function remedyOf(issue: z.core.$ZodIssue): string | null {
   return issue.code === 'custom' ? ((issue.params?.remedy as string | undefined) ?? null) : null;
 }
 
-/** What a household says of itself when it asks to join. */
+/** Household attributes submitted at registration. */
 export const HomeConfig = z.strictObject({
   neighbourhood: z
     .int()
@@ -274,15 +274,15 @@ const keySeed = z.string().regex(/^[0-9a-f]{64}$/);
 
 /** Secrets of a node: the file `keys.json` (mode 0600) in its data folder, 32-byte ed25519 seeds in hex. */
 export const NodeKeys = z.strictObject({
-  /** Of the libp2p identity. */
+  /** Key of the libp2p identity. */
   peer: keySeed,
   account: keySeed.nullable(),
   meter: keySeed.nullable(),
   oracle: keySeed.nullable(),
   regulator: keySeed.nullable(),
-  /** Of the network operator: signs the readings of the feeder's meter. */
+  /** The network operator's key, which signs the feeder meter's readings. */
   feeder: keySeed.optional(),
-  /** Takes the place of `account` once the regulator has put it in force. */
+  /** Replaces `account` once the regulator has activated it. */
   nextAccount: keySeed.optional(),
 });
 export type NodeKeys = z.infer<typeof NodeKeys>;

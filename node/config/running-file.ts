@@ -1,4 +1,4 @@
-/** `running.json`: how others find the node of a data folder. */
+/** `running.json`: lets other processes find the node running in a data folder. */
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
 import { dataFolder } from './data-folder.ts';
@@ -14,7 +14,7 @@ const RunningFile = z.object({
 });
 export type RunningFile = z.infer<typeof RunningFile>;
 
-/** Null where no node has written one; a killed node leaves its last one behind. */
+/** Null if the file is missing or invalid. A killed node leaves a stale file behind. */
 export function readRunningFile(root: string): RunningFile | null {
   try {
     return RunningFile.parse(JSON.parse(readFileSync(dataFolder(root).running, 'utf8')));
@@ -23,7 +23,7 @@ export function readRunningFile(root: string): RunningFile | null {
   }
 }
 
-/** The token for writes of the node that runs in a data folder; null where it cannot be read. */
+/** The RPC write token of the node in a data folder; null if it cannot be read. */
 export function readToken(root: string): string | null {
   try {
     return readFileSync(dataFolder(root).token, 'utf8').trim();

@@ -1,21 +1,21 @@
-/** Every key of a configuration of the seed's shape: what it means, its unit, its default, and what it changes here. */
+/** The keys of the Prosumers project's configuration file, with meaning, unit, default and effect in Wattmesh. */
 import { NEIGHBOURHOODS } from '../protocol/presets/neighbourhoods.ts';
 import { MAX_MEMBERS, MAX_MINERS, MAX_ZONES } from '../protocol/types.ts';
 
-/** A policy holds no more tiers of one kind. */
+/** Maximum tiers of one kind in a policy. */
 export const MAX_TIERS = 8;
 export const MIN_MINERS = 10;
-/** Zeros in hex with which every block hash begins, however little work there is. */
+/** Leading hex zeros of a block hash at the minimum difficulty. */
 export const FLOOR_HEX_ZEROS = 3;
 export const MICRO_DEG = 1_000_000;
 
-/** One key of the file, for its reader and for the reference pages. */
+/** One key of the file, used by the parser and the reference pages. */
 export interface SeedConfigKey {
   /** Section and name, joined by a dot. */
   readonly key: string;
   readonly meaning: string;
   readonly unit: string;
-  /** As it would stand in the file. */
+  /** In the file's format and units. */
   readonly default: unknown;
   readonly effect: string;
 }
@@ -122,7 +122,7 @@ const ROWS: readonly Row[] = [
   ],
 ];
 
-/** Every key that a configuration file of the seed's shape may have. */
+/** Every key allowed in a Prosumers configuration file. */
 export const SEED_CONFIG_KEYS: readonly SeedConfigKey[] = ROWS.map(([key, meaning, unit, value, effect]) => ({
   key,
   meaning,

@@ -13,15 +13,15 @@ import { FLOOR_HEX_ZEROS, MAX_TIERS, MICRO_DEG, MIN_MINERS, SEED_CONFIG_KEYS } f
 const MAX_UINT32 = 2 ** 32 - 1;
 const MAX_UINT16 = 65_535;
 const STEP_MINUTES = [5, 15, 60];
-/** 1996: since then Italy changes its clocks as today. */
+/** Italy's current daylight saving rules date from 1996. */
 const FIRST_YEAR = 1996;
 const MAX_STEPS = 1_000_000;
 
-/** A file of the seed's shape; every key that it leaves out has the seed's value. */
+/** A parsed Prosumers configuration; omitted keys take that project's defaults. */
 export interface SeedConfig {
   readonly steps: number;
   readonly stepNominalMs: number;
-  /** First day, YYYY-MM-DD; further steps go on into the days after it. */
+  /** First day, YYYY-MM-DD; later steps continue into the following days. */
   readonly date: string;
   /** Local midnight (Europe/Rome) at which `date` begins, UTC ms. */
   readonly calendarStartMs: number;
@@ -29,7 +29,7 @@ export interface SeedConfig {
     CommunityRanges,
     'prosumers' | 'miners' | 'neighbourhoods' | 'panels' | 'panelWp' | 'batteryWh'
   >;
-  /** The neighbourhoods that `community.neighbourhoods` of them are drawn from. */
+  /** The pool from which `community.neighbourhoods` neighbourhoods are drawn. */
   readonly neighbourhoodPool: readonly Neighbourhood[];
   readonly pvLossBps: number;
   readonly policy: Pick<Policy, 'networkFeeBps' | 'aggregatorFeeBps' | 'bonusTiers' | 'penaltyTiers'>;
@@ -42,7 +42,7 @@ const SECTIONS = [
   ...new Set([...KEYS.keys()].flatMap((key) => (key.includes('.') ? [key.split('.')[0]!] : []))),
 ];
 
-/** The keys of a file with their lines, defaults behind them. */
+/** The values given in a file, and the line of each key. */
 interface Source {
   readonly given: ReadonlyMap<string, unknown>;
   readonly lines: ReadonlyMap<string, number>;
@@ -64,7 +64,7 @@ function failAt({ given, lines }: Source, key: string, problem: string): never {
   return fail(line === undefined ? key : `line ${line}, ${key}`, `${problem}${found}`);
 }
 
-/** Blanks out `//` comments outside of strings; lines and columns stay. */
+/** Blanks out `//` comments outside strings, preserving lines and columns. */
 function withoutComments(text: string): string {
   return text.replace(/"(?:[^"\\\n]|\\.)*"|\/\/[^\n]*/g, (match) =>
     match.startsWith('"') ? match : ' '.repeat(match.length),
@@ -74,7 +74,7 @@ function withoutComments(text: string): string {
 function failUnknown(path: string, line: number | undefined): never {
   const nameOf = (key: string) => key.slice(key.lastIndexOf('.') + 1).toLowerCase();
   const sectionOf = (key: string) => key.slice(0, key.lastIndexOf('.') + 1);
-  // Half an edit against keys of other sections decides between equally near ones.
+  // A half-edit penalty for keys of other sections breaks ties.
   const distance = (key: string) =>
     editDistance(nameOf(path), nameOf(key)) + (sectionOf(key) === sectionOf(path) ? 0 : 0.5);
   const known = [...KEYS.keys(), ...SECTIONS];
@@ -126,7 +126,7 @@ function settingOf(source: Source, key: string): unknown {
   return source.given.has(key) ? source.given.get(key) : KEYS.get(key)!.default;
 }
 
-/** How a decimal of the file becomes an integer: times `scale`, within `min` and `max` of the integer. */
+/** Converts a decimal to an integer: multiplied by `scale`, it must lie within `min` and `max`. */
 interface Scale {
   readonly scale: number;
   readonly min: number;
@@ -137,7 +137,7 @@ const SHARE: Scale = { scale: BPS_ONE, min: 0, max: BPS_ONE };
 const FACTOR: Scale = { scale: BPS_ONE, min: BPS_ONE, max: MAX_UINT16 };
 const THOUSANDTHS: Scale = { scale: 1000, min: 0, max: MAX_UINT32 };
 
-/** The scaled integer, or null for anything else; what a float's last digits leave over is not counted. */
+/** The scaled integer, or null if the value does not fit. Tolerates floating-point rounding error. */
 function scaled(value: unknown, { scale, min, max }: Scale): number | null {
   if (typeof value !== 'number') return null;
   const integer = Math.round(value * scale);
@@ -207,7 +207,7 @@ function readPanels(source: Source, panelWp: number): { min: number; max: number
     failAt(source, key, 'expected [min, end] in whole panels, 0 <= min < end');
   }
   if ((end - 1) * panelWp > MAX_UINT32) failAt(source, key, `more than ${MAX_UINT32} W on a roof`);
-  // numpy.random.randint, with which the seed draws, never gives the upper end.
+  // The Prosumers project draws with numpy.random.randint, which excludes the upper bound.
   return { min: least, max: end - 1 };
 }
 
@@ -246,9 +246,9 @@ function readCommunity(source: Source, poolSize: number): SeedConfig['community'
 }
 
 /**
- * Reads a configuration of the seed's shape: JSON with `//` comments. Throws CONFIG_KEY_UNKNOWN with the key, its line
- * and the nearest known one, and CONFIG_INVALID for any other fault. Nothing rounds: a number finer than our unit is an
- * error.
+ * Parses a Prosumers configuration: JSON with `//` comments. Throws CONFIG_KEY_UNKNOWN with the key, its line and the
+ * nearest known key, and CONFIG_INVALID for any other fault. Values are never rounded: a number finer than Wattmesh's
+ * unit is an error.
  */
 export function parseSeedConfig(text: string): SeedConfig {
   const source = sourceOf(text);
