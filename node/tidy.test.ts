@@ -57,7 +57,7 @@ const MAY_IMPORT: Record<string, string> = {
   'testnet/run': 'analytics community files market reports rpc testnet/checks testnet/launcher',
   'testnet/byzantine': 'consensus crypto market p2p rpc',
   'testnet/chaos':
-    'community config files p2p reports rpc testnet/byzantine testnet/checks testnet/launcher testnet/setup',
+    'community config files p2p reports rpc services testnet/byzantine testnet/checks testnet/launcher testnet/setup',
   'testnet/deploy': 'community',
   'testnet/compatibility': '',
   'testnet/e2e': '',

@@ -29,7 +29,7 @@ async function monitorOf(given: Partial<NodeAccess>, prefix: string) {
   const tip = () => ({ height: 0, timestampMs: nowMs() });
   const blocks = { tip, final: tip, bestHeader: tip, miners: () => genesis.miners };
   const core = { chain: { rules: { genesis }, checkpoints, ...blocks, execution: () => ({ state }) } };
-  const idle = { store: { raw: {} }, network: { peers: () => [] } };
+  const idle = { dataDir: 'no-such-folder', store: { raw: {} }, network: { peers: () => [] } };
   const log = { info: vi.fn(), warn: vi.fn(), error: vi.fn() };
   const access = { config: configOf(null), core, nowMs, ...idle, ...given } as NodeAccess;
   const monitor = await startWarningMonitor(access, log as unknown as Logger);

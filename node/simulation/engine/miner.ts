@@ -3,8 +3,11 @@ import { earliestTimestampMs, targetAfter } from '../../consensus/header.ts';
 import { workOf } from '../../consensus/target.ts';
 import { isWaiting, later, type Machine, wallMs } from './world.ts';
 
+/** A longer wait for the author-spacing waiver is skipped at once. Shorter ones keep the released traces. */
+const SKIPPED_WAIT_MS = 100_000;
+
 /** Redraws the time of this node's next block. Hashing is memoryless, so this is safe at any time. */
-export function scheduleMining(machine: Machine): void {
+export function scheduleMining(machine: Machine, notBeforeMs = 0): void {
   const { world, core, options } = machine;
   if (world.eager || options.miner === null || core === null) return;
   world.scheduler.cancel(machine.miningId);
@@ -12,7 +15,7 @@ export function scheduleMining(machine: Machine): void {
   if (options.hashesPerSecond === 0 || machine.backlog !== null || isWaiting(machine)) return;
   const tip = core.chain.tip();
   const { spacingMs } = world.rules.genesis.params;
-  const waitMs = waitUntil(machine, earliestTimestampMs(tip, spacingMs));
+  const waitMs = waitUntil(machine, Math.max(notBeforeMs, earliestTimestampMs(tip, spacingMs)));
   const foundMs = drawMs(machine, targetAfter(tip, spacingMs));
   machine.miningId = later(machine, waitMs + foundMs, () => findBlock(machine));
 }
@@ -26,7 +29,9 @@ function findBlock(machine: Machine): void {
   if (isDue) seal(machine);
   if (machine.core?.mining()) machine.deliver({ type: 'setMining', on: false });
   // A found block changes the tip, which reschedules mining; otherwise this node may not build on this parent yet.
-  if (!isDue) scheduleMining(machine);
+  if (isDue) return;
+  const isFar = job !== null && job.earliestMs - wallMs(machine) > SKIPPED_WAIT_MS;
+  scheduleMining(machine, isFar ? job.earliestMs : 0);
 }
 
 /** Mines the current job, as the daemon's miner does. */
