@@ -95,9 +95,11 @@ export function finalReadings(own: OwnReadings, official: OfficialValues, hasPas
     const [receivedWh, suppliedWh] = [official.received?.[i] ?? null, official.supplied?.[i] ?? null];
     const isAllocated = receivedWh !== null || suppliedWh !== null;
     const allocation = isAllocated ? { receivedWh: receivedWh ?? 0, suppliedWh: suppliedWh ?? 0 } : undefined;
-    // Night import must not cancel against noon export. Within an hour they cancel as in a step.
-    const isGross = isSpread || (official.spreadMs?.[i] ?? 0) > HOUR_MS;
-    return { member, importWh, exportWh, bonusBps, penaltyBps, allocation, isGross };
+    // Night import must not cancel against noon export: beyond an hour, only what the member's own reading cancelled.
+    const isLong = isSpread || (official.spreadMs?.[i] ?? 0) > HOUR_MS;
+    const ownWh = isMeasured(own[i]) ? Math.min(own[i]!.importWh, own[i]!.exportWh) : 0;
+    const simultaneousWh = isLong ? ownWh : undefined;
+    return { member, importWh, exportWh, bonusBps, penaltyBps, allocation, simultaneousWh };
   };
   const isOfficial = (i: number): boolean => (official.import?.[i] ?? official.export?.[i] ?? null) !== null;
   const readings = own.map((reading, i): StepReading | undefined =>

@@ -23,8 +23,8 @@ export interface StepReading {
   /** The member's tiers on a chain. Default: 1.00. */
   readonly bonusBps?: number | undefined;
   readonly penaltyBps?: number | undefined;
-  /** Import and export do not cancel: they are parts of totals over a longer time. */
-  readonly isGross?: boolean | undefined;
+  /** For parts of totals over a longer time: how much import and export are known to be simultaneous. Default: all. */
+  readonly simultaneousWh?: number | undefined;
   /** Set for a chain's estimate or late reading that no official data replace. It shares nothing. */
   readonly gap?: Gap | undefined;
 }

@@ -147,6 +147,11 @@ function addEnergies(sum: Energies, reading: StepReading, billed: Allocation): v
   sum.suppliedWh += billed.suppliedWh;
 }
 
+/** Import and export cancel within one step, but not in a reading that covers several. */
+export function cancelledIn({ importWh, exportWh, simultaneousWh = importWh, gap }: StepReading): number {
+  return gap?.metering === 'catch-up' ? 0 : Math.min(importWh, exportWh, simultaneousWh);
+}
+
 function addReading(
   totals: MemberTotals,
   step: PeriodStep,
@@ -166,8 +171,7 @@ function addReading(
 
   const { buyMicroEurPerKwh: buy, sellMicroEurPerKwh: sell } =
     gap?.prices ?? reading.supplierPrices ?? step.prices;
-  // Import and export cancel within one step, but not in a reading that covers several.
-  const cancelledWh = reading.isGross || gap?.metering === 'catch-up' ? 0 : Math.min(importWh, exportWh);
+  const cancelledWh = cancelledIn(reading);
   const [boughtWh, soldWh] = [importWh - cancelledWh, exportWh - cancelledWh];
   const vatBps = step.tariff.bands.length === 0 ? 0 : step.tariff.vatBps;
   const addImport = (allWh: number, unsharedWh: number, price: number): void => {

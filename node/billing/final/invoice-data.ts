@@ -1,5 +1,6 @@
 /** A chain month's final settlement as the input of invoices. */
 import { DIRECTIONS } from '../../accounting/official-readings.ts';
+import { cancelledIn } from '../../accounting/period.ts';
 import { sum } from '../../market/sharing/keys.ts';
 import { createIncentiveTally } from '../../tariffs/italy.ts';
 import { stepsOfMonth } from '../../tariffs/periods.ts';
@@ -46,13 +47,7 @@ function ledgerItems(
 
 /** Import and export that cancelled within a step. */
 const cancelledWh = ({ readings }: SettledMember): number =>
-  sum(
-    readings.map((reading) =>
-      !reading || reading.isGross || reading.gap?.metering === 'catch-up'
-        ? 0
-        : Math.min(reading.importWh, reading.exportWh),
-    ),
-  );
+  sum(readings.map((reading) => (reading ? cancelledIn(reading) : 0)));
 
 function totalsOf(
   request: IssueRequest,

@@ -1,5 +1,6 @@
 /** What `billing reconcile` reports about a settled month. */
 import { DIRECTIONS, type Direction, type Outage } from '../../accounting/official-readings.ts';
+import { cancelledIn } from '../../accounting/period.ts';
 import { sum } from '../../market/sharing/keys.ts';
 import { withKwh } from '../../reports/format.ts';
 import { addMonths, finalSteps, spanText, stepTime } from '../period.ts';
@@ -126,6 +127,9 @@ function memberNotices(settled: SettledMonth, member: SettledMember): string[] {
     isClosed && own[until - 1]!.importWh + own[until - 1]!.exportWh > 0;
   const hasNode = own.some((reading) => reading !== undefined && reading.gap?.metering !== 'substituted');
   const allocated = member.readings.filter((reading) => reading?.allocation !== undefined).length;
+  const unconfirmedWh = sum(
+    member.readings.map((reading) => (reading?.simultaneousWh === undefined ? 0 : cancelledIn(reading))),
+  );
   const keyWh = totals.keyReceivedWh + totals.keySuppliedWh;
   return [
     Object.keys(official).length > 0 &&
@@ -135,6 +139,8 @@ function memberNotices(settled: SettledMonth, member: SettledMember): string[] {
       `${corrected} step(s) were corrected earlier from a longer export or another direction (give those files too)`,
     spread > 0 &&
       `${spread} step(s) are parts of longer intervals, divided by the member's own readings or else evenly`,
+    unconfirmedWh > 0 &&
+      `${withKwh(unconfirmedWh)} of import and export cancel because the member's own readings put them in the same steps; only a file with intervals of up to an hour can confirm that`,
     ...DIRECTIONS.map(
       (direction) =>
         lacksDirection(member, direction) &&

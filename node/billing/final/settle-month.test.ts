@@ -48,7 +48,7 @@ describe('a false reading', () => {
     expect(market.balances()).toEqual([0, 2.4]);
   });
 
-  it.each([1, DAY])('that moves night import to noon is found in intervals of %i step(s)', (width) => {
+  it.each([1, 4])('that moves night import to noon is found in intervals of %i step(s)', (width) => {
     const isNoon = (step: number) => hourOf(step) >= 10 && hourOf(step) < 16;
     const reported = (step: number) => (isNoon(step) ? { importWh: 250, exportWh: 250 } : net(0));
     const market = runMarket({ tariff: FLAT, members: 1, steps: DAY, reported });
@@ -64,6 +64,34 @@ describe('a false reading', () => {
       reported: () => ({ importWh: 150, exportWh: 150 }),
     });
     expect(postingsOf(market.settle(market.everyExport(() => net(0), width)))).toEqual([]);
+  });
+});
+
+describe('a daily file', () => {
+  const isNoon = (step: number) => hourOf(step) >= 10 && hourOf(step) < 16;
+  const reported = (step: number) => (isNoon(step) ? { importWh: 100, exportWh: 300 } : net(100));
+  const plan: Plan = { tariff: FLAT, members: 1, steps: DAY, reported };
+
+  it("that equals the member's own readings changes nothing, and says what it cannot confirm", () => {
+    const market = runMarket(plan);
+    const settled = market.settle(market.everyExport(reported, DAY));
+    expect(postingsOf(settled)).toEqual([]);
+    // 7.2 kWh at 0.30, less 4.8 kWh at 0.10.
+    expect(market.balances()).toEqual([-1.68]);
+    expect(noticesOf(settled).join()).toContain('2.400 kWh of import and export cancel');
+  });
+
+  it('cancels no more than the own readings did', () => {
+    const market = runMarket(plan);
+    market.settle(market.everyExport((step) => ({ ...reported(step), importWh: 200 }), DAY));
+    // All of the further 9.6 kWh cost 0.30.
+    expect(market.balances()).toEqual([-4.56]);
+  });
+
+  it('cancels nothing in steps without a reading', () => {
+    const market = runMarket({ ...plan, isSilent: () => true });
+    market.settle(market.everyExport(reported, DAY));
+    expect(market.balances()).toEqual([-2.16]);
   });
 });
 
