@@ -17,6 +17,7 @@ import type { ChainMonth } from './chain-month.ts';
 import { chainPayments, earlierCorrections, firstChainMonth } from './clearing.ts';
 import { estimatedSteps, lacksDirection, missingText, noticesOf, staleText } from './report.ts';
 import type { SettledMember, SettledMonth } from './settle-month.ts';
+import { withStanding } from './standing.ts';
 
 /** The first step that invoices cover. Earlier months of the chain were closed as statements, or not at all. */
 export function firstInvoicedStep({ books }: Pick<IssueRequest, 'books'>, period: Period): number {
@@ -175,7 +176,7 @@ export function invoiceData(
     const entry = source.file.members.find((other) => other.name.normalize() === name.normalize());
     const meters = [...new Set([...register.get(member.id)!.meters, entry?.meter ?? []].flat())];
     return {
-      ...totalsOf(request, month, member, entry?.name ?? name),
+      ...withStanding(totalsOf(request, month, member, entry?.name ?? name), month, member.standing),
       meters,
       incentiveNanoEur: incentive?.byMemberNanoEur[i] ?? 0n,
     };
@@ -187,16 +188,15 @@ export function invoiceData(
       `has one entry for several members named "${twice.name}"`,
       'give each its own name, here and in register.csv',
     );
+  // Such a correction is for the supplier's energy, which only `community` invoices.
+  const isSupplier = termsOfMonth(request, month.period.month).model === 'community';
   const standing = settled.members.flatMap(({ id, standing }) =>
     standing.map(
       (entry) =>
-        `${id}: no official data cover the correction booked for ${spanText(month.period, entry)}; give them to "billing reconcile"`,
+        `${id}: no official data cover the correction booked for ${spanText(month.period, entry)}, so ${isSupplier ? 'it is invoiced as booked' : "it is left to the member's supplier"} and changes no share`,
     ),
   );
-  // Such a correction is for the supplier's energy, which only `community` invoices.
-  const isSupplier = termsOfMonth(request, month.period.month).model === 'community';
   const missing = [
-    ...(isSupplier ? [] : standing),
     ...settled.members.flatMap((member, i) => lackingFiles(request, member, members[i]!.name)),
     staleText(settled),
     ...settled.members.map((member) => missingText(settled, member)),
@@ -205,9 +205,10 @@ export function invoiceData(
     totals: { month: month.period.month, root, members },
     isOver: month.untilStep === month.period.untilStep,
     missing: acceptsEstimates ? [] : missing,
-    errors: isSupplier ? standing : [],
+    errors: [],
     warnings: [
       ...noticesOf(settled).filter((notice) => acceptsEstimates || !missing.includes(notice)),
+      ...standing,
       ...warningsOf(request, settled),
       ...(incentive?.notices ?? []),
     ],

@@ -13,8 +13,15 @@ export function divideRounded(value: bigint, divisor: bigint): number {
 
 const toCents = (nanoEur: bigint): number => divideRounded(nanoEur, NANO_PER_CENT);
 
-const SUPPLIER_KINDS: readonly ItemKind[] = ['grid-import', 'grid-export', 'sharing-charges'];
-const isSale = (kind: ItemKind): boolean => kind === 'supplied' || kind === 'grid-export';
+const SUPPLIER_KINDS: readonly ItemKind[] = [
+  'grid-import',
+  'grid-export',
+  'corrected-import',
+  'corrected-export',
+  'sharing-charges',
+];
+const isSale = (kind: InvoiceLine['kind']): boolean =>
+  kind === 'supplied' || kind === 'grid-export' || kind === 'corrected-export';
 
 function amountLine(kind: InvoiceLine['kind'], netCents: number, vatBps: number): InvoiceLine {
   const vatCents = divideRounded(BigInt(netCents) * BigInt(vatBps), BigInt(BPS_ONE));
@@ -28,7 +35,7 @@ function itemLine({ kind, energyWh, netNanoEur }: Item, vatBps: number): Invoice
   return {
     ...line,
     energyWh,
-    priceMicroEurPerKwh: divideRounded(value, BigInt(energyWh)),
+    priceMicroEurPerKwh: divideRounded(energyWh < 0 ? -value : value, BigInt(Math.abs(energyWh))),
     isMean: value % BigInt(energyWh) !== 0n,
   };
 }
@@ -71,7 +78,7 @@ export function linesOf(totals: MemberTotals, terms: BillingTerms, own: MemberTe
 /** VAT that a member charges on its own supply. It passes it on to the tax office, so it is no saving. */
 export const supplyVatCents = (lines: readonly InvoiceLine[]): number =>
   sumOf(lines, ({ kind, netCents, vatCents }) =>
-    kind === 'supplied' || kind === 'grid-export' || (kind === 'trades' && netCents < 0) ? vatCents : 0,
+    isSale(kind) || (kind === 'trades' && netCents < 0) ? vatCents : 0,
   );
 
 /** Stand-alone cost, less the supplier's remaining bill and this month's lines. */

@@ -27,7 +27,7 @@ export function summaryOf(issue: Issue, invoice: Invoice) {
     supplierExportKwh: supplier.exportWh / 1000,
     received: net('received'),
     supplied: net('supplied'),
-    grid: net('grid-import', 'grid-export', 'sharing-charges'),
+    grid: net('grid-import', 'grid-export', 'corrected-import', 'corrected-export', 'sharing-charges'),
     trading: net('trades', 'trade-fees', 'imbalance', 'rewards', 'penalties'),
     fee: net('fee'),
     incentive: net('incentive'),

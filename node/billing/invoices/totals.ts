@@ -4,6 +4,7 @@
  * - `received`, `supplied`: energy allocated by the key, at the pool price. Fixed prices replace its value.
  * - `grid-import`, `grid-export`, `sharing-charges`: the rest, at the tariff. Under `own-suppliers` they count towards the
  *   saving but are not invoiced.
+ * - `corrected-import`, `corrected-export`: a chain's corrections of grid energy, such as a final reading. Signed.
  * - `trades`: delivered traded energy x (trade price - pool price).
  * - `imbalance`: agreed energy that was not delivered. Invoiced under `community` only.
  * - `earlier`: corrections of months that were closed as statements. Not part of this month's saving.
@@ -13,6 +14,8 @@ export type ItemKind =
   | 'supplied'
   | 'grid-import'
   | 'grid-export'
+  | 'corrected-import'
+  | 'corrected-export'
   | 'sharing-charges'
   | 'trades'
   | 'trade-fees'

@@ -29,6 +29,8 @@ export const DE: Words = {
   supplied: 'Ihr Strom an die Gemeinschaft',
   'grid-import': 'Strom aus dem Netz',
   'grid-export': 'Ihre Einspeisung ins Netz',
+  'corrected-import': 'Zählerkorrektur: Strom aus dem Netz',
+  'corrected-export': 'Zählerkorrektur: Ihre Einspeisung',
   'sharing-charges': 'Netzentgelte für geteilten Strom',
   trades: 'Preisunterschied aus Ihrem Handel',
   'trade-fees': 'Gebühren für Ihren Handel',

@@ -27,6 +27,8 @@ export const EN = {
   supplied: 'Electricity you sold to the community',
   'grid-import': 'Electricity from the grid',
   'grid-export': 'Electricity you fed into the grid',
+  'corrected-import': 'Meter correction: electricity from the grid',
+  'corrected-export': 'Meter correction: electricity you fed in',
   'sharing-charges': 'Grid charges on shared electricity',
   trades: 'Price difference from your trades',
   'trade-fees': 'Fees on your trades',

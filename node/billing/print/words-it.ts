@@ -29,6 +29,8 @@ export const IT: Words = {
   supplied: 'Energia ceduta alla comunità',
   'grid-import': 'Energia dalla rete',
   'grid-export': 'Energia immessa in rete',
+  'corrected-import': 'Rettifica della lettura: energia dalla rete',
+  'corrected-export': 'Rettifica della lettura: energia immessa',
   'sharing-charges': "Oneri di rete sull'energia condivisa",
   trades: 'Differenza di prezzo dei suoi scambi',
   'trade-fees': 'Commissioni sui suoi scambi',

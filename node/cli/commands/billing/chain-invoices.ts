@@ -165,10 +165,17 @@ async function openClearing(client: Client, books: Books, month: string) {
   return { period, ledger, invoices, clearing: clearingOf(ledger, period, invoices) };
 }
 
-/** The month's clearing and, if it is the last in the books, the payments that the ledger lacks. */
-async function ledgerPostings(client: Client, books: Books, month: string): Promise<Posting[]> {
+/**
+ * The month's clearing and, if it is the last in the books, the payments that the ledger lacks. `openMonth` is an
+ * earlier month whose open clearing holds the payments back.
+ */
+async function ledgerPostings(
+  client: Client,
+  books: Books,
+  month: string,
+): Promise<{ entries: Posting[]; openMonth?: string }> {
   const { period, ledger, invoices, clearing } = await openClearing(client, books, month);
-  if (issuesOf(books).some((issue) => issue.month > month)) return clearing;
+  if (issuesOf(books).some((issue) => issue.month > month)) return { entries: clearing };
   const firstStep = firstInvoicedStep({ books }, period);
   const payments = paymentsToCopy(ledger, period, books, { invoices, clearing, firstStep });
   // An open difference of an earlier month would be taken for a payment.
@@ -176,13 +183,10 @@ async function ledgerPostings(client: Client, books: Books, month: string): Prom
     (name) => name < month && name >= firstChainMonth(period),
   );
   for (const name of payments.length === 0 ? [] : earlier.sort().slice(-CHECKED_MONTHS)) {
-    if ((await openClearing(client, books, name)).clearing.length === 0) continue;
-    printNote(
-      `warning: the ledger differs from the invoices of ${name}, so no payments were copied. Repeat "billing close" for ${name}, with --revise if it was settled again, then for ${month}`,
-    );
-    return clearing;
+    if ((await openClearing(client, books, name)).clearing.length > 0)
+      return { entries: clearing, openMonth: name };
   }
-  return [...clearing, ...payments];
+  return { entries: [...clearing, ...payments] };
 }
 
 /** Reports on standard error, so that `--json` stays one document. */
@@ -192,8 +196,13 @@ async function clearLedger(
   books: Books,
   month: string,
 ): Promise<void> {
-  const entries = await ledgerPostings(client, books, month);
-  if (entries.length === 0) return printNote(`The ledger agrees with the invoices of ${month}.`);
+  const { entries, openMonth } = await ledgerPostings(client, books, month);
+  if (openMonth !== undefined)
+    printNote(
+      `warning: the ledger differs from the invoices of ${openMonth}, so no payments were copied. Repeat "billing close" for ${openMonth}, with --revise if it was settled again, then for ${month}`,
+    );
+  else if (entries.length === 0) printNote(`The ledger agrees with the invoices of ${month}.`);
+  if (entries.length === 0) return;
   try {
     await requireNoPendingPostings(client);
     const act = await client.call('regulator_propose', {
