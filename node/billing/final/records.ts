@@ -4,9 +4,11 @@ import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
 import type { OfficialData } from '../../accounting/final-settlement.ts';
-import { createFiles } from '../../files/atomic-write.ts';
+import { createFiles, writeFileAtomic } from '../../files/atomic-write.ts';
 import { MAX_BYTES, readTextFile } from '../../files/read-file.ts';
 import { WattmeshError } from '../../util/errors.ts';
+import type { Issue } from '../invoices/invoice.ts';
+import type { MonthPricing } from '../invoices/issue.ts';
 import type { Period } from '../period.ts';
 
 const values = () => z.array(z.int().nullable());
@@ -54,16 +56,21 @@ function recordFiles(folder: string): string[] {
   return (existsSync(folder) ? readdirSync(folder) : []).filter((name) => /^\d{4}\.json$/.test(name)).sort();
 }
 
-function readContent(path: string): z.infer<typeof Content> {
+function storedText(content: unknown): string {
+  const stored = { format: 'wattmesh-final-settlement', version: 1, sha256: checksumOf(content), content };
+  return `${JSON.stringify(stored)}\n`;
+}
+
+function readStored<T>(path: string, schema: z.ZodType<T>, otherRemedy: string): T {
   try {
     const { sha256, content } = Stored.parse(JSON.parse(readTextFile(path, MAX_BYTES.records)));
     if (checksumOf(content) !== sha256) throw new Error('wrong checksum');
-    return Content.parse(content);
+    return schema.parse(content);
   } catch (cause) {
     throw new WattmeshError({
       code: 'BILLING_FILE',
       message: `${path} is edited or damaged`,
-      remedy: "restore it, or move its folder away and give all of the month's files again",
+      remedy: `restore it, or ${otherRemedy}`,
       cause,
     });
   }
@@ -74,7 +81,11 @@ export function readRecords(billingDir: string | null, { month, genesisHash }: M
   if (billingDir === null) return [];
   const folder = finalFolder(billingDir, month);
   return recordFiles(folder).map((name) => {
-    const { root, references, members, prices, ...content } = readContent(join(folder, name));
+    const { root, references, members, prices, ...content } = readStored(
+      join(folder, name),
+      Content,
+      "move its folder away and give all of the month's files again",
+    );
     if (content.genesisHash === genesisHash)
       return { root, references, official: { members: new Map(members), prices } };
     throw new WattmeshError({
@@ -93,9 +104,30 @@ export function writeRecord(
   const folder = finalFolder(billingDir, month);
   const { root, references, official } = record;
   const content = { genesisHash, root, references, members: [...official.members], prices: official.prices };
-  const stored = { format: 'wattmesh-final-settlement', version: 1, sha256: checksumOf(content), content };
   const number = Number.parseInt(recordFiles(folder).at(-1) ?? '0', 10) + 1;
   mkdirSync(folder, { recursive: true });
   const path = join(folder, `${String(number).padStart(4, '0')}.json`);
-  createFiles([{ path, text: `${JSON.stringify(stored)}\n`, mode: 0o600 }]);
+  createFiles([{ path, text: storedText(content), mode: 0o600 }]);
+}
+
+/** The checksum guards the terms, as in the journal. */
+const Pricing = z.strictObject({
+  terms: z.custom<MonthPricing['terms']>((terms) => typeof terms === 'object' && terms !== null),
+  supplyVat: z.array(z.strictObject({ account: z.string(), supplyVatBps: z.int() })),
+});
+const pricingPath = (billingDir: string, month: string): string =>
+  join(finalFolder(billingDir, month), 'terms.json');
+
+/** The terms under which this node last co-signed the month's clearing, if it did. Throws BILLING_FILE. */
+export function readPricing(billingDir: string | null, month: string): MonthPricing | null {
+  const path = billingDir && pricingPath(billingDir, month);
+  return path && existsSync(path)
+    ? readStored(path, Pricing, "delete it and give the community file with that month's prices")
+    : null;
+}
+
+export function writePricing(billingDir: string, { month, terms, invoices }: Issue): void {
+  const supplyVat = invoices.map(({ account, supplyVatBps }) => ({ account, supplyVatBps }));
+  mkdirSync(finalFolder(billingDir, month), { recursive: true });
+  writeFileAtomic(pricingPath(billingDir, month), storedText({ terms, supplyVat }), { mode: 0o600 });
 }

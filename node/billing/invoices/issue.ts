@@ -16,16 +16,27 @@ import { issuerOf, paymentMethod, recipientOf } from './parties.ts';
 import { type BillingTerms, billingTermsOf } from './terms.ts';
 import type { MemberTotals, PeriodTotals } from './totals.ts';
 
+/** What prices a month, apart from its settlement. */
+export interface MonthPricing {
+  readonly terms: BillingTerms;
+  /** The VAT that members charge on their supply. */
+  readonly supplyVat: readonly Pick<Invoice, 'account' | 'supplyVatBps'>[];
+}
+
 export interface IssueRequest {
   readonly source: CommunitySource;
   readonly books: Books;
   readonly nowMs: number;
   /** A revision uses the community file's present terms instead of those of the month's last issue. */
   readonly reprice?: boolean;
+  /** For a co-signer, who has no books: the month's own terms. */
+  readonly pricing?: MonthPricing;
 }
 
-export function termsOfMonth({ source, books, reprice }: IssueRequest, month: string): BillingTerms {
-  return (reprice ? undefined : issuesOf(books, month).at(-1)?.terms) ?? billingTermsOf(source.file);
+export function termsOfMonth({ source, books, reprice, pricing }: IssueRequest, month: string): BillingTerms {
+  return (
+    (reprice ? undefined : (pricing ?? issuesOf(books, month).at(-1))?.terms) ?? billingTermsOf(source.file)
+  );
 }
 
 /** Each account's latest document of a month. */
@@ -183,7 +194,7 @@ export function prepareIssue(
   request: IssueRequest,
   totals: PeriodTotals,
 ): { issue: Issue; warnings: string[] } {
-  const { source, books, reprice } = request;
+  const { source, books, reprice, pricing } = request;
   const { billing = {}, members } = source.file;
   const head = headOf(request, totals);
   const { month, terms, issuer, issueDate } = head;
@@ -205,7 +216,8 @@ export function prepareIssue(
     const key = accountKey(member);
     const [index = -1, earlier] = [indexes.get(member.name), billed.get(key)];
     const own = totals.members[index];
-    const supplyVatBps = earlier && !reprice ? earlier.supplyVatBps : percentToBps(member.vatPercent);
+    const priced = earlier ?? pricing?.supplyVat.find(({ account }) => account === key);
+    const supplyVatBps = priced && !reprice ? priced.supplyVatBps : percentToBps(member.vatPercent);
     const content = own
       ? contentOf(own, member, head, { supplyVatBps, incentiveCents: incentive?.byMember[index] ?? 0 })
       : earlier && cancelled(earlier);

@@ -4,7 +4,11 @@ import { readLedger } from '../../../billing/final/chain-month.ts';
 import { clearingOf } from '../../../billing/final/clearing.ts';
 import { invoiceData } from '../../../billing/final/invoice-data.ts';
 import { isClearingHash, MAX_POSTINGS_AT_ONCE, type Posting } from '../../../billing/final/postings.ts';
-import { prepareIssue } from '../../../billing/invoices/issue.ts';
+import { readPricing, writePricing } from '../../../billing/final/records.ts';
+import type { SettledMonth } from '../../../billing/final/settle-month.ts';
+import type { Issue } from '../../../billing/invoices/invoice.ts';
+import { type IssueRequest, prepareIssue } from '../../../billing/invoices/issue.ts';
+import type { Register } from '../../../billing/lists.ts';
 import { type Period, stepTime } from '../../../billing/period.ts';
 import { readCommunityFile } from '../../../community/file/read.ts';
 import { referenceHex } from '../../../market/postings.ts';
@@ -46,12 +50,12 @@ function postingsIn(hex: string, name: string): Posting[] {
   }));
 }
 
-/** Throws BILLING_MISMATCH unless both lists are the same. */
-function requireSame(
+/** Null if both lists are the same. */
+function mismatchOf(
   proposed: readonly Posting[],
   own: readonly Posting[],
   hashOf: (text: string) => string,
-): void {
+): WattmeshError | null {
   const amount = (entry: Posting | undefined): string =>
     entry
       ? `a ${entry.kind} of ${(Number(entry.amountNanoEur) / 1e9).toFixed(4)} for ${entry.account}`
@@ -70,16 +74,17 @@ function requireSame(
   for (let i = 0; i < Math.max(proposed.length, own.length); i++) {
     const [theirs, ours] = [proposed[i], own[i]];
     if (whole(theirs, theirs?.reference) === whole(ours, ours && hashOf(ours.reference))) continue;
-    throw new WattmeshError({
+    return new WattmeshError({
       code: 'BILLING_MISMATCH',
       message:
         amount(theirs) === amount(ours)
           ? 'the transaction was computed from other data or for another period'
           : `the transaction books ${amount(theirs)} where this node computes ${amount(ours)}`,
       remedy:
-        'nothing was signed; compare the files, the register and the options with the other regulator. A revised month needs the community file with the prices of that month',
+        'nothing was signed; compare the files, the register and the options with the other regulator. For a revised month that this node did not co-sign before, give the community file with the prices of that month',
     });
   }
+  return null;
 }
 
 async function checkSettlement(args: Options, node: Target, proposed: readonly Posting[]): Promise<void> {
@@ -87,11 +92,12 @@ async function checkSettlement(args: Options, node: Target, proposed: readonly P
   const settlement = await settleFromFiles(args, node, untilStep);
   const { lines } = reportOf(settlement);
   if (!args.json) lines.forEach(printLine);
-  requireSame(
+  const mismatch = mismatchOf(
     proposed,
     entriesOf(settlement).slice(0, MAX_POSTINGS_AT_ONCE),
     settlement.months[0]!.settled.month.hashOf,
   );
+  if (mismatch) throw mismatch;
   requireBookable(settlement, args);
   keepRecords(settlement);
 }
@@ -106,7 +112,29 @@ async function clearedPeriod({ client }: Target, [first]: readonly Posting[]): P
   return isClearingHash(hashOf, first!.account, first!.fromStep, first!.reference) ? period : null;
 }
 
-/** Prices the month on this node's record and the given terms. The first regulator's books are not needed. */
+/** The invoices of the first request whose clearing is the proposed one. Throws the first request's BILLING_MISMATCH. */
+function matchingIssue(
+  proposed: readonly Posting[],
+  settled: SettledMonth,
+  register: Register,
+  requests: readonly IssueRequest[],
+): Issue {
+  const { month } = settled;
+  const mismatches: WattmeshError[] = [];
+  for (const request of requests) {
+    const { issue } = prepareIssue(request, invoiceData(request, settled, register, true).totals);
+    const own = clearingOf(month, month.period, issue.invoices).slice(0, MAX_POSTINGS_AT_ONCE);
+    const mismatch = mismatchOf(proposed, own, month.hashOf);
+    if (mismatch === null) return issue;
+    mismatches.push(mismatch);
+  }
+  throw mismatches[0];
+}
+
+/**
+ * Prices the month on this node's record, at the terms that it co-signed the month with or else at the given ones.
+ * The first regulator's books are not needed.
+ */
 async function checkClearing(
   args: Options,
   node: Target,
@@ -140,14 +168,20 @@ async function checkClearing(
       books: { dir: '', entries: [] },
       nowMs: Date.now(),
     };
-    const { totals } = invoiceData(request, settled, findRegister(args.register, node.dataDir), true);
-    const { invoices } = prepareIssue(request, totals).issue;
-    requireSame(
+    const register = findRegister(args.register, node.dataDir);
+    const pricing = readPricing(billingDir, period.month);
+    const issue = matchingIssue(
       corrections,
-      clearingOf(settled.month, period, invoices).slice(0, MAX_POSTINGS_AT_ONCE),
-      settled.month.hashOf,
+      settled,
+      register,
+      pricing ? [{ ...request, pricing }, request] : [request],
     );
-    if (billingDir !== null) writeChecks(billingDir, settled, invoices);
+    if (pricing && JSON.stringify(pricing.terms) !== JSON.stringify(issue.terms))
+      printNote(`warning: ${period.month} is repriced at the present terms of ${args.community}`);
+    if (billingDir !== null) {
+      writePricing(billingDir, issue);
+      writeChecks(billingDir, settled, issue.invoices);
+    }
   }
   for (const line of lines) printNote(`warning: ${line}`);
 }

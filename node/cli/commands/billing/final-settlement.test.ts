@@ -95,7 +95,8 @@ it('shows the differences of all members, with the released JSON fields, and kee
   expect(existsSync(at('home0/billing'))).toBe(false);
 });
 
-const community = () =>
+let changed = {};
+const community = (flat = {}) =>
   `--community=${written(
     'community.json',
     JSON.stringify({
@@ -109,11 +110,12 @@ const community = () =>
         sellPerKwh: 0.12,
         feePerMonth: 3.1,
         vatPercent: 10,
+        ...changed,
       },
       members: [
         { name: 'Roof', export: { file: 'september.csv', column: 'export kWh' } },
         { name: 'Bakery', import: { file: 'september.csv', column: 'import kWh' } },
-        { name: 'Flat', joined: '2027-10-01' },
+        { name: 'Flat', joined: '2027-10-01', ...flat },
       ],
     }),
   )}`;
@@ -140,6 +142,13 @@ it('books once a co-signer has computed the same from its own files', async () =
   expect(await billing(1, 'cosign', at('october.tx'), ...flatFile(1))).toMatchObject({ code: 0 });
   expect(balances()).toEqual([0.8, -1, -1]);
   expect((await billing(1, 'reconcile', '--month=2027-10', '--book')).out).toContain('Nothing to book');
+});
+
+it("stops the close if the files lack a PV home's export", async () => {
+  const feedsIn = community({ export: { file: 'september.csv', column: 'export kWh' } });
+  const { err } = await billing(0, 'close', '--month=2027-10', feedsIn);
+  expect(err).toMatch(/BILLING_DATA.*p-0002: no file gives its export/s);
+  expect(existsSync(at('billing/2027-10'))).toBe(false);
 });
 
 it('refuses to undo a settlement whose data it lacks', async () => {
@@ -215,10 +224,20 @@ it('continues books that were kept from files, and clears the ledger to their ba
   const grid = written('grid.csv', `meter,start,import Wh,export Wh\n${rows.join('')}`);
   await billing(0, 'reconcile', grid, '--book', '--out', at('revised.tx'));
   await billing(1, 'cosign', at('revised.tx'), grid);
+  // The revision keeps October's prices, and so does its co-signer.
+  changed = { buyPerKwh: 0.25 };
   expect(invoicesOf(await close('--revise', '--json'))).toMatchObject([
     { corrects: '2027-00004', total: -0.16 },
     { corrects: '2027-00005', total: 0.17 },
   ]);
   expect(await cosign()).toMatchObject({ code: 0, err: '' });
   expect(balances()).toEqual([1.46, -1.04, -0.61]);
+
+  // Repriced, 1 and 3 kWh cost 0.11 more each. The co-signer accepts only the price in its own file.
+  await close('--revise', '--reprice');
+  changed = { buyPerKwh: 0.2 };
+  expect((await cosign()).err).toContain('BILLING_MISMATCH');
+  changed = { buyPerKwh: 0.25 };
+  expect(await cosign()).toMatchObject({ code: 0, err: expect.stringContaining('2027-10 is repriced') });
+  expect(balances()).toEqual([1.46, -1.15, -0.94]);
 });
