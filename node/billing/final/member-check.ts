@@ -6,13 +6,14 @@ import { owedNanoEur } from '../../accounting/period.ts';
 import { accountName } from '../../protocol/accounts.ts';
 import type { FinalSaving } from '../../rpc/schema/billing.ts';
 import { nanoEur } from '../../rpc/schema/common.ts';
+import { WattmeshError } from '../../util/errors.ts';
 import type { ChainMonth } from './chain-month.ts';
 
 const energies = () => z.array(z.int().min(0));
 const hash = () => z.string().regex(/^[0-9a-f]{64}$/);
 
 /** Lists have one value per step. */
-export const MemberCheck = z.strictObject({
+const CheckFile = z.strictObject({
   format: z.literal('wattmesh-member-check'),
   version: z.literal(1),
   root: hash(),
@@ -44,7 +45,25 @@ export const MemberCheck = z.strictObject({
   /** The saving on the member's invoice, after its fee and VAT. The root does not cover it. */
   invoicedSavingNanoEur: nanoEur().optional(),
 });
-export type MemberCheck = z.infer<typeof MemberCheck>;
+export type MemberCheck = z.infer<typeof CheckFile>;
+
+/** Throws BILLING_FILE. */
+export function parseCheck(text: string, path: string): MemberCheck {
+  try {
+    const check = CheckFile.parse(JSON.parse(text));
+    const lists = [...Object.values(check.community), ...Object.values(check.own)].filter(Array.isArray);
+    if (lists.some(({ length }) => length !== check.own.sources.length))
+      throw new Error('lists of different lengths');
+    return check;
+  } catch (cause) {
+    throw new WattmeshError({
+      code: 'BILLING_FILE',
+      message: `${path} is not a member's check file, or is damaged`,
+      remedy: 'ask the operator for your file from billing/final/MONTH, such as p-0003.json',
+      cause,
+    });
+  }
+}
 
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 /** The schema fixes the order of keys. */

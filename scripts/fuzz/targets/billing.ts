@@ -1,10 +1,18 @@
-/** The register of names, lists of payments and bank statements. */
+/** The register of names, lists of payments, bank statements and a member's check file. */
 import { parseCamt } from '../../../node/billing/bank/camt.ts';
 import { parseCsvStatement } from '../../../node/billing/bank/csv-statement.ts';
 import type { BankStatement } from '../../../node/billing/bank/transaction.ts';
+import {
+  checkShares,
+  type MemberCheck,
+  matchesRoot,
+  parseCheck,
+  savingOf,
+} from '../../../node/billing/final/member-check.ts';
 import { parsePayments, parseRegister } from '../../../node/billing/lists.ts';
 import { csvGrid } from '../../../node/tables/csv.ts';
 import { TableError } from '../../../node/tables/table.ts';
+import { WattmeshError } from '../../../node/util/errors.ts';
 import { bytesOfTexts, promise, type Target, textOf } from '../interface.ts';
 
 const TEXTS = [
@@ -62,7 +70,71 @@ function statementTarget(
   };
 }
 
+const CHECK: MemberCheck = {
+  format: 'wattmesh-member-check',
+  version: 1,
+  root: '77074deb4f6f83943ad56e2563c9ddd2a2879d1a40249fe6102479f2ef840072',
+  community: {
+    genesisHash: '0'.repeat(64),
+    month: '2027-05',
+    fromStep: 96,
+    netImportWh: [2000, 900, 500, 0],
+    netExportWh: [1000, 300, 100, 0],
+    poolMicroEurPerKwh: [200000, 200000, -5000, 200000],
+    isDynamicKey: [true, false, true, true],
+  },
+  own: {
+    member: 'p-0001',
+    sources: 'kkoe',
+    importWh: [1000, 0, 250, 40],
+    exportWh: [0, 300, 0, 0],
+    receivedWh: [500, 0, 50, 0],
+    suppliedWh: [0, 300, 0, 0],
+    differenceNanoEur: '-50000000',
+    costNanoEur: '261750000',
+    standAloneNanoEur: '357000000',
+  },
+  index: 1,
+  proof: ['a'.repeat(64)],
+};
+const committed = ({ community, own }: MemberCheck): string => JSON.stringify([community, own]);
+
+function runCheck(input: Uint8Array): string {
+  let check: MemberCheck;
+  try {
+    check = parseCheck(textOf(input), 'check.json');
+  } catch (error) {
+    if (error instanceof WattmeshError && error.code === 'BILLING_FILE') return 'refused';
+    throw error;
+  }
+  const { wrongSteps, ...counts } = checkShares(check);
+  promise(
+    Object.values(counts).reduce((a, b) => a + b, wrongSteps.length) >=
+      check.own.sources.replaceAll('-', '').length,
+    'a step is neither checked nor reported',
+  );
+  promise(/^-?\d+$/.test(savingOf(check).savingNanoEur), 'the saving is not an amount');
+  if (!matchesRoot(check)) return wrongSteps.length > 0 ? 'wrong-share' : 'changed';
+  promise(committed(check) === committed(CHECK), 'changed content matches the root');
+  return 'verified';
+}
+
+const memberCheckTarget: Target = {
+  name: 'billing-check',
+  about:
+    "a member's check file: refused, or every step is accounted for and only unchanged content matches its root",
+  maxBytes: 2048,
+  briefRuns: 500,
+  mustReach: ['verified', 'changed', 'wrong-share', 'refused'],
+  open: () => ({
+    seeds: bytesOfTexts([JSON.stringify(CHECK)]),
+    words: bytesOfTexts(['0', '-', 'e9', '.5', ',0', 'null', 'false', '"invoicedSavingNanoEur":"1",']),
+    run: runCheck,
+  }),
+};
+
 export const billingTargets: readonly Target[] = [
+  memberCheckTarget,
   statementTarget(
     'bank-camt',
     parseCamt,

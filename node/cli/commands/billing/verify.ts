@@ -2,7 +2,13 @@
 import { readActivity } from '../../../billing/activity.ts';
 import { centsOf, centsText } from '../../../billing/cents.ts';
 import { readLedger } from '../../../billing/final/chain-month.ts';
-import { checkShares, MemberCheck, matchesRoot, savingOf } from '../../../billing/final/member-check.ts';
+import {
+  checkShares,
+  type MemberCheck,
+  matchesRoot,
+  parseCheck,
+  savingOf,
+} from '../../../billing/final/member-check.ts';
 import { bookedFor } from '../../../billing/final/outcome.ts';
 import { dataFolder } from '../../../config/data-folder.ts';
 import { MAX_BYTES } from '../../../files/read-file.ts';
@@ -24,24 +30,6 @@ const failed = (
   message: string,
   remedy = 'ask the operator for the file of your latest invoice; if it fails too, dispute the invoice',
 ): WattmeshError => new WattmeshError({ code: 'BILLING_MISMATCH', message, remedy });
-
-function readCheck(path: string): MemberCheck {
-  const text = readText(path, MAX_BYTES.settings);
-  try {
-    const check = MemberCheck.parse(JSON.parse(text));
-    const lists = [...Object.values(check.community), ...Object.values(check.own)].filter(Array.isArray);
-    if (lists.some(({ length }) => length !== check.own.sources.length))
-      throw new Error('lists of different lengths');
-    return check;
-  } catch (cause) {
-    throw new WattmeshError({
-      code: 'BILLING_FILE',
-      message: `${path} is not a member's check file, or is damaged`,
-      remedy: 'ask the operator for your file from billing/final/MONTH, such as p-0003.json',
-      cause,
-    });
-  }
-}
 
 /** Throws BILLING_MISMATCH unless the chain has booked the file's difference. */
 async function checkOnChain({ client }: Target, { community, own }: MemberCheck) {
@@ -98,7 +86,7 @@ function chainLines(chain: Awaited<ReturnType<typeof checkOnChain>> | null): str
 }
 
 export async function runVerify(args: Options): Promise<void> {
-  const check = readCheck(args.file);
+  const check = parseCheck(readText(args.file, MAX_BYTES.settings), args.file);
   const { root, community, own } = check;
   if (!matchesRoot(check)) throw failed(`the content of ${args.file} does not match its settlement id`);
   if (args.root !== undefined && args.root.replace(/\s/g, '').toLowerCase() !== root)
