@@ -167,7 +167,9 @@ function energyFields({ issue: { terms }, invoice, speaker }: Context): Field[] 
   const { importWh, exportWh, receivedWh, suppliedWh, lines } = invoice;
   const supplier = supplierEnergy(terms, invoice);
   const hasSupplier = terms.model === 'own-suppliers';
-  const gridWh = sumOf(lines, ({ kind, energyWh }) => (kind === 'grid-import' ? energyWh : 0));
+  const gridWh = sumOf(lines, ({ kind, energyWh }) =>
+    kind === 'grid-import' || kind === 'corrected-import' ? energyWh : 0,
+  );
   const cancelledWh = hasSupplier ? 0 : importWh - receivedWh - gridWh;
   const taken = [
     field('imported', importWh, true),

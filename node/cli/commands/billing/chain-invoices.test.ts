@@ -2,7 +2,7 @@
  * A chain with one step a day from 30 November to February, whose community supplies all energy: at 0.25 plus 20 % VAT,
  * and 0.10 for feed-in. The shop imports 1 kWh a day and the flat 2 kWh.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
@@ -76,6 +76,18 @@ it('bills corrections that no official data cover, with their VAT, and the ledge
     }),
   ];
   await regulator.call('regulator_propose', { action: { kind: 'post', entries } });
+  const text = readFileSync(community, 'utf8').replace('"community"', '"own-suppliers"');
+  const draft = await billing(
+    'preview',
+    '--month=2027-11',
+    '--community',
+    written('own.json', text),
+    '--json',
+  );
+  expect(JSON.parse(draft.out).bills).toMatchObject([
+    { supplierImportKwh: 3, total: 0, saving: 0 },
+    { supplierImportKwh: 1, total: 0, saving: 0 },
+  ]);
   const { out, err } = await close('2027-11', '--json');
   expect(err).toContain('The ledger agrees');
   expect(`${out}${err}`).toContain('invoiced as booked');
@@ -83,6 +95,9 @@ it('bills corrections that no official data cover, with their VAT, and the ledge
     { importKwh: 3, exportKwh: 1, grid: 0.65, vat: 0.15, total: 0.8, saving: 0 },
     { importKwh: 1, grid: 0.25, vat: 0.05, total: 0.3, saving: 0 },
   ]);
+  const page = readFileSync(join(dir, 'billing/2027-11/2028-00001.html'), 'utf8');
+  expect(page).toContain('Meter correction: electricity you fed in');
+  expect(page).not.toContain('within the same interval');
 });
 
 it('does not take an open difference of an earlier month for a payment', async () => {
