@@ -80,6 +80,18 @@ describe('the genesis of a peer', () => {
     });
   });
 
+  it('calls a peer that does not identify itself foreign only if it lacks the protocol', async () => {
+    const { peer } = await cluster.raw(await cluster.node());
+    const address = peer.getMultiaddrs()[0]!.toString();
+    await peer.unhandle('/ipfs/id/1.0.0');
+    await expect(fetchGenesis(address)).rejects.toMatchObject({ code: 'JOIN_NOT_WATTMESH' });
+    await peer.handle(GENESIS_PROTOCOL_ID, () => {});
+    await expect(fetchGenesis(address, { timeoutMs: 1000 })).rejects.toMatchObject({
+      code: 'JOIN_NO_ANSWER',
+      message: expect.stringContaining('timed out'),
+    });
+  });
+
   it('does not come from a peer that never answers', async () => {
     const node = await cluster.node();
     const { peer } = await cluster.raw(node);

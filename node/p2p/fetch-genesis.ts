@@ -144,14 +144,18 @@ async function refusal(
   identity: IdentifyResult | null,
   cause: unknown,
 ): Promise<WattmeshError> {
-  const isWattmesh = identity?.protocols.some((id) => id.startsWith('/wattmesh/')) === true;
-  if (!isWattmesh) {
+  // A members-only node never identifies itself to a guest, so a timeout or a reset says nothing about the service.
+  const isForeign =
+    identity === null
+      ? cause instanceof WattmeshError && cause.code === 'P2P_PROTOCOL_UNSUPPORTED'
+      : !identity.protocols.some((id) => id.startsWith('/wattmesh/'));
+  if (isForeign) {
     return joinError('JOIN_NOT_WATTMESH', `the service at ${address} is not a wattmesh node`, {
       remedy: ASK_ADDRESS,
       cause,
     });
   }
-  if (!identity.protocols.includes(GENESIS_PROTOCOL_ID)) {
+  if (identity !== null && !identity.protocols.includes(GENESIS_PROTOCOL_ID)) {
     return joinError('JOIN_VERSION', `cannot fetch the genesis from ${address}: incompatible version`, {
       remedy: "install that node's version, or use a node that runs yours",
       cause,
