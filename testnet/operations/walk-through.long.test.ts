@@ -9,7 +9,13 @@ import type { RpcClient } from '../../node/rpc/client.ts';
 import { reservePorts } from '../setup/ports.ts';
 import { build, until } from '../testing/daemon.ts';
 import { openGuideShell, pathWithWattmesh } from './testing/guide-shell.ts';
-import { buildFromWrongRequests, closeAgain, closeTooEarly, signAgain } from './testing/mistakes.ts';
+import {
+  buildFromWrongRequests,
+  closeAgain,
+  closeTooEarly,
+  payAgain,
+  signAgain,
+} from './testing/mistakes.ts';
 import { startOutsiders } from './testing/outsiders.ts';
 import { connectHome, finalBlocks, memberId, publishedMeter, succeed } from './testing/rehearsal.ts';
 import {
@@ -71,7 +77,9 @@ async function bill({ dir, guide, nodes }: Run): Promise<void> {
   const bookkeeper = join(dir, 'home0');
   await guide.run('Settle the month');
   expect(await guide.run('Send the invoices')).toContain('right to 1 Wh in all 25 step(s)');
+  expect(await guide.run('Record the payments')).toContain('Cleared against the invoice');
   await signAgain(dir);
+  await payAgain(dir);
   await closeAgain(bookkeeper);
 
   expect((await nodes[4]!.call('member_status')).meter).toMatchObject({

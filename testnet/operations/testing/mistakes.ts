@@ -72,3 +72,16 @@ export async function signAgain(dir: string): Promise<void> {
   const files = ['october.tx', 'grid.csv'].map((name) => join(dir, name));
   await expectRefusal(/ADMIN_SEQUENCE/, 'billing', 'cosign', ...files, `--data-dir=${join(dir, 'home1')}`);
 }
+
+/** Repeats all payments, at the regulator who took no part. */
+export async function payAgain(dir: string): Promise<void> {
+  await expectRefusal(
+    /already booked.*POSTING_DUPLICATE/,
+    'billing',
+    'pay',
+    `--file=${join(dir, 'home0/billing/2027-10/invoices.csv')}`,
+    `--data-dir=${join(dir, 'home1')}`,
+    `--out=${join(dir, 'again.tx')}`,
+  );
+  expect(existsSync(join(dir, 'again.tx'))).toBe(false);
+}

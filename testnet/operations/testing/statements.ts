@@ -105,7 +105,7 @@ export async function previewNovember(dataDir: string): Promise<Preview> {
   );
 }
 
-/** November opens with October's provisional amounts. After the clearing, the invoice has taken their place. */
+/** November opens with October's provisional amounts. Cleared and paid exactly once, they leave nothing behind. */
 export function checkNovember(
   { bills, finalUntilStep }: Preview,
   entries: Entry[],
@@ -113,8 +113,9 @@ export function checkNovember(
 ): void {
   const expected = invoices.map(({ member, cents }) => ({
     member,
+    lines: expect.arrayContaining([expect.objectContaining({ group: 'payments', cents })]),
     openingNanoEur: String(provisionalOf(entries, member, 0, OCTOBER_STEPS)),
-    closingNanoEur: String(provisionalOf(entries, member, OCTOBER_STEPS, finalUntilStep) - cents * 1e7),
+    closingNanoEur: String(provisionalOf(entries, member, OCTOBER_STEPS, finalUntilStep)),
   }));
   expect.soft(bills).toMatchObject(expected);
 }

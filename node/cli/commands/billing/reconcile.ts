@@ -159,6 +159,16 @@ export function keepRecords({ months, billingDir }: Settlement): void {
   }
 }
 
+/** Without files, only booked data count, so a settlement that waits would look like none. */
+function warnOfWaitingSettlement({ months }: Settlement): void {
+  for (const { settled, records } of months) {
+    if (records.at(-1) === bookedRecord(settled.month, records)) continue;
+    printNote(
+      `warning: the latest settlement of ${settled.month.period.month} is not on the chain yet and is left out here: have it co-signed, or wait for the next block`,
+    );
+  }
+}
+
 export async function runReconcile(args: Options): Promise<void> {
   if (args.out !== undefined && !args.book)
     throw usageError('--out needs --book', 'use --json to save the differences');
@@ -167,6 +177,7 @@ export async function runReconcile(args: Options): Promise<void> {
   const settlement = await settleFromFiles(args, node);
   const { result, lines } = reportOf(settlement);
   const entries = entriesOf(settlement);
+  if (!args.files?.length && args.prices === undefined) warnOfWaitingSettlement(settlement);
   if (args.book) {
     requireBookable(settlement, args);
     keepRecords(settlement);
