@@ -139,7 +139,10 @@ it('books once a co-signer has computed the same from its own files', async () =
   );
   expect((await close('--estimate=chain')).err).toContain('BILLING_PENDING');
   expect(balances()).toEqual([0.8, -0.8, 0]);
+  const warnings = async () => (await billing(0, 'reconcile', '--month=2027-10')).err;
+  expect(await warnings()).toContain('not on the chain yet');
   expect(await billing(1, 'cosign', at('october.tx'), ...flatFile(1))).toMatchObject({ code: 0 });
+  expect(await warnings()).not.toContain('not on the chain yet');
   expect(balances()).toEqual([0.8, -1, -1]);
   expect((await billing(1, 'reconcile', '--month=2027-10', '--book')).out).toContain('Nothing to book');
 });
