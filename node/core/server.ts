@@ -59,7 +59,7 @@ export function answerRequest(
 function headersFor(chain: Chain, { locator, limit }: HeadersRequest): SignedHeader[] {
   const top = limit === LIMIT_ALONG_WITNESS ? chain.witness() : chain.tip();
   const from = commonHeight(chain, top, locator);
-  const headers = headersAfter(top, from, limit);
+  const headers = headersAfter(chain, top, from, limit);
   if (limit !== LIMIT_WITH_WITNESS || from + headers.length < top.height) return headers;
   const side = sideBranch(chain, chain.witness()).map(({ signed }) => signed);
   return headers.length + side.length <= MAX_HEADERS ? [...headers, ...side] : headers;
@@ -74,10 +74,12 @@ function commonHeight(chain: Chain, top: HeaderNode, locator: readonly Uint8Arra
   return 0;
 }
 
-function headersAfter(top: HeaderNode, from: number, limit: number): SignedHeader[] {
+function headersAfter(chain: Chain, top: HeaderNode, from: number, limit: number): SignedHeader[] {
   const headers: SignedHeader[] = [];
   for (let height = from + 1; headers.length < Math.min(limit, MAX_HEADERS); height++) {
-    const node = ifReadable(() => ancestorAt(top, height));
+    const node = ifReadable(() =>
+      top === chain.tip() ? chain.mainChainAt(height) : ancestorAt(top, height),
+    );
     if (!node) break;
     headers.push(node.signed);
   }
