@@ -87,7 +87,10 @@ describe('the swarm', () => {
     expect(report.blocks).toBeGreaterThan(500);
     expect(report.nodeHours).toBeGreaterThan(10);
     expect(FAULT_CLASSES.filter((name) => report.faults[name] > 0).length).toBeGreaterThan(18);
-    expect(SITUATIONS.filter((name) => report.coverage[name] === 0)).toEqual([
+    // In this seed a reorganisation returns to version 5.
+    const { violations, coverage } = await runPlan(drawPlan(31n));
+    expect(violations).toEqual([]);
+    expect(SITUATIONS.filter((name) => report.coverage[name] + coverage[name] === 0)).toEqual([
       'restarts-from-archive',
       'deep-forks',
       ...MINER_SITUATIONS,
