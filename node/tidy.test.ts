@@ -25,7 +25,7 @@ const MAY_IMPORT: Record<string, string> = {
   tariffs: 'forecast market time',
   files: '',
   tables: 'files time',
-  profiles: 'tables time',
+  'meter-exports': 'tables time',
   charts: '',
   crypto: '',
   storage: 'files',
@@ -37,14 +37,14 @@ const MAY_IMPORT: Record<string, string> = {
   metrics: '',
   log: '',
   config: 'files time',
-  community: 'config crypto feeds files forecast household market profiles tables tariffs time',
+  community: 'config crypto feeds files forecast household market meter-exports tables tariffs time',
   services:
     'accounting agent analytics community config consensus core crypto feeds files forecast household log market metering miner p2p rpc storage tariffs time',
   api: 'accounting agent analytics community config consensus core market metering p2p rpc services tariffs time',
   host: 'api community config core crypto files log market metrics miner p2p rpc services storage',
   proofs: 'consensus crypto market rpc',
   reports: 'accounting analytics charts community consensus crypto files market proofs rpc tariffs time',
-  billing: 'accounting community feeds files market profiles reports rpc tables tariffs time',
+  billing: 'accounting community feeds files market meter-exports reports rpc tables tariffs time',
   simulation:
     'agent analytics api community config consensus core crypto feeds files forecast host household market metering miner p2p reports rpc services storage',
   studies:
@@ -59,7 +59,7 @@ const MAY_IMPORT: Record<string, string> = {
   'testnet/byzantine': 'consensus crypto market p2p rpc',
   'testnet/chaos':
     'community config files p2p reports rpc services testnet/byzantine testnet/checks testnet/launcher testnet/setup',
-  'testnet/deploy': 'community',
+  'testnet/deploy': '',
   'testnet/compatibility': '',
   'testnet/e2e': '',
   'testnet/operations': '',

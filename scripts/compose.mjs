@@ -20,7 +20,7 @@ const { values } = readArguments(import.meta.url, {
   },
 });
 
-const { composeFiles } = await importSource('compose', ['testnet/deploy/compose/files.ts']);
+const { composeFiles } = await importSource('compose', ['scripts/deploy/files.ts']);
 
 mkdirSync(values.out, { recursive: true });
 for (const [name, text] of composeFiles({ preset: values.preset, seed: values.seed })) {

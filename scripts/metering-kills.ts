@@ -22,7 +22,7 @@ import {
 import { createMosquitto, MOSQUITTO, type Mosquitto } from '../node/metering/mqtt/testing/mosquitto.ts';
 import { accountName } from '../node/protocol/accounts.ts';
 import { readGenesis } from '../node/services/chain/open-chain.ts';
-import { calendarNow, meteringSecret } from '../node/services/member/metering.ts';
+import { calendarNow, meteringSecret } from '../node/services/metering/metering.ts';
 import { initNode } from '../node/services/setup/init.ts';
 import { toHex } from '../node/util/bytes.ts';
 import { createRng } from '../node/util/rng.ts';

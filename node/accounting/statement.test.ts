@@ -1,6 +1,6 @@
 /** Prices and VAT as members are shown them. */
 import { expect, it } from 'vitest';
-import { totalsOf } from '../api/statement-rows.ts';
+import { totalsOf } from '../api/statements/statement-rows.ts';
 import { plannedChain } from '../api/testing/planned-chain.ts';
 import { emptyReceipts } from '../market/context.ts';
 import { flatTariff } from '../market/sharing/testing/community.ts';

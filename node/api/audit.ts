@@ -6,7 +6,7 @@ import { exportPredictions } from '../services/chain/audit-bundle.ts';
 import { verifyPredictions } from '../services/chain/verify-predictions.ts';
 import { genesisOf } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
-import { newestIssues, resultsDownFrom } from './price-log.ts';
+import { newestIssues, resultsDownFrom } from './history/price-log.ts';
 import { accountOf, asOf, isFinal, nameOf, type Queries } from './queries.ts';
 
 type AuditHandlers = Pick<RpcHandlers, 'audit_list' | 'audit_verify' | 'audit_export'>;

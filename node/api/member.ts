@@ -14,7 +14,7 @@ import { WattmeshError } from '../util/errors.ts';
 import { meterStatus } from './meter-changes.ts';
 import { memberStatusOf } from './prosumer.ts';
 import { asOf, type Queries } from './queries.ts';
-import { waitingRegistrations } from './regulator.ts';
+import { waitingRegistrations } from './regulator/regulator.ts';
 import { lastOpenStep, refusalOf, sendSigned } from './signed-transactions.ts';
 
 type MemberHandlers = Pick<RpcHandlers, 'member_status' | 'member_register' | 'member_appeal'>;

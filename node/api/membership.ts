@@ -11,9 +11,9 @@ import { NO_METER_KEY, singleUseSigner } from '../services/admission/without-nod
 import { type NodeAccess, tipState } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
-import { leaveStepOf } from './membership-decrees.ts';
 import { meterChangeOf, priceFinalReading } from './meter-changes.ts';
 import type { Queries } from './queries.ts';
+import { leaveStepOf } from './regulator/membership-decrees.ts';
 import { lastOpenStep, refusalOf, sendSigned } from './signed-transactions.ts';
 
 type Handlers = Pick<

@@ -5,12 +5,12 @@ import { accountName } from '../protocol/accounts.ts';
 import { type MeterChange, STATUS } from '../protocol/membership.ts';
 import { valueNanoEur } from '../protocol/units.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
-import { isWithin, settledMeter } from '../services/member/meter-anchor.ts';
-import { followsRecord, isReplacement, NO_ENERGY, offsetOf } from '../services/member/meter-record.ts';
+import { isWithin, settledMeter } from '../services/metering/meter-anchor.ts';
+import { followsRecord, isReplacement, NO_ENERGY, offsetOf } from '../services/metering/meter-record.ts';
 import { genesisOf, type NodeAccess, tipState } from '../services/node-access.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { accountOf, asOf, type Queries } from './queries.ts';
-import { createActionList } from './regulator-actions.ts';
+import { createActionList } from './regulator/regulator-actions.ts';
 import { requireWholeChain } from './retention.ts';
 import { refusalOf } from './signed-transactions.ts';
 

@@ -5,7 +5,7 @@ import type { StoredReading } from '../metering/mqtt/reading.ts';
 import { notFound } from '../rpc/errors.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
 import type { TopicData } from '../rpc/schema/rpc.ts';
-import type { Metering } from '../services/member/metering.ts';
+import type { Metering } from '../services/metering/metering.ts';
 import { toHex } from '../util/bytes.ts';
 import { nearestRankQuantile } from '../util/statistics.ts';
 import { HOUR_MS } from '../util/time.ts';

@@ -9,9 +9,9 @@ import type { Params, Result } from '../rpc/schema/methods.ts';
 import { TERMS } from '../services/chain/index/terms.ts';
 import { genesisOf } from '../services/node-access.ts';
 import { findBlocks, firstHeightOfStep } from './history/branch.ts';
+import { ofMember, outcomesIn } from './history/outcomes.ts';
 import { combine, outcomeOf } from './history/sums.ts';
 import { viewOf } from './history/view.ts';
-import { ofMember, outcomesIn } from './outcomes.ts';
 import { accountOf, type Queries } from './queries.ts';
 
 const UNKNOWN = { sharedWh: null, gridWh: null, loadWh: null, pvWh: null, batteryWh: null };

@@ -10,7 +10,7 @@ import { notFound } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { genesisOf } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
-import { type Issue, newestIssues, predictionOf, realisedOf } from './price-log.ts';
+import { type Issue, newestIssues, predictionOf, realisedOf } from './history/price-log.ts';
 import { accountOf, asOf, nameOf, type Queries } from './queries.ts';
 import { deliveringStep } from './steps.ts';
 

@@ -24,7 +24,7 @@ import { headerOf } from './blocks.ts';
 import { blocksFrom, findBlocks } from './history/branch.ts';
 import { blocksOfStep } from './history/step-blocks.ts';
 import { accountOf, asOf, confirmations, isFinal, type Queries } from './queries.ts';
-import { actionTerm } from './regulator-actions.ts';
+import { actionTerm } from './regulator/regulator-actions.ts';
 import { firstState, requireWholeChain } from './retention.ts';
 import { findTrade } from './trades.ts';
 import { findIncluded } from './transactions.ts';

@@ -13,8 +13,8 @@ import {
 import { storeAccepted } from '../services/recovery/files.ts';
 import { fromHex, toHex } from '../util/bytes.ts';
 import { getAuthorities, minerChangeRow } from './authorities.ts';
-import { ownKey } from './decrees.ts';
 import { asOf, type Queries } from './queries.ts';
+import { ownKey } from './regulator/decrees.ts';
 
 type Inspection = Result<'recovery_inspectFile'>;
 

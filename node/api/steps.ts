@@ -9,9 +9,9 @@ import type { StepPhase } from '../rpc/schema/shared.ts';
 import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf, tipState } from '../services/node-access.ts';
 import { feederCheckOf } from './blocks.ts';
+import { outcomesIn, totalOutcome } from './history/outcomes.ts';
 import { blocksOfStep } from './history/step-blocks.ts';
 import { viewOf } from './history/view.ts';
-import { outcomesIn, totalOutcome } from './outcomes.ts';
 import { queriesOf } from './queries.ts';
 
 export type StepState = TopicData<'newStep'>;

@@ -8,9 +8,9 @@ import { activationDateMs } from '../services/upgrade/schedule.ts';
 import { verifyUpgradeFile } from '../services/upgrade/signatures.ts';
 import { toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
-import { ownKey } from './decrees.ts';
 import { chainName } from './node.ts';
 import { asOf, type Queries } from './queries.ts';
+import { ownKey } from './regulator/decrees.ts';
 import { refusalOf } from './signed-transactions.ts';
 
 type Inspection = Result<'upgrade_inspectFile'>;

@@ -1,7 +1,7 @@
 /** Assigns the meters of a grid operator's export to members. */
 import { DIRECTIONS, type Direction, type Quantity } from '../accounting/official-readings.ts';
-import type { Meter } from '../profiles/reader.ts';
-import { mergeSeries, type Series } from '../profiles/series.ts';
+import type { Meter } from '../meter-exports/reader.ts';
+import { mergeSeries, type Series } from '../meter-exports/series.ts';
 import { listOf } from '../tables/table.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { getOrInsert } from '../util/maps.ts';

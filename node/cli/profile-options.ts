@@ -1,8 +1,8 @@
 /** Command-line options shared by the commands that read meter exports. */
 import type { Argv } from 'yargs';
-import { CHANNELS } from '../profiles/series.ts';
-import type { ProfileSource } from '../profiles/source.ts';
-import { PROFILE_UNITS } from '../profiles/units.ts';
+import { CHANNELS } from '../meter-exports/series.ts';
+import type { ProfileSource } from '../meter-exports/source.ts';
+import { PROFILE_UNITS } from '../meter-exports/units.ts';
 import { usageError } from '../util/usage-error.ts';
 
 const COLUMN_KEYS = ['importColumn', 'exportColumn', 'loadColumn', 'pvColumn'] as const;

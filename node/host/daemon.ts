@@ -8,7 +8,7 @@ import { parseArgs } from 'node:util';
 import { asPathError } from '../files/path-errors.ts';
 import { isEndedLink } from '../p2p/stream-errors.ts';
 import { WattmeshError } from '../util/errors.ts';
-import { type RunningNode, startNode } from './real.ts';
+import { type RunningNode, startNode } from './node.ts';
 
 /** Exit codes of the daemon; the command line documents them. */
 const EXIT = { ok: 0, failed: 1, usage: 2 } as const;

@@ -1,6 +1,6 @@
 /** Runs the regulator of a node: the file of the `policyFile` setting, or else the chain's built-in objective. */
 import { resolve } from 'node:path';
-import { followChain } from '../api/policy-follower.ts';
+import { followChain } from '../api/regulator/policy-follower.ts';
 import { genesisOf, type NodeAccess, tipState } from '../services/node-access.ts';
 import { loadPolicyFile, type PolicyFile } from '../services/policy/file.ts';
 import { createObjectiveRegulator, hasAnnouncingObjective } from '../services/policy/objective-regulator.ts';

@@ -16,8 +16,8 @@ import type { ArrivalRecord, ReorgRecord, TransactionStatus } from './chain/hist
 import type { DamageRecord } from './chain/stored-records.ts';
 import type { ChainVerification } from './chain/verify-chain.ts';
 import type { ClockOffset } from './clock/offset.ts';
-import type { Metering } from './member/metering.ts';
 import type { SealedOrders } from './member/sealed-orders.ts';
+import type { Metering } from './metering/metering.ts';
 import type { InstalledUpgrade } from './upgrade/installed.ts';
 import type { SubmittedReading } from './warnings/readings.ts';
 

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ProfileReader } from '../../node/profiles/reader.ts';
+import { ProfileReader } from '../../node/meter-exports/reader.ts';
 import { assert } from '../../node/util/errors.ts';
 import { QUARTER_MS } from '../../node/util/time.ts';
 import { type Benchmark, cpuTimeMs, round } from './interface.ts';

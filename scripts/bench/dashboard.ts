@@ -11,7 +11,7 @@ import { brokerPassword } from '../../node/metering/mqtt/credentials.ts';
 import { createMeterPublisher } from '../../node/metering/mqtt/publisher.ts';
 import type { Genesis } from '../../node/protocol/types.ts';
 import { PAGE_NAMES } from '../../node/rpc/page-names.ts';
-import { calendarNow, meteringSecret } from '../../node/services/member/metering.ts';
+import { calendarNow, meteringSecret } from '../../node/services/metering/metering.ts';
 import { nearestRankQuantile } from '../../node/util/statistics.ts';
 import { findBrowser, launchBrowser, openPage } from '../../testnet/testing/browser.ts';
 import { type Daemon, startDaemon } from '../../testnet/testing/daemon.ts';

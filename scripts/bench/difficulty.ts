@@ -1,6 +1,6 @@
 /** Prints the table of difficulty, forks, author spacing and finality (docs/difficulty.md), section by section. */
 import { cpus } from 'node:os';
-import { formatRows, measure, type Row, SECTIONS } from '../../node/studies/mining/table.ts';
+import { formatRows, measure, type Row, SECTIONS } from '../mining/table.ts';
 
 /** Seeds per cell of the published table. */
 const SEEDS = 200;

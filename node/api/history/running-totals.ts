@@ -11,12 +11,12 @@ import { readTotals, writeTotals } from '../../services/chain/index/totals-recor
 import { equalBytes } from '../../util/bytes.ts';
 import { createLru, type Lru } from '../../util/lru.ts';
 import { getOrInsert } from '../../util/maps.ts';
-import { outcomesIn } from '../outcomes.ts';
 import type { Queries } from '../queries.ts';
-import { readEntries } from '../statement-entries.ts';
-import { type PolicyHistory, policiesAtBase } from '../statement-policies.ts';
+import { readEntries } from '../statements/statement-entries.ts';
+import { type PolicyHistory, policiesAtBase } from '../statements/statement-policies.ts';
 import type { Base } from './base.ts';
 import { blockAt, blocksFrom } from './branch.ts';
+import { outcomesIn } from './outcomes.ts';
 import { addOutcome, combine, memberSums, type Sums, zeroSums } from './sums.ts';
 
 /** Pruning stops at snapshots, so the base always has a record from which the totals continue. */

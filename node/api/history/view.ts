@@ -4,7 +4,7 @@ import type { StateStore } from '../../protocol/state-store.ts';
 import { concernsBilling, hasResults, TERMS } from '../../services/chain/index/terms.ts';
 import type { Queries } from '../queries.ts';
 import { requireKept } from '../retention.ts';
-import type { PolicyHistory } from '../statement-policies.ts';
+import type { PolicyHistory } from '../statements/statement-policies.ts';
 import { type Base, baseOf, requireStep } from './base.ts';
 import { blockAt, blocksFrom, findBlocks, firstHeightOfStep } from './branch.ts';
 import {

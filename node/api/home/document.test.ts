@@ -5,7 +5,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import type { HomeFigures } from '../../rpc/home/document.ts';
 import { writeFinalSavings } from '../../services/chain/final-savings.ts';
 import { createSolarLog } from '../../services/member/solar-log.ts';
-import * as outcomes from '../outcomes.ts';
+import * as outcomes from '../history/outcomes.ts';
 import { documentOf, homeChain, INVOICED } from '../testing/home-chain.ts';
 import { plannedChain } from '../testing/planned-chain.ts';
 

@@ -6,7 +6,7 @@ import { CHANGE } from '../../protocol/membership.ts';
 import type { HomeDocument, HomeFigures, HomePrice, HomeTask } from '../../rpc/home/document.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
 import { declaredLocale } from '../../services/chain/locale.ts';
-import { calendarNow } from '../../services/member/metering.ts';
+import { calendarNow } from '../../services/metering/metering.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../services/node-access.ts';
 import { ownCreditWarnings } from '../../services/warnings/credit.ts';
 import { isSimulatedInNode, readSimulatedPeriods } from '../../services/warnings/simulated-home.ts';

@@ -11,7 +11,7 @@ import type { HomeEnergy } from '../../rpc/home/document.ts';
 import { readSolarLog, solarWh } from '../../services/member/solar-log.ts';
 import { genesisOf } from '../../services/node-access.ts';
 import { firstHeightOfStep } from '../history/branch.ts';
-import { outcomesIn } from '../outcomes.ts';
+import { outcomesIn } from '../history/outcomes.ts';
 import type { Subject } from './months.ts';
 
 interface MeteredStep {

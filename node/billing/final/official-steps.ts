@@ -9,7 +9,7 @@ import {
   spreadInterval,
 } from '../../accounting/official-readings.ts';
 import { apportion, sum } from '../../market/sharing/keys.ts';
-import { measure, type Series } from '../../profiles/series.ts';
+import { measure, type Series } from '../../meter-exports/series.ts';
 import { accountName } from '../../protocol/accounts.ts';
 import { partitionPoint } from '../../util/binary-search.ts';
 import type { Official } from '../official-meters.ts';

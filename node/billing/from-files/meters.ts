@@ -4,9 +4,9 @@ import { meterKey } from '../../community/file/billing-schema.ts';
 import { readerOf, readMeasurements, type Warn } from '../../community/file/measurements.ts';
 import type { MemberSection } from '../../community/file/member-schema.ts';
 import type { CommunitySource } from '../../community/file/read.ts';
-import type { Allocation } from '../../profiles/allocation.ts';
-import { type FoundMeter, findFolderMeters } from '../../profiles/folder.ts';
-import type { Channel, Series } from '../../profiles/series.ts';
+import type { Allocation } from '../../meter-exports/allocation.ts';
+import { type FoundMeter, findFolderMeters } from '../../meter-exports/folder.ts';
+import type { Channel, Series } from '../../meter-exports/series.ts';
 import { WattmeshError } from '../../util/errors.ts';
 
 export interface Flow {

@@ -1,7 +1,7 @@
 /** A month's totals from the members' meter files. */
 import { accountKey } from '../../community/file/billing-schema.ts';
 import type { MemberSection } from '../../community/file/member-schema.ts';
-import type { Period } from '../../profiles/series.ts';
+import type { Period } from '../../meter-exports/series.ts';
 import { stepsOfMonth } from '../../tariffs/periods.ts';
 import { localDayStartUtcMs, nextDate } from '../../time/local-time.ts';
 import { MINUTE_MS } from '../../util/time.ts';

@@ -1,5 +1,5 @@
 /** Puts a member's meter data on the steps of a month, and finds what is missing. */
-import { resample } from '../../profiles/resample.ts';
+import { resample } from '../../meter-exports/resample.ts';
 import {
   joinPeriods,
   measure,
@@ -8,7 +8,7 @@ import {
   type Series,
   sliceSeries,
   totalWh,
-} from '../../profiles/series.ts';
+} from '../../meter-exports/series.ts';
 import type { MemberTotals } from '../invoices/totals.ts';
 import type { Flow } from './meters.ts';
 

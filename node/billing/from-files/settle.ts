@@ -4,7 +4,7 @@ import { createPeriodSettlement } from '../../accounting/period.ts';
 import type { MemberTotals as Settled, StepReading } from '../../accounting/period-types.ts';
 import type { CommunitySource } from '../../community/file/read.ts';
 import { stepPrices } from '../../market/tariff.ts';
-import type { Period } from '../../profiles/series.ts';
+import type { Period } from '../../meter-exports/series.ts';
 import { accountName } from '../../protocol/accounts.ts';
 import type { Tariff } from '../../protocol/types.ts';
 import { valueNanoEur } from '../../protocol/units.ts';

@@ -6,7 +6,7 @@ import { CommunityFile } from '../../community/file/schema.ts';
 import { termsOf } from '../../community/file/terms.ts';
 import { balanceOf, createTestGenesis, createTestState, reading } from '../../market/testing/helpers.ts';
 import { deliveryStartMs } from '../../market/windows.ts';
-import { seriesOf } from '../../profiles/series.ts';
+import { seriesOf } from '../../meter-exports/series.ts';
 import { accountName } from '../../protocol/accounts.ts';
 import type { Member, Policy, TransactionBody } from '../../protocol/types.ts';
 import { basePreset } from '../../services/setup/founding/parameters.ts';

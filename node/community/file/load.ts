@@ -2,10 +2,10 @@
 
 import { dirname, resolve } from 'node:path';
 import { type HomeModel, isFullyMeasured } from '../../household/model.ts';
-import { findingText } from '../../profiles/plausibility.ts';
-import { FILL_RULE, resample } from '../../profiles/resample.ts';
-import { periodOf } from '../../profiles/series.ts';
-import { isPerKwp } from '../../profiles/units.ts';
+import { findingText } from '../../meter-exports/plausibility.ts';
+import { FILL_RULE, resample } from '../../meter-exports/resample.ts';
+import { periodOf } from '../../meter-exports/series.ts';
+import { isPerKwp } from '../../meter-exports/units.ts';
 import { listOf } from '../../tables/table.ts';
 import { unalignedBands } from '../../tariffs/alignment.ts';
 import { weekOfBands } from '../../tariffs/bands.ts';

@@ -1,11 +1,11 @@
 /** Reads the data files that the members of a community file name. */
 import { dirname, relative } from 'node:path';
-import type { Allocation } from '../../profiles/allocation.ts';
-import { patternFor } from '../../profiles/choices.ts';
-import { checkPlausibility, type Finding } from '../../profiles/plausibility.ts';
-import { ProfileReader } from '../../profiles/reader.ts';
-import { CHANNELS, type Channel, type Period, type Series } from '../../profiles/series.ts';
-import type { ProfileUnit } from '../../profiles/units.ts';
+import type { Allocation } from '../../meter-exports/allocation.ts';
+import { patternFor } from '../../meter-exports/choices.ts';
+import { checkPlausibility, type Finding } from '../../meter-exports/plausibility.ts';
+import { ProfileReader } from '../../meter-exports/reader.ts';
+import { CHANNELS, type Channel, type Period, type Series } from '../../meter-exports/series.ts';
+import type { ProfileUnit } from '../../meter-exports/units.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/maps.ts';
 import { fromKilo } from './homes.ts';

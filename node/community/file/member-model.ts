@@ -5,7 +5,7 @@ import { DEFAULT_EFFICIENCY_BPS, DEFAULT_WEAR_MICRO_EUR_PER_KWH } from '../../ho
 import { flexiblePowerW } from '../../household/devices.ts';
 import { ratedThermal } from '../../household/home/thermal.ts';
 import type { HomeModel } from '../../household/model.ts';
-import type { Channel } from '../../profiles/series.ts';
+import type { Channel } from '../../meter-exports/series.ts';
 import { batteryPowerW, HEATING_TYPES } from '../../protocol/households.ts';
 import { BPS_ONE } from '../../protocol/units.ts';
 import { scaleOfCurrency } from '../../tariffs/currencies.ts';

@@ -1,6 +1,6 @@
 /** One entry of `members` in a community file. */
 import * as z from 'zod';
-import { profileSourceSchema } from '../../profiles/source.ts';
+import { profileSourceSchema } from '../../meter-exports/source.ts';
 import { HEATING_TYPES } from '../../protocol/households.ts';
 import { memberTariffSchema } from '../../tariffs/schema.ts';
 import { MemberBilling } from './billing-schema.ts';

@@ -1,7 +1,7 @@
 /** The community file. Manifests store the parsed value and parse it again, so the schema has no transforms. */
 import * as z from 'zod';
 import { OBJECTIVE_RULES } from '../../market/policies/objectives.ts';
-import { fileChoiceSchema } from '../../profiles/choices.ts';
+import { fileChoiceSchema } from '../../meter-exports/choices.ts';
 import { hasMinorUnit } from '../../protocol/locale.ts';
 import { MAX_ZONES } from '../../protocol/types.ts';
 import { highPriceOf } from '../../tariffs/currencies.ts';

@@ -1,7 +1,7 @@
 /** Keys of a community file that change nothing in the command that reads it. */
 import { dirname, resolve } from 'node:path';
-import { matchesFiles } from '../../profiles/choices.ts';
-import { CHANNELS } from '../../profiles/series.ts';
+import { matchesFiles } from '../../meter-exports/choices.ts';
+import { CHANNELS } from '../../meter-exports/series.ts';
 import { listOf } from '../../tables/table.ts';
 import { coverageOf, parseDays } from '../../tariffs/bands.ts';
 import { needsWholesalePrices, offChainKeyOf, type TariffSpec } from '../../tariffs/schema.ts';

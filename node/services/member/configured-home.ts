@@ -1,7 +1,7 @@
 /** The member's home: its registry entry combined with the node's local settings. */
 import type { Home } from '../../agent/interface.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
-import { homeOf } from './household-meter.ts';
+import { homeOf } from '../metering/household-meter.ts';
 
 type Registered = Parameters<typeof homeOf>;
 

@@ -4,7 +4,7 @@ import { createHomeEnergy } from '../../household/household.ts';
 import { isMeasured } from '../../household/model.ts';
 import { calendarMs } from '../../market/windows.ts';
 import type { Genesis } from '../../protocol/types.ts';
-import { householdOf, type SimulatedHome } from './household-meter.ts';
+import { householdOf, type SimulatedHome } from '../metering/household-meter.ts';
 
 const PAST_MS = 7 * 86_400_000;
 

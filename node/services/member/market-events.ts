@@ -15,7 +15,7 @@ import type { StateStore } from '../../protocol/state-interface.ts';
 import type { Block, Genesis, TransactionBody } from '../../protocol/types.ts';
 import { BPS_ONE } from '../../protocol/units.ts';
 import { rulesOfStep } from '../../protocol/versions.ts';
-import { homeOf } from './household-meter.ts';
+import { homeOf } from '../metering/household-meter.ts';
 
 export type TipNotice = Extract<Notice, { type: 'tip' }>;
 

@@ -17,16 +17,16 @@ import type { StateStore } from '../../protocol/state-store.ts';
 import type { Genesis, Member, Transaction, TransactionBody } from '../../protocol/types.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
+import { createFeederMeter } from '../metering/feeder-meter.ts';
+import { createMeter, type Meter } from '../metering/household-meter.ts';
+import { createMqttMeter } from '../metering/mqtt-meter.ts';
 import { createOracle } from '../oracle/oracle.ts';
 import { requireRealMeter } from '../setup/real-home.ts';
 import { guardAgent } from './agent-guard.ts';
 import { configuredHome } from './configured-home.ts';
 import { type ExpulsionTracker, trackExpulsion } from './expulsion.ts';
-import { createFeederMeter } from './feeder-meter.ts';
 import { pastOf } from './household-history.ts';
-import { createMeter, type Meter } from './household-meter.ts';
 import { homesOf, newsOf, type TipNotice, viewOf } from './market-events.ts';
-import { createMqttMeter } from './mqtt-meter.ts';
 import {
   createNegotiationTransport,
   type FrameOutcome,

@@ -9,9 +9,9 @@ import type { Violation } from '../../market/violation.ts';
 import type { Signer, Verifier } from '../../protocol/signing.ts';
 import type { Genesis, Transaction } from '../../protocol/types.ts';
 import type { WattmeshError } from '../../util/errors.ts';
+import type { HouseholdFile } from '../metering/household-file.ts';
+import type { Metering } from '../metering/metering.ts';
 import type { ObservationSource } from '../oracle/oracle.ts';
-import type { HouseholdFile } from './household-file.ts';
-import type { Metering } from './metering.ts';
 import type { NegotiationPorts } from './negotiation-transport.ts';
 import type { SealedOrders } from './sealed-orders.ts';
 

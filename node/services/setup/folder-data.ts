@@ -8,7 +8,7 @@ import { writeFileAtomic } from '../../files/atomic-write.ts';
 import type { StoredReading } from '../../metering/mqtt/reading.ts';
 import { openReadingStore } from '../../metering/mqtt/reading-store.ts';
 import { WattmeshError } from '../../util/errors.ts';
-import { meterSources } from '../member/metering.ts';
+import { meterSources } from '../metering/metering.ts';
 
 const CONTENT = [
   ['readings', 'all meter readings', 'metering.keepDays days'],

@@ -2,7 +2,7 @@
 import { homeTopic } from '../../metering/mqtt/home-link.ts';
 import { setupProblems } from '../../metering/mqtt/setup-problems.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
-import type { Metering } from '../member/metering.ts';
+import type { Metering } from '../metering/metering.ts';
 
 export function deviceWarnings(metering: Metering | undefined): Warning[] {
   if (metering === undefined) return [];

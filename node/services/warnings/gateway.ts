@@ -4,7 +4,7 @@ import { OUTCOME_CAUSES } from '../../metering/mqtt/outcome-causes.ts';
 import type { Refusal } from '../../metering/mqtt/reading.ts';
 import type { Refused } from '../../metering/mqtt/records.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
-import type { Metering } from '../member/metering.ts';
+import type { Metering } from '../metering/metering.ts';
 
 export type MeterWarning = Warning & { meterId: string };
 type RefusedMessage = Omit<Refused, 'payload'>;

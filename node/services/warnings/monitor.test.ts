@@ -10,7 +10,7 @@ import { createMemoryStore } from '../../storage/memory-store.ts';
 import { createRetryingStore } from '../../storage/retrying-store.ts';
 import { HOUR_MS } from '../../util/time.ts';
 import { createChainStore } from '../chain/chain-store.ts';
-import { type Metering, startMetering } from '../member/metering.ts';
+import { type Metering, startMetering } from '../metering/metering.ts';
 import type { NodeAccess } from '../node-access.ts';
 import { openPriceFile } from '../oracle/prices.ts';
 import { startWarningMonitor } from './monitor.ts';

@@ -9,7 +9,7 @@ import type { RpcHandlers } from '../../rpc/schema/methods.ts';
 import type { Warning, WarningReport } from '../../rpc/schema/warnings.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { pruningNotices } from '../chain/billing-hold.ts';
-import { calendarNow } from '../member/metering.ts';
+import { calendarNow } from '../metering/metering.ts';
 import type { NodeAccess } from '../node-access.ts';
 import { genesisOf, tipState } from '../node-access.ts';
 import { abandonedReport } from './abandoned.ts';

@@ -8,7 +8,7 @@ import { writeFileAtomic } from '../../files/atomic-write.ts';
 import type { Logger } from '../../log/logger.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
-import type { Metering } from '../member/metering.ts';
+import type { Metering } from '../metering/metering.ts';
 
 /** Half-open step ranges, oldest first; `untilStep` is null while the simulation continues. */
 const Periods = z.array(z.object({ fromStep: z.int(), untilStep: z.int().nullable() }));

@@ -16,11 +16,11 @@ import { calendarMs, deliveryStartMs } from '../../market/windows.ts';
 import type { HomeFigures } from '../../metering/mqtt/home-link.ts';
 import { type Signer, transactionMessage } from '../../protocol/signing.ts';
 import type { Transaction, TransactionBody } from '../../protocol/types.ts';
-import { homeOf } from '../../services/member/household-meter.ts';
 import type { TipNotice } from '../../services/member/market-events.ts';
 import { createMemberServices } from '../../services/member/member-services.ts';
-import { calendarNow, type Metering } from '../../services/member/metering.ts';
-import { createTestReadings } from '../../services/member/testing/readings.ts';
+import { homeOf } from '../../services/metering/household-meter.ts';
+import { calendarNow, type Metering } from '../../services/metering/metering.ts';
+import { createTestReadings } from '../../services/metering/testing/readings.ts';
 import { createOracle } from '../../services/oracle/oracle.ts';
 import { centralEuropeanTime } from '../../util/calendar.ts';
 

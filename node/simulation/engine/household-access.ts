@@ -1,7 +1,7 @@
 /** Read-only RPC handlers over a simulated node, and the regulator's access. */
 
 import { createHandlers } from '../../api/index.ts';
-import { followChain } from '../../api/policy-follower.ts';
+import { followChain } from '../../api/regulator/policy-follower.ts';
 import type { Miner } from '../../miner/miner.ts';
 import type { Network } from '../../p2p/interface.ts';
 import { transactionIdHex } from '../../protocol/codec.ts';

@@ -4,7 +4,7 @@ import type { HomeMeter, HomeReading } from '../../household/home/meter.ts';
 import type { HomeFigures } from '../../metering/mqtt/home-link.ts';
 import type { MeterFigures } from '../../metering/mqtt/publisher.ts';
 import { timeText } from '../../reports/format.ts';
-import { FEEDER_METER } from '../../services/member/metering.ts';
+import { FEEDER_METER } from '../../services/metering/metering.ts';
 import type { SimulatedMeter } from './homes.ts';
 import type { MeterPort, SimulateMetersArguments, SimulateMetersPorts } from './interface.ts';
 import { type Clock, prepare } from './prepare.ts';

@@ -14,7 +14,7 @@ import { calendarMs } from '../../market/windows.ts';
 import type { Preset } from '../../protocol/presets/interface.ts';
 import type { Genesis, Member } from '../../protocol/types.ts';
 import { pastStepsOf } from '../../services/member/household-history.ts';
-import { homeOf } from '../../services/member/household-meter.ts';
+import { homeOf } from '../../services/metering/household-meter.ts';
 import { assert, WattmeshError } from '../../util/errors.ts';
 import { deriveSeed } from '../../util/rng.ts';
 import { type CommunityOptions, drawCommunity } from '../community/drawn-community.ts';

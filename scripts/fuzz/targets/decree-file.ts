@@ -1,5 +1,5 @@
 /** The files that regulators pass to each other for signing. */
-import { decodeDecreeFile, encodeDecreeFile, NO_BASIS } from '../../../node/api/decree-file.ts';
+import { decodeDecreeFile, encodeDecreeFile, NO_BASIS } from '../../../node/api/regulator/decree-file.ts';
 import { createTestGenesis } from '../../../node/market/testing/helpers.ts';
 import { createBody } from '../../../node/protocol/codec.ts';
 import { fromHex, toHex } from '../../../node/util/bytes.ts';

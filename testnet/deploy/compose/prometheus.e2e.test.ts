@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { readRunningFile } from '../../../node/config/running-file.ts';
 import { freePort } from '../../../node/util/testing/port.ts';
+import { PANELS } from '../../../scripts/deploy/dashboard.ts';
+import { composeFiles } from '../../../scripts/deploy/files.ts';
+import { yamlText } from '../../../scripts/deploy/yaml.ts';
 import { sharedTestnet } from '../../testing/testnet.ts';
-import { PANELS } from './dashboard.ts';
-import { composeFiles } from './files.ts';
 import { readYaml } from './testing/yaml.ts';
-import { yamlText } from './yaml.ts';
 
 const LIMIT_MS = 300_000;
 const isInstalled = spawnSync('prometheus', ['--version']).status === 0;

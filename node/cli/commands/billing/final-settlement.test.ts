@@ -6,8 +6,8 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
-import { billingHandlers } from '../../../api/billing.ts';
 import { queriesOf } from '../../../api/queries.ts';
+import { billingHandlers } from '../../../api/statements/billing.ts';
 import { callersOf } from '../../../api/testing/access.ts';
 import { plannedChain } from '../../../api/testing/planned-chain.ts';
 import { type Client, readChainMonth } from '../../../billing/final/chain-month.ts';

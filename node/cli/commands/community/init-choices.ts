@@ -1,7 +1,7 @@
 /** The `--choose` option of `community init`. */
 import { existsSync, readFileSync } from 'node:fs';
 import { readCommunityFile } from '../../../community/file/read.ts';
-import { type FileChoice, fileChoiceSchema, matchesFiles } from '../../../profiles/choices.ts';
+import { type FileChoice, fileChoiceSchema, matchesFiles } from '../../../meter-exports/choices.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import { printNote } from '../../output.ts';

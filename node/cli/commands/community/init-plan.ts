@@ -1,7 +1,7 @@
 /** The members, step and period of a new community file. */
-import type { FoundMeter } from '../../../profiles/folder.ts';
-import { commonPeriod, countFilledSteps, FILL_RULE } from '../../../profiles/resample.ts';
-import { type Period, periodOf, periodText, resolutionsOf } from '../../../profiles/series.ts';
+import type { FoundMeter } from '../../../meter-exports/folder.ts';
+import { commonPeriod, countFilledSteps, FILL_RULE } from '../../../meter-exports/resample.ts';
+import { type Period, periodOf, periodText, resolutionsOf } from '../../../meter-exports/series.ts';
 import { listOf } from '../../../tables/table.ts';
 import { DAY_MS, MINUTE_MS } from '../../../util/time.ts';
 import type { DraftMember } from './init-template.ts';

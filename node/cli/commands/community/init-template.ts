@@ -1,7 +1,7 @@
 /** The text of a new community file. */
-import type { FileChoice } from '../../../profiles/choices.ts';
-import type { FoundMeter, LeftOutFile } from '../../../profiles/folder.ts';
-import { gapsOf, periodOf, periodText, totalWh } from '../../../profiles/series.ts';
+import type { FileChoice } from '../../../meter-exports/choices.ts';
+import type { FoundMeter, LeftOutFile } from '../../../meter-exports/folder.ts';
+import { gapsOf, periodOf, periodText, totalWh } from '../../../meter-exports/series.ts';
 import { kwhText } from '../../../reports/format.ts';
 
 export interface DraftMember extends Pick<FoundMeter, 'name' | 'layout' | 'flows'> {

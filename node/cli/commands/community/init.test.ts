@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { loadCommunity } from '../../../community/file/load.ts';
 import { readMeasurements } from '../../../community/file/measurements.ts';
 import { readCommunityFile } from '../../../community/file/read.ts';
-import { table } from '../../../profiles/testing/export-variants.ts';
+import { table } from '../../../meter-exports/testing/export-variants.ts';
 import { initCommunity } from './init.ts';
 
 let folder: string;
@@ -129,7 +129,7 @@ describe('wattmesh community init', () => {
   });
 
   it('turns one file of each kind into one member per meter', () => {
-    const from = fileURLToPath(new URL('../../../profiles/testing/fixtures', import.meta.url));
+    const from = fileURLToPath(new URL('../../../meter-exports/testing/fixtures', import.meta.url));
     initCommunity({ from, out, timeZone: 'Europe/Rome', currency: 'EUR', force: false, json: true });
     const { members, leftOut } = JSON.parse(vi.mocked(process.stdout.write).mock.calls.at(-1)[0]);
     expect(leftOut.map(({ file }) => file)).toEqual(['fluvius-gas.csv', 'register-year-mistyped.csv']);

@@ -3,12 +3,12 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { writeFileAtomic } from '../../../files/atomic-write.ts';
-import { type FileChoice, patternFor } from '../../../profiles/choices.ts';
-import { columnLines, stampText } from '../../../profiles/column-uses.ts';
-import { findFolderMeters, type ReadFile } from '../../../profiles/folder.ts';
-import { checkPlausibility, findingText } from '../../../profiles/plausibility.ts';
-import { ProfileReader } from '../../../profiles/reader.ts';
-import { isoTime, periodText } from '../../../profiles/series.ts';
+import { type FileChoice, patternFor } from '../../../meter-exports/choices.ts';
+import { columnLines, stampText } from '../../../meter-exports/column-uses.ts';
+import { findFolderMeters, type ReadFile } from '../../../meter-exports/folder.ts';
+import { checkPlausibility, findingText } from '../../../meter-exports/plausibility.ts';
+import { ProfileReader } from '../../../meter-exports/reader.ts';
+import { isoTime, periodText } from '../../../meter-exports/series.ts';
 import { fieldLines } from '../../../reports/terminal/table.ts';
 import { listOf } from '../../../tables/table.ts';
 import { currencySchema, timeZoneSchema } from '../../../tariffs/schema.ts';

@@ -1,13 +1,13 @@
 /** `wattmesh inspect profile`: shows how a study parses a meter export. */
 import { basename } from 'node:path';
-import { patternFor } from '../../../profiles/choices.ts';
-import { columnLines, stampText } from '../../../profiles/column-uses.ts';
-import { checkPlausibility, findingText } from '../../../profiles/plausibility.ts';
-import { ProfileReader } from '../../../profiles/reader.ts';
-import { FILL_RULE } from '../../../profiles/resample.ts';
-import type { ProfileSource } from '../../../profiles/source.ts';
-import { summarizeMeters } from '../../../profiles/summary.ts';
-import { isPerKwp } from '../../../profiles/units.ts';
+import { patternFor } from '../../../meter-exports/choices.ts';
+import { columnLines, stampText } from '../../../meter-exports/column-uses.ts';
+import { checkPlausibility, findingText } from '../../../meter-exports/plausibility.ts';
+import { ProfileReader } from '../../../meter-exports/reader.ts';
+import { FILL_RULE } from '../../../meter-exports/resample.ts';
+import type { ProfileSource } from '../../../meter-exports/source.ts';
+import { summarizeMeters } from '../../../meter-exports/summary.ts';
+import { isPerKwp } from '../../../meter-exports/units.ts';
 import { kwhText } from '../../../reports/format.ts';
 import { fieldLines } from '../../../reports/terminal/table.ts';
 import { listOf } from '../../../tables/table.ts';

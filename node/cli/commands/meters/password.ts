@@ -2,7 +2,7 @@
 
 import { brokerPassword, READER } from '../../../metering/mqtt/credentials.ts';
 import { METER_ID } from '../../../metering/mqtt/reading.ts';
-import { meteringSecret } from '../../../services/member/metering.ts';
+import { meteringSecret } from '../../../services/metering/metering.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import { openKeys } from '../key/actions.ts';
 

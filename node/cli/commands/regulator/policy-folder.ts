@@ -1,5 +1,5 @@
 /** `regulator simulate-policy` on a stopped node's data folder; loaded on demand. */
-import { simulatePolicy } from '../../../api/simulate-policy.ts';
+import { simulatePolicy } from '../../../api/regulator/simulate-policy.ts';
 import { METHODS, type ParamsInput, type Result } from '../../../rpc/schema/methods.ts';
 import { withChainCopy } from '../../../services/chain/chain-copy.ts';
 import { WattmeshError } from '../../../util/errors.ts';

@@ -1,0 +1,224 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, it } from 'vitest';
+import { createParser } from '../../node/cli/parser.ts';
+import { readManifest } from '../../node/community/folder.ts';
+import { createMetrics, METRICS, type MetricValues } from '../../node/metrics/registry.ts';
+import { readYaml } from '../../testnet/deploy/compose/testing/yaml.ts';
+import { PANELS } from './dashboard.ts';
+import { composeFiles } from './files.ts';
+import { yamlText } from './yaml.ts';
+
+const FOLDER = fileURLToPath(new URL('../../testnet/deploy/compose/', import.meta.url));
+const FILES = composeFiles({ preset: 'demo', seed: '42' });
+
+interface Service {
+  image: string;
+  command?: string[];
+  environment?: Record<string, string>;
+  volumes?: string[];
+  ports?: string[];
+  configs?: { source: string; target: string }[];
+  depends_on?: Record<string, unknown> | string[];
+}
+interface Compose {
+  services: Record<string, Service>;
+  configs: Record<string, { file: string }>;
+  volumes: Record<string, unknown>;
+}
+const compose = readYaml(FILES.get('compose.yaml')!)[0] as Compose;
+const nodes = Object.entries(compose.services).filter(([name]) => /^n\d+$/.test(name));
+
+describe('YAML', () => {
+  it('round-trips', () => {
+    const value = {
+      a: 'x',
+      b: ['1', 1, null, true, 'true', 'no', '', ' y', '#c', 'a: b', '$x'],
+      c: {},
+      d: [],
+      e: [{ f: 'g', h: [[1, 2], { i: 'line\nline' }] }, []],
+      '1': '- x',
+    };
+    expect(readYaml(yamlText(value))).toEqual([value]);
+  });
+});
+
+describe('the Compose files', () => {
+  it('are up to date (otherwise run node scripts/compose.mjs)', () => {
+    for (const [name, text] of FILES) expect(readFileSync(join(FOLDER, name), 'utf8'), name).toBe(text);
+    const written = readdirSync(FOLDER).filter((name) => name !== 'testing' && !name.endsWith('.ts'));
+    expect(written.sort()).toEqual([...FILES.keys()].sort());
+  });
+
+  it('have a service per node, the meters, a broker, Prometheus and Grafana', () => {
+    expect(nodes).toHaveLength(12);
+    const others = Object.keys(compose.services).filter((name) => !/^n\d+$/.test(name));
+    expect(others).toEqual(['broker', 'meters', 'prometheus', 'grafana']);
+  });
+
+  it('share no volume or port between services, and publish ports on localhost only', () => {
+    const services = Object.values(compose.services);
+    const volumes = services.flatMap((service) => service.volumes ?? []).map((one) => one.split(':')[0]!);
+    expect(new Set(volumes).size).toBe(volumes.length);
+    expect(volumes.sort()).toEqual(Object.keys(compose.volumes).sort());
+    const ports = services.flatMap((service) => service.ports ?? []);
+    expect(ports).toHaveLength(3);
+    for (const port of ports) expect(port).toMatch(/^127\.0\.0\.1:(\d+):\1$/);
+    expect(new Set(ports).size).toBe(ports.length);
+  });
+
+  it('reference only existing services, configurations and files', () => {
+    for (const { depends_on: needs = {}, configs = [] } of Object.values(compose.services)) {
+      for (const name of Array.isArray(needs) ? needs : Object.keys(needs)) {
+        expect(Object.keys(compose.services)).toContain(name);
+      }
+      for (const { source } of configs) expect(FILES.has(compose.configs[source]!.file.slice(2))).toBe(true);
+    }
+  });
+
+  it('take the genesis time from the environment, and start nothing without it', () => {
+    const ours = Object.values(compose.services).filter(({ image }) => image.includes('wattmesh'));
+    expect(ours).toHaveLength(13);
+    for (const { environment } of ours) {
+      expect(environment!.WATTMESH_GENESIS_TIME).toMatch(/^\$\{WATTMESH_GENESIS_TIME:\?/);
+    }
+  });
+
+  it('contain valid JSON and YAML', () => {
+    for (const [name, text] of FILES) {
+      if (/\.ya?ml$/.test(name)) expect(readYaml(text), name).toHaveLength(1);
+      if (name.endsWith('.json')) expect(JSON.parse(text), name).toHaveProperty('panels');
+    }
+    const [{ scrape_configs: jobs }] = readYaml(FILES.get('prometheus.yml')!) as [
+      { scrape_configs: { static_configs: { targets: string[] }[] }[] },
+    ];
+    expect(jobs[0]!.static_configs[0]!.targets).toEqual(nodes.map(([name]) => `${name}:8645`));
+  });
+});
+
+const COMPOSE = ['docker-compose', 'docker compose'].find(
+  (program) => spawnSync('sh', ['-c', `${program} version`]).status === 0,
+);
+
+it.skipIf(COMPOSE === undefined)(
+  'Compose itself takes them, and wants a genesis time (skipped where it is not installed)',
+  () => {
+    const config = (WATTMESH_GENESIS_TIME?: string) =>
+      spawnSync('sh', ['-c', `${COMPOSE} --file ${FOLDER}compose.yaml config --format json`], {
+        env: { PATH: process.env.PATH, ...(WATTMESH_GENESIS_TIME && { WATTMESH_GENESIS_TIME }) },
+        encoding: 'utf8',
+      });
+    const { status, stdout, stderr } = config('2026-06-01T10:00:00Z');
+    expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
+    const { services } = JSON.parse(stdout) as Compose;
+    expect(Object.keys(services).sort()).toEqual(Object.keys(compose.services).sort());
+    expect(config().stderr).toContain('WATTMESH_GENESIS_TIME');
+  },
+);
+
+describe('the service commands', () => {
+  const scripts = [
+    ...nodes.map(([name, service]) => [name, service] as const),
+    ['meters', compose.services.meters!] as const,
+  ].map(([name, { command }]) => [name, command!.at(-1)!.replaceAll('$$', '$')] as const);
+
+  it('are valid shell', () => {
+    for (const [, script] of scripts) execFileSync('sh', ['-n', '-c', script]);
+    expect(scripts).toHaveLength(13);
+  });
+
+  it.each([
+    ['', 7],
+    ['5', 5],
+  ])('create the folders of one chain with WATTMESH_GENESIS_PROTOCOL=%s', async (given, protocol) => {
+    const dir = mkdtempSync(join(tmpdir(), 'wattmesh-compose-'));
+    const write = process.stdout.write;
+    process.stdout.write = () => true;
+    try {
+      for (const name of ['n01', 'n12', 'meters']) {
+        const script = scripts.find(([of]) => of === name)![1];
+        const [folder, start] = script.split(' && ');
+        const env = {
+          PATH: process.env.PATH,
+          WATTMESH_GENESIS_TIME: '2026-06-01T10:00:00Z',
+          WATTMESH_GENESIS_PROTOCOL: given,
+        };
+        const words = execFileSync('sh', ['-c', `echo ${folder}`], { env, encoding: 'utf8' });
+        const argv = words.trim().split(' ').slice(1);
+        argv[argv.indexOf('--out') + 1] = join(dir, name);
+        await createParser(argv).parseAsync();
+        expect(start).toMatch(
+          /^exec wattmesh (start --data-dir \/data\/node|meters simulate --testnet \/data\/net )/,
+        );
+      }
+      const genesis = (root: string) => readFileSync(join(dir, root, 'genesis.json'), 'utf8');
+      expect(genesis('n12')).toBe(genesis('n01'));
+      expect(genesis('meters/nodes/n05')).toBe(genesis('n01'));
+      expect(readManifest(join(dir, 'meters'))?.nodes).toHaveLength(12);
+      expect(readManifest(join(dir, 'meters'))?.protocol).toBe(protocol);
+    } finally {
+      process.stdout.write = write;
+      rmSync(dir, { recursive: true });
+    }
+  });
+});
+
+describe('the dashboard', () => {
+  const WORDS = new Set(['sum', 'max', 'min', 'rate', 'increase', 'by', 'up', 'author']);
+  const expressions = PANELS.flatMap(({ title, queries }) =>
+    queries.map(([, text]) => [title, text] as const),
+  );
+
+  it('queries only existing metrics, and counters by their rate', async () => {
+    const values = Object.fromEntries(
+      Object.entries(METRICS).map(([name, metric]) => [name, 'label' in metric ? { 'p-0001': 1 } : 1]),
+    );
+    const scrape = await createMetrics().render(values as unknown as MetricValues);
+    const kinds = new Map(
+      [...scrape.matchAll(/^# TYPE (\S+) (\S+)$/gm)].map(([, name, kind]) => [name, kind]),
+    );
+    expect(kinds.size).toBeGreaterThan(Object.keys(METRICS).length);
+    for (const [title, expression] of expressions) {
+      const bare = expression.replace(/\{[^}]*\}/g, '');
+      const words = [...bare.matchAll(/(?<![\w[])[a-z_]\w*/g)].map(([word]) => word);
+      const names = words.filter((word) => !WORDS.has(word));
+      if (!words.includes('up')) expect(names.length, title).toBeGreaterThan(0);
+      for (const name of names) {
+        expect(kinds.has(name), `${title}: ${name}`).toBe(true);
+        const isRate = new RegExp(`(?:rate|increase)\\(${name}\\[\\d+[ms]\\]\\)`).test(bare);
+        const isCounter = kinds.get(name) === 'counter';
+        // Per-author counts cover the whole chain, so their absolute value is meaningful.
+        if (name !== 'wattmesh_miner_omitted_transactions_total')
+          expect(isRate, `${title}: ${name}`).toBe(isCounter);
+      }
+    }
+  });
+
+  it('has balanced queries, and panels that fit', () => {
+    for (const [title, text] of expressions) {
+      let depth = 0;
+      for (const [mark] of text.matchAll(/[()]/g)) {
+        depth += mark === '(' ? 1 : -1;
+        expect(depth, title).toBeGreaterThanOrEqual(0);
+      }
+      expect(depth, title).toBe(0);
+    }
+    const { panels } = JSON.parse(FILES.get('grafana-dashboard.json')!) as {
+      panels: { gridPos: { x: number; y: number; w: number; h: number } }[];
+    };
+    const cells = new Set<string>();
+    for (const { gridPos } of panels) {
+      const { x, y, w, h } = gridPos;
+      expect(x + w).toBeLessThanOrEqual(24);
+      for (let i = x; i < x + w; i++) {
+        for (let j = y; j < y + h; j++) {
+          expect(cells.has(`${i} ${j}`), JSON.stringify(gridPos)).toBe(false);
+          cells.add(`${i} ${j}`);
+        }
+      }
+    }
+  });
+});

@@ -1,0 +1,225 @@
+/** The Compose files of a community, made from its preset: nodes, simulated meters, broker, Prometheus and Grafana. */
+import { createManifest } from '../../node/community/manifest.ts';
+import { dashboardFile } from './dashboard.ts';
+import { type Yaml, yamlText } from './yaml.ts';
+
+export interface ComposeOptions {
+  preset: string;
+  seed: string;
+}
+
+const P2P_PORT = 4001;
+const RPC_PORT = 8645;
+/** Empty: an existing volume keeps its genesis version, and a new one gets the newest. */
+const GENESIS_PROTOCOL = '$' + '{WATTMESH_GENESIS_PROTOCOL:-}';
+const PROTOCOL_OPTION = '$$' + '{WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL}';
+const BROKER = 'mqtt://broker:1883';
+const NOTICE = '# Made by `node scripts/compose.mjs` from the preset. Do not edit.\n';
+/** A required environment variable: Compose refuses to start without it. */
+const GENESIS_TIME =
+  '$' + '{WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}';
+
+/** The `testnet folder` arguments shared by all services; the same arguments give the same chain. */
+function folderWords({ preset, seed }: ComposeOptions): string {
+  return [
+    `wattmesh testnet folder --preset ${preset} --seed ${seed} --genesis-time "$$WATTMESH_GENESIS_TIME"`,
+    `--hosts 'n{nn}' --p2p-port ${P2P_PORT} --rpc-port ${RPC_PORT} --rpc-host 0.0.0.0 --insecure-rpc`,
+    `--broker ${BROKER}`,
+    PROTOCOL_OPTION,
+  ].join(' ');
+}
+
+/** A shell command that creates the folder, then execs the program. */
+const shell = (...commands: string[]): Yaml => ['sh', '-c', commands.join(' && ')];
+
+/** Settings of every container. */
+const COMMON: Record<string, Yaml> = {
+  security_opt: ['no-new-privileges:true'],
+  restart: 'unless-stopped',
+};
+/** Additional settings of Wattmesh containers: read-only except for the volume and /tmp. */
+const HARDENED: Record<string, Yaml> = {
+  ...COMMON,
+  init: true,
+  read_only: true,
+  tmpfs: ['/tmp'],
+  cap_drop: ['ALL'],
+};
+
+function wattmeshService(fields: Record<string, Yaml>): Record<string, Yaml> {
+  return {
+    image: '$' + '{WATTMESH_IMAGE:-wattmesh}',
+    environment: { WATTMESH_GENESIS_TIME: GENESIS_TIME, WATTMESH_GENESIS_PROTOCOL: GENESIS_PROTOCOL },
+    entrypoint: [],
+    ...HARDENED,
+    ...fields,
+  };
+}
+
+function nodeService(options: ComposeOptions, name: string, isFirst: boolean): Record<string, Yaml> {
+  return wattmeshService({
+    ...(isFirst ? { build: { context: '../../..' } } : {}),
+    hostname: name,
+    command: shell(
+      `${folderWords(options)} --node ${name} --out /data/node`,
+      'exec wattmesh start --data-dir /data/node',
+    ),
+    depends_on: { broker: { condition: 'service_healthy' } },
+    stop_grace_period: '30s',
+    volumes: [`${name}:/data`],
+    // The dashboard and JSON-RPC of one node, for this machine only.
+    ...(isFirst ? { ports: [`127.0.0.1:${RPC_PORT}:${RPC_PORT}`] } : {}),
+  });
+}
+
+function metersService(options: ComposeOptions): Record<string, Yaml> {
+  return wattmeshService({
+    command: shell(
+      `${folderWords(options)} --all --out /data/net`,
+      'exec wattmesh meters simulate --testnet /data/net --state /data/meters --confirm stored --interval 1s',
+    ),
+    depends_on: { broker: { condition: 'service_healthy' } },
+    healthcheck: { disable: true },
+    volumes: ['meters:/data'],
+  });
+}
+
+function brokerService(): Record<string, Yaml> {
+  return {
+    image: 'eclipse-mosquitto:2',
+    // The image's own user, so no privileges need to be dropped.
+    user: '1883:1883',
+    ...COMMON,
+    configs: [{ source: 'mosquitto', target: '/mosquitto/config/mosquitto.conf' }],
+    volumes: ['broker:/mosquitto/data'],
+    healthcheck: {
+      test: ['CMD', 'mosquitto_sub', '-t', '$$SYS/broker/uptime', '-C', '1', '-W', '3'],
+      interval: '5s',
+      timeout: '5s',
+      retries: 12,
+    },
+  };
+}
+
+function watchServices(): Record<string, Yaml> {
+  const provisioning = '/etc/grafana/provisioning';
+  return {
+    prometheus: {
+      image: 'prom/prometheus:v3.5.0',
+      ...COMMON,
+      configs: [{ source: 'prometheus', target: '/etc/prometheus/prometheus.yml' }],
+      volumes: ['prometheus:/prometheus'],
+      ports: ['127.0.0.1:9090:9090'],
+    },
+    grafana: {
+      image: 'grafana/grafana:12.1.0',
+      ...COMMON,
+      environment: {
+        GF_AUTH_ANONYMOUS_ENABLED: 'true',
+        GF_AUTH_ANONYMOUS_ORG_ROLE: 'Viewer',
+        GF_AUTH_DISABLE_LOGIN_FORM: 'true',
+        GF_ANALYTICS_REPORTING_ENABLED: 'false',
+        GF_ANALYTICS_CHECK_FOR_UPDATES: 'false',
+        GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: '/etc/grafana/dashboards/wattmesh.json',
+      },
+      configs: [
+        { source: 'grafana-source', target: `${provisioning}/datasources/prometheus.yaml` },
+        { source: 'grafana-provider', target: `${provisioning}/dashboards/wattmesh.yaml` },
+        { source: 'grafana-dashboard', target: '/etc/grafana/dashboards/wattmesh.json' },
+      ],
+      depends_on: ['prometheus'],
+      volumes: ['grafana:/var/lib/grafana'],
+      ports: ['127.0.0.1:3000:3000'],
+    },
+  };
+}
+
+function composeFile(options: ComposeOptions, names: readonly string[]): Record<string, Yaml> {
+  const nodes = names.map((name, i) => [name, nodeService(options, name, i === 0)] as const);
+  const volumes = [...names, 'meters', 'broker', 'prometheus', 'grafana'];
+  return {
+    name: `wattmesh-${options.preset}`,
+    services: {
+      broker: brokerService(),
+      ...Object.fromEntries(nodes),
+      meters: metersService(options),
+      ...watchServices(),
+    },
+    configs: {
+      mosquitto: { file: './mosquitto.conf' },
+      prometheus: { file: './prometheus.yml' },
+      'grafana-source': { file: './grafana-source.yml' },
+      'grafana-provider': { file: './grafana-provider.yml' },
+      'grafana-dashboard': { file: './grafana-dashboard.json' },
+    },
+    // One each: no two services share one.
+    volumes: Object.fromEntries(volumes.map((name) => [name, {}])),
+  };
+}
+
+const MOSQUITTO = `listener 1883
+# Reachable by the services of this file only. At a broker that others reach: password_file, acl_file and TLS.
+allow_anonymous true
+persistence true
+persistence_location /mosquitto/data/
+# Sessions of nodes that are down keep this many readings; what is lost beyond, meters send again.
+max_queued_messages 100000
+log_dest stdout
+`;
+
+/** Name -> content of every file in testnet/deploy/compose that is made. Throws PRESET_UNKNOWN. */
+export function composeFiles(options: ComposeOptions): Map<string, string> {
+  const { nodes } = createManifest({ ...options, timeMs: 0, portBase: 1 });
+  const names = nodes.map(({ name }) => name);
+  const yaml = (value: Yaml) => NOTICE + yamlText(value);
+  return new Map([
+    ['compose.yaml', yaml(composeFile(options, names))],
+    ['mosquitto.conf', NOTICE + MOSQUITTO],
+    [
+      'prometheus.yml',
+      yaml({
+        global: { scrape_interval: '5s' },
+        scrape_configs: [
+          {
+            job_name: 'wattmesh',
+            metrics_path: '/metrics',
+            static_configs: [{ targets: names.map((name) => `${name}:${RPC_PORT}`) }],
+            relabel_configs: [
+              {
+                source_labels: ['__address__'],
+                regex: '([^:]+):.*',
+                target_label: 'node',
+                replacement: '$1',
+              },
+            ],
+          },
+        ],
+      }),
+    ],
+    [
+      'grafana-source.yml',
+      yaml({
+        apiVersion: 1,
+        datasources: [
+          {
+            name: 'Prometheus',
+            uid: 'prometheus',
+            type: 'prometheus',
+            access: 'proxy',
+            url: 'http://prometheus:9090',
+            isDefault: true,
+            editable: false,
+          },
+        ],
+      }),
+    ],
+    [
+      'grafana-provider.yml',
+      yaml({
+        apiVersion: 1,
+        providers: [{ name: 'wattmesh', type: 'file', options: { path: '/etc/grafana/dashboards' } }],
+      }),
+    ],
+    ['grafana-dashboard.json', dashboardFile()],
+  ]);
+}
