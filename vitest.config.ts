@@ -118,7 +118,7 @@ const PROJECTS = [
     name: 'unit',
     include: ['node/**/*.test.ts', 'testnet/**/*.test.ts', 'scripts/**/*.test.ts'],
     exclude: [configDefaults.exclude, APART, SLOW, SLOW_APART, REAL_TIME, PROCESSES, CHAOS].flat(),
-    // Loading the modules anew for each file took a fifth of the time.
+    // Reloading the modules for each file would take a fifth of the run time.
     isolate: false,
   },
   { name: 'unit-apart', include: APART, sequence: { groupOrder: 1 } },

@@ -1,4 +1,4 @@
-/** The architecture as a test: who may import whom, what pure code may not touch, how long things may be. */
+/** Enforces the architecture: import rules, purity rules and size limits. */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -75,19 +75,19 @@ const DAEMON_ENTRIES = [
 ];
 /** Files outside a folder's rule, with the reason. */
 const EXEMPT_FROM_PURITY = new Set([
-  // Replaces what an old runtime lacks; it is the first import of every entry point.
+  // Polyfills for old runtimes; the first import of every entry point.
   'node/util/polyfill.ts',
 ]);
 const MAX_FILE_LINES = 400;
 /** Files that may be longer, with the reason. */
 const EXEMPT_FROM_LENGTH = new Set([
-  // All words of the dashboard, without code: one file per language.
+  // The dashboard's translations: one file per language, without code.
   'node/dashboard/messages.ts',
 ]);
 
 function* walk(folder: string): Generator<string> {
   for (const name of readdirSync(folder)) {
-    // Packages of others that the test of foreign clients installs beside itself.
+    // Third-party packages that the client test installs locally.
     if (name === 'node_modules') continue;
     const path = join(folder, name);
     if (statSync(path).isDirectory()) yield* walk(path);
@@ -157,7 +157,7 @@ const importsWhere = (matches: (file: SourceFile, target: string) => boolean) =>
       .map((target) => `${file.path} -> ${target}`),
   );
 
-/** Source without comments and strings: words in them are not code. */
+/** The source without comments and string literals, which would cause false matches. */
 const codeOf = (file: SourceFile) =>
   file.text
     .replace(/\/\*[\s\S]*?\*\//g, '')

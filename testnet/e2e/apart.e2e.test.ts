@@ -1,4 +1,4 @@
-/** Nodes whose data folders were made apart, as in containers, and a node that needs nothing at all. */
+/** Nodes with separately created data folders, as in containers, and the zero-configuration `dev` node. */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';
@@ -10,7 +10,7 @@ import { freePort } from '../../node/util/testing/port.ts';
 import { build, type Daemon, launchWattmesh, startDaemon, until, wattmesh } from '../testing/daemon.ts';
 
 const LIMIT_MS = 300_000;
-/** Each machine has an address of loopback for itself. */
+/** Each simulated machine has its own loopback address. */
 const EVERYWHERE = '0.0.0.0';
 const root = mkdtempSync(join(tmpdir(), 'wattmesh-apart-'));
 const daemons: Daemon[] = [];
@@ -26,7 +26,7 @@ function statusFor(url: string, host: string): Promise<number | undefined> {
   });
 }
 
-/** One machine of several: each has an address of loopback for itself, all the same port for peers. */
+/** One simulated machine. All use the same peer port, each on its own loopback address. */
 async function startMachine(
   node: string,
   address: string,
@@ -77,8 +77,8 @@ afterAll(async () => {
   rmSync(root, { recursive: true, force: true });
 });
 
-describe('machines apart', () => {
-  it('find each other, and answer those that call them by a name of theirs', {
+describe('separate machines', () => {
+  it('discover each other and accept requests for their own host names', {
     timeout: LIMIT_MS,
   }, async () => {
     const p2p = await freePort(EVERYWHERE);
@@ -100,7 +100,7 @@ describe('machines apart', () => {
 });
 
 describe('dev', () => {
-  it('runs a node that mines and reads the meter of its home, and leaves nothing behind', {
+  it('runs a node that mines and reads its meter, and cleans up on exit', {
     timeout: LIMIT_MS,
   }, async () => {
     const { child, exit } = launchWattmesh('dev', '--json');

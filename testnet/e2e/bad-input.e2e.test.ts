@@ -1,4 +1,4 @@
-/** A live node against foreign input: from peers, from clients, and in its own files. It stays up and says what is wrong. */
+/** A live node survives and reports invalid input from peers, clients and its own files. */
 import { createPrivateKey, sign } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
@@ -24,7 +24,7 @@ import { type MadeChain, makeChain, writeChainFolder } from '../testing/chain-fo
 import { build, type Daemon, spawnDaemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
 
 const HEIGHT = 40;
-/** The node starts with these; an honest peer tells it of the others one by one. */
+/** The node starts with these blocks; an honest peer announces the rest one at a time. */
 const STORED = 20;
 
 let home: string;
@@ -37,7 +37,7 @@ const block = (height: number) => made.blocks[height - 1]!.block;
 
 type Answer = (protocol: string) => Uint8Array | null;
 
-/** A peer that speaks the chain's protocols and whatever it likes in them. */
+/** A peer that can send arbitrary messages over the chain's protocols. */
 async function createPeer(answer: Answer = () => null): Promise<Network> {
   const network: Network = await createNetwork(
     {
@@ -65,14 +65,14 @@ async function createPeer(answer: Answer = () => null): Promise<Network> {
   return network;
 }
 
-/** A peer that the node listens to. */
+/** A peer whose messages the node accepts. */
 async function createGossiper(): Promise<Network> {
   const network = await createPeer();
   await until('a peer in the gossip mesh', () => network.meshPeers('block').includes(victim.peerId));
   return network;
 }
 
-/** What the node's log says of a peer: reasons of penalties, and of a ban. */
+/** The reasons for a peer's penalties and ban, from the node's log. */
 function blameOf({ peerId }: Network): { penalties: string[]; ban: string | null } {
   const lines = readFileSync(dataFolder(root('victim')).log, 'utf8')
     .trimEnd()
@@ -86,7 +86,7 @@ function blameOf({ peerId }: Network): { penalties: string[]; ban: string | null
 
 const heightOf = async (node: Daemon) => (await node.call('chain_getInfo', {})).height;
 
-/** The node takes the next block of an honest peer: nothing stands still, and nothing was taken from the bad one. */
+/** Checks that the node accepts an honest peer's next block, and has accepted nothing from the bad peer. */
 async function goesOn(): Promise<void> {
   const height = await heightOf(victim);
   await honest.publish('block', encode(BlockAnnouncement, announce(block(height + 1))));
@@ -109,7 +109,7 @@ afterAll(async () => {
   rmSync(home, { recursive: true, force: true });
 });
 
-/** A block on the tip whose only fault is its author: somebody who is no miner. */
+/** A block on the tip that is valid except that its author is not a miner. */
 async function blockOfStranger(): Promise<Uint8Array> {
   const next = block((await heightOf(victim)) + 1);
   const { header, signature } = next.signedHeader;
@@ -157,7 +157,7 @@ describe('gossip', () => {
   });
 });
 
-describe('answers', () => {
+describe('responses', () => {
   const status = (change: object = {}) => {
     const { header } = block(HEIGHT).signedHeader;
     return encode(Status, {
@@ -195,14 +195,14 @@ describe('answers', () => {
     ],
   ];
 
-  it.each(CASES)('blames a peer for %s', async (_, reason, answers) => {
+  it.each(CASES)('penalises a peer for %s', async (_, reason, answers) => {
     const mallory = await createPeer((protocol) => answers[protocol]?.() ?? null);
     await until('the blame', () => blameOf(mallory).penalties.some((entry) => reason.test(entry)));
     await mallory.stop();
     await goesOn();
   });
 
-  it('blames a peer for a request over the limit, and answers the others', async () => {
+  it('penalises a peer for an oversized request, and still serves other peers', async () => {
     const mallory = await createGossiper();
     const limits = { timeoutMs: 20_000, maxResponseBytes: 1e6 };
     await expect(
@@ -224,7 +224,7 @@ describe('clients', () => {
   const post = (body: string) =>
     fetch(victim.url, { method: 'POST', headers: { 'content-type': 'application/json' }, body });
 
-  it('are told what is wrong with a body', async () => {
+  it('get a specific error for an invalid request body', async () => {
     const codes = [];
     for (const body of ['{"jsonrpc":', '[]', '{"jsonrpc":"2.0","id":1,"method":"no_such"}']) {
       codes.push(((await (await post(body)).json()) as { error: { code: number } }).error.code);
@@ -236,7 +236,7 @@ describe('clients', () => {
 });
 
 describe('a node that cannot start', () => {
-  /** Exit code 1, the code, a remedy, and no stack. */
+  /** Expects exit code 1, the error code, a remedy and no stack trace. */
   async function refusal(dir: string): Promise<string> {
     const { code, err } = await spawnDaemon(dir).exit;
     expect({ code, err }).toMatchObject({
@@ -284,7 +284,7 @@ describe('a node that cannot start', () => {
     expect(await refusal(root(name))).toBe(code);
   });
 
-  it('because nobody knows its preset', async () => {
+  it('because its preset is unknown', async () => {
     const { code, err } = await wattmesh('init', '--preset', 'mars', '--data-dir', root('mars'));
     expect({ code, err }).toMatchObject({ code: 2, err: expect.stringContaining('PRESET_UNKNOWN') });
   });

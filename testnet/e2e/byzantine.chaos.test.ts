@@ -1,4 +1,4 @@
-/** Every named attack of a hostile peer at a real node among honest ones. */
+/** Runs every named hostile-peer attack against a real node in an honest network. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ import { ATTACKS, runByzantinePeer } from '../byzantine/index.ts';
 import { build, type Daemon, startDaemon, until } from '../testing/daemon.ts';
 
 const NODES = 4;
-/** One more miner than there are nodes: its key is the attacker's. */
+/** There is one more miner than there are nodes; the attacker holds the extra key. */
 const MINERS = NODES + 1;
 const LIMIT_MS = 900_000;
 
@@ -102,7 +102,7 @@ afterAll(async () => {
 });
 
 describe('a hostile peer', () => {
-  it('names every attack once, and at least forty', () => {
+  it('has at least forty attacks, with unique names', () => {
     expect(new Set(ATTACKS.map(({ name }) => name)).size).toBe(ATTACKS.length);
     expect(ATTACKS.length).toBeGreaterThanOrEqual(40);
   });

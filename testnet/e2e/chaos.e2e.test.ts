@@ -1,4 +1,4 @@
-/** Two chaos scenarios, shortened, on the shared testnet. The others: `npm run test:chaos`. */
+/** Two shortened chaos scenarios on the shared testnet. `npm run test:chaos` runs the rest. */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { EXIT } from '../../node/cli/exit-codes.ts';
 import type { ChaosReport } from '../chaos/report.ts';
@@ -10,7 +10,7 @@ const LIMIT_MS = 300_000;
 const { dir, up } = sharedTestnet();
 beforeAll(up, LIMIT_MS);
 
-/** Time targets are left to `npm run test:chaos`, which has the machine to itself. */
+/** Timing targets are checked only by `npm run test:chaos`, which runs alone. */
 async function chaos(...argv: string[]): Promise<ChaosReport> {
   const { code, out, err } = await wattmesh('testnet', 'chaos', ...argv, '--dir', dir, '--quick', '--json');
   expect([0, EXIT.checkFailed], err).toContain(code);
@@ -41,7 +41,7 @@ describe('chaos with real processes', () => {
       expect(violations).toEqual([]);
       expect(figures).toMatchObject({ faults: { partition: 1 }, finalLost: 0, unaccounted: 0 });
       expect(figures.oneTipMs).not.toBeNull();
-      // Both sides went on: the blocks of one of them are stale now.
+      // Both partitions kept mining, so the blocks of one are now stale.
       expect(figures.staleRate).toBeGreaterThan(0);
     },
     LIMIT_MS,

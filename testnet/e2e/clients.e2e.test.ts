@@ -1,4 +1,4 @@
-/** Programs of others talk to a real node: curl, and those that `npm run test:clients` installs. */
+/** Third-party clients against a real node: curl, and those that `npm run test:clients` installs. */
 import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -36,7 +36,7 @@ describe.skipIf(CURL === null)('curl (skipped: it is not installed)', () => {
   };
   const json = ['-H', 'content-type: application/json'];
 
-  it('calls, one by one and several at once, and is answered with its own ids', async () => {
+  it('sends single and batch requests, and gets its ids back', async () => {
     const one = { jsonrpc: '2.0', id: 'mine', method: 'chain_getInfo' };
     expect(await curl(...json, '-d', JSON.stringify(one))).toMatchObject({
       jsonrpc: '2.0',
@@ -54,7 +54,7 @@ describe.skipIf(CURL === null)('curl (skipped: it is not installed)', () => {
     ]);
   });
 
-  it('writes with the token in a header file, and not without', async () => {
+  it('needs the token, from a header file, to write', async () => {
     const stop = ['-d', JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'mining_stop' })];
     expect(await curl(...json, ...stop)).toMatchObject({ error: { code: -32002 } });
     const script = `printf 'authorization: Bearer %s' "$(cat '${dataFolder(dataDir).token}')" | curl -sS '${node.url}' -H @- -H 'content-type: application/json' -d '${stop[1]}'`;
@@ -63,7 +63,7 @@ describe.skipIf(CURL === null)('curl (skipped: it is not installed)', () => {
   });
 });
 
-describe.skipIf(!INSTALLED)('clients of others (skipped: install them with npm run test:clients)', () => {
+describe.skipIf(!INSTALLED)('third-party clients (skipped: install them with npm run test:clients)', () => {
   it.each(Object.keys(CLIENTS))(
     '%s calls by name and by position, and hears what is refused',
     async (name) => {
@@ -80,7 +80,7 @@ describe.skipIf(!INSTALLED)('clients of others (skipped: install them with npm r
     LIMIT_MS,
   );
 
-  it('the schema of OpenRPC 1.2.6 accepts what rpc.discover says', async () => {
+  it('the result of rpc.discover matches the OpenRPC 1.2.6 schema', async () => {
     const document = await node.call('rpc.discover' as 'rpc_methods');
     expect(document).toMatchObject({ openrpc: '1.2.6' });
     expect(await openRpcErrors(document)).toEqual([]);

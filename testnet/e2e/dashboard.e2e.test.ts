@@ -32,7 +32,7 @@ const MAX_FIRST_SCRIPT_BYTES = 150_000;
 const WAIT_MS = 120_000;
 
 const OUTCOME = ['dt:text-is("Saving")', 'dt:text("Shared energy")', 'dt:text("worse off")', '.day-bars'];
-/** What each page must show besides its table or picture; a selector of Playwright. */
+/** A Playwright selector that each page must match, besides its table or chart. */
 const SHOWS: Record<PageName, readonly string[]> = {
   live: [
     ...OUTCOME,
@@ -88,7 +88,7 @@ const SHOWS: Record<PageName, readonly string[]> = {
 const DESK = { width: 1280, height: 900 };
 const PHONE = { width: 360, height: 740 };
 
-/** Tables whose last columns are out of sight. */
+/** Tables whose last columns are cut off. */
 function cutTables(page: Page): Promise<string[]> {
   return page
     .locator('main .scroll')
@@ -97,7 +97,7 @@ function cutTables(page: Page): Promise<string[]> {
     );
 }
 
-/** Heights between the lowest and the highest of the block strip that it does not show. */
+/** Heights missing from the block strip, between its lowest and highest block. */
 async function missingInStrip(page: Page): Promise<number[]> {
   const heights = (await page.locator('.strip-block:not(.orphaned)').allTextContents()).map(Number);
   const lowest = Math.min(...heights);
@@ -130,7 +130,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     rmSync(home, { recursive: true, force: true });
   }, 600_000);
 
-  it('serves a page that nobody may frame and that runs only its own files', async () => {
+  it('serves a page that forbids framing and runs only its own scripts', async () => {
     const headers = (await fetch(`${origin}/live`)).headers;
     expect(headers.get('content-security-policy')).toContain("frame-ancestors 'none'");
     expect(readFileSync(new URL('../../dist/dashboard/index.html', import.meta.url), 'utf8')).not.toMatch(
@@ -150,7 +150,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     page.removeAllListeners('response');
   });
 
-  it('finds blocks by what is typed into the search, says what it does not find, and goes to pages by keys', async () => {
+  it('searches for blocks, reports failed searches, and navigates by keyboard', async () => {
     await page.keyboard.press('/');
     await page.keyboard.type('1');
     await page.keyboard.press('Enter');
@@ -164,7 +164,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     await page.waitForURL('**/lab');
   });
 
-  it('refuses the laboratory without the token, and shows a killed node as down and its return', async () => {
+  it('requires the token for the laboratory, and shows a killed node going down and recovering', async () => {
     await page.getByRole('button', { name: 'Heal' }).click();
     await page.getByRole('alert').waitFor();
     const row = page.locator('tr', { has: page.getByRole('cell', { name: 'n05', exact: true }) });
@@ -177,8 +177,8 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     await row.locator('[data-state="up"]').waitFor();
   });
 
-  it('says that the node is gone, and goes on when it is back, though it has another token now', async () => {
-    // Within the page: it keeps the token that the laboratory was given.
+  it('reports a lost connection, and reconnects when the node restarts with a new token', async () => {
+    // Navigate without a reload, so that the page keeps the token entered in the laboratory.
     await page.locator('nav a[href="/live"]').click();
     await page.locator('.light.open').waitFor();
     expect((await wattmesh('testnet', 'kill', 'n01', '--dir', dir)).code).toBe(0);
@@ -188,15 +188,15 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     const height = page.locator('.node-state a');
     const before = await height.textContent();
     await expect.poll(() => height.textContent(), { timeout: WAIT_MS }).not.toBe(before);
-    // Blocks that were found while nobody told the page of them are there too.
+    // Blocks mined while the page was disconnected appear too.
     await expect.poll(() => missingInStrip(page), { timeout: WAIT_MS }).toEqual([]);
     await page.locator('nav a[href="/lab"]').click();
     await page.getByText('Invalid token').waitFor();
-    // The laboratory would go on asking every node while others are looked at.
+    // Leave the laboratory, which would keep polling every node during later tests.
     await page.goto('about:blank');
   });
 
-  it('takes in a household that asks on its own page, when the regulator admits it on another', async () => {
+  it('admits a household that applies on its page once the regulator approves', async () => {
     const folder = join(home, 'joining');
     const joined = await wattmesh('init', '--data-dir', folder, '--join', running('n02').p2p[0]!, '--json');
     expect(joined.code, joined.err).toBe(0);
@@ -240,7 +240,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
   it.each(PAGE_NAMES)(
     'shows %s with data on a screen and a phone, without errors, foreign requests or serious findings',
     async (name) => {
-      // The page of before, of another node perhaps, would go on asking while this one loads.
+      // The previous page, possibly of another node, would keep polling while this one loads.
       await page.goto('about:blank');
       const seen = watch(page, origin);
       await page.emulateMedia({ colorScheme: 'light' });
@@ -309,7 +309,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     expect(text).toMatch(/netted bought/i);
   });
 
-  it('checks proofs in the browser, and refuses one with a changed digit', async () => {
+  it('verifies proofs in the browser, and rejects one with a changed digit', async () => {
     const call = callOf({ url: origin });
     const contracts = async () => (await call('market_listTrades', { kind: 'P2P', limit: 1 })).items;
     await untilChain({ call }, 'a contract', async () => (await contracts()).length > 0);
@@ -319,7 +319,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     expect(await cutTables(page)).toEqual([]);
     const proven = page.locator('[data-verdict="proven"]');
     const { genesisRoot } = await call('chain_getProof', { tradeId: id });
-    // What a figure says is proven where it leads to.
+    // A figure links to the proof of its value.
     for (const [name, figure] of [
       [`member?id=${seller}`, 'Balance'],
       ['regulator', 'Community fund'],

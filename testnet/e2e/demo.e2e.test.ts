@@ -15,7 +15,7 @@ import type { Summary } from '../../node/reports/chain/summary.ts';
 import { birthOf } from '../launcher/processes.ts';
 import { makeTestnetHome, pidsOf } from '../testing/testnet.ts';
 
-/** Real wholesale prices, where they were put beside the checkout. */
+/** Real wholesale prices, if present next to the checkout. */
 const PRICES = fileURLToPath(new URL('../../../shared/data/pun-hourly-2021-2025.csv.gz', import.meta.url));
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const LIMIT_MS = 600_000;
@@ -55,13 +55,13 @@ it(
     expect(new Set(summary.nodes.map((node) => node.peerId)).size).toBe(12);
     expect(summary.tiers.AUCTION.trades + summary.tiers.P2P.trades).toBeGreaterThan(0);
     expect(Object.keys(summary.blocksPerMiner).length).toBeGreaterThanOrEqual(7);
-    // More than asked for where the first ones began before all nodes were there.
+    // There are extra steps if the first ones began before all nodes were up.
     const steps = Array.from({ length: summary.steps }, (_, step) => step);
     expect(steps.length).toBeGreaterThanOrEqual(STEPS);
     expect(summary.priceByStep.map(({ step }) => step)).toEqual(steps);
     if (real) {
-      // 09:00 of that day in Turin, summer time. Nobody may have reported the price of a step that began before all
-      // nodes were there; those that were asked for have it.
+      // 09:00 of that day in Turin, summer time. A step that began before all nodes were up may have no reported
+      // price; the requested steps all have one.
       const series = priceSeries(await loadWholesaleFile(PRICES));
       const expected = steps.map((step) => series.at(Date.UTC(2024, 7, 15, 7 + step)));
       const reported = summary.priceByStep.map((step) => step.wholesaleMicroEurPerKwh);
@@ -73,7 +73,7 @@ it(
       12 * steps.length,
       1 + steps.length,
     ]);
-    // What lay behind the meters: the homes are simulated, and tell it.
+    // Behind-the-meter figures, which simulated homes report.
     expect(titles).toContain(',pv_generation_wh,load_wh,battery_level_wh,');
     const records = parse<Record<string, string>>(readFileSync(join(dir, 'prosumer_stats.csv')), {
       columns: true,

@@ -35,7 +35,7 @@ describe.skipIf(executable === null)('"My home" on the home network', () => {
     await page.getByLabel('Password').fill(typed);
     await page.getByRole('button', { name: 'Log in' }).click();
   };
-  /** The paths that answer the page's own requests, with whatever cookie it has. */
+  /** The paths that the page can fetch successfully with its current cookie. */
   const readable = () =>
     page.evaluate(
       async (paths) => {

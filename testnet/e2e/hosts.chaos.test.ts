@@ -1,4 +1,4 @@
-/** The demo on twelve hosts of one machine: a network namespace each, one switch between them, cables that can be pulled. */
+/** The demo on twelve virtual hosts: one network namespace each, joined by a bridge with links that can be cut. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -34,7 +34,7 @@ const isPossible = (() => {
 const all = Array.from({ length: HOSTS }, (_, i) => i + 1);
 const SWITCH = 'wattmesh';
 const hostOf = (n: number) => `wattmesh-${n}`;
-/** The end of a host's cable at the switch. */
+/** The bridge end of a host's link. */
 const cableOf = (n: number) => `wattmesh${n}`;
 
 function plugIn(n: number): void {
@@ -59,7 +59,7 @@ function startNode(n: number): void {
 
 const nodes = all.map((n) => clientOf({ url: `http://${NETWORK}.${n}:${RPC_PORT}` }).call);
 const heightOf = async (n: number) => (await nodes[n - 1]!('chain_getInfo')).height;
-/** Hash of a block on each of some nodes; null: not there yet. */
+/** The hash of a block on each of the given nodes; null if a node does not have it yet. */
 const hashesAt = (height: number, some: readonly number[]) =>
   Promise.all(
     some.map((n) =>

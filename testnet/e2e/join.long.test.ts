@@ -14,7 +14,7 @@ import { untilChain } from '../testing/until-chain.ts';
 const LIMIT_MS = 600_000;
 const EVIDENCE = 'e'.repeat(64);
 
-/** An address of this machine at which others would find it; null: it has none. */
+/** A non-loopback address of this machine, or null if it has none. */
 function outsideHost(): string | null {
   const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
   return all.find(({ family, internal }) => family === 'IPv4' && !internal)?.address ?? null;
@@ -42,7 +42,7 @@ afterAll(async () => {
   rmSync(root, { recursive: true, force: true });
 });
 
-/** The JSON of a command that must work. */
+/** Runs a command that must succeed, and returns its JSON output. */
 async function ask<T>(dataDir: string, ...argv: string[]): Promise<T> {
   const { code, out, err } = await wattmesh(...argv, '--data-dir', dataDir, '--json');
   expect({ argv, code, err: code === 0 ? '' : err }).toEqual({ argv, code: 0, err: '' });
@@ -51,14 +51,14 @@ async function ask<T>(dataDir: string, ...argv: string[]): Promise<T> {
 
 const member = () => community.call('prosumer_get', { id: 'p-0001' });
 
-/** A new home is sure of little and would order nothing at first: as it is, it orders whatever it expects. */
+/** A new home has uncertain forecasts and would place no orders at first, so make it order its expected energy. */
 function tradeAllOfIt(): void {
   const file = dataFolder(HOME).config;
   const config = JSON.parse(readFileSync(file, 'utf8'));
   writeFileSync(file, JSON.stringify({ ...config, household: { ...config.household, sizing: 'point' } }));
 }
 
-/** Steps that blocks from a height on settled for the new member. */
+/** The steps settled for the new member in blocks from the given height. */
 async function settledSteps(fromHeight: number): Promise<number[]> {
   const { height: tip } = await community.call('chain_getInfo');
   const steps: number[] = [];
@@ -71,7 +71,7 @@ async function settledSteps(fromHeight: number): Promise<number[]> {
 }
 
 describe('init --join', () => {
-  it('says why it cannot', async () => {
+  it('explains why joining fails', async () => {
     const cases: [string[], number, string][] = [
       [['nowhere'], 2, 'JOIN_ADDRESS'],
       [['/ip4/127.0.0.1/tcp/9'], 3, 'JOIN_UNREACHABLE'],
@@ -93,7 +93,7 @@ describe('init --join', () => {
     expect(taken).toMatchObject({ code: 5, err: expect.stringContaining('DATA_FOLDER_IN_USE') });
   });
 
-  it('writes genesis, fresh keys and a household whose place is rounded', async () => {
+  it('writes the genesis, new keys and a household with a rounded location', async () => {
     const place = ['--latitude', '45.071234', '--longitude', '7.686789'];
     const household = ['--connection-w', '4500', '--heating', 'heat_pump', '--neighbourhood', '31'];
     const joined = await ask<Joined>(HOME, 'init', '--join', address, '--dev', ...place, ...household);
@@ -156,7 +156,7 @@ describe('a household', () => {
       expect(trades.every(({ step }) => step >= fromStep)).toBe(true);
       expect(await member()).toMatchObject({ substitutedWh: 0, connectionW: 4500 });
       expect((await member()).importWh).toBeGreaterThan(0);
-      // Its neighbourhood is none of the genesis.
+      // Its neighbourhood is not in the genesis.
       const { negotiations } = await home.call('prosumer_getDecisions', { kind: 'negotiation' });
       expect(negotiations.length).toBeGreaterThan(0);
       expect(readFileSync(dataFolder(HOME).log, 'utf8')).not.toContain('AGENT_FAILED');

@@ -1,4 +1,4 @@
-/** A node whose keys are under a password, and what others on its computer see of them. */
+/** A node with password-protected keys, and their exposure to other users of the machine. */
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

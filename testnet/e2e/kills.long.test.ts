@@ -1,4 +1,4 @@
-/** A testnet that stays up: what becomes of it when nodes are killed, and what every command says meanwhile. */
+/** Kills nodes of a running testnet, and checks its recovery and the output of each command. */
 import { availableParallelism } from 'node:os';
 import { expect, it } from 'vitest';
 import { clientOf } from '../../node/rpc/client-pool.ts';
@@ -14,7 +14,7 @@ const { dir, up } = sharedTestnet();
 
 const status = (): Promise<TestnetStatus> => ask('testnet', 'status', '--dir', dir);
 
-/** Every node answers, within one block of the highest. */
+/** Every node responds and is within one block of the highest tip. */
 async function isTogether(): Promise<boolean> {
   const { nodes } = await status();
   const heights = nodes.map((node) => node.view?.height ?? 0);

@@ -1,4 +1,4 @@
-/** The labs on a real node: each says what is open, and is passed by what the nodes and files say. */
+/** The labs on a real node: each lists its open tasks, and is graded from node state and files. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -34,7 +34,7 @@ const options: StartOptions = {
   onProgress: () => {},
 };
 
-/** One miner is enough to follow; it does everything that full nodes have to do. */
+/** A single miner is enough: it provides all full-node services. */
 function plan(portBase: number): Manifest {
   const light = { nodesPerProcess: 2, prosumers: 2 };
   const all = createManifest({ preset: 'demo', seed: '5', timeMs: Date.now() + 3000, portBase, light });
@@ -100,7 +100,7 @@ describe('light nodes in one process', () => {
       });
       expect(await call('chain_verify', {})).toMatchObject({ ok: true, firstFailure: null });
       await expect(call('community_getKpis', {})).rejects.toMatchObject({ code: 'LIGHT_DISABLED' });
-      // A scrape has what it holds, and says of the rest that it is unknown.
+      // A metrics scrape reports the values that a light node has, and marks the rest as unknown.
       const { url } = readRunningFile(nodeFolder(testnet.dir, LIGHT[0]!))!;
       const scrape = await (await fetch(new URL('/metrics', url))).text();
       expect(scrape).toMatch(/^wattmesh_peers_received_bytes_total [1-9]\d+$/m);

@@ -1,4 +1,4 @@
-/** What people get wrong, through the real command line: each is told the cause and the next step, and sees no stack. */
+/** Common mistakes on the real command line: each error gives the cause and the next step, without a stack trace. */
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

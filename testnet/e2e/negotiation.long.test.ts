@@ -1,4 +1,4 @@
-/** Members in processes of their own agree on contracts over libp2p, also while one of them is silent. */
+/** Members in separate processes negotiate contracts over libp2p, even while one of them is unresponsive. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts'
 import { untilChain } from '../testing/until-chain.ts';
 
 const LIMIT_MS = 300_000;
-/** The first roof is too small for three homes, so somebody always asks the other one; the first two nodes mine. */
+/** The first PV system cannot supply three homes, so one always asks the second seller. The first two nodes mine. */
 const ROOFS_WP = [2000, 0, 0, 0, 6000];
 const SELLERS = [0, 4];
 const NODES = 5;
@@ -41,7 +41,7 @@ function plan(): { genesis: string; manifest: Manifest } {
     areaM2: 150,
     pvWp: ROOFS_WP[index]!,
   }));
-  // Quarters of an hour: the sun stands high for as long as the test lasts.
+  // 15-minute steps keep PV output high for the whole test.
   const params = {
     ...full.params,
     calendarStartMs: Date.parse('2025-08-15T10:00:00Z'),
@@ -98,7 +98,7 @@ const contractsFrom = async (fromStep: number) => {
 };
 const indexOf = (name: string) => Number(name.slice(2));
 
-/** The contract transaction of a trade, in a block before it. */
+/** The contract transaction of a trade, from an earlier block. */
 async function contractOf({
   step,
   seller,
@@ -151,7 +151,7 @@ describe('negotiation between processes', () => {
     LIMIT_MS,
   );
 
-  it('are private: without the token of the node nobody learns of them', async () => {
+  it('are private: reading them requires the token of the node', async () => {
     const { code, err } = await wattmesh('rpc', 'prosumer_getDecisions', '--rpc', daemons[0]!.url);
     expect({ code, err }).toMatchObject({ code: 5, err: expect.stringContaining('RPC_UNAUTHORISED') });
   });
@@ -173,7 +173,7 @@ describe('negotiation between processes', () => {
       let silentFrom = 0;
       let reason: string | null = null;
       await untilChain(daemons[0]!, 'a dialogue with the silent member lapses', async () => {
-        // It has said what it would like, and then no more.
+        // It has announced its intent and then stopped responding.
         const { negotiations } = await decisionsOf(SILENT);
         const intent = negotiations.findLast(({ kind }) => kind === 'intent');
         if (intent === undefined || heardBefore.has(intent.step)) return false;
@@ -199,9 +199,9 @@ describe('negotiation between processes', () => {
     LIMIT_MS,
   );
 
-  it('follow the strategy that a member has brought along', async () => {
+  it('follow a custom strategy of a member', async () => {
     const { negotiations } = await decisionsOf(PATIENT);
-    // A busy machine may let its thread wait too long; the dialogue then ends as it should.
+    // On a busy machine the strategy's thread may time out; the dialogue must still end cleanly.
     const faults = negotiations.filter(({ kind }) => kind === 'fault');
     expect(faults.filter(({ reason }) => !reason.includes('STRATEGY_TIMEOUT'))).toEqual([]);
     expect(negotiations.map(({ reason }) => reason).join('\n')).toMatch(
@@ -224,7 +224,7 @@ describe('negotiation between processes', () => {
 });
 
 describe('wattmesh start --strategy', () => {
-  it('says what is wrong with the file, and does not start', async () => {
+  it('reports an invalid file and does not start', async () => {
     await daemons[1]!.stop();
     const failed = await wattmesh('start', '--data-dir', folderOf(1), '--strategy', join(root, 'none.mjs'));
     expect(failed.code).not.toBe(0);

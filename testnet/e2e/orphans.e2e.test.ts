@@ -1,4 +1,4 @@
-/** A testnet hangs on the process that runs it. */
+/** A testnet stops when its parent process dies. */
 import { afterAll, expect, it } from 'vitest';
 import { birthOf } from '../launcher/processes.ts';
 import { launchWattmesh, until, wattmesh } from '../testing/daemon.ts';

@@ -1,4 +1,4 @@
-/** A regulator changes the policy of a running community, and every node knows from which step on. */
+/** A regulator changes the policy of a running community, and all nodes agree on its first step. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

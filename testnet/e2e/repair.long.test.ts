@@ -1,4 +1,4 @@
-/** One byte of a node's data folder is flipped while it is down: it names what is damaged and mends it. */
+/** Flips one byte in a stopped node's data folder; the node must report and repair the damage. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,7 +22,7 @@ import { build, type Daemon, spawnDaemon, startDaemon, until } from '../testing/
 
 type Verification = Result<'chain_verify'>;
 
-/** The restart's snapshot lies at 128; tables hold the blocks up to 160, the log what follows. */
+/** The restart snapshot is at height 128; tables hold the blocks up to 160, and the log holds the rest. */
 const HEIGHT = 190;
 const SNAPSHOT = 128;
 const TABLES_UNTIL = 160;
@@ -62,7 +62,7 @@ const writeVictim = (tablesUntil = TABLES_UNTIL) =>
 
 const entry = (height: number) => made.blocks[height - 1]!;
 const receiptsAt = (height: number) => made.batches[height - 1]!.blocks[0]!.receipts;
-/** A height from here on whose record is long: a block with transactions, or receipts with trades. */
+/** The next height with a large record: a block with transactions, or receipts with trades. */
 function heightFrom(from: number, size: (height: number) => number): number {
   for (let height = from; ; height++) if (size(height) > 400) return height;
 }
@@ -75,7 +75,7 @@ const flipBlock = (height: number) =>
 
 const verify = (node: Daemon): Promise<Verification> => node.call('chain_verify', {});
 
-/** Starts the damaged node, hears what it says is damaged, and waits until all is whole: now and after a restart. */
+/** Starts the damaged node, collects its damage report, and checks the repair both now and after a restart. */
 async function heal(): Promise<Verification['damage']> {
   victim = await startDaemon(root('victim'));
   let { damage: found } = await verify(victim);
@@ -166,7 +166,7 @@ describe('a flipped byte', () => {
   it.each([
     // The last batch is lost as if it had never been written.
     ['log', TABLES_UNTIL],
-    // Older versions of the record come to light.
+    // Older versions of the record become visible.
     ['ldb', STORED],
   ])('in the commit record, in a %s', async (file, tablesUntil) => {
     const sequence = BigInt(STORED);
@@ -185,7 +185,7 @@ describe('an interrupted node', () => {
   const writeEmpty = () =>
     writeChainFolder(root('victim'), made, { seeds: [healthy.address], peerKey: 3, batches: 0 });
 
-  it('recovers from being killed again and again while it starts', async () => {
+  it('recovers from repeated kills during startup', async () => {
     await writeEmpty();
     for (const ms of [50, 400, 700, 900, 1100, 1300, 1600]) {
       const { child, exit } = spawnDaemon(root('victim'));
@@ -197,7 +197,7 @@ describe('an interrupted node', () => {
     await recovers();
   });
 
-  it('ends in order while it writes, and goes on where it was', async () => {
+  it('shuts down cleanly during writes, and resumes at the same point', async () => {
     await writeEmpty();
     victim = await startDaemon(root('victim'));
     await until('blocks come', async () => (await victim!.call('chain_getInfo', {})).height > 0);
@@ -210,7 +210,7 @@ describe('an interrupted node', () => {
 });
 
 describe('a database whose own files are damaged', () => {
-  it.each(['CURRENT', 'MANIFEST'])('in its %s: is made anew of what is left, and is whole', async (name) => {
+  it.each(['CURRENT', 'MANIFEST'])('in its %s: is fully rebuilt from the remaining files', async (name) => {
     await writeVictim();
     const { chain } = dataFolder(root('victim'));
     const current = join(chain, 'data', 'CURRENT');

@@ -1,4 +1,4 @@
-/** A daemon in a community of sealed orders: ordered by hand, restarted, and shown all the same. */
+/** A daemon with sealed orders: a manual order is still revealed after a restart. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,7 +18,7 @@ const DATA = join(root, 'node');
 const folder = dataFolder(DATA);
 let node: Daemon;
 
-/** The demo's rules with sealed orders, and 40 s to commit; nobody orders but by hand. */
+/** The demo's rules with sealed orders and 40 s to commit. All orders are manual. */
 async function prepare(): Promise<void> {
   await initNode({ preset: 'demo', dataDir: DATA, rpcPort: 0, p2pPort: 0, p2pHost: '127.0.0.1' });
   const { genesis } = genesisFromJson(readFileSync(folder.genesis, 'utf8'));

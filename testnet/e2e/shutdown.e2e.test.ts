@@ -1,4 +1,4 @@
-/** The last user of the shared testnet stops it. */
+/** Runs last on the shared testnet, and stops it. */
 import { expect, it } from 'vitest';
 import { birthOf } from '../launcher/processes.ts';
 import { wattmesh } from '../testing/daemon.ts';

@@ -25,7 +25,7 @@ async function tipOf({ call }: Daemon) {
   return { genesisHash, height, hash, stateRoot };
 }
 
-/** What both a full and a light node hold. */
+/** Data that both full and light nodes hold. */
 export async function memberValues(node: Daemon, id: string) {
   const { finalHeight, finalHash, safeMode } = await node.call('chain_getInfo');
   const { durationMs, ...verified } = await node.call('chain_verify');

@@ -121,7 +121,7 @@ function exportNames(checkout: string): Names {
   };
 }
 
-/** What plug-in files receive or return, by source file. */
+/** The input and output types of plug-ins, by source file. */
 const PLUGIN_INTERFACES: Names = {
   'node/agent/negotiation/interface.ts': [
     'NegotiationStrategy',

@@ -13,7 +13,7 @@ export interface Household {
   member: string;
   fromStep: number;
   untilStep: number;
-  /** What the meter counted in a step. */
+  /** Metered energy in a step. */
   energy(step: number): Energy;
   /** The steps for which a reading reached a block in time. */
   reportedSteps: ReadonlySet<number>;
