@@ -152,7 +152,7 @@ export const NodeConfig = z.strictObject({
         .optional()
         .meta({
           description:
-            'Calls per minute per method, shared by all clients without the token, such as {"chain_verify": 6}; 0: blocked. Absent: the defaults in docs/SECURITY.md.',
+            'Calls per minute per method, shared by all clients without the token, such as {"chain_verify": 6}; 0: blocked. Absent: the defaults in docs/reference/rpc.md.',
         }),
     })
     .meta({ description: 'JSON-RPC and dashboard server.' }),

@@ -28,6 +28,9 @@ export interface OpenRpcMethod {
   }[];
   'x-access': string;
   'x-web-socket-only': boolean;
+  'x-light': boolean;
+  /** The default limit without the token; null if there is none. */
+  'x-calls-per-minute': number | null;
 }
 
 export interface OpenRpcDocument {
@@ -90,6 +93,8 @@ function describe(name: string, method: AnyMethod, schemas: Record<string, JsonS
     ],
     'x-access': method.access,
     'x-web-socket-only': method.webSocketOnly === true,
+    'x-light': method.light,
+    'x-calls-per-minute': method.callsPerMinute ?? null,
   };
 }
 

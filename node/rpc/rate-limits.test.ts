@@ -26,3 +26,11 @@ it("allows a burst of one minute's calls, then the refill rate", () => {
   expect(passed('closed', 3)).toBe(0);
   expect(passed('cheap', 10_000)).toBe(10_000);
 });
+
+it("takes a method's default limit from its schema row, unless the settings override it", () => {
+  const limits = createRateLimits({ regulator_simulatePolicy: 31 }, () => 0);
+  for (let i = 0; i < 30; i++) limits.take('chain_verify');
+  expect(() => limits.take('chain_verify')).toThrow('limited to 30 calls');
+  for (let i = 0; i < 31; i++) limits.take('regulator_simulatePolicy');
+  expect(() => limits.take('regulator_simulatePolicy')).toThrow('limited to 31 calls');
+});

@@ -1,15 +1,6 @@
 /** Rate limits of expensive methods. Clients without the token share a budget; the owner is never limited. */
 import { limitExceeded } from './errors.ts';
-
-/** Total calls per minute; unlisted methods have no limit of their own. */
-const CALLS_PER_MINUTE: Readonly<Record<string, number>> = {
-  billing_getActivity: 6000,
-  chain_verify: 30,
-  chain_getCheckpoint: 60,
-  market_compareRules: 120,
-  prosumer_getStatement: 600,
-  regulator_simulatePolicy: 30,
-};
+import { findMethod } from './schema/methods.ts';
 
 export interface RateLimits {
   /** Counts a call. Throws RPC_RATE_LIMIT. */
@@ -21,11 +12,11 @@ export interface RateLimits {
  * method require the token.
  */
 export function createRateLimits(given: Readonly<Record<string, number>>, nowMs: () => number): RateLimits {
-  const perMinute = new Map(Object.entries({ ...CALLS_PER_MINUTE, ...given }));
+  const perMinute = new Map(Object.entries(given));
   const buckets = new Map<string, { calls: number; atMs: number }>();
   return {
     take(method) {
-      const limit = perMinute.get(method);
+      const limit = perMinute.get(method) ?? findMethod(method)?.callsPerMinute;
       if (limit === undefined) return;
       const atMs = nowMs();
       const bucket = buckets.get(method) ?? { calls: limit, atMs };

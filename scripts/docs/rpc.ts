@@ -51,6 +51,9 @@ const NOTATION = [
   'Field names include their units: Wh, W, MicroEurPerKwh, NanoEur, Bps (10 000 = 1.00), CentiC, Ms. `asOf {height, hash}` identifies the tip at which the result was read.',
 ];
 
+const COLUMNS =
+  'A light node serves the methods marked "yes", for its own member only, and refuses the others with `LIGHT_DISABLED`. Calls per minute are shared by all clients without the token; `rpc.callsPerMinute` changes or adds limits.';
+
 export function rpcPage(): string {
   const { methods, info } = openRpcDocument();
   const limits = Object.entries(DEFAULT_LIMITS).map(([name, value]) => [code(name), String(value)]);
@@ -60,11 +63,13 @@ export function rpcPage(): string {
     'Access level `read` needs no authentication. Every other level needs the header `Authorization: Bearer TOKEN`; the token is in the file `token` in the data folder (mode 0600) and is regenerated at startup. The server listens on loopback by default and rejects foreign `Host` and `Origin` headers.',
     'On the same port: `GET /healthz` (liveness: 200), `GET /readyz` (200 when synced and connected to mesh peers, otherwise 503 with the reasons), `GET /metrics` ([metrics](metrics.md)).',
     ...NOTATION,
-    `## Methods\n\n${table(
-      ['Method', 'Access', 'Summary'],
+    `## Methods\n\n${COLUMNS}\n\n${table(
+      ['Method', 'Access', 'Light node', 'Calls per minute', 'Summary'],
       methods.map((method) => [
         `[${method.name}](#${method.name.toLowerCase().replace(/[^a-z0-9_-]/g, '')})`,
         method['x-access'],
+        method['x-light'] ? 'yes' : 'no',
+        String(method['x-calls-per-minute'] ?? ''),
         cell(method.summary),
       ]),
     )}`,

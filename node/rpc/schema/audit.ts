@@ -11,6 +11,7 @@ export const auditMethods = {
   audit_list: method({
     summary: 'List on-chain predictions with their blocks and inputs, newest first',
     access: 'read',
+    light: false,
     params: () => z.strictObject({ toStep: uint32().optional(), limit: limitParam() }),
     result: () =>
       z.strictObject({
@@ -56,6 +57,7 @@ export const auditMethods = {
   audit_verify: method({
     summary: 'Recompute stored predictions from their inputs and verify them against the headers',
     access: 'read',
+    light: false,
     params: () =>
       z.strictObject({
         fromStep: uint32().optional(),
@@ -110,6 +112,7 @@ export const auditMethods = {
   audit_export: method({
     summary: "Export a step's predictions, inputs, lines, proofs and genesis for offline verification",
     access: 'read',
+    light: false,
     params: () =>
       z.strictObject({
         issuedStep: uint32().optional().describe('default: the newest'),

@@ -85,6 +85,7 @@ export const authorityMethods = {
   regulator_getAuthorities: method({
     summary: 'Returns the miners in force, pending miner changes, and the oracle and regulator keys',
     access: 'read',
+    light: true,
     params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
@@ -114,6 +115,7 @@ export const authorityMethods = {
   recovery_createFile: method({
     summary: "Creates a checkpoint for all pending miner changes, signed with the node's regulator key",
     access: 'regulator',
+    light: false,
     params: () => z.strictObject(confirmation()),
     result: inspection,
     example: () => ({ params: {}, result }),
@@ -121,6 +123,7 @@ export const authorityMethods = {
   recovery_signFile: method({
     summary: "Adds the signature of the node's regulator key to a checkpoint",
     access: 'regulator',
+    light: false,
     params: () => fileParams().extend(confirmation()),
     result: inspection,
     example: () => ({ params: { file }, result }),
@@ -128,6 +131,7 @@ export const authorityMethods = {
   recovery_inspectFile: method({
     summary: 'Verifies a checkpoint against this chain',
     access: 'read',
+    light: true,
     params: fileParams,
     result: inspection,
     example: () => ({ params: { file }, result }),
@@ -135,6 +139,7 @@ export const authorityMethods = {
   recovery_acceptFile: method({
     summary: 'Accepts a fully signed checkpoint and stores it in the data folder',
     access: 'admin',
+    light: true,
     params: () =>
       fileParams().extend({
         trust: hashParam()

@@ -140,6 +140,7 @@ export const billingMethods = {
   billing_getSteps: method({
     summary: 'Get the inputs with which final blocks settled a range of steps, page by page',
     access: 'read',
+    light: false,
     params: () =>
       z
         .strictObject({
@@ -175,6 +176,7 @@ export const billingMethods = {
   billing_getPeriod: method({
     summary: 'Get the steps of a local calendar month and how far the chain is final',
     access: 'read',
+    light: true,
     params: () =>
       z.strictObject({
         month: text(40).optional().describe('YYYY-MM; default: that of the last final step'),
@@ -200,6 +202,8 @@ export const billingMethods = {
   billing_getActivity: method({
     summary: "Get members' account activity in a range of steps, as pages of blocks that add up",
     access: 'read',
+    light: true,
+    callsPerMinute: 6000,
     params: () =>
       z
         .strictObject({

@@ -54,6 +54,7 @@ export const bookMethods = {
   market_getOrders: method({
     summary: "Get a step's contracts, orders and auction fills",
     access: 'read',
+    light: false,
     params: stepParams,
     result: () =>
       z.strictObject({
@@ -102,6 +103,8 @@ export const bookMethods = {
   market_compareRules: method({
     summary: "Compare all clearing rules on a step's order book",
     access: 'read',
+    light: false,
+    callsPerMinute: 120,
     params: stepParams,
     result: () => z.strictObject({ step: uint32(), rules: z.array(comparison()), asOf: asOf() }),
     example: () => ({

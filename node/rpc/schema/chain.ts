@@ -133,6 +133,7 @@ export const chainMethods = {
   chain_getInfo: method({
     summary: 'Get the tip, finality, work and market clock',
     access: 'read',
+    light: true,
     params: () => z.strictObject({}),
     result: info,
     example: () => ({
@@ -168,6 +169,7 @@ export const chainMethods = {
   chain_getBlock: method({
     summary: 'Get a block and its receipts by height or hash',
     access: 'read',
+    light: false,
     params: () =>
       z
         .strictObject({
@@ -199,6 +201,7 @@ export const chainMethods = {
   chain_getBlocks: method({
     summary: 'List main-chain blocks, newest first by default',
     access: 'read',
+    light: false,
     params: pageParams,
     result: () =>
       z.strictObject({
@@ -214,6 +217,7 @@ export const chainMethods = {
   chain_getHeaders: method({
     summary: 'List main-chain headers with all hashed and signed fields',
     access: 'read',
+    light: true,
     params: pageParams,
     result: () => z.strictObject({ items: z.array(header()), nextFrom: uint32().nullable(), asOf: asOf() }),
     example: () => ({
@@ -224,6 +228,7 @@ export const chainMethods = {
   chain_getReorgs: method({
     summary: 'List reorganisations since startup, newest first',
     access: 'read',
+    light: true,
     params: () => z.strictObject({ limit: limitParam() }),
     result: () => z.array(reorganisation()),
     example: () => ({ params: { limit: 10 }, result: [SAMPLE_REORGANISATION] }),
@@ -231,6 +236,8 @@ export const chainMethods = {
   chain_getCheckpoint: method({
     summary: 'Get the newest final sync checkpoint at or below a height, for the setting chain.checkpoint',
     access: 'read',
+    light: true,
+    callsPerMinute: 60,
     params: () => z.strictObject({ height: uint32().optional() }),
     result: () =>
       z.object({
@@ -254,6 +261,8 @@ export const chainMethods = {
   chain_verify: method({
     summary: 'Verify stored blocks by re-executing them',
     access: 'read',
+    light: true,
+    callsPerMinute: 30,
     params: () =>
       z
         .strictObject({ from: uint32().optional(), to: uint32().optional() })
@@ -289,6 +298,7 @@ export const chainMethods = {
     summary:
       'Get an SSZ proof of a trade, transaction, settlement line, regulator action, balance or policy against the block hash',
     access: 'read',
+    light: false,
     params: proofParams,
     result: proof,
     example: () => ({

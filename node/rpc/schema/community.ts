@@ -58,6 +58,7 @@ export const communityMethods = {
   community_getOverview: method({
     summary: 'Get the total saving and the latest day of energy, for the community or one member',
     access: 'read',
+    light: true,
     params: () => z.strictObject({ member: accountParam().optional().describe('default: the community') }),
     result: () =>
       z.strictObject({
@@ -89,6 +90,7 @@ export const communityMethods = {
   community_getKpis: method({
     summary: 'Get community energy, money and block KPIs for a range of steps (default: all)',
     access: 'read',
+    light: false,
     params: () =>
       z
         .strictObject({ fromStep: uint32().optional(), toStep: uint32().optional() })

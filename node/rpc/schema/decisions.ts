@@ -61,6 +61,7 @@ export const decisionMethods = {
   prosumer_getDecisions: method({
     summary: "List the household agent's recent step and negotiation decisions, with reasons",
     access: 'member',
+    light: true,
     params: () =>
       z.strictObject({
         fromStep: uint32().optional().describe('first step; default: the latest decisions'),

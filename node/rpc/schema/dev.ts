@@ -48,6 +48,7 @@ export const devMethods = {
   dev_getLinks: method({
     summary: 'Development only: list injected link faults',
     access: 'admin',
+    light: true,
     params: () => z.strictObject({}),
     result: rules,
     example: () => ({ params: {}, result: SAMPLE }),
@@ -55,6 +56,7 @@ export const devMethods = {
   dev_setLinks: method({
     summary: 'Development only: replace the injected link faults',
     access: 'admin',
+    light: true,
     params: rules,
     result: rules,
     example: () => ({ params: SAMPLE, result: SAMPLE }),
@@ -62,6 +64,7 @@ export const devMethods = {
   dev_setClockSkew: method({
     summary: "Development only: set the node's offset from the system clock",
     access: 'admin',
+    light: true,
     params: skew,
     result: skew,
     example: () => ({ params: { skewMs: 14_000 }, result: { skewMs: 14_000 } }),

@@ -46,6 +46,7 @@ export const incentiveMethods = {
   regulator_listIncentives: method({
     summary: 'List the announced levies and rewards of steps that are not settled',
     access: 'read',
+    light: true,
     params: () => z.strictObject({}),
     result: () =>
       z.strictObject({

@@ -45,6 +45,7 @@ export const labMethods = {
   lab_getNodes: method({
     summary: 'Development only: query the current status of every testnet node',
     access: 'read',
+    light: true,
     params: () => z.strictObject({}),
     result: () => z.strictObject({ self: nodeName(), atMs: ms(), nodes: z.array(labNode()) }),
     example: () => ({
@@ -75,6 +76,7 @@ export const labMethods = {
   lab_act: method({
     summary: 'Development only: inject a testnet fault and wait for completion',
     access: 'admin',
+    light: true,
     params: () =>
       z
         .strictObject({

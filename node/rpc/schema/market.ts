@@ -77,6 +77,7 @@ export const marketMethods = {
   market_getStep: method({
     summary: "Get a step's windows, phase, prices and energy (default: the current delivery step)",
     access: 'read',
+    light: true,
     params: () => z.strictObject({ step: uint32().optional() }),
     result: () => stepState().extend({ asOf: asOf() }),
     example: () => ({ params: { step: 3 }, result: { ...SAMPLE_STEP, asOf: SAMPLE_AS_OF } }),
@@ -84,6 +85,7 @@ export const marketMethods = {
   market_getOrderBook: method({
     summary: "Get a step's open orders by price (default: the next step to clear)",
     access: 'read',
+    light: false,
     params: () =>
       z.strictObject({
         step: uint32().optional(),
@@ -103,6 +105,7 @@ export const marketMethods = {
   market_submitOrder: method({
     summary: "Sign an order with the node's member key and broadcast it",
     access: 'member',
+    light: true,
     params: () =>
       z.strictObject({
         side: z.enum(['buy', 'sell']),
@@ -128,6 +131,7 @@ export const marketMethods = {
   market_listTrades: method({
     summary: 'List main-chain trades, newest first by default',
     access: 'read',
+    light: true,
     params: () =>
       z.strictObject({
         step: uint32().optional(),
@@ -147,6 +151,7 @@ export const marketMethods = {
   market_getCertificate: method({
     summary: "Get the certificate of a step's kda auction result, with proofs of its inputs",
     access: 'read',
+    light: false,
     params: () =>
       z.strictObject({
         step: uint32()

@@ -20,6 +20,7 @@ export const memberMethods = {
   member_status: method({
     summary: "Get the node's membership or registration status",
     access: 'read',
+    light: true,
     params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
@@ -67,6 +68,7 @@ export const memberMethods = {
   member_register: method({
     summary: "Submit a registration for the node's household, signed with its account key",
     access: 'member',
+    light: true,
     params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
@@ -81,6 +83,7 @@ export const memberMethods = {
   member_appeal: method({
     summary: 'Appeal a regulator action on-chain; postpones a pending expulsion',
     access: 'member',
+    light: true,
     params: () =>
       z.strictObject({
         action: hashParam().describe('as returned by regulator_listActions'),

@@ -89,6 +89,7 @@ export const membershipMethods = {
   member_update: method({
     summary: "Change the member's PV or battery size",
     access: 'member',
+    light: true,
     params: () => z.strictObject(assetFields()),
     result: () => z.strictObject(sent()),
     example: () => ({ params: { pvWp: 4000 }, result: SAMPLE_SENT }),
@@ -96,6 +97,7 @@ export const membershipMethods = {
   member_leave: method({
     summary: 'Schedule, move or cancel the end of the membership',
     access: 'member',
+    light: true,
     params: () => z.strictObject(departureFields()),
     result: () =>
       z.strictObject({
@@ -108,6 +110,7 @@ export const membershipMethods = {
   member_recordMeter: method({
     summary: "Record the meter's opening registers, or a replacement of the meter",
     access: 'member',
+    light: true,
     params: () =>
       z.strictObject({
         opening: registers().describe('at the start of the membership, or of the new meter at installation'),
@@ -124,6 +127,7 @@ export const membershipMethods = {
   regulator_registerHome: method({
     summary: 'Submit a registration for a home without a node, under keys that nobody keeps',
     access: 'regulator',
+    light: false,
     params: () =>
       z.strictObject({
         home: z.strictObject({
@@ -169,6 +173,7 @@ export const membershipMethods = {
   regulator_priceFinalReading: method({
     summary: 'Compute the correction for a departed member whose last steps were substituted',
     access: 'read',
+    light: false,
     params: () => z.strictObject({ member: accountParam(), closing: registers() }),
     result: () =>
       z.strictObject({

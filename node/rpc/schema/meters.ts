@@ -62,6 +62,7 @@ export const meterMethods = {
   meters_list: method({
     summary: 'List MQTT meters with their latest readings and message outcomes',
     access: 'read',
+    light: true,
     params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
@@ -101,6 +102,7 @@ export const meterMethods = {
   meters_latest: method({
     summary: "Get a meter's latest reading; the `meter` topic streams readings as they are stored",
     access: 'read',
+    light: true,
     params: () =>
       z.strictObject({
         meterId: meterId().optional().describe("default: the first meter, which is the member's"),
@@ -111,6 +113,7 @@ export const meterMethods = {
   meters_readings: method({
     summary: "List a meter's readings for the hour up to its latest one, oldest first",
     access: 'read',
+    light: true,
     params: () =>
       z.strictObject({
         meterId: meterId().optional().describe("default: the first meter, which is the member's"),

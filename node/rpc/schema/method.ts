@@ -8,6 +8,10 @@ export type Access = (typeof ACCESS_LEVELS)[number];
 export interface MethodDefinition<P extends z.ZodObject, R extends z.ZodType> {
   readonly summary: string;
   readonly access: Access;
+  /** Whether a light node serves it: all data that it reads must be local or proven. */
+  readonly light: boolean;
+  /** Default limit, shared by all clients without the token; absent: no limit of its own. */
+  readonly callsPerMinute?: number;
   /** Only over WebSocket. */
   readonly webSocketOnly?: boolean;
   /** Positional parameters follow the order of its keys; built at the first use. */

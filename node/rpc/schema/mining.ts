@@ -11,6 +11,7 @@ export const miningMethods = {
   mining_getInfo: method({
     summary: 'Get mining status: declared and computed hashes, mined and orphaned blocks',
     access: 'read',
+    light: true,
     params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
@@ -44,6 +45,7 @@ export const miningMethods = {
   mining_getOmissions: method({
     summary: 'Count known, valid transactions omitted from blocks with room for them',
     access: 'read',
+    light: false,
     params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
@@ -77,6 +79,7 @@ export const miningMethods = {
   mining_start: method({
     summary: 'Start mining',
     access: 'admin',
+    light: false,
     params: () => z.strictObject({}),
     result: switched,
     example: () => ({ params: {}, result: { enabled: true } }),
@@ -84,6 +87,7 @@ export const miningMethods = {
   mining_stop: method({
     summary: 'Stop mining; the node keeps syncing',
     access: 'admin',
+    light: false,
     params: () => z.strictObject({}),
     result: switched,
     example: () => ({ params: {}, result: { enabled: false } }),

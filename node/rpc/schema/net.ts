@@ -8,6 +8,7 @@ export const netMethods = {
   net_bans: method({
     summary: 'List temporarily banned peers, with reasons',
     access: 'read',
+    light: false,
     params: () => z.strictObject({}),
     result: () => z.array(z.strictObject({ peerId: text(100), reason: text(200), untilMs: ms() })),
     example: () => ({
@@ -18,6 +19,7 @@ export const netMethods = {
   net_propagation: method({
     summary: 'Get propagation delays of recent blocks from other miners',
     access: 'read',
+    light: false,
     params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
@@ -41,6 +43,7 @@ export const netMethods = {
   net_traffic: method({
     summary: 'Get peer traffic in bytes since startup, including encryption overhead',
     access: 'read',
+    light: true,
     params: () => z.strictObject({}),
     result: () => z.strictObject({ receivedBytes: uint(), sentBytes: uint() }),
     example: () => ({ params: {}, result: { receivedBytes: 1_250_000, sentBytes: 980_000 } }),
@@ -48,6 +51,7 @@ export const netMethods = {
   net_peers: method({
     summary: 'List connected peers',
     access: 'read',
+    light: true,
     params: () => z.strictObject({}),
     result: () =>
       z.array(

@@ -32,6 +32,7 @@ export const nodeMethods = {
   node_info: method({
     summary: "Get the node's identity and data folder",
     access: 'read',
+    light: true,
     params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
@@ -71,6 +72,7 @@ export const nodeMethods = {
   node_health: method({
     summary: 'Get the health of each component',
     access: 'read',
+    light: true,
     params: () => z.strictObject({}),
     result: health,
     example: () => ({
@@ -81,6 +83,7 @@ export const nodeMethods = {
   node_shutdown: method({
     summary: 'Shut down gracefully; responds before exiting',
     access: 'admin',
+    light: true,
     params: () => z.strictObject({}),
     result: () => z.strictObject({ accepted: z.boolean() }),
     example: () => ({ params: {}, result: { accepted: true } }),
@@ -88,6 +91,7 @@ export const nodeMethods = {
   web3_clientVersion: method({
     summary: 'Get the client name and version, for generic Ethereum clients',
     access: 'read',
+    light: false,
     params: () => z.strictObject({}),
     result: () => text(80),
     example: () => ({ params: {}, result: `wattmesh/${VERSION}` }),
@@ -95,6 +99,7 @@ export const nodeMethods = {
   eth_chainId: method({
     summary: 'Get the chain id (last 48 bits of the genesis hash), for generic Ethereum clients',
     access: 'read',
+    light: false,
     params: () => z.strictObject({}),
     result: () => z.string().regex(/^0x(?:0|[1-9a-f][0-9a-f]{0,11})$/),
     example: () => ({ params: {}, result: '0x5f1a77c0d2e4' }),

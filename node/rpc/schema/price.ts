@@ -54,6 +54,7 @@ export const priceMethods = {
   price_getCurrent: method({
     summary: 'Get the predicted current price and the actual price of the last settled step',
     access: 'read',
+    light: false,
     params: () => z.strictObject({ member: whose() }),
     result: () =>
       z.strictObject({
@@ -80,6 +81,7 @@ export const priceMethods = {
   price_getForecast: method({
     summary: 'Get predicted prices for upcoming steps, and the cheapest steps',
     access: 'read',
+    light: false,
     params: () =>
       z.strictObject({
         member: whose(),
@@ -112,6 +114,7 @@ export const priceMethods = {
   price_getHistory: method({
     summary: 'List actual and predicted prices of settled steps, newest first',
     access: 'read',
+    light: false,
     params: () => z.strictObject({ member: whose(), toStep: uint32().optional(), limit: limitParam() }),
     result: () =>
       z.strictObject({
@@ -153,6 +156,7 @@ export const priceMethods = {
   price_getAccuracy: method({
     summary: 'Get prediction errors by horizon, compared with naive baselines',
     access: 'read',
+    light: false,
     params: () =>
       z.strictObject({
         member: whose(),
@@ -205,6 +209,7 @@ export const priceMethods = {
   price_explain: method({
     summary: 'Break a predicted price down into factors applied to the latest reference price',
     access: 'read',
+    light: false,
     params: () =>
       z.strictObject({
         member: whose(),

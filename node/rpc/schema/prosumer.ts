@@ -67,6 +67,7 @@ export const prosumerMethods = {
   prosumer_list: method({
     summary: 'List members by number, with equipment, balances and counters',
     access: 'read',
+    light: false,
     params: () =>
       z.strictObject({
         neighbourhood: uint(255).optional(),
@@ -83,6 +84,7 @@ export const prosumerMethods = {
   prosumer_get: method({
     summary: "Get a member's details",
     access: 'read',
+    light: true,
     params: () => z.strictObject({ id: accountParam() }),
     result: () =>
       prosumer().extend({

@@ -262,6 +262,7 @@ export const regulatorMethods = {
   regulator_getPolicy: method({
     summary: 'Get the current and pending policies, the regulators and the fund balance',
     access: 'read',
+    light: false,
     params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
@@ -298,6 +299,7 @@ export const regulatorMethods = {
   regulator_listRegistrations: method({
     summary: 'List pending registrations, oldest first',
     access: 'read',
+    light: false,
     params: () => z.strictObject({}),
     result: () => z.strictObject({ items: z.array(registration()), asOf: asOf() }),
     example: () => ({ params: {}, result: { items: [SAMPLE_REGISTRATION], asOf: SAMPLE_AS_OF } }),
@@ -305,6 +307,7 @@ export const regulatorMethods = {
   regulator_listActions: method({
     summary: 'List regulator and policy actions, newest first, and scheduled changes',
     access: 'read',
+    light: false,
     params: () =>
       z.strictObject({
         member: memberParam().optional(),
@@ -349,6 +352,7 @@ export const regulatorMethods = {
   regulator_propose: method({
     summary: "Sign an action with the node's regulator key; submit it if no other signature is needed",
     access: 'regulator',
+    light: false,
     params: () =>
       z.strictObject({
         action: proposal(),
@@ -363,6 +367,7 @@ export const regulatorMethods = {
   regulator_review: method({
     summary: 'Check and describe a partly signed action without signing it',
     access: 'read',
+    light: false,
     params: () => z.strictObject({ transaction: decreeParam() }),
     result: decree,
     example: () => ({ params: { transaction: '0800' }, result: SAMPLE_DECREE }),
@@ -370,6 +375,7 @@ export const regulatorMethods = {
   regulator_cosign: method({
     summary: "Co-sign another regulator's action; submit it once fully signed",
     access: 'regulator',
+    light: false,
     params: () => z.strictObject({ transaction: decreeParam() }),
     result: decree,
     example: () => ({ params: { transaction: '0800' }, result: SAMPLE_DECREE }),

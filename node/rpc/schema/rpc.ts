@@ -34,6 +34,7 @@ export const rpcMethods = {
   'rpc.discover': method({
     summary: 'Get the API description (OpenRPC 1.2.6)',
     access: 'read',
+    light: true,
     params: () => z.strictObject({}),
     result: () => z.looseObject({ openrpc: z.literal('1.2.6') }),
     example: () => ({ params: {}, result: { openrpc: '1.2.6' as const } }),
@@ -41,6 +42,7 @@ export const rpcMethods = {
   rpc_methods: method({
     summary: 'List method names',
     access: 'read',
+    light: true,
     params: () => z.strictObject({}),
     result: () => z.strictObject({ version: text(40), methods: z.array(text(60)) }),
     example: () => ({ params: {}, result: { version: '1.0.0', methods: ['rpc_methods'] } }),
@@ -49,6 +51,7 @@ export const rpcMethods = {
     summary:
       'Subscribe to a topic; events arrive as notifications `sub_event {subscription, seq, dropped, data}`',
     access: 'read',
+    light: true,
     webSocketOnly: true,
     params: () =>
       z
@@ -66,6 +69,7 @@ export const rpcMethods = {
   sub_unsubscribe: method({
     summary: 'Cancel a subscription; false if it does not exist',
     access: 'read',
+    light: true,
     webSocketOnly: true,
     params: () => z.strictObject({ subscription: subscriptionId() }),
     result: () => z.boolean(),

@@ -96,6 +96,8 @@ export const simulatePolicyMethods = {
   regulator_simulatePolicy: method({
     summary: 'Replay the chain under an alternative policy and compare; member behaviour is held fixed',
     access: 'read',
+    light: false,
+    callsPerMinute: 30,
     params: () =>
       z
         .strictObject({

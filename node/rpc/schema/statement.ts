@@ -176,6 +176,8 @@ export const statementMethods = {
   prosumer_getStatement: method({
     summary: "Get a member's itemised statement and its reconciliation",
     access: 'read',
+    light: true,
+    callsPerMinute: 600,
     params: () =>
       z
         .strictObject({

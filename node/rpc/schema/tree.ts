@@ -8,6 +8,7 @@ export const treeMethods = {
   chain_getTree: method({
     summary: 'List recent blocks, including known side branches',
     access: 'read',
+    light: false,
     params: () => z.strictObject({ depth: limitParam().describe('heights below the tip') }),
     result: () =>
       z.strictObject({

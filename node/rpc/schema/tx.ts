@@ -22,6 +22,7 @@ export const txMethods = {
   tx_submit: method({
     summary: 'Validate and broadcast a signed transaction',
     access: 'member',
+    light: true,
     params: () =>
       z.strictObject({
         transaction: z
@@ -40,6 +41,7 @@ export const txMethods = {
   tx_get: method({
     summary: 'Get a transaction and its status',
     access: 'read',
+    light: true,
     params: () => z.strictObject({ id: hashParam() }),
     result: () =>
       transaction().extend({
@@ -64,6 +66,7 @@ export const txMethods = {
   tx_getPending: method({
     summary: 'List pending transactions in block order',
     access: 'read',
+    light: true,
     params: () => z.strictObject({ limit: limitParam(), account: accountParam().optional() }),
     result: () =>
       z.strictObject({

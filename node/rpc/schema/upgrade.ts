@@ -68,6 +68,7 @@ export const upgradeMethods = {
   upgrade_createFile: method({
     summary: "Creates the upgrade file of a protocol 5 chain, signed with the node's regulator key",
     access: 'regulator',
+    light: false,
     params: () => z.strictObject({ fromStep: uint32().describe('first step under protocol 6') }),
     result: inspection,
     example: () => ({ params: { fromStep: 96 }, result }),
@@ -75,6 +76,7 @@ export const upgradeMethods = {
   upgrade_signFile: method({
     summary: "Adds the signature of the node's regulator key to an upgrade file",
     access: 'regulator',
+    light: false,
     params: fileParams,
     result: inspection,
     example: () => ({ params: { file }, result }),
@@ -82,6 +84,7 @@ export const upgradeMethods = {
   upgrade_inspectFile: method({
     summary: 'Verifies an upgrade file against this chain',
     access: 'read',
+    light: false,
     params: fileParams,
     result: inspection,
     example: () => ({ params: { file }, result }),
@@ -89,6 +92,7 @@ export const upgradeMethods = {
   upgrade_installFile: method({
     summary: "Stores a fully signed upgrade file in a miner's data folder, replacing any earlier one",
     access: 'admin',
+    light: false,
     params: fileParams,
     result: inspection,
     example: () => ({ params: { file }, result: { ...result, status: 'installed' as const } }),
