@@ -79,11 +79,6 @@ const EXEMPT_FROM_PURITY = new Set([
   'node/util/polyfill.ts',
 ]);
 const MAX_FILE_LINES = 400;
-/** Files that may be longer, with the reason. */
-const EXEMPT_FROM_LENGTH = new Set([
-  // The dashboard's translations: one file per language, without code.
-  'node/dashboard/messages.ts',
-]);
 
 function* walk(folder: string): Generator<string> {
   for (const name of readdirSync(folder)) {
@@ -239,7 +234,6 @@ describe('tidy', () => {
     const long = files
       .map((file) => ({ path: file.path, lines: file.text.split('\n').length - 1 }))
       .filter(({ path, lines }) => lines > MAX_FILE_LINES && !path.includes('.test.'))
-      .filter(({ path }) => !EXEMPT_FROM_LENGTH.has(path))
       .map(({ path, lines }) => `${path}: ${lines}`);
     expect(long).toEqual([]);
   });

@@ -1,0 +1,22 @@
+/** Text of the billing page. */
+
+export const billing = {
+  previous: 'Previous month',
+  next: 'Next month',
+  refresh: 'Refresh',
+  statements: 'Statements',
+  complete: 'The month is final. Write its printable statements, with names:',
+  incomplete: 'The month is not complete, so these amounts may change.',
+  notStarted: 'No step of this month is final yet.',
+  owedBy: 'Due from members',
+  owedTo: 'Owed to members',
+  open: (amount: string) => `${amount} still open`,
+  number: 'Number',
+  due: 'Due',
+  paidSince: 'Paid since',
+  outstanding: 'Open',
+  remark: 'Remark',
+  finalBill: 'Final bill',
+  signs: 'A negative amount is owed to the member. Record payments with:',
+  item: 'Item',
+} as const;

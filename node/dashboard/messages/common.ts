@@ -1,0 +1,115 @@
+/** Text that several pages share. */
+import { many } from './many.ts';
+
+export const app = {
+  name: 'Wattmesh',
+  skip: 'Skip to content',
+  nav: 'Pages',
+  home: 'My home',
+  technical: 'Technical pages',
+  blocks: 'Latest blocks',
+  noBlocks: 'No blocks yet.',
+  orphaned: 'stale',
+  loading: 'Loading …',
+  failed: 'Failed to load data.',
+  crashed: 'This page failed to render.',
+  tryAgain: 'Try again',
+  table: 'Show as a table',
+  chartFailed: 'Failed to load the chart. Reload the page, or use the table below.',
+  noData: 'No data yet.',
+  showAll: (rows: number) => `Show all ${rows}`,
+  search: 'Height, hash, transaction or member',
+  searchLabel: 'Search the ledger',
+  theme: 'Theme',
+  themes: { system: 'System', light: 'Light', dark: 'Dark' },
+  block: 'Block',
+  step: 'Step',
+  final: 'final',
+  previous: 'Previous step',
+  next: 'Next step',
+  latest: 'Latest',
+  books: 'Books',
+  balanced: 'Balanced',
+  unbalanced: 'Not balanced',
+  connection: { open: 'live', connecting: 'connecting', lost: 'disconnected' },
+  token: 'RPC token',
+  tokenGiven: 'set; type to replace',
+  tokenHint: 'from <data-dir>/token',
+  tokenRefused: 'Invalid token. The node generates a new token on every start; enter the current one.',
+  notRenewed: 'Updates failed; this data may be out of date.',
+  heard: (seconds: number) => (seconds === 0 ? 'now' : `${seconds} s ago`),
+  jump: (digit: number) => `Shortcut: g ${digit}`,
+  warning: 'Warning:',
+  simulated: 'Simulated home: these figures include energy that no meter measured.',
+  safeMode: 'This node is in safe mode:',
+  catchingUp: (behind: string) => `This node is ${behind} blocks behind.`,
+},
+} as const;
+
+export const notYet = {
+  PREDICTION_NOT_FOUND: 'Price predictions start after the first step is settled.',
+} as const;
+
+export const pages = {
+  live: 'Live',
+  prices: 'Prices',
+  market: 'Market',
+  ledger: 'Ledger',
+  map: 'Map',
+  network: 'Network',
+  member: 'Member',
+  regulator: 'Regulator',
+  lab: 'Lab',
+  billing: 'Billing',
+} as const;
+
+export const phases = {
+  waiting: 'not open yet',
+  orders: 'accepting orders',
+  delivery: 'delivering',
+  readings: 'accepting readings',
+  settlement: 'awaiting settlement',
+  settled: 'settled',
+} as const;
+
+export const kinds = {
+  P2P: 'Contract',
+  AUCTION: 'Auction',
+  NETTING: 'Netting',
+  GRID_BUY: 'From the aggregator',
+  GRID_SELL: 'To the aggregator',
+} as const;
+
+export const accounts = {
+  aggregator: 'Aggregator',
+  'network-operator': 'Network operator',
+  fund: 'Community fund',
+  treasury: 'Treasury',
+  pool: 'Netting pool',
+  members: 'Members',
+} as const;
+
+export const outcome = {
+  saving: 'Saving',
+  savingHint: (actual: string, alone: string) => `${actual}; stand-alone: ${alone}`,
+  paid: (amount: string) => `${amount} paid`,
+  earned: (amount: string) => `${amount} earned`,
+  unknown: 'this node lacks an earlier tariff; use an archive node',
+  savingLater: 'Savings appear after the first settled step.',
+  shared: 'Shared energy',
+  sharedHint: 'exported and used by members within the same step',
+  worseOff: 'Members worse off',
+  worseOffHint: 'than stand-alone, in the whole community',
+  of: (part: string, whole: string) => `${part} of ${whole}`,
+  basis:
+    "Totals of all settled steps. Stand-alone means the same metered flows at the aggregator's prices.",
+  estimated: (readings: string) =>
+    `The saving is an estimate: it includes ${many(readings, 'substituted or catch-up reading')}.`,
+  day: 'Energy over the day',
+  dayCaption:
+    'Energy per settled step; a catch-up reading counts in the step of its arrival. Negative values are grid export or battery charging.',
+  homesSimulated: 'Load, PV and battery come from the simulated homes.',
+  homesUnknown: 'Load, PV and battery are not recorded on the chain.',
+  notYet: 'No settled steps to show yet.',
+  series: { sharedWh: 'Shared', gridWh: 'Grid', loadWh: 'Load', pvWh: 'PV', batteryWh: 'Battery' },
+} as const;

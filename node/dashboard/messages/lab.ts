@@ -1,0 +1,25 @@
+/** Text of the lab page. */
+
+export const lab = {
+  title: 'Fault injection lab',
+  intro:
+    'Inject faults into the processes of this testnet. Each button runs a CLI command and shows its output.',
+  faults: 'Faults',
+  verbs: {
+    kill: 'Kill',
+    start: 'Start',
+    pause: 'Pause',
+    resume: 'Resume',
+    partition: 'Partition',
+    heal: 'Heal',
+    slow: 'Add 300 ms latency',
+    skew: 'Skew clock +14 s',
+    corrupt: 'Corrupt storage',
+  },
+  working: (verb: string) => `${verb} …`,
+  tamper: 'Tamper with a receipt',
+  tamperIntro: (step: number, seller: string, buyer: string) =>
+    `The latest trade (step ${step}, ${seller} to ${buyer}) with its proof. Tampering changes one digit and shows which check rejects the proof.`,
+  tamperMore:
+    'To tamper with the storage of a stopped node or with an exported chain, run: wattmesh lesson tamper.',
+} as const;
