@@ -5,12 +5,13 @@ import { tempFiles } from '../tables/testing/temp-files.ts';
 import { localTimeAt } from '../time/local-time.ts';
 import { centralEuropeanTime } from '../util/calendar.ts';
 import { mean } from '../util/statistics.ts';
+import { dataFile } from '../util/testing/data-file.ts';
 import { DAY_MS, HOUR_MS } from '../util/time.ts';
 import { createSyntheticYear, MEAN_EUR_PER_MWH, RESIDUAL } from './synthetic-year.ts';
 import { loadWholesaleFile } from './wholesale/load.ts';
 import { priceSeries } from './wholesale/series.ts';
 
-const PUN_FILE = new URL('../../../shared/data/pun-hourly-2021-2025.csv.gz', import.meta.url);
+const PUN_FILE = dataFile('pun-hourly-2021-2025.csv.gz');
 const FIT_START = Date.UTC(2022, 11, 31, 23);
 const FIT_END = Date.UTC(2025, 3, 30, 22);
 
@@ -81,7 +82,7 @@ describe('fit of a generated PUN file', () => {
 
 describe.skipIf(!existsSync(PUN_FILE))('fit of the synthetic year (skipped without the PUN file)', () => {
   it('matches the file', async () => {
-    const samples = samplesOf(priceSeries(await loadWholesaleFile(PUN_FILE.pathname)).at);
+    const samples = samplesOf(priceSeries(await loadWholesaleFile(PUN_FILE)).at);
     expect(samples.length).toBe(20_423);
     const cells = Array.from({ length: 576 }, (_, cell) =>
       Math.round(mean(samples.filter((sample) => sample.cell === cell).map((sample) => sample.eurPerMwh))),

@@ -3,10 +3,11 @@ import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { upperRankQuantile } from '../util/statistics.ts';
+import { dataFile } from '../util/testing/data-file.ts';
 import { clearSkyPvW, clearSkyPvWh, solarPosition } from './solar.ts';
 
 const TURIN = { latitudeMicroDeg: 45_073_900, longitudeMicroDeg: 7_676_900 };
-const PV_FILE = new URL('../../../shared/data/pv-turin.csv.gz', import.meta.url);
+const PV_FILE = dataFile('pv-turin.csv.gz');
 
 describe('solarPosition', () => {
   it('knows the solstices and the equinox at Turin', () => {

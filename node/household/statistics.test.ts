@@ -4,6 +4,7 @@ import { createClimate } from '../feeds/climate.ts';
 import { expectedLoadW, type HomeAttributes } from '../forecast/load-profile.ts';
 import { centralEuropeanTime } from '../util/calendar.ts';
 import { mean } from '../util/statistics.ts';
+import { dataFile } from '../util/testing/data-file.ts';
 import { HOUR_MS } from '../util/time.ts';
 import {
   correlation,
@@ -16,11 +17,9 @@ import {
 } from './home/testing/statistics.ts';
 import { createPower, SLOTS_PER_HOUR } from './power.ts';
 
-const DATA = new URL('../../../shared/data/', import.meta.url);
-const fileOf = (name: string): string => new URL(name, DATA).pathname;
-const HAMLET_FILE = fileOf('households-16-15min.csv.gz');
-const CITYLEARN_FILE = fileOf('households-17-hourly-year.csv.gz');
-const AUSGRID_FILE = fileOf('household-ausgrid-12-30min.csv.gz');
+const HAMLET_FILE = dataFile('households-16-15min.csv.gz');
+const CITYLEARN_FILE = dataFile('households-17-hourly-year.csv.gz');
+const AUSGRID_FILE = dataFile('household-ausgrid-12-30min.csv.gz');
 const DAY_HOURS = 24;
 
 /** Sixteen European homes over 45 days of late winter, by the quarter hour (HAMLET, TU Munich, MIT licence). */

@@ -12,11 +12,12 @@ import { afterAll, expect, it } from 'vitest';
 import { loadWholesaleFile } from '../../node/feeds/wholesale/load.ts';
 import { priceSeries } from '../../node/feeds/wholesale/series.ts';
 import type { Summary } from '../../node/reports/chain/summary.ts';
+import { dataFile } from '../../node/util/testing/data-file.ts';
 import { birthOf } from '../launcher/processes.ts';
 import { makeTestnetHome, pidsOf } from '../testing/testnet.ts';
 
 /** Real wholesale prices, if present next to the checkout. */
-const PRICES = fileURLToPath(new URL('../../../shared/data/pun-hourly-2021-2025.csv.gz', import.meta.url));
+const PRICES = dataFile('pun-hourly-2021-2025.csv.gz');
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const LIMIT_MS = 600_000;
 const STEPS = 6;

@@ -1,11 +1,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { WattmeshError } from '../../util/errors.ts';
+import { dataFile } from '../../util/testing/data-file.ts';
 import { HOUR_MS } from '../../util/time.ts';
 import { parseCurrent, parseHourly, questionUrl } from './open-meteo.ts';
 import { hourlyAnswer } from './testing/service.ts';
 
-const SAMPLE = new URL('../../../../shared/data/sample-open-meteo-forecast.json', import.meta.url);
+const SAMPLE = dataFile('sample-open-meteo-forecast.json');
 const START_MS = Date.UTC(2024, 5, 1);
 
 function codeOf(action: () => unknown): string {

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
+import { dataFile } from '../../util/testing/data-file.ts';
 import { HOUR_MS } from '../../util/time.ts';
 import { metricsOf, LEVELS as SHARES } from '../prices/metrics.ts';
 import { type BacktestOptions, backtestPv, type HourForecast } from './backtest.ts';
@@ -9,7 +10,7 @@ import { naiveForecasts } from './naive.ts';
 import { makeSky, TEST_SITE } from './testing/sky.ts';
 
 const HORIZONS = [1, 24] as const;
-const PV_FILE = new URL('../../../../shared/data/pv-turin.csv.gz', import.meta.url);
+const PV_FILE = dataFile('pv-turin.csv.gz');
 
 function run(history: PvHistory, options: Partial<BacktestOptions> = {}) {
   return backtestPv({

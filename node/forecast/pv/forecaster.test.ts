@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { dataFile } from '../../util/testing/data-file.ts';
 import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 import { clearSkyPvWh } from '../solar.ts';
 import { createPvForecaster, type PvForecaster } from './forecaster.ts';
@@ -148,7 +149,7 @@ describe('createPvForecaster', () => {
   });
 });
 
-const PV_FILE = new URL('../../../../shared/data/pv-turin.csv.gz', import.meta.url);
+const PV_FILE = dataFile('pv-turin.csv.gz');
 
 describe.skipIf(!existsSync(PV_FILE))(
   'createPvForecaster on PVGIS in Turin (skipped without its file)',

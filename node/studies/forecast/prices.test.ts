@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { main } from '../../cli/main.ts';
 import { madePrices } from '../../forecast/prices/testing/prices.ts';
+import { dataFile } from '../../util/testing/data-file.ts';
 
-const PUN_FILE = new URL('../../../../shared/data/pun-hourly-2021-2025.csv.gz', import.meta.url);
-const NP_FILE = new URL('../../../../shared/data/epf-np-train.csv.gz', import.meta.url);
+const PUN_FILE = dataFile('pun-hourly-2021-2025.csv.gz');
+const NP_FILE = dataFile('epf-np-train.csv.gz');
 const folder = mkdtempSync(join(tmpdir(), 'wattmesh-forecast-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 afterEach(() => {
@@ -116,7 +117,7 @@ describe.skipIf(!existsSync(PUN_FILE) || !existsSync(NP_FILE))(
   () => {
     it('beats the naive forecasts on a fortnight that is part of validation', async () => {
       const period = ['--from', '2025-03-24', '--to', '2025-04-06', '--json'];
-      const { out } = await run('--market', 'pun', '--prices', PUN_FILE.pathname, ...period);
+      const { out } = await run('--market', 'pun', '--prices', PUN_FILE, ...period);
       const { n, model, naive } = JSON.parse(out);
       // The spring day within has 23 hours.
       expect(n).toBe(14 * 24 - 1);

@@ -8,11 +8,12 @@ import { hourlyAnswer } from '../../feeds/weather/testing/service.ts';
 import { makeSky, TEST_SITE } from '../../forecast/pv/testing/sky.ts';
 import { clearSkyAt } from '../../forecast/solar.ts';
 import { WattmeshError } from '../../util/errors.ts';
+import { dataFile } from '../../util/testing/data-file.ts';
 import { HOUR_MS } from '../../util/time.ts';
 import { type EvaluatePvOptions, evaluatePv } from './pv.ts';
 import { readPvFile } from './pv-file.ts';
 
-const PV_FILE = new URL('../../../../shared/data/pv-turin.csv.gz', import.meta.url);
+const PV_FILE = dataFile('pv-turin.csv.gz');
 
 const folder = mkdtempSync(join(tmpdir(), 'wattmesh-pv-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -210,7 +211,7 @@ describe('wattmesh forecast evaluate --market pv', () => {
 
 describe.skipIf(!existsSync(PV_FILE))('evaluatePv on PVGIS in Turin (skipped without its file)', () => {
   it('resolves locations by name and matches published accuracy', () => {
-    const result = evaluatePv({ pv: PV_FILE.pathname, from: '2022-08-01', to: '2022-08-31', horizon: 1 });
+    const result = evaluatePv({ pv: PV_FILE, from: '2022-08-01', to: '2022-08-31', horizon: 1 });
     expect(result.n).toBe(31 * 24 * 4);
     expect(result.roofs).toEqual(['barriera_di_milano', 'lingotto', 'centro', 'vanchiglia']);
     expect(result.model.RMSE).toBeLessThan(0.06);

@@ -1,11 +1,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { WattmeshError } from '../../util/errors.ts';
+import { dataFile } from '../../util/testing/data-file.ts';
 import { replayHours } from './replay.ts';
 import { type ParsedRun, parseHours } from './run-file.ts';
 import { handWrittenRun, type OrderRow, orderRow, type RunRows, runOf } from './testing/run.ts';
 
-const PUBLISHED_FILE = new URL('../../../../shared/data/prosumers-run-hours-00-11.json', import.meta.url);
+const PUBLISHED_FILE = dataFile('prosumers-run-hours-00-11.json');
 
 function differencesAfter(change: (run: RunRows) => unknown) {
   const rows = handWrittenRun();
