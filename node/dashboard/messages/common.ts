@@ -43,9 +43,9 @@ export const app = {
   simulated: 'Simulated home: these figures include energy that no meter measured.',
   safeMode: 'This node is in safe mode:',
   catchingUp: (behind: string) => `This node is ${behind} blocks behind.`,
-},
 } as const;
 
+/** Errors that are expected on a new chain, by error code. */
 export const notYet = {
   PREDICTION_NOT_FOUND: 'Price predictions start after the first step is settled.',
 } as const;
@@ -101,8 +101,7 @@ export const outcome = {
   worseOff: 'Members worse off',
   worseOffHint: 'than stand-alone, in the whole community',
   of: (part: string, whole: string) => `${part} of ${whole}`,
-  basis:
-    "Totals of all settled steps. Stand-alone means the same metered flows at the aggregator's prices.",
+  basis: "Totals of all settled steps. Stand-alone means the same metered flows at the aggregator's prices.",
   estimated: (readings: string) =>
     `The saving is an estimate: it includes ${many(readings, 'substituted or catch-up reading')}.`,
   day: 'Energy over the day',
