@@ -117,7 +117,7 @@ export function partIn(booked: Booked, span: Span): Booked {
   };
 }
 
-/** What settlement has booked for a span, and whether that is within a cent of a difference. */
+/** The amount that settlement has booked for a span, and whether it is within a cent of a given difference. */
 export function settledIn(corrections: readonly Booked[], span: Span) {
   const parts = corrections
     .filter((entry) => entry.purpose !== 'clearing' && overlaps(entry, span))

@@ -1,4 +1,4 @@
-/** What a block's receipts add to the totals of steps. */
+/** The contribution of a block's receipts to per-step totals. */
 
 import type { Purchases } from '../market/prediction/realised.ts';
 import { levyNanoEur, rewardsNanoEur } from '../market/sharing/savings.ts';
@@ -24,7 +24,7 @@ export interface Totals {
   /** Settled by meter or substitution. */
   importWh: number;
   exportWh: number;
-  /** Energy between members as the settlement lines say it. */
+  /** Energy between members according to the settlement lines. */
   lineBoughtWh: number;
   lineSoldWh: number;
   /** Bought from and sold to the pool. */
@@ -32,7 +32,7 @@ export interface Totals {
   nettedSoldWh: number;
   /** Sum of |import - export - corrected - net purchases from members, pool and aggregator| over settlement lines. */
   lineResidualWh: number;
-  /** What buying members got and paid: price, fee and penalty, less their bonus. */
+  /** Energy bought by members, and its cost: price, fee and penalty, less their bonus. */
   purchasedWh: number;
   paidNanoEur: bigint;
   feesNanoEur: bigint;

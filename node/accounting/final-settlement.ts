@@ -32,7 +32,7 @@ export interface OfficialData {
   readonly prices: StepValues;
 }
 
-/** What every member may know of a step. */
+/** The data of a step that every member may see. */
 export interface StepTotals {
   netImportWh: number;
   netExportWh: number;

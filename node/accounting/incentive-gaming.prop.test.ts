@@ -1,4 +1,4 @@
-/** What members 0 and 1 can gain together from announced rates, in the settlement function that the chain uses. */
+/** The joint gain of members 0 and 1 from announced rates, under the chain's settlement function. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { DEFAULT_WEAR_MICRO_EUR_PER_KWH } from '../household/battery.ts';

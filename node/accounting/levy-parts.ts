@@ -10,7 +10,7 @@ interface LevyPart {
 
 export type LevyParts = Record<'import' | 'export', LevyPart>;
 
-/** A late reading pays only what its estimates have not, so each energy is the one that its amount stands for. */
+/** A late reading pays only the levy that its estimates have not paid; each energy corresponds to its amount. */
 export function levyParts(incentives: SettledIncentives): LevyParts {
   const { levyNanoEur, leviedExportWh, importLevyMicroEurPerKwh, exportLevyMicroEurPerKwh } = incentives;
   const part = (rateMicroEurPerKwh: number, amountNanoEur: bigint): LevyPart => ({

@@ -113,7 +113,7 @@ export function netCostNanoEur(netWh: number, prices: AggregatorPrices): bigint 
   return netFlowCostNanoEur({ importWh: netWh, exportWh: 0 }, prices);
 }
 
-/** What the line's metered flows would cost without a community. `trades` are the member's own. */
+/** The cost of the line's metered flows without a community. `trades` are the member's own. */
 export function meteredCostNanoEur(
   line: SettlementLine,
   trades: readonly Trade[],

@@ -60,7 +60,7 @@ function outagesOf(own: OwnReadings, hasPast: boolean): Outage[] {
 }
 
 /**
- * One direction of an outage. What the late reading holds beyond the official values is divided evenly among the
+ * One direction of an outage. The late reading's excess over the official values is divided evenly among the
  * other steps. Without that total, or if it includes earlier months, they stay unknown; a direction that the files
  * lack altogether is then 0.
  */

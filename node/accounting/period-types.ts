@@ -81,7 +81,7 @@ export const ENERGY_FIELDS = [
 ] as const;
 export type Energies = Record<(typeof ENERGY_FIELDS)[number], number>;
 
-/** What the member pays is positive, except in the fields that say "earned". */
+/** Payments by the member are positive, except in the fields marked "Earned". */
 export interface Amounts {
   /** `receivedWh` at each step's pool price. */
   receivedNanoEur: bigint;
@@ -89,7 +89,7 @@ export interface Amounts {
   suppliedNanoEur: bigint;
   /** Delivered traded energy x (trade price - pool price); sums to 0 over all members. */
   tradeDifferenceNanoEur: bigint;
-  /** What a buyer pays on agreed trades beyond the seller's price: network fee and the fund's part. */
+  /** The buyer's surcharges on agreed trades, above the seller's price: the network fee and the fund's part. */
   tradeFeesNanoEur: bigint;
   penaltiesNanoEur: bigint;
   /** Earned from the fund: delivery bonuses, the tariff's incentive and refunds of its surplus. */

@@ -69,7 +69,7 @@ function zeroMemberTotals(member: number): MemberTotals {
   };
 }
 
-/** What the member's own supplier and the grid operator bill under `own-suppliers`. */
+/** The amount billed by the member's own supplier and the grid operator under `own-suppliers`. */
 export function supplierPartNanoEur(amounts: Amounts): bigint {
   return amounts.supplierImportNanoEur - amounts.supplierExportNanoEur + amounts.chargesNanoEur;
 }
@@ -80,7 +80,7 @@ export function toFundNanoEur(amounts: Amounts): bigint {
   return amounts.penaltiesNanoEur - amounts.rewardsNanoEur + announced;
 }
 
-/** What the member owes the community at the pool price, before a monthly fee and VAT. */
+/** The amount owed to the community at the pool price, before a monthly fee and VAT. */
 export function owedNanoEur(amounts: Amounts, model: BillingModel): bigint {
   const energy = amounts.receivedNanoEur - amounts.suppliedNanoEur + amounts.tradeDifferenceNanoEur;
   const own = energy + amounts.tradeFeesNanoEur + toFundNanoEur(amounts);
@@ -135,13 +135,13 @@ function meteredOf(
 const allocatedWhOf = ({ allocation, importWh, exportWh }: StepReading): number | undefined =>
   importWh > exportWh ? allocation?.receivedWh : allocation?.suppliedWh;
 
-/** The key's allocation by the meters alone, whatever was traded. */
+/** The key's allocation from meter values alone, ignoring trades. */
 export const keyAllocation = ({ sharing, netImportWh }: Participant): Allocation =>
   netImportWh > 0
     ? { receivedWh: sharing.sharedWh, suppliedWh: 0 }
     : { receivedWh: 0, suppliedWh: sharing.sharedWh };
 
-/** What a ledger charges for the step, apart from agreements: pool, charges, aggregator, relief and the fund. */
+/** The ledger's charge for the step, excluding agreements: pool, charges, aggregator, relief and the fund. */
 function settledNanoEur(participant: Participant): bigint {
   const { metered, sharing, penaltyNanoEur } = participant;
   const { shortWh, longWh, correctedWh, prices } = metered;

@@ -1,4 +1,4 @@
-/** What members bought and paid for it, as the chain counts it for a realised price (docs/protocol.md, 11.2 and 16). */
+/** Members' purchases and their cost, as counted for the realised price (docs/protocol.md, 11.2 and 16). */
 import { addPurchases, type Purchases } from '../market/prediction/realised.ts';
 import { tradeCostNanoEur } from '../market/sharing/savings.ts';
 import { AGGREGATOR } from '../protocol/accounts.ts';

@@ -31,7 +31,7 @@ export interface RecordedStep extends Pick<ClearedStep, 'step' | 'policy' | 'agr
   readonly wholesaleMicroEurPerKwh: number;
   /** Too few oracles reported. */
   readonly isPriceStale: boolean;
-  /** The chain settled nobody. Every member has an estimate of 0. */
+  /** The chain settled no member; each has an estimate of 0. */
   readonly isOutage: boolean;
   readonly endsDay: boolean;
   readonly announced?: IncentiveRates | undefined;
@@ -75,7 +75,7 @@ function createTimeline(state: StateStore) {
   let taken = { receipts: null as Receipts | null, actions: 0 };
   return {
     clearings,
-    /** Takes what a block has decided so far; may be called again with the same receipts. */
+    /** Records a block's results so far; may be called again with the same receipts. */
     follow(receipts: Receipts): void {
       for (const clearing of receipts.clearings) clearings.set(clearing.step, clearing);
       for (const { kind, member, fromStep } of receipts.actions.slice(

@@ -25,7 +25,7 @@ export const POSTED_KINDS = [
   'penalty',
 ] as const;
 
-/** What a line of a statement is about. */
+/** The kind of a statement line. */
 export const LINE_KINDS = [
   'contract-purchase',
   'contract-sale',
@@ -33,7 +33,7 @@ export const LINE_KINDS = [
   'auction-sale',
   'aggregator-purchase',
   'aggregator-sale',
-  /** Energy that a substitution had settled and a later reading takes back. */
+  /** Substituted energy that a later reading refunds. */
   'correction',
   /** The author's part of the network fees of its block. */
   'network-fee-share',

@@ -39,7 +39,7 @@ const genesis = createTestGenesis({
   policy: { objective: 0, tariff: TARIFF },
 });
 
-/** Runs three steps; in step 1 member 0 gives no reading. Gives the lines of a member. */
+/** Runs three steps, with member 0's reading missing in step 1. Returns a member's lines. */
 function run(member: number): { lines: Line[]; market: TestMarket } {
   const market = createTestMarket(genesis, createTestState(genesis, { penaltyBps: 11_000 }));
   const lines: Line[] = [];
@@ -83,7 +83,7 @@ describe('the lines of a member', () => {
       [0, 'aggregator-purchase', 1000, -242_002_000n, -242_002_000n - 24_201_000n],
       // The audit of step 0 counted nothing: no penalty. No reading: the 2.5 kWh of the half hour before.
       [1, 'aggregator-purchase', 2500, -605_005_000n, -605_005_000n],
-      // Both steps drew 1.8 kWh; the 2.5 kWh come back at the price at which they were settled.
+      // The two steps imported 1.8 kWh; the 2.5 kWh are refunded at the price at which they were settled.
       [2, 'aggregator-purchase', 1800, -435_603_600n, -435_603_600n],
       [2, 'correction', 2500, 605_005_000n, 605_005_000n],
     ]);

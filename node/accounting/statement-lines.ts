@@ -1,4 +1,4 @@
-/** The lines of a member's statement that one block makes: what it moved on the member's account, and why. */
+/** A member's statement lines for one block: each change to the member's account, with its reason. */
 
 import { ACTION_KINDS } from '../market/actions.ts';
 import { POSTING_FLOWS, postedNanoEur, referenceHex } from '../market/postings.ts';
@@ -223,7 +223,7 @@ function betweenMembers(trade: Trade, member: number): Nameless[] {
   return lines;
 }
 
-/** What the meter left over, and what a reading took back. */
+/** Lines of an aggregator trade: metered energy outside agreements, or a refunded estimate. */
 function withAggregator({ receipts }: StatementBlock, index: number, rules: StatementRules): Nameless[] {
   const trade = receipts.trades[index]!;
   const { genesis, member } = rules;
@@ -280,7 +280,7 @@ function negated(parts: TariffParts): TariffParts {
   };
 }
 
-/** What the author of a block receives of a trade's network fee, rounded down. */
+/** The block author's share of a trade's network fee, rounded down. */
 function feeShare({ author }: StatementBlock, trade: Trade, rules: StatementRules): Nameless[] {
   if (author !== rules.member || trade.feeNanoEur === 0n) return [];
   const { minerFeeShareBps } = rules.policyAtClearing(trade.step);
@@ -301,8 +301,8 @@ function feeShare({ author }: StatementBlock, trade: Trade, rules: StatementRule
 }
 
 /**
- * Lines of the sealed orders of a step that the member did not reveal, out of the transactions of the blocks in which
- * they could lie: all before the one that cleared the step.
+ * Lines for the member's unrevealed sealed orders of a step. They come from the transactions of the blocks that can
+ * contain them: those before the block that cleared the step.
  */
 export function depositLines(
   { genesis, member }: Pick<StatementRules, 'genesis' | 'member'>,

@@ -1,4 +1,4 @@
-/** What the price of the aggregator was made of, for the reader of a statement. */
+/** Splits the aggregator's price into its components for statements. */
 import { followsWholesale, retailMicroEurPerKwh, stepPrices } from '../market/tariff.ts';
 import type { Genesis, Policy, Tariff } from '../protocol/types.ts';
 import { BPS_ONE, valueNanoEur } from '../protocol/units.ts';
@@ -8,7 +8,7 @@ export interface TariffParts {
   energyNanoEur: bigint;
   networkNanoEur: bigint;
   leviesNanoEur: bigint;
-  /** Rounded down; what is left of the price, which is rounded up per kWh, is the rounding. */
+  /** Rounded down. The price is rounded up per kWh, and the remainder is reported as rounding. */
   vatNanoEur: bigint;
   roundingNanoEur: bigint;
   surchargeNanoEur: bigint;
@@ -33,7 +33,7 @@ function energyIn(tariff: Tariff, priceMicroEurPerKwh: number): number {
   return net - tariff.networkMicroEurPerKwh - tariff.leviesMicroEurPerKwh;
 }
 
-/** The tariff and the band whose price with VAT it is, newest policy first; a catch-up may settle at an older step's. */
+/** Finds the tariff and band with this gross price, newest policy first: a catch-up may use an older step's price. */
 function bandOf(
   genesis: Genesis,
   policies: readonly Policy[],
@@ -59,7 +59,7 @@ function bandOf(
 }
 
 /**
- * Parts of energy at a retail price, and of what a penalty adds to it, all positive; null where the price is of no band
+ * Components of a retail purchase and its penalty surcharge, all positive; null if the price matches no band
  * of any policy so far.
  */
 export function retailParts(
@@ -99,7 +99,7 @@ function partsOf(
   return { energyNanoEur, networkNanoEur, leviesNanoEur, vatNanoEur, roundingNanoEur, surchargeNanoEur };
 }
 
-/** Parts of energy fed in: nothing but the energy; null where the price is no feed-in of any tariff with bands so far. */
+/** A feed-in payment has only an energy component; null if no banded tariff so far has this feed-in price. */
 export function feedInParts(policies: readonly Policy[], delivery: Delivery): TariffParts | null {
   const { energyWh, priceMicroEurPerKwh: price } = delivery;
   const isFeedIn = policies.some(

@@ -91,7 +91,7 @@ describe('battery control', () => {
     });
   });
 
-  /** Steps and energies sold in 100 steps by a battery that follows set-points from a step on. */
+  /** The steps and energies that a battery sells over 100 steps, if it follows set-points from a given step. */
   function sales(followsFrom: number): number[][] {
     let storedWh = 10_000;
     const home = homeWith(storedWh);

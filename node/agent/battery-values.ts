@@ -1,4 +1,4 @@
-/** What a battery's charge is worth over the coming day, and the limits at which it trades with neighbours. */
+/** The value of a battery's charge over the coming day, and its price limits for trading with neighbours. */
 import { type Battery, powerLimitWh } from '../household/battery.ts';
 import { BPS_ONE } from '../protocol/units.ts';
 import {

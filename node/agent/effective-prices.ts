@@ -1,4 +1,4 @@
-/** What a member expects energy at its meter to cost or earn: tariff, local price, tier and announced incentives. */
+/** A member's expected import and export prices, from tariff, local price, tier and announced incentives. */
 import { BPS_ONE } from '../protocol/units.ts';
 import type { CommunityForecast } from './community-forecast.ts';
 import type { ChainNews, MarketView, PrivateTerms } from './interface.ts';

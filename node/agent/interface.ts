@@ -23,7 +23,7 @@ export interface Home {
   readonly connectionW: number;
 }
 
-/** What only the member knows about its home and its supplier. */
+/** The member's private data about its home and its supplier. */
 export interface PrivateTerms {
   /** Cars and water heaters that follow the agent. */
   readonly flexible?: readonly FlexibleLoad[] | undefined;
@@ -47,7 +47,7 @@ export interface StepIncentives {
   readonly sharedRewardMicroEurPerKwh: number;
 }
 
-/** What the member expects one more kWh to cost or earn in a step, with local prices, tiers and incentives. */
+/** The expected marginal cost or revenue per kWh in a step, with local prices, tiers and incentives. */
 export interface EffectivePrices {
   readonly importMicroEurPerKwh: number;
   readonly exportMicroEurPerKwh: number;
@@ -167,7 +167,7 @@ export interface Agent {
   step(event: AgentEvent): AgentEffect[];
   /** How the battery should behave in a step that is about to be delivered. */
   guide(step: number): BatteryGuide | null;
-  /** What each flexible device should charge in that step; null: charge at once. */
+  /** The planned charge of each flexible device in that step; null: charge at once. */
   flexibleWh(step: number): readonly number[] | null;
   /** For the coming day; null before the first tip. */
   prices(step: number): EffectivePrices | null;

@@ -56,7 +56,7 @@ function tipAt(clockMs: number) {
   return { type: 'tip', nowMs: clockMs, view, news } as const;
 }
 
-/** What an agent orders for the step. */
+/** An agent's orders for the step. */
 function sentOf(effects: readonly AgentEffect[]): TransactionBody[] {
   return effects.flatMap((effect) =>
     effect.type === 'order' && effect.body.step === STEP ? [effect.body] : [],

@@ -84,7 +84,7 @@ function minerChange(access: NodeAccess, { remove, add, key }: Proposal<'changeM
   return { ...change, member, newKey: key === undefined ? state.member(member).key : keyOf(key) };
 }
 
-/** Throws AUTHORITY_LOCKOUT if a mistyped new key would end the regulator's quorum for good. */
+/** Throws AUTHORITY_LOCKOUT if a mistyped new key would permanently break the regulator's quorum. */
 function thresholdAfter(access: NodeAccess, proposal: Proposal<'changeRegulator'>): number {
   const { regulators, regulatorThreshold } = tipAuthorities(access);
   const { add, remove, threshold = regulatorThreshold, force } = proposal;

@@ -17,7 +17,7 @@ import { refusalOf } from './signed-transactions.ts';
 const invalid = (message: string, remedy: string) =>
   new WattmeshError({ code: 'METER_RECORD', message, remedy });
 
-/** Throws unless `closing` lies from `least` to `least + spanWh`. */
+/** Throws unless `closing` is between `least` and `least + spanWh`. */
 function checkClosing(closing: Registers, least: Registers, spanWh: number): void {
   for (const name of REGISTERS) {
     if (closing[name] >= least[name] && closing[name] <= least[name] + spanWh) continue;

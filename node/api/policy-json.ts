@@ -31,7 +31,7 @@ function tariffRow({ sharing, local, ...tariff }: Tariff): PolicyRow['tariff'] {
   return { ...row, sharing: { ...sharing, key: SHARING_KEYS[sharing.key]!, fundReserveNanoEur } };
 }
 
-/** Shares by member number. A share for a non-member is refused: it would go to whoever joins next. */
+/** Shares by member number. A share for a non-member is rejected: it would go to the next member to join. */
 function sharesOf(access: NodeAccess, given: NonNullable<SharingChange['sharesBps']>): number[] {
   const shares = new Map(
     Array.isArray(given) ? given.map((bps, member) => [accountName(member), bps]) : Object.entries(given),

@@ -30,7 +30,7 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
 
   const community = () => predictions.filter(({ member }) => member === NOBODY);
 
-  /** What an account paid per kWh in a step, by docs/protocol.md. */
+  /** An account's price per kWh in a step, as defined in docs/protocol.md. */
   function paid(step: number, member: number): number | null {
     const own = trades.filter((trade) => trade.step === step && trade.buyer === member);
     const sharing = lines.find((line) => line.step === step && line.member === member)?.sharing;

@@ -10,7 +10,7 @@ let fixture: Fixture;
 let step: number;
 beforeAll(async () => {
   fixture = await createFixture(5);
-  // The last step that takes orders: its window outlasts this file. Nobody may change sides within a step.
+  // The last step open for orders: its window outlasts these tests. A member cannot change sides within a step.
   do {
     await fixture.run(12_000);
     step = openSteps(fixture.community.document.genesis, fixture.core.clockMs()).end - 1;

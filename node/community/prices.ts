@@ -26,7 +26,7 @@ interface ReplayOptions extends PriceReadOptions {
 }
 
 export interface PriceReplay {
-  /** What a testnet's manifest records. */
+  /** The form stored in a testnet's manifest. */
   readonly source: NonNullable<Manifest['prices']>;
   /** Mean price of the step that starts at `calendarMs`, in integer microEUR/kWh; null outside the file's range. */
   stepPriceAt(calendarMs: number): number | null;

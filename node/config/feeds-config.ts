@@ -51,7 +51,7 @@ const PriceServiceConfig = z.strictObject({
     .check(withoutUser('use feeds.dayAhead.tokenFile instead'))
     .optional()
     .meta({ description: "Endpoint of a mirror, including its path; absent: the provider's." }),
-  // Node's HTTP client gives up by itself after 300 s.
+  // Node's HTTP client has its own timeout of 300 s.
   timeoutSeconds: z.int().min(1).max(290).optional().meta({
     description: 'Time allowed for one reply; absent: 120.',
   }),

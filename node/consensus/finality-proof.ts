@@ -111,7 +111,7 @@ function startRun(first: SignedHeader, schedule: MinerSchedule, depth: number): 
   return { finality, tip, notYetFinal: [] };
 }
 
-/** Appends a header to the run, or says what is wrong with it. */
+/** Appends a header to the run, or returns the reason why it is invalid. */
 function extendRun(run: Run, signed: SignedHeader, { genesisRoot, rules }: Context): string | null {
   const { header, signature } = signed;
   const { body } = header;

@@ -18,7 +18,7 @@ export interface CoreStats {
   blocksMined: number;
   /** Own blocks that left the main chain. */
   blocksStale: number;
-  /** Blocks that left the main chain, whoever mined them. */
+  /** Blocks that left the main chain, from any miner. */
   blocksReplaced: number;
   reorganisations: number;
   deepestReorganisation: number;

@@ -181,7 +181,7 @@ function forgery(rules: ChainRules, transaction: Transaction, state: StateStore 
   return state === null ? null : checkSignatures(rules, state, transaction);
 }
 
-/** Members that a sender may know of before this node does: its chain may be some blocks ahead. */
+/** Allowance for members that this node has not seen yet: the sender's chain may be a few blocks ahead. */
 const MEMBERS_AHEAD = 16;
 
 /** Whether the transaction may be valid on a chain a few blocks ahead, given new members or pending key changes. */

@@ -95,7 +95,7 @@ export function createProducer(
         const waitMs = limits.rebuildMs * (1 + Math.floor(job.transactions.length / REBUILD_TRANSACTIONS));
         if (version === given.version || given.monoMs < builtMonoMs + waitMs) return null;
       }
-      // A guard that was lost with its disk may come back as a block from a peer.
+      // If the guard was lost with the disk, a peer may still deliver a block that this miner already signed.
       const isOld = parent.height < signedUpTo;
       const seat = seatAfter(chain, parent, keys);
       if (seat === null || isOld || authored.has(parent.idHex) || chain.hasChildBy(parent, seat.member)) {

@@ -23,7 +23,7 @@ export function onTransactionGossip(
       verdict = 'reject';
       break;
     }
-    // Older peers cannot decode such a batch, and would penalise whoever relays it.
+    // Older peers cannot decode such a batch, and would penalise the peer that relays it.
     if (admission.outcome === 'refused' && admission.violation.code === 'TX_VERSION') {
       verdict = 'ignore';
       break;

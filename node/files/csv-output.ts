@@ -66,7 +66,7 @@ function writeText(at: number, text: string): number {
   return at + encoder.encodeInto(text, bytes.subarray(at)).written;
 }
 
-/** As `textField`, which decides whatever is not plain ASCII. */
+/** Like `textField`, to which it delegates anything other than plain ASCII. */
 function writeField(start: number, text: string, isQuoted: boolean): number {
   if (isQuoted || FORMULA.test(text)) return writeText(start, textField(text, isQuoted));
   reserve(start + 2 * text.length + NUMBER_BYTES);

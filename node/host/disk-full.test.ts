@@ -1,4 +1,4 @@
-/** On a full disk the node stays up, reports it, accepts no more data, and resumes by itself. */
+/** On a full disk the node stays up, reports it, accepts no more data, and resumes automatically. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -28,6 +28,6 @@ export function leastHeaterW(dailyWh: number): number {
   return Math.ceil((dailyWh * Math.max(...HOT_WATER_HOURS)) / total) + ROUNDING_W;
 }
 
-/** What the devices draw when all run at once. */
+/** The devices' combined draw when all run at once. */
 export const flexiblePowerW = (loads: readonly FlexibleLoad[] = []): number =>
   loads.reduce((sum, { powerW }) => sum + powerW, 0);

@@ -106,7 +106,7 @@ function draw(hourAt: (index: number) => HourTrace, before: Totals, { startMs, d
 }
 
 /**
- * What no decision changes: the load of `createHousehold` without cars and water heaters, and its PV before
+ * Uncontrollable flows: the load of `createHousehold` without cars and water heaters, and its PV before
  * curtailment. Call the result with consecutive intervals.
  */
 export function createHomeEnergy<Attributes extends HouseholdAttributes>(

@@ -1,4 +1,4 @@
-/** Off-chain facts about a simulated home. Whatever is absent comes from the synthetic model. */
+/** Off-chain data of a simulated home. Missing fields come from the synthetic model. */
 import type { Battery } from './battery.ts';
 import type { FlexibleLoad } from './flexible.ts';
 

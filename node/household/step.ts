@@ -61,7 +61,7 @@ export function stepHome(
   let curtailedWh = 0;
   const limitWh = exportLimitW === undefined ? flow.gridExportWh : powerLimitWh(exportLimitW, durationMs);
   if (flow.gridExportWh > limitWh) {
-    // The battery takes what would be curtailed, whatever its guide says.
+    // The battery absorbs energy that would be curtailed, regardless of its guide.
     const floorWh = guide.battery?.floorWh ?? 0;
     flow = greedyBattery(interval, { floorWh, capWh: capacityWh, gridWh: -limitWh });
     curtailedWh = Math.max(0, flow.gridExportWh - limitWh);

@@ -78,7 +78,7 @@ export type ProvenFact = {
     root: string;
     /** The proof shows the block to be final. */
     final: boolean;
-    /** Unless `final`: the miner on whose signature alone the fact rests. */
+    /** Unless `final`: the miner whose signature is the only evidence for the fact. */
     vouchedBy?: number;
     value: S extends keyof FactValues ? FactValues[S] : unknown;
   };
@@ -99,7 +99,7 @@ export interface VerifiedProof {
     id: string;
     author: number;
     timestampMs: number;
-    /** Present if the block is not shown final and its key is not in the genesis: the founding miner on whose signature alone it rests. */
+    /** Set if the block is not proven final and its key is not in the genesis: the only founding miner that vouches. */
     vouchedBy?: number;
   }[];
   /** The last header, if the proof has an unbroken chain of headers above its block. */

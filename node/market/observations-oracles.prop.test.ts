@@ -1,4 +1,4 @@
-/** What oracles can and cannot do to a step's reference price and temperature, through the chain's own rules. */
+/** Bounds the oracles' influence on a step's reference price and temperature, under the chain's rules. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MAX_TEMPERATURE_CENTI_C, MAX_WHOLESALE_MICRO_EUR_PER_KWH } from './observations.ts';

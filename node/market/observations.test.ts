@@ -5,7 +5,7 @@ import { bid, createTestGenesis, createTestMarket, observation } from './testing
 
 const genesis = createTestGenesis({ members: 2, miners: 2, oracles: 5 });
 
-/** What clearing step 0 observed, given the oracles' reports. */
+/** The observations used to clear step 0, given the oracles' reports. */
 function observed(reports: readonly (readonly [price: number, centiC: number])[]) {
   const market = createTestMarket(genesis);
   const bodies = reports.map(([price, centiC], oracle) => observation(0, oracle, price, centiC));

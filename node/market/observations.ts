@@ -36,7 +36,7 @@ function accepted(values: readonly number[], pairTolerance: number | null): numb
   return isPair && Math.abs(values[0]! - values[1]!) <= pairTolerance ? lowerMedian(values) : null;
 }
 
-/** What the reports of an open step establish so far; null where they are too few or disagree. */
+/** The values established so far by an open step's reports; null where they are too few or disagree. */
 export function reportedValues(
   state: Chain['state'],
   step: number,

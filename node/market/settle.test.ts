@@ -256,7 +256,7 @@ describe('readings', () => {
 });
 
 describe('the hourly maximum', () => {
-  /** What a missing reading costs at hour 0 of day 29, when hour 0 of each week's days had these imports. */
+  /** The cost of a missing reading at hour 0 of day 29, when hour 0 of each week's days had these imports. */
   function substituted(importOf: (day: number) => number, lastDay: number): number {
     const market = marketOf({ members: 1, params: { stepNominalMs: 86_400_000 } });
     let register = 0;

@@ -35,7 +35,7 @@ export function activateScheduled(context: BlockContext): void {
   addAction(context, { kind: 'upgrade-in-force', ...action, transaction: NO_TRANSACTION });
 }
 
-/** What the regulators sign for an upgrade file. */
+/** The message that the regulators sign for an upgrade file. */
 export function upgradeFileBody(upgrade: Upgrade): TransactionBody {
   return createBody({ kind: 'upgrade', step: upgrade.fromStep, account: 0, sequence: 0, payload: upgrade });
 }

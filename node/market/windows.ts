@@ -1,4 +1,4 @@
-/** A step's order, delivery, reading and settlement times on the market clock (DESIGN: a market step). */
+/** A step's order, delivery, reading and settlement times on the market clock (docs/protocol.md, section 9). */
 import type { Genesis } from '../protocol/types.ts';
 import { DAY_MS } from '../util/time.ts';
 

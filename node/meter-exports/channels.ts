@@ -15,7 +15,7 @@ export const CHOSEN = 'it was chosen';
 export function areParts({ file }: Inquiry, columns: readonly Column[]): boolean {
   const allNamed = columns.every(({ name }) => namesPart(name));
   if (allNamed && new Set(columns.map(({ owner }) => owner)).size === 1) return true;
-  // A column of zeros takes turns with anything.
+  // A column of zeros counts as alternating with any other.
   const active = columns.filter((column) => !isZero(column));
   if (active.length < 2) return columns.every(({ name }) => namesTariff(name));
   return takeTurns(file, active);
@@ -34,11 +34,11 @@ function prefer(
     : keep(inquiry, columns, (column) => !has(column) && `"${best.name}" ${quality}`);
 }
 
-/** Of several columns for one channel: the parts to add, or the best one. Undefined if nothing decides. */
+/** Chooses among several columns for one channel: the parts to add, or the best one. Undefined if ambiguous. */
 function summands(inquiry: Inquiry, all: readonly Column[]): readonly Column[] | undefined {
   const { file } = inquiry;
   if (file.layout.summed || all.length < 2 || all.every(({ reason }) => reason === CHOSEN)) return all;
-  // Nothing is known about faulty values, so only a register or power is spare beside them.
+  // Faulty values cannot be compared, so only a register or power column counts as redundant beside them.
   if (
     all.some(
       (column) =>

@@ -1,4 +1,4 @@
-/** The user's answers to what a file leaves open, and the error that asks for them. */
+/** User options that resolve a file's ambiguities, and the error that asks for them. */
 import { resolve, sep } from 'node:path';
 import * as z from 'zod';
 import { TableError } from '../tables/table.ts';

@@ -15,11 +15,11 @@ import { isPerKwp, isPower, PROFILE_UNITS, type ProfileUnit, scaleOf } from './u
 export interface Conversion extends Pick<ProfileSource, 'unit' | 'cumulative'> {
   readonly channel: Channel;
   readonly kwp: number | undefined;
-  /** Takes timestamps as starts, with a notice, if nothing shows what they mark. */
+  /** Treats timestamps as interval starts, with a notice, if their meaning is unknown. */
   readonly assumesStart?: boolean | undefined;
   /** Whether other columns are added to this one, so that its empty cells may be theirs. */
   readonly isSummand?: boolean;
-  /** Whether the user gave the file for this channel, which says that it holds energy. */
+  /** Whether the user gave the file for this channel, which implies that it holds energy. */
   readonly isRequested?: boolean | undefined;
   notify(notice: string): void;
 }
@@ -101,7 +101,7 @@ function signOf(file: ProfileFile, column: Column, { channel, notify }: Conversi
   return sign;
 }
 
-/** Throws TableError if it is unknown, and matters, which end of its interval a timestamp marks. */
+/** Throws TableError if it matters whether timestamps mark interval starts or ends, and that is unknown. */
 function checkStamp(file: ProfileFile, { timeline }: Column, power: boolean, conversion: Conversion): void {
   if (file.stamp.marks !== 'unknown') return;
   const times = [...timeline.startMs];

@@ -1,4 +1,4 @@
-/** Tells the readings of a cumulative register from energy per interval. */
+/** Distinguishes cumulative register readings from energy per interval. */
 import { TableError } from '../tables/table.ts';
 import { nearestRankQuantile } from '../util/statistics.ts';
 import type { Column, ProfileFile } from './file.ts';

@@ -49,7 +49,7 @@ const MIN_HOURS = 20;
 /** Of the peak. An inverter with a battery feeds in a few watts all night. */
 const NIGHT_SHARE = 0.015;
 
-/** Daylight is broad: its usual value is not far below its mean, unlike short bursts. */
+/** Solar output is spread out: its typical value is not far below its mean, unlike short bursts. */
 function isBroad({ startMs, values }: Readings, timeZone: string): boolean {
   const local = localClock(timeZone);
   const byDay = Array.from(values).filter((value, i) => {

@@ -1,4 +1,4 @@
-/** What a file says in words about one column: its meter, direction and unit. */
+/** Derives a column's meter, direction and unit from the file's text. */
 import { basename } from 'node:path';
 import type { Table } from '../tables/layout.ts';
 import { wordsOf } from '../tables/table.ts';
@@ -39,7 +39,7 @@ function unitsOf({ layout, table }: Source, name: string, label: string, unitTex
 /** A company's name or an address may contain any word, so only short texts count. */
 const isShort = (text: string): boolean => wordsOf(text).split(' ').length <= 3 && !/\d/.test(text);
 
-/** Where a file says that a column which looks like electricity is gas. */
+/** The text that marks an electricity-like column as gas. */
 function gasEvidence({ path, table, width }: Source, group: RowGroup, label: string): string | undefined {
   const own = [label, ...group.context.filter(isShort)];
   if (namesGas(own)) return 'its rows are labelled as gas';

@@ -1,4 +1,4 @@
-/** Gives a direction to the columns of one meter whose names state none, or stops to ask for it. */
+/** Infers the direction of a meter's columns whose names state none, or throws to ask the user. */
 import { listOf } from '../tables/table.ts';
 import { ChoiceError } from './choices.ts';
 import type { Column, ProfileFile } from './file.ts';
@@ -39,7 +39,7 @@ export interface Inquiry {
 
 /** Comparing every pair of columns is affordable up to here. */
 const MAX_COMPARED = 40;
-/** With up to this share of its peak at night, a series may be a plant with a battery or an office. */
+/** A series with up to this share of its peak at night may be a plant with a battery, or an office. */
 const DOUBTFUL_NIGHT_SHARE = 0.05;
 
 export const isDraw = ({ role }: Column): boolean =>
@@ -156,7 +156,7 @@ function fromValuesAlone(inquiry: Inquiry, all: readonly Column[]): Column[] {
   throw unknownDirection(inquiry, columns);
 }
 
-/** What the named columns of a meter show about an unnamed one. */
+/** Infers the direction of an unnamed column from the meter's named columns. */
 function besideNamed(
   file: ProfileFile,
   column: Column,

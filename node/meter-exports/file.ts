@@ -11,7 +11,7 @@ export interface Column {
   /** Its position in `ProfileFile.columns`. */
   readonly index: number;
   readonly heading: string;
-  /** What `column` selects: the labels of its rows, its heading, or both. */
+  /** The text that `column` matches: the labels of its rows, its heading, or both. */
   readonly name: string;
   /** The meter as the file states it, or ''. */
   readonly meter: string;
@@ -20,10 +20,10 @@ export interface Column {
   readonly role: Role;
   /** The evidence for the role, as a clause for the user. */
   readonly reason: string;
-  /** Whether the role rests on the values alone. */
+  /** Whether the role was inferred from the values alone. */
   readonly isInferred?: boolean;
   readonly unit: ProfileUnit | undefined;
-  /** Text in the place of a unit that is not one of ours. */
+  /** Unrecognised text in the position of the unit. */
   readonly unknownUnit: string | undefined;
   /** Whether it has negative values, here or in another file of the same source. */
   readonly isSigned: boolean;
@@ -33,7 +33,7 @@ export interface Column {
   readonly estimated: readonly Period[];
 }
 
-/** What the timestamps mark, and the evidence as a clause. */
+/** The meaning of the timestamps, and the evidence for it as a clause. */
 export interface Stamp {
   readonly marks: 'period' | 'start' | 'end' | 'instant' | 'unknown';
   readonly reason: string;

@@ -1,4 +1,4 @@
-/** What a column heading or register name says about its values. Patterns match the output of `wordsOf`. */
+/** Interprets column headings and register names. Patterns match the output of `wordsOf`. */
 import { wordsOf } from '../tables/table.ts';
 import type { Channel } from './series.ts';
 
@@ -89,7 +89,7 @@ const ROUTE = /\b(grid|pv|solar|battery) to (grid|battery|consumers?|home|house|
 export const matchRole = (rules: RoleRules, heading: string): Role | undefined =>
   rules.find(([, pattern]) => pattern.test(wordsOf(heading)))?.[0];
 
-/** What a heading names instead of active electrical energy, if anything. */
+/** The quantity that a heading names, if it is not active electrical energy. */
 export function otherQuantityIn(heading: string): string | undefined {
   const words = wordsOf(heading);
   const [, from, to] = ROUTE.exec(words) ?? [];
@@ -111,7 +111,7 @@ export function roleNamedIn(heading: string): Role {
   if (signed !== undefined) return signed.includes('+') ? 'import' : 'export';
   if (/^(?:home|house) +[km]? ?wh?$/.test(words)) return 'load';
   const role = matchRole(DIRECTIONS, heading) ?? 'unnamed';
-  // "Usage" is also said of what is produced.
+  // "Usage" can also refer to generation.
   return role === 'consumption' && matchRole(DIRECTIONS, words.replace(/\busage\b/, '')) === 'pv'
     ? 'pv'
     : role;
@@ -166,7 +166,7 @@ const DIRECTION_WORDS = DIRECTIONS.map(([, pattern]) => pattern);
 
 export const withoutDirection = (name: string): string => without(name, [...DIRECTION_WORDS, QUANTITY]);
 
-/** What remains of a heading without direction and unit: `b01` of `b01_load_kwh`, '' of `Import (kWh)`. */
+/** A heading without its direction and unit: `b01` for `b01_load_kwh`, '' for `Import (kWh)`. */
 export function meterNamedIn(heading: string): string {
   if (ROUTE.test(wordsOf(heading))) return '';
   const parts = roleNamedIn(heading) === 'unnamed' ? [/^(?:[hn]t|[lt][1-3])$/] : [TARIFF, PHASE];

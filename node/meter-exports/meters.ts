@@ -129,7 +129,7 @@ function areSeveralMeters(inquiry: Inquiry, all: readonly Column[]): boolean {
     (group) => group.some(isDraw) && !group.every(isDraw),
   );
   const gridFlows = columns.filter(({ role }) => role === 'import' || role === 'export');
-  // Beside a draw, an export that shares its wording with none is a version of the one connection's.
+  // Next to an import column, an export column with no matching heading belongs to the same connection.
   const isOneConnection =
     (gridFlows.some(({ role }) => role === 'export') &&
       columns.some(isDraw) &&

@@ -20,7 +20,7 @@ import { readTimeline, type Timeline } from './timeline.ts';
 export interface UsualZone {
   /** Of timestamps without an offset, unless the source or a heading names a zone. */
   readonly timeZone?: string | undefined;
-  /** Whether `timeZone` is said of a whole community, so that a known portal's own zone comes first. */
+  /** Whether `timeZone` is a community-wide default, which a known portal's own zone overrides. */
   readonly isCommunityZone?: boolean;
 }
 
@@ -28,7 +28,7 @@ interface Content {
   readonly path: string;
   readonly table: Table;
   readonly layout: Layout;
-  /** Units that stood in the cells, by column. */
+  /** Units found in the cells, by column. */
   readonly units?: ReadonlyMap<number, string>;
   readonly times: TimeColumns;
   readonly rows: ReturnType<typeof groupRows>;
@@ -138,7 +138,7 @@ function readContent(path: string, sheet: string | undefined): Content {
   return { path, table, layout, units, times, rows: groupRows(table, times.all), isMarked: hasMarks(table) };
 }
 
-/** What the user, the layout or the file's own words say about the timestamps. */
+/** The timestamp convention stated by the user, the layout or the file's text. */
 function statedStamp(
   { table, layout, times }: Content,
   { marks }: Timeline,

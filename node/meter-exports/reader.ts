@@ -33,7 +33,7 @@ interface ReaderOptions extends UsualZone {
   readonly optionName?: (option: ChoiceKey, path: string) => string;
   /** Options for the files whose names match. Those of a source come first. */
   readonly choices?: readonly FileChoice[] | undefined;
-  /** Takes timestamps as starts, with a notice, if nothing shows what they mark. Not for invoices. */
+  /** Treats timestamps as interval starts, with a notice, if their meaning is unknown. Not for invoices. */
   readonly assumesStart?: boolean | undefined;
 }
 
@@ -45,7 +45,7 @@ interface MeterChannel {
   readonly role: Role;
   /** False if the file names no direction. */
   readonly isDirected: boolean;
-  /** Whether the direction rests on the values alone. */
+  /** Whether the direction was inferred from the values alone. */
   readonly isInferred: boolean;
 }
 
@@ -75,7 +75,7 @@ interface Part {
 
 const INSTANT: Stamp = { marks: 'instant', reason: 'the values are registers or samples' };
 
-/** Tariff registers take turns, and phases run side by side. Anything in between suggests missing readings. */
+/** Tariff registers alternate, and phases run in parallel. Anything in between suggests missing readings. */
 function addColumns({ file, columns }: Part, summands: readonly Series[], notices: Set<string>): Series {
   const sum = sumSeries(summands);
   const coveredMs = (series: Series) => measure(series, series.startMs[0]!, series.endMs.at(-1)!).coveredMs;
@@ -88,7 +88,7 @@ function addColumns({ file, columns }: Part, summands: readonly Series[], notice
   return sum;
 }
 
-/** A net flow is still one in a month without export. */
+/** A net flow remains a net flow in a month without export. */
 function withSharedSigns(files: readonly ProfileFile[]): ProfileFile[] {
   const keyOf = ({ meter, name }: Column) => `${meter}\n${name}`;
   const signed = new Set(
@@ -169,7 +169,7 @@ export class ProfileReader {
       if (isOpen && unused.size > 0) notices.add(`${file.path}: not used: ${listOf([...unused])}`);
     }
     const { layout, format, columns, stamp } = files[0]!.file;
-    // Values per interval have been refused if their stamp is unknown.
+    // Interval values with an unknown timestamp convention were already rejected.
     const isInstant =
       stamp.marks === 'unknown' || uses[0]!.every(({ form }) => form === null || form === 'register');
     return {

@@ -1,4 +1,4 @@
-/** What the values of columns show about each other, whatever their headings say. */
+/** Infers relations between columns from their values, ignoring headings. */
 import { getOrInsert } from '../util/maps.ts';
 import { nearestRankQuantile } from '../util/statistics.ts';
 import { HOUR_MS } from '../util/time.ts';
@@ -9,7 +9,7 @@ import { isPower } from './units.ts';
 
 export type Form = 'energy' | 'power' | 'register';
 
-/** Fewer readings agree by chance. */
+/** With fewer readings, columns may agree by chance. */
 const MIN_READINGS = 12;
 
 const NO_VALUES = new Float64Array();
@@ -51,7 +51,7 @@ const mapped = (flow: Readings, change: (value: number) => number): Readings => 
   values: Float64Array.from(flow.values, change),
 });
 
-/** Whatever its sign, the column is generation that follows the sun. */
+/** Whether the column, with either sign, is solar generation. */
 export const isSolar = (file: ProfileFile, column: Column, nightShare?: number): boolean =>
   followsSun(mapped(flowOf(file, column), Math.abs), file.localZone, nightShare);
 
@@ -87,7 +87,7 @@ function factorOf(a: Readings, b: Readings): number | undefined {
     pairs.map(([x, y]) => x / y),
     0.5,
   );
-  // Rounding weighs on small values, so they are measured against the usual size.
+  // Rounding distorts small values, so their error is measured against the typical magnitude.
   const usual = nearestRankQuantile(
     pairs.map(([x]) => x),
     0.5,

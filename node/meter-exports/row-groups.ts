@@ -1,4 +1,4 @@
-/** Splits a table whose rows belong to several meters or registers, and tells labels from values. */
+/** Splits a table whose rows belong to several meters or registers, and separates labels from values. */
 import { type Table, valuesOf } from '../tables/layout.ts';
 import { isMissing, isNumeric } from '../tables/numbers.ts';
 import { type Row, textAt, tooLarge, wordsOf } from '../tables/table.ts';
@@ -129,7 +129,7 @@ export function groupRows(table: Table, times: readonly number[]) {
   const groups = new Map<string, Omit<RowGroup, 'context'>>();
   let meter = '';
   for (const row of table.rows) {
-    // A meter's number may stand in its first row only.
+    // A meter's number may appear in its first row only.
     meter = textAt(row, keys.meter) || meter;
     const [register, label] = [textAt(row, keys.register), textAt(row, keys.label)];
     const unit = units.length === 1 ? textAt(row, units[0]!).toLowerCase() : '';

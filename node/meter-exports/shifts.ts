@@ -46,7 +46,7 @@ function correlation(a: Days, b: Days, lag: number): number {
     }
   }
   const value = product / Math.sqrt(squaresA * squaresB);
-  // Among the lags tried, few readings correlate by chance.
+  // With several lags tried, a small sample may correlate by chance.
   return value * Math.sqrt(count) > 5 ? value : 0;
 }
 

@@ -33,7 +33,7 @@ function byEdges(firstMs: number, lastMs: number, stepMs: number): Stamp & { vot
   const starts = Number(firstMs === 0) + Number(lastMs === DAY_MS - stepMs);
   const ends = Number(firstMs === stepMs) + Number(lastMs === 0);
   if (starts > 0 && ends === 0) return { marks: 'start', reason, votes: starts };
-  // Both midnights are there, so one row is spare. That outweighs a single edge on another clock.
+  // Both midnights are present, so one row is extra. This outweighs a single matching edge in another time zone.
   if (firstMs === 0 && lastMs === 0) return { marks: 'unknown', reason, votes: 1.5 };
   // One edge alone may be chance: one hour in twelve fits, and a cut at midnight often includes it.
   const isEnd = starts === 0 && (ends === 2 || (ends === 1 && stepMs < HOUR_MS && firstMs < HOUR_MS));
@@ -85,7 +85,7 @@ export function inferStamp(file: ProfileFile, timeHeading: string): Stamp {
     (best, next) => (next.votes > best.votes ? next : best),
     verdicts[0] ?? byEdges(1, 1, 0),
   );
-  // An hour is called by the time at which it begins.
+  // An hour is labelled by its start time.
   const namesHour = /(?<![a-z])hour(?![a-z])/i.test(timeHeading);
   return marks === 'unknown' && namesHour
     ? { marks: 'start', reason: `"${timeHeading}" names the hours themselves` }

@@ -1,4 +1,4 @@
-/** What was read from a meter export, in figures. */
+/** Summary statistics of a parsed meter export. */
 import { MINUTE_MS } from '../util/time.ts';
 import type { Meter } from './reader.ts';
 import {
@@ -23,7 +23,7 @@ function excessWh(flow: Series | undefined, less: Series | undefined): number {
   );
 }
 
-/** Metered flows; without any, what load and PV leave for the grid. */
+/** Metered flows; without any, the grid flows derived from load and PV. */
 function gridFlows({ channels }: Meter) {
   if (channels.import || (channels.export && !(channels.load && channels.pv))) {
     return {

@@ -1,4 +1,4 @@
-/** Ways of writing times that only the neighbouring cells explain. */
+/** Time formats that can only be interpreted from neighbouring cells. */
 import { hasDatedRows, type Table } from '../tables/layout.ts';
 import { type Cell, type Grid, type Row, textAt, wordsOf } from '../tables/table.ts';
 import { findTimeColumns, type TimeColumns } from '../tables/time-columns.ts';

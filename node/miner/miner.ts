@@ -41,7 +41,7 @@ export interface MinerOptions {
   readonly hasher?: HasherName;
   /** Called once per job at most, with a nonce already verified on this side. */
   readonly onFound: (found: FoundNonce) => void;
-  /** `MINER_WORKER_CRASHED` (the worker is restarted by itself) or `MINER_INVALID_NONCE`. */
+  /** `MINER_WORKER_CRASHED` (the worker restarts automatically) or `MINER_INVALID_NONCE`. */
   readonly onError: (error: WattmeshError) => void;
 }
 

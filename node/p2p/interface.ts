@@ -84,7 +84,7 @@ export interface Network {
    */
   stop(): Promise<void>;
   /**
-   * Sends to every subscribed peer. `recipients` 0 and `duplicate` false: nobody got it and it may be published again.
+   * Sends to every subscribed peer. If `recipients` is 0 and `duplicate` is false, it may be published again.
    * `duplicate`: the same bytes went through this node within the last two minutes, and were not sent again.
    * Errors: `P2P_UNKNOWN_TOPIC`, `P2P_MESSAGE_TOO_LARGE`, `P2P_NOT_RUNNING`.
    */
@@ -126,7 +126,7 @@ export type Log = (level: LogLevel, message: string, fields: Record<string, unkn
 
 export type KeyStatus = 'current' | 'departed' | 'unknown';
 
-/** What a members-only network needs from the chain. */
+/** The chain data that a members-only network needs. */
 export interface Membership {
   genesisRoot: Uint8Array;
   /** The serialised genesis, which only past and present members hold. */

@@ -13,7 +13,7 @@ import type { Settings } from './settings.ts';
 import { PEERS_PROTOCOL } from './settings.ts';
 
 const IDENTIFY_WITHIN_MS = 60_000;
-/** A closed stream never opens again by itself. */
+/** A closed stream never reopens automatically. */
 const CLOSED_STREAM_MS = 2_000;
 const GOSSIP_WITHIN_MS = 20_000;
 const SETTLED_AFTER_MS = 10_000;

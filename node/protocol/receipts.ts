@@ -186,7 +186,7 @@ const BookOutlook = new ContainerType(
     /** Unfilled energy of bids above the pool price plus a fifth of the other bids', and of asks below it. */
     bidWh: Uint53,
     askWh: Uint53,
-    /** What members needed beyond their agreements in the settled step, and what they had left to net. */
+    /** Members' demand beyond their agreements in the settled step, and their surplus left for netting. */
     shortWh: Uint53,
     spareWh: Uint53,
     poolMicroEurPerKwh: Int32,

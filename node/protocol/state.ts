@@ -253,7 +253,7 @@ export const ClearedStep = new ContainerType(
   { typeName: 'ClearedStep' },
 );
 
-/** What version 6 adds to the state, and in its optional field, version 7. */
+/** State added by version 6; its optional field holds the additions of version 7. */
 export const StateExtension = extensible(
   {
     schedule: VersionSchedule,

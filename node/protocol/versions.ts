@@ -43,7 +43,7 @@ export interface VersionRules {
   readonly guardsRelief: boolean;
   /** The price prediction uses the order book, the registered homes and scheduled tariffs (`PredictionInputs.book`). */
   readonly predictsFromMarket: boolean;
-  /** `maximise-community-profit` suspends nobody: a suspended battery cannot serve its neighbours, which costs money. */
+  /** `maximise-community-profit` never suspends: a suspended battery cannot serve its neighbours, which costs money. */
   readonly sparesBreaches: boolean;
   /** A system account's credit and debit are offset against each other before they can reach their limits. */
   readonly offsetsSystemTotals: boolean;

@@ -51,7 +51,7 @@ export function outcomeOf(kpis: KpiTable, locale = DEFAULT_LOCALE): Outcome | nu
   };
 }
 
-/** Charging that planners moved beyond the last step, where nobody pays for it. */
+/** Charging that planners deferred beyond the last step, so that it is never billed. */
 export function postponedCharging(
   steps: readonly Pick<SettledStep, 'flows'>[],
 ): NonNullable<Outcome['postponedWh']> {

@@ -8,7 +8,7 @@ export const TERM_BYTES = 6;
 const MAX_HEIGHT = 0xffff_ffff;
 const NAME = /^[a-z0-9-]{1,64}$/;
 
-/** What follows the prefix byte of a key. */
+/** The part of a key after its prefix byte. */
 type Shape = 'nothing' | 'name' | 'id' | 'height-id' | 'term-height' | 'opaque';
 
 /**

@@ -12,7 +12,7 @@ import { openForTest, withFolder } from './testing/folder.ts';
 
 const BLOCKS = 60;
 
-/** What a caller can detect in a corrupted folder. */
+/** The symptoms of a corrupted folder that a caller can detect. */
 type Outcome = 'intact' | 'reported' | 'missing' | 'older' | 'refused';
 
 function id(height: number): Uint8Array {

@@ -18,7 +18,7 @@ export interface TimeOptions {
 interface TimeAxis {
   /** The zone in which local times were read; null if every timestamp has a UTC offset. */
   readonly timeZone: string | null;
-  /** What a row states: its whole period, or one end of it, in which case the length is inferred. */
+  /** A row's time: its whole period, or one end of it, in which case the length is inferred. */
   readonly marks: 'period' | 'start' | 'end';
   /** Throws TableError for a time that does not exist. Exports leave such rows empty, so ask only for rows with values. */
   periodAt(rowIndex: number): { readonly startMs: number; readonly lengthMs: number };

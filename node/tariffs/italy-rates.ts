@@ -54,7 +54,7 @@ export function valorisationOf(spec: IncentiveSpec, year: number) {
 
 export const DEFAULT_PRODUCERS_PERCENT = 50;
 
-/** What a consumer and a producer each receive per shared kWh in a step, for agents' plans. */
+/** The consumer's and the producer's incentive per shared kWh in a step, for agents' plans. */
 export function memberIncentiveRates(spec: IncentiveSpec, startMsOf: (step: number) => number) {
   const { zonalPricePerMwh, producersPercent = DEFAULT_PRODUCERS_PERCENT } = spec;
   return (

@@ -32,7 +32,7 @@ export interface Incentive {
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
-/** A single member shares with nobody, even if it both imports and exports within an hour. */
+/** A single member shares no energy, even if it both imports and exports within an hour. */
 export const isEligible = (members: number): boolean => members > 1;
 
 /** Credits `amount` pro rata. Rounding the running total leaves no remainder. */

@@ -15,7 +15,7 @@ export interface HolidayQuery {
   readonly untilYear: number;
 }
 
-/** Days since 1970-01-01, or the first unknown place and the codes that could stand there. */
+/** Days since 1970-01-01, or the first unknown place and the valid codes at its level. */
 export type HolidayReply =
   | { readonly days: number[] }
   | { readonly unknown: string; readonly known: string[] };

@@ -182,7 +182,7 @@ export const tariffSchema = fields.superRefine(checkConsistency);
 /** A member's own tariff; the terms of sharing are the community's. */
 export const memberTariffSchema = supplierFields.superRefine(checkConsistency);
 
-/** The first key whose terms a chain cannot hold, with what an operator does instead. */
+/** The first key whose terms a chain cannot hold, with the operator's workaround. */
 export function offChainKeyOf(spec: TariffSpec): (Problem & { remedy: string }) | null {
   const season = spec.bands?.findIndex(({ months }) => months !== undefined) ?? -1;
   if (season >= 0) {

@@ -167,7 +167,7 @@ export function createSupplierBill(terms: SupplierTerms) {
   };
 }
 
-/** What the supplier bills from step 0 on. Without `sharedWh` this is the stand-alone cost. */
+/** The supplier's bill from step 0 on. Without `sharedWh` this is the stand-alone cost. */
 export function priceBill(
   terms: SupplierTerms,
   flows: { netWh: ArrayLike<number>; sharedWh?: ArrayLike<number>; wholesale?: ArrayLike<number> },

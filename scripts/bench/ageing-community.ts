@@ -64,7 +64,7 @@ export function foundCommunity(): Founding {
   });
 }
 
-/** Everyone trades in every step. Buyers and sellers swap daily, so that nobody reaches the credit limit. */
+/** All members trade in every step. Buyers and sellers swap daily, so that none reaches the credit limit. */
 export function createTraffic(genesisRoot: Uint8Array) {
   const [accounts, meters, oracles] = [signersOf('account'), signersOf('meter'), signersOf('oracle')];
   const registers = MEMBERS.map(() => ({ importWh: 0, exportWh: 0 }));

@@ -10,7 +10,7 @@ const SYSTEM = [AGGREGATOR, NETWORK_OPERATOR, FUND, TREASURY];
 export interface ConservationErrors {
   /** Error in the sum of all balances, and in each balance compared with the receipts. */
   nanoEur: bigint;
-  /** Energy sold that nobody bought, and metered energy without a trade. */
+  /** Energy sold without a buyer, and metered energy without a trade. */
   wh: number;
 }
 
@@ -67,7 +67,7 @@ function bookSharing(deltas: Map<number, bigint>, { member, sharing, incentives 
   add(FUND, -fromFund);
 }
 
-/** Wh that members sold each other and nobody bought, and metered Wh that no trade settles. */
+/** Wh sold between members without a matching purchase, and metered Wh that no trade settles. */
 function energyErrorWh({ trades, settlements }: Receipts, agreed: Map<number, number>): number {
   let error = 0;
   const grid = new Map<string, number>();

@@ -78,7 +78,7 @@ describe('balances rebuilt from receipts', () => {
       penaltyBps: 10_000,
       reasons: 0,
     };
-    // 1 Wh without a trade, 699 Wh that nobody sold, and 1 Wh less than was agreed.
+    // 1 Wh without a trade, 699 Wh without a seller, and 1 Wh less than was agreed.
     expect(errorsOf((receipts) => ({ ...receipts, settlements: [line] })).wh).toBe(1 + 699 + 1);
   });
 });

@@ -1,4 +1,4 @@
-/** What make-sharing-chain.ts adds for protocol 7: its upgrade, pricing terms, announcements and pairs of reports. */
+/** The protocol 7 part of make-sharing-chain.ts: its upgrade, pricing terms, announcements and pairs of reports. */
 import { decree, observation } from '../../node/market/testing/helpers.ts';
 import { kindOf } from '../../node/protocol/codec.ts';
 import type { StateStore } from '../../node/protocol/state-store.ts';

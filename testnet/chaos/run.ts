@@ -50,7 +50,7 @@ function runningTestnet(dir: string | undefined): Testnet | null {
   return { dir: root, manifest };
 }
 
-/** Runs the scenario; a testnet made for it is taken down whatever happens. */
+/** Runs the scenario. A testnet created for it is always stopped afterwards. */
 export async function runChaos(
   scenario: Scenario,
   options: ChaosOptions,

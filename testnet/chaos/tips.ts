@@ -41,7 +41,7 @@ async function lastBlocks({ url }: NodeAddress, limit: number): Promise<BlockRef
 }
 
 export interface TipWait {
-  /** By node: ms from the call until it shared the tip for good. */
+  /** By node: ms from the call until it converged permanently on the common tip. */
   times: Map<string, number>;
   /** Those that do not share it at the limit, with the tip they have. */
   missing: { name: string; tip: BlockRef | null }[];

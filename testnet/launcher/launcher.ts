@@ -42,7 +42,7 @@ export interface StartedNode {
   running: RunningFile;
 }
 
-/** What the process wrote to stdout and stderr; the node's own log is another file. */
+/** The stdout and stderr of the process; the node's own log is another file. */
 export function outputPath(root: string): string {
   return join(root, 'output.log');
 }

@@ -44,7 +44,7 @@ export interface UpOptions extends PolicyChoice {
   priceOptions?: PriceReadOptions;
   date: string | undefined;
   steps: number | undefined;
-  /** Light nodes in one process; undefined: as the preset says. */
+  /** Light nodes per process; defaults to the preset's value. */
   nodesPerProcess?: number | undefined;
   /** Households on light nodes; undefined: as many as the preset has. */
   prosumers?: number | undefined;

@@ -199,7 +199,7 @@ function baselineOf({ dir, manifest }: Watch['testnet'], data: ChainData, flowsO
   return withBaseline(data, { genesis: buildGenesis(manifest), flowsOf, plan: manifest.community, nodes });
 }
 
-/** What the run meant for its members; `data` is null if no node returned the full chain. */
+/** The run's results for its members; `data` is null if no node returned the full chain. */
 async function findingsOf(
   { testnet, steps, measureEffect }: Watch,
   { data, flowsOf, audit }: { data: ChainData | null; flowsOf: FlowsOf; audit: ProofAudit | null },

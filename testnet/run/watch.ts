@@ -90,7 +90,7 @@ async function findSettled(addresses: readonly NodeAddress[], step: number): Pro
   return null;
 }
 
-/** Waits until the last step is settled in a block that is final on every node that answers; says what is missing. */
+/** Waits until the last step is settled in a block that is final on every responsive node; reports what is missing. */
 export async function watchUntilFinal(watch: Watch): Promise<Check> {
   const { addresses, steps, preset, startOptions, output } = watch;
   const name = `step ${steps - 1} settled and final`;

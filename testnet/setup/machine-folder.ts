@@ -165,7 +165,7 @@ function checkRpc({ rpcHost, insecureRpc }: MachineFolderOptions): void {
   );
 }
 
-/** Makes one folder, or completes one that holds this very node; says whether it is new. */
+/** Creates one folder, or completes one that holds the same node; returns whether it is new. */
 function writeOne(
   options: MachineFolderOptions,
   given: { manifest: Manifest; node: ManifestNode; genesis: string; root: string },

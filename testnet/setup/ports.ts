@@ -29,7 +29,7 @@ function close(server: Server): Promise<void> {
   return new Promise((resolve) => server.close(() => resolve()));
 }
 
-/** Whether nobody listens on a port of this machine's loopback address. */
+/** Whether a loopback port is free. */
 export async function isPortFree(port: number): Promise<boolean> {
   const server = await listen(port);
   if (server === null) return false;
@@ -69,7 +69,7 @@ function busy(port: number, remedy: string): WattmeshError {
   });
 }
 
-/** Holds exactly these ports, the first given being the base; throws PORT_BUSY with the one that is taken. */
+/** Reserves exactly these ports, with the first as the base. Throws PORT_BUSY naming the port in use. */
 export async function holdPorts(ports: readonly number[]): Promise<PortRange> {
   const held = await hold(ports);
   if (typeof held === 'number') {

@@ -130,7 +130,7 @@ export async function writeChainFolder(
   }
 }
 
-/** Flips a bit in the stored record of a key; says in which file. Throws unless the record lies there exactly once. */
+/** Flips a bit in a key's stored record and returns the file. Throws unless the record occurs there exactly once. */
 export function flipRecord(root: string, key: Uint8Array, payload: Uint8Array): string {
   const record = encodeRecord(key, payload);
   // Long enough to be unique, short enough to lie in one piece.

@@ -32,7 +32,7 @@ export interface Daemon {
 export interface DaemonOptions {
   /** `NAME=VALUE` each. */
   settings?: readonly string[];
-  /** What the daemon can read from its descriptor 3. */
+  /** Input for the daemon's file descriptor 3. */
   secret?: string;
   /** The daemon bundle; default: the one of this checkout. */
   script?: string;

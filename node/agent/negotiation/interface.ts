@@ -36,7 +36,7 @@ export interface Partner {
   readonly maxWh: number;
   /** Network fee of the legs between both neighbourhoods; 0 within one. */
   readonly feeMicroEurPerKwh: number;
-  /** Own hard limit: no agreement beyond it, whatever a strategy says. */
+  /** The member's hard limit; no strategy can agree to a price beyond it. */
   readonly limitMicroEurPerKwh: number;
   /** Own reservation price (`reservationPrice`), never beyond the limit. */
   readonly reservationMicroEurPerKwh: number;

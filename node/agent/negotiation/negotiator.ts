@@ -63,7 +63,7 @@ import {
 } from './messages.ts';
 import { createSession, decide, elapsedBps, isNegotiating, type Session, viewOf } from './session.ts';
 
-/** Share of the negotiation in which intents are gathered and nobody proposes. */
+/** Fraction of the negotiation period spent collecting intents, before any proposal. */
 const GATHERING_BPS = 1_000;
 /** Attempts to open a dialogue are spaced by 1..3 times this share of the negotiation. */
 const PACE_BPS = 200;

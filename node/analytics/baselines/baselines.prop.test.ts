@@ -39,7 +39,7 @@ describe.each(NAMES)('%s', (name) => {
           expect(result.boughtLocalWh - result.soldLocalWh).toBe(localWh.get(member));
           const gridWh = result.boughtGridWh - result.soldGridWh;
           expect(result.boughtLocalWh - result.soldLocalWh + gridWh).toBe(netWh);
-          // Nobody with a deficit sells, nobody with a surplus buys.
+          // Members with a deficit never sell, and members with a surplus never buy.
           expect(netWh > 0 ? result.soldLocalWh + result.soldGridWh : 0).toBe(0);
           expect(netWh < 0 ? result.boughtLocalWh + result.boughtGridWh : 0).toBe(0);
           grid += BigInt(result.boughtGridWh * step.gridBuyMicroEurPerKwh);

@@ -16,7 +16,7 @@ const limitOf = (step: BaselineStep, row: number) => {
 /**
  * The primal: a transportation problem between every seller and every buyer, solved by cancelling negative cycles
  * (Klein 1967) in the residual graph, found by Bellman-Ford from all nodes at once. A source and a sink hold what does
- * not trade. Nothing here knows of zones but the fee of a pair.
+ * not trade. Zones affect only the fee of a pair.
  */
 function transportWelfare(step: BaselineStep): number {
   const rows = [...step.members.keys()];

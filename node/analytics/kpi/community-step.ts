@@ -5,7 +5,7 @@
 import { WattmeshError } from '../../util/errors.ts';
 
 /**
- * What a member's money differs by from the chain's prices in one step, because its supplier has other terms. Each amount
+ * A member's cost difference from the chain's prices in one step, caused by its own supplier's terms. Each amount
  * is added to the cost of the same name.
  */
 export interface OffChain {

@@ -174,7 +174,7 @@ export function kpisOfTotals(totals: RunTotals, references: KpiReferences): KpiT
     standAloneStoredWh:
       references.standAloneStoredWh === undefined ? null : BigInt(references.standAloneStoredWh),
   };
-  // In the order of the catalogue, whatever the order of the groups above.
+  // In catalogue order, regardless of the order of the groups above.
   return Object.fromEntries(KPI_KEYS.map((key) => [key, table[key]])) as KpiTable;
 }
 

@@ -1,4 +1,4 @@
-/** What a regulator collected and paid in a run, and the metered flows by which its effect is judged. */
+/** The regulator's revenue and spending in a run, and the metered flows that measure its effect. */
 import { indexTrades, paymentsOf } from '../../accounting/member-step.ts';
 import { levyNanoEur } from '../../market/sharing/savings.ts';
 import { calendarMs } from '../../market/windows.ts';

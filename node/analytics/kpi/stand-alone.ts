@@ -21,9 +21,9 @@ export interface StandAloneFlow {
   readonly pvWh: number;
   /** Import minus export without a planner: the battery follows the home, and devices charge at once. */
   readonly uncontrolledWh: number;
-  /** What cars and water heaters charge without a planner minus what they charge with it. Default: 0. */
+  /** Unplanned minus planned charging of cars and water heaters. Default: 0. */
   readonly postponedWh?: number;
-  /** What no control changes: the load without cars and water heaters, and PV before curtailment. */
+  /** Uncontrollable flows: the load without cars and water heaters, and PV before curtailment. */
   readonly exogenous: { readonly loadWh: number; readonly pvWh: number };
 }
 

@@ -130,7 +130,7 @@ async function monthOf(subject: Subject, ledger: Ledger, span: MonthSpan): Promi
   };
 }
 
-/** What revisions have charged for a month since its last clearing, and no invoice has yet. */
+/** Charges from a month's revisions since its last clearing that are not yet invoiced. */
 async function revisedFor({ member, sumsBefore }: Subject, ledger: Ledger, span: MonthSpan): Promise<bigint> {
   const own = ledger.corrections.filter((entry) => overlaps(entry, span));
   const revisions = own.slice(own.findLastIndex(({ purpose }) => purpose === 'clearing') + 1);

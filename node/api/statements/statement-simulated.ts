@@ -21,7 +21,7 @@ type Reading = Statement['readings'][number];
 
 const TestnetNodes = z.object({ nodes: z.array(z.object({ name: z.string(), member: z.int().nullable() })) });
 
-/** Simulation over MQTT leaves no mark on the chain: only the member's node and its local testnet know of it. */
+/** Simulation over MQTT is not recorded on the chain: only the member's node and its local testnet can detect it. */
 function periodsOf({ config, dataDir }: NodeAccess, member: number): Periods {
   if (member === config.member) return readSimulatedPeriods(dataDir);
   if (config.lab === null) return [];

@@ -1,4 +1,4 @@
-/** Assigns bank transactions to members. Whatever is in doubt is listed and not booked. */
+/** Assigns bank transactions to members. Ambiguous transactions are listed but not booked. */
 import { createHash } from 'node:crypto';
 import { accountKey } from '../../community/file/billing-schema.ts';
 import type { CommunityFile } from '../../community/file/schema.ts';
@@ -93,7 +93,7 @@ function ownerOf({ text, ibans, cents, date }: BankTransaction, index: Index): O
     return `it quotes ${number} of "${account}", whose amount due is ${centsText(dueCents)}`;
   }
   if (holders.length === 0) return 'no invoice number and no account of a member';
-  // The balance that once decided has changed since.
+  // The balance may have changed since the transaction was first matched.
   const booked = holders.find((key) => index.bookedIds.has(`${idStem(date, cents, key)}:1`));
   if (booked !== undefined) return { account: booked, number: null };
   const fitting = holders.filter((key) => {
@@ -122,7 +122,7 @@ function resembles(booked: BookedPayment, { account, cents, date, number }: Book
 }
 
 /**
- * A payment's id is made of its member, day, amount and position among equal ones, not of the bank's reference. It is
+ * A payment's id derives from its member, day, amount and position among equal ones, not the bank's reference. It is
  * therefore the same in overlapping statements and in every format.
  */
 export function matchTransactions(

@@ -1,4 +1,4 @@
-/** Opens what `billing pay --file` is given: a bank statement, or the operator's own list of payments. */
+/** Reads the input of `billing pay --file`: a bank statement, or the operator's own list of payments. */
 import { readDataFile } from '../../tables/read.ts';
 import { wordsOf } from '../../tables/table.ts';
 import type { DateOrder } from '../../tables/timestamps.ts';

@@ -1,11 +1,11 @@
-/** What the statement readers return. */
+/** Result types of the bank statement readers. */
 
 export interface BankTransaction {
   /** Booking day, YYYY-MM-DD. */
   readonly date: string;
   /** Received by the community; negative if it left the account. */
   readonly cents: number;
-  /** Null if the statement does not say. */
+  /** Null if the statement omits it. */
   readonly currency: string | null;
   /** References, purpose and names. */
   readonly text: string;

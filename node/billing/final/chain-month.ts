@@ -1,4 +1,4 @@
-/** Reads what a chain holds about one month: the recorded steps, and the postings since its start. */
+/** Reads one month from a chain: the recorded steps, and the postings since its start. */
 
 import type { Span } from '../../accounting/corrections.ts';
 import { hasherOf } from '../../accounting/corrections.ts';

@@ -40,7 +40,7 @@ export function chainPayments({ hashOf }: Ledger, { member, postings }: Activity
     }));
 }
 
-/** What corrections that were booked within a span credit for the steps before the first invoiced one. */
+/** The credit for steps before the first invoiced one, from corrections booked within a span. */
 export function earlierCorrections(
   ledger: Ledger,
   account: Activity,
@@ -105,7 +105,7 @@ export function clearingOf(ledger: Ledger, month: Span, invoices: readonly Invoi
 }
 
 /**
- * One payment or payout per member for what only the books hold: bank statements, and balances from before the chain.
+ * One payment or payout per member for off-chain entries: bank statements, and balances from before the chain.
  * `month` must be the last in the books, and every earlier one must be cleared.
  */
 export function paymentsToCopy(

@@ -134,7 +134,7 @@ export function commitTo({ period, fromStep }: ChainMonth, { members, steps }: F
   return { root, checkOf };
 }
 
-/** What a node shows as the member's saving of the month. */
+/** The member's monthly saving as a node displays it. */
 export function savingOf({ community, own, invoicedSavingNanoEur }: MemberCheck): FinalSaving {
   const { differenceNanoEur, standAloneNanoEur, costNanoEur, sources } = own;
   const savingNanoEur = invoicedSavingNanoEur ?? String(BigInt(standAloneNanoEur) - BigInt(costNanoEur));

@@ -1,4 +1,4 @@
-/** What `billing reconcile` reports about a settled month. */
+/** The `billing reconcile` report of a settled month. */
 
 import { totalOf } from '../../accounting/corrections.ts';
 import { DIRECTIONS, type Direction, type Outage } from '../../accounting/official-readings.ts';

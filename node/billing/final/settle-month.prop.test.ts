@@ -1,4 +1,4 @@
-/** Whatever failed, final settlement on the true readings and prices gives the balances of the undisturbed chain. */
+/** After any failure, final settlement on the true readings and prices gives the balances of a fault-free chain. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { owedNanoEur } from '../../accounting/period.ts';

@@ -1,4 +1,4 @@
-/** What stops a month from being closed, and what the operator should know about its data. */
+/** Errors that prevent closing a month, and warnings about its data. */
 import type { MemberTotals as Settled } from '../../accounting/period-types.ts';
 import { meterKey } from '../../community/file/billing-schema.ts';
 import { fromKilo } from '../../community/file/homes.ts';

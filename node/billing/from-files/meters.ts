@@ -101,7 +101,7 @@ function findMeter(
 }
 
 /**
- * As `namedFlows`, from a folder. `hasExported` tells who fed in before, so that a forgotten feed-in file counts as
+ * Like `namedFlows`, from a folder. `hasExported` identifies earlier exporters, so that a forgotten feed-in file is
  * missing data. Throws BILLING_METER, PROFILE_FILE_*.
  */
 export function folderFlows(

@@ -18,7 +18,7 @@ import { settleMonth } from './settle.ts';
 export interface FileOptions {
   /** A folder of downloads, in place of the files that the community file names. */
   readonly readings?: string | undefined;
-  /** Accepts missing data, and says how they are filled. */
+  /** Accepts missing data, and selects how gaps are filled. */
   readonly estimate?: Estimate | undefined;
   /** First billed day, in the first month of the books. */
   readonly from?: string | undefined;

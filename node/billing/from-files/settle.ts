@@ -20,7 +20,7 @@ import type { BilledMember } from './checks.ts';
 import { wholesalePrices } from './prices.ts';
 import { memberSuppliers } from './suppliers.ts';
 
-/** Import and export that cancel within a step, and what a supplier charges for the one less the other. */
+/** Import and export that cancel within a step, and the supplier's net charge for them. */
 interface Cancelled {
   wh: number;
   nanoEur: bigint;
@@ -95,7 +95,7 @@ export function settleMonth(
   const tariff = toChainTariff(terms.tariff, { timeZone, currency, startMs: month.startMs });
   const calendar = { params: { calendarStartMs: month.startMs, stepNominalMs: stepMs } };
   const settlement = createPeriodSettlement();
-  // Members' own suppliers omit what the grid operator allocates, whatever the prices.
+  // Members' own suppliers do not bill the energy that the grid operator allocates, regardless of prices.
   const netsAtAnyPrice = terms.model === 'own-suppliers';
   const tally = terms.incentiveKeptBps === null ? null : createIncentiveTally(terms.tariff.incentive!);
   const cancelled = members.map((): Cancelled => ({ wh: 0, nanoEur: 0n }));

@@ -7,7 +7,7 @@ import type { BillingTerms } from '../invoices/terms.ts';
 import type { BilledMember } from './checks.ts';
 import { readWholesale } from './prices.ts';
 
-/** By position in `members`; undefined where the community's energy prices are all. Throws as `readWholesale`. */
+/** By position in `members`; undefined where only the community's energy prices apply. Throws as `readWholesale`. */
 export function memberSuppliers(
   source: CommunitySource,
   terms: BillingTerms,

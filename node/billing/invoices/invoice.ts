@@ -97,7 +97,7 @@ export const sumOf = <T>(rows: readonly T[], value: (row: T) => number): number 
 export const grossCents = (lines: readonly InvoiceLine[]): number =>
   sumOf(lines, ({ netCents, vatCents }) => netCents + vatCents);
 
-/** What the member's own supplier bills and pays for. */
+/** The part that the member's own supplier bills and pays for. */
 export function supplierEnergy({ model, isVirtual }: BillingTerms, energy: Energy) {
   if (model === 'community') return { importWh: 0, exportWh: 0 };
   const { importWh, exportWh, receivedWh, suppliedWh } = energy;

@@ -16,7 +16,7 @@ import { issuerOf, paymentMethod, recipientOf } from './parties.ts';
 import { type BillingTerms, billingTermsOf, requireBillable } from './terms.ts';
 import type { MemberTotals, PeriodTotals } from './totals.ts';
 
-/** What prices a month, apart from its settlement. */
+/** The inputs for pricing a month, apart from its settlement. */
 export interface MonthPricing {
   readonly terms: BillingTerms;
   /** The VAT that members charge on their supply. */
@@ -100,7 +100,7 @@ function contentOf(
 }
 type Content = Pick<Invoice, keyof ReturnType<typeof contentOf>>;
 
-/** For a member who was invoiced, but by the revised dates was none in that month. */
+/** For a member who was invoiced but, by the revised dates, was not a member in that month. */
 function cancelled({ member, meters, from, to, supplyVatBps }: Invoice): Content {
   const energy = { importWh: 0, exportWh: 0, receivedWh: 0, suppliedWh: 0 };
   return {

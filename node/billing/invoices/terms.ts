@@ -57,7 +57,7 @@ export function requireBillable({ file, fail }: CommunitySource): void {
   }
 }
 
-/** What the operator should know about the billing section before invoices go out. */
+/** Warnings about the billing section, shown before invoices are issued. */
 export function termsWarnings({ billing = {}, tariff }: CommunityFile): string[] {
   const { model, issuer = {}, incentive, buyPerKwh, vatPercent = 0 } = billing;
   const gridVatPercent = tariff.vatPercent ?? 0;

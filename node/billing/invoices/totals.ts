@@ -91,7 +91,7 @@ export interface PeriodTotals {
   readonly members: readonly MemberTotals[];
 }
 
-/** A month's totals, and what stands in the way of closing it. */
+/** A month's totals, and the problems that prevent closing it. */
 export interface MonthData {
   readonly totals: PeriodTotals;
   /** False while the month is running, or is not final on its chain. */

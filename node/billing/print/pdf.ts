@@ -21,7 +21,7 @@ const SECOND_COLUMN = RIGHT - HALF;
 const ADDRESS_TOP = 136;
 const TEXT_SIZE = 8.5;
 const SMALL: Style = { size: 7, color: COLORS.muted };
-/** Least widths of the table's number columns, with the gap on their left. */
+/** Minimum widths of the table's number columns, with the gap on their left. */
 const COLUMN_WIDTHS = [58, 54, 56, 36, 50, 63];
 const COLUMN_GAP = 6;
 
@@ -189,7 +189,7 @@ function numberPages(doc: Doc, { title, speaker }: InvoiceView): void {
 
 /** The same view and time give the same bytes. */
 export function invoicePdf(view: InvoiceView, createdAtMs: number): Promise<Buffer> {
-  // pdfkit also takes parsed fonts, which its type declarations do not know.
+  // pdfkit also accepts parsed fonts, although its type declarations omit them.
   const { regular, bold } = invoiceFonts() as unknown as Record<'regular' | 'bold', string>;
   const doc = new PDFDocument({
     size: 'A4',

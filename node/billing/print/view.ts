@@ -115,7 +115,7 @@ function tableNote({ invoice, speaker }: Context): string {
   return [...summaries, speaker.say('signs')].join(' ');
 }
 
-/** Mail is not private, so a member's own account shows only its ends. */
+/** Email is not private, so the middle of a member's account number is masked. */
 const maskedIban = (iban: string): string => `${iban.slice(0, 4)} … ${iban.slice(-4)}`;
 
 function bankFields({ issue: { issuer }, invoice, speaker: { say } }: Context): Field[] {

@@ -1,4 +1,4 @@
-/** What a household reads, in German. Model-translated from words-en.ts. */
+/** Household-facing text in German. Model-translated from words-en.ts. */
 import type { Words } from './words-en.ts';
 
 export const DE: Words = {

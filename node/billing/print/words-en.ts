@@ -1,4 +1,4 @@
-/** What a household reads, in English. `{name}` is a placeholder. */
+/** Household-facing text in English. `{name}` is a placeholder. */
 export const EN = {
   locale: 'en-GB',
   invoice: 'Invoice',

@@ -1,4 +1,4 @@
-/** What a household reads, in Italian. Model-translated from words-en.ts. */
+/** Household-facing text in Italian. Model-translated from words-en.ts. */
 import type { Words } from './words-en.ts';
 
 export const IT: Words = {

@@ -42,7 +42,7 @@ export interface Plan {
   member?: Partial<Member>;
   members: number;
   steps: number;
-  /** What the member's registers count in a step. */
+  /** The member's metered energy in a step. */
   reported(step: number, member: number): Flow;
   isSilent?(step: number, member: number): boolean;
   /** Offered to the block just before the step starts. */
@@ -184,7 +184,7 @@ export function runMarket(plan: Plan) {
     post(postingsOf(settled));
     return settled;
   };
-  /** With everything that was booked. */
+  /** Includes all postings. */
   const balanceNanoEur = (member: number): bigint =>
     accounts
       .get(ids[member]!)!

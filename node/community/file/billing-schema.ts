@@ -21,7 +21,7 @@ const vatPercent = z
   .refine(hasDecimals(2), 'has more than two decimals; round it');
 const address = z.union([label, z.array(label).min(1).max(5)]);
 const language = z.enum(LANGUAGES);
-/** Check digits are verified when billing, so that one wrong number stops nobody else's invoice. */
+/** Check digits are verified when billing, so that one wrong number does not block other members' invoices. */
 const iban = z.string().max(64);
 const bic = z
   .string()

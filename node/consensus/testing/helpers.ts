@@ -115,7 +115,7 @@ export function findNonce(body: HeaderBody, wanted = true): Uint8Array {
   }
 }
 
-/** Signs a header as `author`, whatever the header says. */
+/** Signs a header as `author`, regardless of the author that it names. */
 export function signHeader(rules: ChainRules, header: Header, author = header.body.author): SignedHeader {
   return { header, signature: accountSigner(author).sign(headerMessage(rules.genesisRoot, header)) };
 }

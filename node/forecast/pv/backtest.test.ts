@@ -59,7 +59,7 @@ describe('backtestPv', () => {
     }));
     const around = { horizon, sites: estimated, firstDay: 104, lastDay: 106 };
     const sighted = run(history, around);
-    // What is forecast at the cut: its own hour, or all of the day that begins with it.
+    // The forecast made at the cut: for its own hour, or for the whole day that begins with it.
     const last = horizon === 1 ? cut : cut + DAY_HOURS - 1;
     const upTo = (forecasts: typeof sighted) => forecasts.filter(({ index }) => index <= last);
     for (const change of [() => Number.NaN, (value: number) => 1 - value]) {

@@ -5,7 +5,7 @@ import { requireSnapshot } from '../snapshot.ts';
 
 const BLOCK_MS = 5 * MINUTE_MS;
 
-/** What the agent wants each device to charge between two UTC instants. */
+/** The agent's planned charge for each device between two UTC instants. */
 export interface PlannedCharge {
   readonly fromMs: number;
   readonly untilMs: number;

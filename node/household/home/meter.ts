@@ -85,7 +85,7 @@ function slotFlows(
   const target = setPoint !== undefined && startMs < setPoint.untilMs ? setPoint.gridW * SLOT_MS : 0;
   let flow = batteryFlow(load - pv - target, stored, limits, Math.ceil);
   if (pv - load - flow.taken > limits.mostExport) {
-    // The battery takes what would be curtailed, whatever its command says.
+    // The battery absorbs power that would be curtailed, regardless of its command.
     flow = batteryFlow(load - pv + limits.mostExport, stored, { ...limits, cap: limits.capacity }, Math.ceil);
   }
   const { taken, loss } = flow;

@@ -10,7 +10,7 @@ import { tradeReduction } from './trade-reduction.ts';
 
 const run = (market: Market) => tradeReduction(createBook(market.rows), termsOf(market));
 
-/** What an order gains against its true limit. */
+/** An order's gain relative to its true limit. */
 function utility(market: Market, row: number, trueLimit: number): number {
   return run(market).fills.reduce((sum, fill) => {
     if (fill.buyerIndex === row) return sum + fill.energyWh * (trueLimit - fill.buyerPriceMicroEurPerKwh);

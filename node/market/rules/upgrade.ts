@@ -67,7 +67,7 @@ function record(context: BlockContext, kind: ActionKind, body: TransactionBody, 
 
 const firstUnopenedStep = ({ genesis, clockMs }: BlockContext): number => openSteps(genesis, clockMs).end;
 
-/** The block that carries the signed file activates it, so nobody else needs the file to validate the chain. */
+/** The activating block carries the signed file, so other nodes can validate the chain without their own copy. */
 const activateFromFile: Rule = {
   check(context, body) {
     const dueMs = activationMs(context.genesis, payloadOf(body, 'upgrade'));

@@ -1,4 +1,4 @@
-/** What each portal's export leaves unsaid. Everything else is read as in any table. */
+/** Implicit conventions of each portal's export. Everything else is read as a generic table. */
 import { type Grid, TableError, wordsOf } from '../../tables/table.ts';
 import type { DateOrder } from '../../tables/timestamps.ts';
 import type { RoleRules } from '../headings.ts';

@@ -12,7 +12,7 @@ export interface MemberFigures {
   balanceNanoEur: bigint | null;
   /** Default: EUR. */
   currency?: string | undefined;
-  /** What the member's agent expects, from the current quarter hour on; empty: unknown; absent: no agent. */
+  /** The agent's forecast from the current quarter hour on; empty: unknown; absent: no agent. */
   forecast?: readonly PriceSlot[] | undefined;
 }
 

@@ -82,7 +82,7 @@ function findValue(json: unknown, { path, otherPaths = [] }: Field): unknown {
   return [path, ...otherPaths].map((at) => valueAt(json, keysOf(at))).find((at) => at !== undefined);
 }
 
-/** What one message reveals about the device's inputs; a field's own `wiring` takes precedence. */
+/** The device's inputs as inferred from one message; a field's own `wiring` takes precedence. */
 function wiringOf(json: unknown, mapping: Mapping, format: MeterFormat): Wiring | undefined {
   if (mapping.phasePaths?.some((path) => valueAt(json, keysOf(path)) !== undefined)) return 'phases';
   if (!mapping.listsInputs) return undefined;

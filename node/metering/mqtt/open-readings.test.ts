@@ -34,7 +34,7 @@ async function start(dir: string) {
   return { readings, warnings: warnings.join('\n') };
 }
 
-/** What the first start finds; two restarts must find the same readings and no damage. */
+/** The result of the first start; two restarts must find the same readings and no damage. */
 async function recover(dir: string) {
   const first = await start(dir);
   for (let restart = 0; restart < 2; restart++) expect(await start(dir)).toEqual({ ...first, warnings: '' });

@@ -24,7 +24,7 @@ export interface PublisherOptions {
   password?: string;
   protocolVersion?: 4 | 5;
   /**
-   * What confirms delivery. `puback`: the broker's PUBACK, for a gateway's embedded broker, which sends it once the
+   * The delivery confirmation. `puback`: the broker's PUBACK, for a gateway's embedded broker, which sends it once the
    * reading is on disk. `stored`: the gateway's confirmation on `energy/meters/{meterId}/stored`, for other brokers.
    */
   confirm: 'puback' | 'stored';

@@ -158,7 +158,7 @@ describe('the reading store', () => {
       expect(await store.add(readingOf(1, { ...later, importWh: most, exportWh: most }), arrival)).toBe(
         'stored',
       );
-      // The meter's clock stands still, the gateway's does not.
+      // The meter's clock is frozen while the gateway's advances.
       const arrived = { ...arrival, receivedMs: T0 + 3_600_000 };
       const jump = { ...later, importWh: most + 3600, exportWh: most };
       expect(await store.add(readingOf(2, jump), arrived)).toBe('stored');
@@ -279,7 +279,7 @@ describe('a failing disk', () => {
       expect(store.latest('m1')).toMatchObject({ sequence: 1 });
       isFull = false;
       await until(() => store.head('m1')?.sequence === 1);
-      // Sent again, as nobody acknowledged them.
+      // Resent, because they were never acknowledged.
       expect(await Promise.all([2, 3].map((n) => store.add(readingOf(n), ARRIVAL)))).toEqual([
         'stored',
         'stored',

@@ -135,7 +135,7 @@ export function readingBytes(reading: Reading): Uint8Array {
   return bytes;
 }
 
-/** What a meter signs: `wattmesh/telemetry/1` padded to 32 bytes, then `readingBytes`. Never the message of a transaction. */
+/** The signed bytes: `wattmesh/telemetry/1` padded to 32 bytes, then `readingBytes`. Never a transaction's message. */
 export function readingMessage(reading: Reading): Uint8Array {
   return concatBytes(TELEMETRY_TAG, readingBytes(reading));
 }

@@ -8,7 +8,7 @@ import type { Registers } from './reading.ts';
 
 /** Plain JSON, stored atomically with each reading. The registers are sums, before phases are netted. */
 export interface RegisterState extends Registers, NetState, InputChoice {
-  /** What the device last showed, for readings that were stored without counters; each is used once. */
+  /** The device's last values, for readings that were stored without counters; each is used once. */
   readonly inherited: Partial<Record<keyof Registers, Point>>;
   /** Absent: the meter's phases have never been netted. */
   readonly netting?: Netting;
@@ -24,7 +24,7 @@ export interface Observation extends Omit<Point, 'valueWh'> {
   readonly isRedelivery: boolean;
 }
 
-/** What an accepted message revealed about the counters. */
+/** Counter information derived from an accepted message. */
 export type CounterEvent = 'corrected' | 'restarted';
 
 export interface RegisterUpdate {

@@ -1,6 +1,6 @@
-/** `/home.json`: all that the page "My home" shows. It concerns the node's own member only, and names nobody. */
+/** `/home.json`: the data of the page "My home". It covers only the node's own member and contains no names. */
 
-/** An integer in decimal. What the household pays is positive. */
+/** An integer in decimal. Payments by the household are positive. */
 type NanoEur = string;
 
 export type HomeSaving =
@@ -21,7 +21,7 @@ export interface HomeMonth {
   readonly untilMs: number;
   readonly saving: HomeSaving;
   readonly hasEstimates: boolean;
-  /** What the invoice charges for the month; null: none is recorded on the chain. */
+  /** The invoiced amount for the month; null if none is recorded on the chain. */
   readonly invoicedNanoEur: NanoEur | null;
 }
 

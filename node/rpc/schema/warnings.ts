@@ -1,4 +1,4 @@
-/** Conditions on a running node that somebody must act on. */
+/** Conditions on a running node that require action. */
 import * as z from 'zod';
 
 export const WARNING_CODES = [

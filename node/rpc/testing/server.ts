@@ -57,7 +57,7 @@ export async function startTestServer(options: Partial<RpcServerOptions> = {}): 
   return { server, url, port, tokenPath, token: (await readFile(tokenPath, 'utf8')).trim(), logs };
 }
 
-/** One HTTP request; headers as given, with a JSON content type unless told otherwise. */
+/** Sends one HTTP request with the given headers; the content type defaults to JSON. */
 export function http(
   url: string,
   given: { method?: string; body?: string; headers?: Record<string, string> } = {},

@@ -1,4 +1,4 @@
-/** Members without a node. Nobody holds their keys, so they neither trade nor report; final settlement bills them. */
+/** Members without a node. Their keys have no holder, so they neither trade nor report; final settlement bills them. */
 import { createHash, randomBytes } from 'node:crypto';
 import { signerFromSeed } from '../../crypto/ed25519.ts';
 import type { Signer } from '../../protocol/signing.ts';

@@ -24,7 +24,7 @@ interface BillingHold {
   readonly fromMs: number;
   /** Why, as the end of a sentence. */
   readonly reason: string;
-  /** What would release blocks. */
+  /** The action that would release blocks. */
   readonly remedy: string;
 }
 
@@ -73,7 +73,7 @@ export function billingHold({ config, dataDir, regulator, core }: BillingNode): 
   return holdOf(core.chain, closed, keepClosedMonths);
 }
 
-/** Says why the node stores blocks that `chain.keepBlocks` alone would prune. */
+/** Explains why the node stores blocks that `chain.keepBlocks` alone would prune. */
 export function pruningNotices(node: BillingNode): Warning[] {
   const hold = billingHold(node);
   if (hold === null) return [];

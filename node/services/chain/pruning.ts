@@ -1,4 +1,4 @@
-/** Removes blocks and receipts that the commit record says are no longer kept. */
+/** Removes blocks and receipts that the commit record marks as pruned. */
 import { decode, encode } from '../../protocol/codec.ts';
 import { Receipts } from '../../protocol/receipts.ts';
 import { Block, SignedHeader } from '../../protocol/types.ts';

@@ -1,4 +1,4 @@
-/** What a member's agent knows beyond the chain: its devices, its supplier and a public scheme. */
+/** Off-chain inputs of a member's agent: its devices, its supplier and a public scheme. */
 import type { PrivateTerms } from '../../agent/interface.ts';
 import type { HomeModel } from '../../household/model.ts';
 import { calendarMs } from '../../market/windows.ts';

@@ -55,7 +55,7 @@ describe('battery set-points', () => {
     const before = meter.readAt(at(1));
     for (; minute < 60; minute += 5)
       guidance.onReading({ atMs: at(1, minute), ...meter.readAt(at(1, minute)) });
-    // The node fails here: the last set-point must expire by itself.
+    // The node fails here: the last set-point must expire automatically.
     const after = meter.readAt(at(3));
     const netWh = after.importWh - before.importWh - (after.exportWh - before.exportWh);
     expect(Math.abs(netWh - gridWh)).toBeLessThan(15);

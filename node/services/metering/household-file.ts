@@ -10,7 +10,7 @@ export interface SavedHousehold {
   snapshot: HouseholdSnapshot;
 }
 
-/** What a simulated home did in a step. */
+/** The record of one step of a simulated home. */
 export interface HomeDelivery {
   readonly step: number;
   /** Includes `flexibleWh`, the charge of cars and water heaters. */

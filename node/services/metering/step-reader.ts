@@ -115,7 +115,7 @@ function recordOpening(options: StepReaderOptions, { anchor }: StepClose): void 
   options.record?.(createBody({ kind: 'meter', step, account, sequence: 0, payload }));
 }
 
-/** Closes a step, or says why not. `wait`: try again later; null: nothing to report. */
+/** Closes a step, or returns why it cannot. `wait`: try again later; null: nothing to report. */
 async function tryClose(
   options: StepReaderOptions,
   step: number,

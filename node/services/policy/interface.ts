@@ -49,7 +49,7 @@ export interface UpcomingStep {
   /** Settlement reduces higher rates to these. */
   readonly maxExportLevyPerKwh: number;
   readonly maxSharedRewardPerKwh: number;
-  /** What the chain holds for the step; null: nothing. */
+  /** The chain's entry for the step, or null. */
   readonly announced: Required<PolicyIncentive> | null;
 }
 

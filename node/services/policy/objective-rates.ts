@@ -4,7 +4,7 @@ import { type IncentiveRates, NO_RATES } from '../../protocol/incentives.ts';
 import { meanBy } from '../../util/statistics.ts';
 import { affordableRates, type MemberUse } from './objective-limit.ts';
 
-/** What public chain data suggest for a coming step. */
+/** Estimates for a coming step, from public chain data. */
 export interface ExpectedStep {
   readonly prices: PriceBand;
   /** The community's shortage; negative: its surplus. */
@@ -28,7 +28,7 @@ type Rates = Record<'importLevy' | 'exportLevy' | 'sharedReward', number>;
 const STRONG_LEVY_SHARE = 0.25;
 
 /**
- * What a kWh saves both parties together if it is shared instead of sold to the grid and bought from it. Levies follow
+ * Both parties' joint saving per kWh that is shared instead of sold to the grid and bought from it. Levies follow
  * a period's mean: one that rose and fell with the tariff would make batteries charge from the grid.
  */
 const sharingGain = ({ steps }: ExpectedPeriod): number =>
@@ -58,10 +58,10 @@ export function createLevyWeight(steps: readonly ExpectedStep[]): (step: Expecte
   return ({ prices }) => Math.max(0, Math.min(1, (prices.buyMicroEurPerKwh - breakEven) / ramp));
 }
 
-/** Of the gain per shared kWh, until a day has settled: nobody's ability to pay is known yet. */
+/** A fraction of the gain per shared kWh, used until a day has settled and members' ability to pay is known. */
 const FIRST_LEVY_SHARE = 0.15;
 
-/** The default objective must leave nobody worse off, so its levy stays within what sharing saves each member. */
+/** The default objective must leave no member worse off, so its levy stays within each member's saving from sharing. */
 const maximiseP2p: RateRule = (period) => {
   const gain = sharingGain(period);
   const maxLevy = strongLevy(period);

@@ -17,7 +17,7 @@ import { WattmeshError } from '../../util/errors.ts';
 export interface CheckpointReview {
   /** Null unless the block is a miner change on the best known branch. */
   height: number | null;
-  /** What it would apply; empty if it is unknown or already in force. */
+  /** The changes that it would apply; empty if it is unknown or already in force. */
   pending: ChangedSet[];
   /** Whether this node has the state at or above the block, and so knows the regulators entitled to sign it. */
   isSynced: boolean;

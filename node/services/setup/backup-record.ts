@@ -1,4 +1,4 @@
-/** Which files the latest backup of a data folder holds, so that commands can say when it is out of date. */
+/** Records the files in a data folder's latest backup, so that commands can warn when it is out of date. */
 import { createHash } from 'node:crypto';
 import { existsSync, lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve, sep } from 'node:path';

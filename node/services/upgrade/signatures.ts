@@ -9,7 +9,7 @@ import { fromHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 
 export interface VerifiedUpgrade {
-  /** What regulators sign. */
+  /** The message that regulators sign. */
   message: Uint8Array;
   /** Distinct signers' keys, in genesis order. */
   signedBy: Uint8Array[];

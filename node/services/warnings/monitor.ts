@@ -130,7 +130,7 @@ export async function startWarningMonitor(
   const tracker =
     metering === undefined ? null : trackSimulatedPeriods({ config, dataDir, genesis, metering, nowMs, log });
   const logTransitions = createTransitionLog(log);
-  // Every report passes through the log, so that the log has whatever a client was shown.
+  // Every report is logged, so that the log contains everything that a client was shown.
   const report = (): WarningReport => {
     const current = currentReport(access, tracker?.periods() ?? [], refusals?.warnings() ?? []);
     logTransitions(current);

@@ -25,7 +25,7 @@ async function found(disk: SimDisk): Promise<string> {
   return keys.join();
 }
 
-/** What one crash mode leaves of three un-synced batches {10,11,12} {20} {30,31}, over many seeds. */
+/** The data that survive one crash mode, of three unsynced batches {10,11,12} {20} {30,31}, over many seeds. */
 async function outcomes(mode: CrashMode): Promise<Set<string>> {
   const seen = new Set<string>();
   for (let seed = 0n; seed < 300n; seed++) {

@@ -16,7 +16,7 @@ export type ReportKind = keyof typeof REPORTS;
  */
 export interface ManipulationRow {
   readonly rule: string;
-  /** What may be misreported. */
+  /** The values that may be misreported. */
   readonly reports: ReportKind;
   readonly orders: number;
   readonly markets: number;

@@ -24,7 +24,7 @@ import type { SettledStep } from './run.ts';
 /** A clearing rule that only needs to return fills; every `AuctionRule` is one. */
 export type FillRule = (book: Book, terms: AuctionTerms) => { readonly fills: readonly Fill[] };
 
-/** The book of a step and the aggregator's terms, as the chain clears them under a policy that suspends nobody. */
+/** The book of a step and the aggregator's terms, as the chain clears them under a policy without suspensions. */
 function bookOfStep(genesis: Genesis, settled: SettledStep): { book: Book; terms: AuctionTerms } {
   const { step, orders, clearing } = settled;
   const { members, policy } = genesis;

@@ -1,5 +1,5 @@
 /**
- * The invariants that a clearing rule must keep, whoever wrote it. A rule is a function
+ * The invariants that every clearing rule must keep. A rule is a function
  *
  *     (book, terms) => { fills }
  *
@@ -16,7 +16,7 @@
  *   - `sellerPriceMicroEurPerKwh`: what the seller gets, at least its limit
  *   - `buyerPriceMicroEurPerKwh`: what the buyer pays, at most its limit
  *   - `networkFeeMicroEurPerKwh`: both legs across zones, 0 inside one
- * What the buyer pays beyond the seller's price and the fee goes to the community fund; it is never negative. The same
+ * Any payment beyond the seller's price and the fee goes to the community fund; it is never negative. The same
  * book and terms must give the same fills. Nothing that is given may be changed.
  */
 import type { AuctionTerms, Fill } from '../../market/clearing/auction.ts';

@@ -1,4 +1,4 @@
-/** What a pool can change in one step, starting from idle devices. Energies are kWh. */
+/** A pool's flexibility limits in one step, relative to idle devices. Energies are kWh. */
 import type { HomeEnergy } from '../../agent/home-forecast.ts';
 import { powerLimitWh } from '../../household/battery.ts';
 import { type FlexibleCalendar, flexibleLimits } from '../../household/flexible.ts';

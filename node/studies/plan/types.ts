@@ -62,7 +62,7 @@ export interface PlanVariant extends PlanCosts {
 }
 
 export interface PlanOutcome {
-  /** Less any incentive, for the same people: whoever is outside the community counts with its cost alone. */
+  /** Net of any incentive, for the same people: those outside the community count with their stand-alone cost. */
   costToday: number;
   costWithVariant: number;
   /** (`costToday` - `costWithVariant`) x 365 / `days` - `runningCostPerYear`. */
@@ -95,7 +95,7 @@ export interface PlanComparison extends PlanCases<PlanOutcome> {
   /** Worse off than today, after their investment: in both cases; or in one case or through an unallocated loss. */
   losers: string[];
   possibleLosers: string[];
-  /** What the variant changes, and who pays and earns. */
+  /** The variant's changes, and each party's costs and earnings. */
   notes: string[];
 }
 

@@ -1,6 +1,6 @@
 /**
  * Reprices settled steps under terms that the chain does not hold: members' own tariffs, seasons and monthly charges.
- * Shared energy is allocated by the key whatever was traded, and each member's supplier bills the rest.
+ * Shared energy is allocated by the key regardless of trades, and each member's supplier bills the rest.
  */
 import { netCostNanoEur } from '../../accounting/member-step.ts';
 import type { OffChain } from '../../analytics/kpi/community-step.ts';
@@ -15,7 +15,7 @@ import { createSupplierBill, type SupplierTerms, supplierTermsOf } from '../../t
 
 type OwnCosts = Omit<OffChain, 'incentiveNanoEur'>;
 
-/** What a member pays on top of the chain's prices for one series of flows. `sharedWh` is a magnitude. */
+/** A member's cost above the chain's prices for one series of flows. `sharedWh` is a magnitude. */
 function createDifference(terms: SupplierTerms) {
   const bill = createSupplierBill(terms);
   let billedNanoEur = 0n;

@@ -1,4 +1,4 @@
-/** Written tariffs: whatever the schema accepts, the chain accepts. */
+/** Written tariffs: the chain must accept every tariff that the schema accepts. */
 import { JsonTextError, readJsonText } from '../../../node/config/json-text.ts';
 import { isSoundTariff } from '../../../node/market/tariff.ts';
 import { toChainTariff } from '../../../node/tariffs/convert.ts';

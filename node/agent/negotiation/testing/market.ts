@@ -41,7 +41,7 @@ export interface Scenario {
   silentPercent: number;
   /** Neighbourhoods besides the own one whose intents a member reads. */
   otherZones: number;
-  /** Whether members see the contracts of others in the blocks; light nodes do not. */
+  /** Whether members see other members' contracts in blocks; light nodes do not. */
   readsBlocks: boolean;
   /** Limits spread over the tariff, or the tariff itself for everybody. */
   limits: 'spread' | 'tariff';

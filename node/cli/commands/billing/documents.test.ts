@@ -1,4 +1,4 @@
-/** What other programs read from the PDFs. */
+/** Invoice documents as other programs read them. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { street } from './testing/street.ts';

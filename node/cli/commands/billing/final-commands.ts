@@ -11,7 +11,7 @@ const BOOKS = {
     'Directory that keeps the official data of settled months (default: billing in the data directory)',
 } as const;
 
-/** The options that say how to read a month's official data. */
+/** Options for reading a month's official data. */
 function withOfficialOptions<T>(y: Argv<T>) {
   const options = withProfileReadOptions(y)
     .option('member', {

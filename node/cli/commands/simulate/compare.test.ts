@@ -78,7 +78,7 @@ describe('simulate compare', () => {
     expect(optimum).toMatchObject({ count: 3, mean: 1, ci95Low: 1, ci95High: 1 });
     expect(measure(document, 'kda', 'communitySavingsNanoEur').lessReference.mean).toBe(0);
     expect(measure(document, 'baseline grid-only', 'communitySavingsNanoEur').summary.mean).toBe(0);
-    // Without a policy nobody is promised anything.
+    // Without a policy, no member is promised anything.
     expect(measure(document, 'kda', 'bonusCoverageShare').summary.mean).toBeNull();
     // A fund that began with nothing has only its first levies, which cover a part of the bonuses.
     const coverage = measure(document, 'kda + maximise-p2p', 'bonusCoverageShare').summary.mean;

@@ -1,4 +1,4 @@
-/** What this node's agent planned and negotiated, with its reasons. */
+/** The plans and negotiations of this node's agent, with its reasons. */
 
 import type { Series } from '../../../charts/spec.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';

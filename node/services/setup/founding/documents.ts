@@ -10,7 +10,7 @@ import { MAX_SIGNATURES } from '../../../protocol/types.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { parseAddress } from './address.ts';
 
-/** What all founders agree on: the community file without its members, study data and invoice details. */
+/** The terms that all founders agree on: the community file without its members, study data and invoice details. */
 export const Terms = z.object(CommunityFile.shape).omit({
   $schema: true,
   description: true,
