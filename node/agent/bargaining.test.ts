@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ASK, BID } from '../market/clearing/interface.ts';
 import { createTestGenesis } from '../market/testing/helpers.ts';
+import { orderWindow } from '../market/windows.ts';
 import { MAX_ZONES } from '../protocol/types.ts';
 import { createRng } from '../util/rng.ts';
 import {
@@ -38,7 +39,7 @@ function bargainingOf(account: number, change: Partial<BargainingOptions> = {}):
     signer: fakeSigner(account),
     neighbourhoodOf: (other) => (other < 12 ? 0 : null),
     rng: createRng(BigInt(account)),
-    quietUntilHeight: 0,
+    restartedMs: null,
     ...change,
   });
 }
@@ -144,11 +145,14 @@ describe('a contract', () => {
       expect(reasons(party, 'excluded')).toHaveLength(1);
       expect(party.contractedWh(STEP)).toBe(400);
     }
-    // Beyond its expiry and the depth of a small reorganisation it is void.
-    tip(seller, nowMs, {}, terms.expiryHeight + 2);
-    expect(seller.contractedWh(STEP)).toBe(400);
-    tip(seller, nowMs, {}, terms.expiryHeight + 3);
-    expect([seller.contractedWh(STEP), seller.remainingWh(STEP)]).toEqual([0, 1000]);
+    // No number of blocks voids it, only the end of the order window.
+    tip(seller, nowMs, {}, 100_000);
+    expect([seller.contractedWh(STEP), reasons(seller, 'void')]).toEqual([400, []]);
+    seller.closeBefore(STEP + 1);
+    expect(reasons(seller, 'void')).toEqual(['not on the chain when the order window closed: void']);
+    tip(buyer, nowMs, { included: [terms] });
+    buyer.closeBefore(STEP + 1);
+    expect(reasons(buyer, 'void')).toEqual([]);
   });
 });
 
@@ -197,12 +201,13 @@ describe('failures', () => {
     expect(buyer.nextTickMs()).toBe(START_MS + 5200);
   });
 
-  it('a member that has just restarted proposes nothing until what it may have signed is settled', () => {
-    const buyer = bargainingOf(2, { quietUntilHeight: 12 });
+  it('a member that has just restarted proposes nothing for the steps that were open', () => {
+    const { fromMs } = orderWindow(createTestGenesis(), STEP);
+    const buyer = bargainingOf(2, { restartedMs: fromMs });
     buyer.open(mandateOf(BID), viewAt(START_MS));
     hear(buyer, intentOf(1));
     expect(untilSent(buyer)).toBeNull();
-    const awake = bargainingOf(2, { quietUntilHeight: 10 });
+    const awake = bargainingOf(2, { restartedMs: fromMs - 1 });
     awake.open(mandateOf(BID), viewAt(START_MS));
     hear(awake, intentOf(1));
     expect(untilSent(awake)).not.toBeNull();
@@ -244,7 +249,7 @@ describe('a step', () => {
     fc.assert(
       fc.property(fc.array(moment, { minLength: 80, maxLength: 80 }), (moments) => {
         const play = (isTip: boolean) => {
-          const buyer = bargainingOf(2, { quietUntilHeight: 11 });
+          const buyer = bargainingOf(2);
           buyer.open(mandateOf(BID), viewAt(START_MS));
           let [nowMs, height] = [START_MS, 10];
           const effects = moments.map(({ gapMs, action }) => {

@@ -1,6 +1,7 @@
 /** Runs the member's negotiations, one per open step: opens them, routes events and converts results to effects. */
 import type { ASK, BID } from '../market/clearing/interface.ts';
 import { legFees } from '../market/fees.ts';
+import { orderWindow } from '../market/windows.ts';
 import { createBody, payloadOf } from '../protocol/codec.ts';
 import { type Genesis, MAX_ZONES, type TransactionBody } from '../protocol/types.ts';
 import { getOrInsert } from '../util/maps.ts';
@@ -24,8 +25,7 @@ import { outsidePrices, referenceOf } from './pricing.ts';
 /** Tick interval during a negotiation. */
 export const TICK_MS = 200;
 const ANSWER_MS = 1500;
-/** Blocks that an offer allows for inclusion, and further blocks before it counts as void. */
-const LIFE_BLOCKS = 4;
+/** Blocks beyond an expiry height before a contract counts as void: the depth of a small reorganisation. */
 const RELEASE_DEPTH = 2;
 /** Contracts below this are not worth a transaction. */
 const MIN_CONTRACT_WH = 10;
@@ -44,8 +44,8 @@ export interface BargainingOptions {
   /** Neighbourhood of an active member; null for any other account. */
   readonly neighbourhoodOf: (account: number) => number | null;
   readonly rng: Rng;
-  /** No signing below this height, by which contracts signed before a restart are included or void. */
-  readonly quietUntilHeight: number;
+  /** When the member restarted, UTC ms: it signs nothing for the steps open by then. Null on the first start. */
+  readonly restartedMs: number | null;
 }
 
 /** The order to negotiate for a step, and the negotiation window. */
@@ -68,7 +68,7 @@ export interface Bargaining {
   hasRoomFor(step: number, what: 'intent' | 'proposal'): boolean;
   nextTickMs(): number | null;
   decisions(): readonly NegotiationDecision[];
-  /** Drops the state of earlier steps. */
+  /** Logs the void contracts of earlier steps and drops their state. */
   closeBefore(step: number): void;
 }
 
@@ -156,7 +156,11 @@ export function createBargaining(options: BargainingOptions): Bargaining {
     decisions: () => table.decisions,
     closeBefore(step) {
       table.closedBefore = step;
-      for (const open of negotiators.keys()) if (open < step) negotiators.delete(open);
+      for (const open of negotiators.keys()) {
+        if (open >= step) continue;
+        deliver(table, { step: open, event: { type: 'closed', nowMs: table.nowMs } });
+        negotiators.delete(open);
+      }
       for (const open of table.early.keys()) if (open < step) table.early.delete(open);
     },
   };
@@ -188,7 +192,7 @@ function openNegotiator(
   mandate: Mandate,
   view: MarketView,
 ): Negotiator {
-  const { genesis, account, neighbourhood, strategy, signer, rng, quietUntilHeight } = options;
+  const { genesis, account, neighbourhood, strategy, signer, rng, restartedMs } = options;
   const { policy } = view;
   const wholesaleMicroEurPerKwh = referenceOf(view, mandate.step);
   const tariff = outsidePrices({ genesis, step: mandate.step, view });
@@ -196,8 +200,6 @@ function openNegotiator(
   const expected = Array.from({ length: MAX_ZONES }, (_, zone) =>
     expectedPrice(table.past.get(zone) ?? [], tariff),
   );
-  const { spacingMs, contractQuota } = genesis.params;
-  const blocksLeft = Math.floor((mandate.endMs - mandate.startMs) / spacingMs) + 2 * LIFE_BLOCKS;
   return createNegotiator({
     account,
     step: mandate.step,
@@ -218,13 +220,11 @@ function openNegotiator(
     startMs: mandate.startMs,
     endMs: mandate.endMs,
     answerMs: ANSWER_MS,
-    contractLifeBlocks: LIFE_BLOCKS,
-    lastHeight: view.height + blocksLeft,
     releaseDepth: RELEASE_DEPTH,
     firstSequence: 0,
-    sequenceCount: contractQuota,
+    sequenceCount: genesis.params.contractQuota,
     messageBudget: MESSAGE_BUDGET,
-    quietUntilHeight,
+    isQuiet: restartedMs !== null && orderWindow(genesis, mandate.step).fromMs <= restartedMs,
     strategy,
     signer,
     rng,

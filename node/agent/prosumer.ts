@@ -133,6 +133,9 @@ function onEvent(prosumer: Prosumer, event: AgentEvent): AgentEffect[] {
     decide(prosumer, event.view, event.nowMs);
   }
   const effects = prosumer.bargaining?.step(event, prosumer.view) ?? [];
+  // After the tip's news, which may include a contract of a step that has closed.
+  if (event.type === 'tip')
+    prosumer.bargaining?.closeBefore(openSteps(prosumer.options.genesis, event.view.clockMs).first - 1);
   if (prosumer.open.size > 0) effects.push(...placeOrders(prosumer, event.nowMs));
   return effects;
 }
@@ -162,7 +165,6 @@ function decide(prosumer: Prosumer, view: MarketView, nowMs: number): void {
     if (bargaining === null || endMs <= nowMs) continue;
     bargaining.open(mandateOf(decision, { startMs: nowMs, endMs }), view);
   }
-  bargaining?.closeBefore(first - 1);
 }
 
 function mandateOf(decision: Decision, time: Pick<Mandate, 'startMs' | 'endMs'>): Mandate {

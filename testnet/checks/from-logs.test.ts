@@ -11,7 +11,7 @@ describe('logs of a run', () => {
   });
 
   it('list each expired transaction once', () => {
-    const one = (id: string) => ({ id, kind: 'contract', step: 3, receivedMs: 9, expiryHeight: 7 });
+    const one = (id: string) => ({ id, kind: 'contract', step: 3 });
     const line = (id: string) => `${JSON.stringify({ event: 'expired', ...one(id) })}\n`;
     expect(expiredIn([line('x') + line('y'), line('x')])).toEqual([one('x'), one('y')]);
   });

@@ -38,21 +38,10 @@ describe('a transaction included in no block', () => {
     expect(isFine(blocks, { ...reading, kind: 'register' })).toBe(false);
   });
 
-  it('counts as lost, if a contract, unless its last valid block came within two seconds', () => {
+  it('counts as lost if it is a contract, however quickly the blocks of its window came', () => {
     const open = orderWindow(genesis, 3).fromMs;
-    const blocks = chain([60_000, open], [5000, open], [5000, open]);
-    const sent = (beforeMs: number): Expired => {
-      const receivedMs = genesis.timeMs + 65_000 - beforeMs;
-      return { id: 'c', kind: 'contract', step: 3, receivedMs, expiryHeight: 2 };
-    };
-    expect(lostCheck(genesis, blocks, [sent(1999)])).toMatchObject({
-      ok: true,
-      detail: 'contracts sent less than 2 s before their last valid block: 1',
-    });
-    expect(isFine(blocks, sent(2000))).toBe(false);
-    expect(isFine(blocks, { ...sent(1999), expiryHeight: 3 })).toBe(false);
-    expect(isFine(blocks, { ...sent(1999), expiryHeight: 4 })).toBe(false);
-    expect(isFine(blocks, { ...sent(1999), receivedMs: undefined })).toBe(false);
+    const blocks = chain([60_000, open], [100, open], [100, open], [100, open]);
+    expect(isFine(blocks, { id: 'c', kind: 'contract', step: 3 })).toBe(false);
   });
 
   it('counts as lost if no chain is available; without such a transaction the check passes', () => {

@@ -14,10 +14,6 @@ export interface Expired {
   id: string;
   kind: TransactionKind;
   step: number;
-  /** When its light node received it, UTC ms. */
-  receivedMs?: number | undefined;
-  /** The last block that may hold a contract. */
-  expiryHeight?: number | undefined;
 }
 
 /** Inclusion windows of household transactions; other kinds have no window here. */
@@ -48,32 +44,19 @@ function openMs(genesis: Genesis, blocks: readonly BlockSeen[], { kind, step }: 
   }, 0);
 }
 
-/** A contract is valid for a few blocks only, and those can follow each other within seconds. */
-function validMs(blocks: readonly BlockSeen[], { receivedMs, expiryHeight }: Expired): number {
-  if (receivedMs === undefined || expiryHeight === undefined) return Number.POSITIVE_INFINITY;
-  const last = blocks.find(({ height }) => height === expiryHeight);
-  return last === undefined ? Number.POSITIVE_INFINITY : last.timestampMs - receivedMs;
-}
-
 /** `expired`: those that no block holds. `blocks`: the main chain, ascending. */
 export function lostCheck(
   genesis: Genesis,
   blocks: readonly BlockSeen[],
   expired: readonly Expired[],
 ): Check {
-  const hadWindow = expired.filter((one) => openMs(genesis, blocks, one) >= LEAST_MS);
-  const lost = hadWindow.filter((one) => validMs(blocks, one) >= LEAST_MS);
+  const lost = expired.filter((one) => openMs(genesis, blocks, one) >= LEAST_MS);
   const name = 'no transaction was lost';
   if (lost.length > 0) {
     const ids = lost.slice(0, 3).map(({ id }) => id);
     return { name, ok: false, detail: `${lost.length}: ${ids.join(' ')}` };
   }
   if (expired.length === 0) return { name, ok: true, detail: 'none expired outside a block' };
-  const inGap = expired.length - hadWindow.length;
-  const reasons = [
-    inGap > 0 && `${inGap} expired because, by chance, no block was mined in their window`,
-    hadWindow.length > 0 &&
-      `contracts sent less than ${LEAST_MS / 1000} s before their last valid block: ${hadWindow.length}`,
-  ];
-  return { name, ok: true, detail: reasons.filter(Boolean).join('; ') };
+  const detail = `${expired.length} expired because, by chance, no block was mined in their window`;
+  return { name, ok: true, detail };
 }

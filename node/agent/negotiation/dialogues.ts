@@ -7,6 +7,7 @@ import {
   contractTerms,
   MAX_ROUNDS,
   type NegotiationMessage,
+  NO_EXPIRY_HEIGHT,
   type OfferMessage,
   type RejectMessage,
   type RejectReason,
@@ -22,20 +23,6 @@ import {
   send,
   viewOf,
 } from './session.ts';
-
-/** Blocks by which two members' tips may differ when an expiry height is checked. */
-const TIP_TOLERANCE_BLOCKS = 2;
-/**
- * The height from which a restarted member may sign again: its earlier contracts are included or void by then. `height`
- * is the tip height at the restart.
- */
-export function quietUntil(given: {
-  height: number;
-  contractLifeBlocks: number;
-  releaseDepth: number;
-}): number {
-  return given.height + given.contractLifeBlocks + TIP_TOLERANCE_BLOCKS + given.releaseDepth + 1;
-}
 
 /** Retry delays after a rejection, as shares of the negotiation window. */
 const RETRY_PRICE_BPS = 1_500;
@@ -97,7 +84,8 @@ function makeOffer(
     ...terms,
     seller: isSeller ? options.account : dialogue.partner,
     buyer: isSeller ? dialogue.partner : options.account,
-    expiryHeight: Math.min(session.height + options.contractLifeBlocks, options.lastHeight),
+    // Release 0.1.0 proposes an expiry height and rejects a distant one, so a counter-offer keeps it.
+    expiryHeight: terms.round === 1 ? NO_EXPIRY_HEIGHT : dialogue.offer.expiryHeight,
     sequence: dialogue.sequence,
   };
   commitments.hold(dialogue.key, terms.energyWh);
@@ -159,8 +147,7 @@ function obstacle(session: Session, offer: OfferMessage): RejectReason | null {
   const { options, height, commitments } = session;
   if (session.nowMs >= options.endMs) return 'closed';
   if (!isNegotiating(session)) return 'busy';
-  const latest = Math.min(options.lastHeight, height + options.contractLifeBlocks + TIP_TOLERANCE_BLOCKS);
-  if (offer.expiryHeight <= height || offer.expiryHeight > latest) return 'expiry';
+  if (offer.expiryHeight <= height) return 'expiry';
   if (offer.energyWh < options.minWh) return 'energy';
   if (commitments.freeWh() < options.minWh) {
     return options.quantityWh - commitments.committedWh() < options.minWh ? 'filled' : 'busy';
@@ -321,6 +308,8 @@ export function handleAccept(session: Session, from: number, message: AcceptMess
     decide(session, { kind: 'reject', account: from, ...offerFacts(offer), reason: why });
     if (session.budget.hasRoom(1)) reject(session, from, message, reason);
   };
+  // The order for the remainder, placed at the end, includes the energy of offers that were still open.
+  if (session.nowMs >= options.endMs) return decline('late', 'the negotiation is over');
   if (session.height >= offer.expiryHeight) return decline('late', 'expires before the next block');
   if (offer.energyWh > commitments.freeWh()) return decline('filled', 'the energy is already committed');
   commitments.sign(terms);
@@ -350,7 +339,7 @@ function retryLater(session: Session, account: number, reason: RejectReason): vo
 export function handleReject(session: Session, from: number, message: RejectMessage): void {
   const dialogue = session.dialogues.get(keyOf(message))!;
   if (dialogue.phase === 'signed') {
-    const reason = `did not countersign: ${message.reason}; the energy stays reserved until the expiry`;
+    const reason = `did not countersign: ${message.reason}; the energy stays reserved, as the signature is still valid`;
     return decide(session, { kind: 'answer', account: from, reason });
   }
   if ((dialogue.phase !== 'open' && dialogue.phase !== 'lapsed') || message.round !== dialogue.offer.round)

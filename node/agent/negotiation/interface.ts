@@ -121,18 +121,14 @@ export interface NegotiatorOptions {
   endMs: number;
   /** Response timeout of a dialogue. */
   answerMs: number;
-  /** Blocks that an outgoing offer allows for inclusion; also bounds the expiry of incoming offers. */
-  contractLifeBlocks: number;
-  /** Estimated last height that may include contracts of this step. */
-  lastHeight: number;
-  /** Blocks beyond the expiry height before an absent contract counts as void. */
+  /** Blocks beyond an expiry height, if the partner set one, before an absent contract counts as void. */
   releaseDepth: number;
   firstSequence: number;
   sequenceCount: number;
   /** Messages sent and read, intents included. */
   messageBudget: number;
-  /** Signs nothing below this height: `quietUntil` after a restart within the negotiation, 0 otherwise. */
-  quietUntilHeight: number;
+  /** Signs nothing: the member may have signed contracts for this step before a restart. */
+  isQuiet: boolean;
   strategy: NegotiationStrategy;
   signer: ContractSigner;
   rng: Rng;
@@ -152,6 +148,8 @@ export type NegotiationEvent = { nowMs: number } & (
   | { type: 'included'; terms: ContractTerms }
   /** A reorganisation removed such a block. */
   | { type: 'excluded'; terms: ContractTerms }
+  /** The step's order window has closed on the chain. */
+  | { type: 'closed' }
 );
 
 export type NegotiationEffect =

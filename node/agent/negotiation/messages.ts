@@ -6,6 +6,8 @@ export const MAX_ROUNDS = 4;
 export const SIGNATURE_BYTES = 64;
 const MAX_UINT16 = 2 ** 16 - 1;
 const MAX_UINT32 = 2 ** 32 - 1;
+/** The expiry height of a contract that is valid until its step's order window closes. */
+export const NO_EXPIRY_HEIGHT = MAX_UINT32;
 const MAX_PRICE = 2 ** 31 - 1;
 
 /** 0 bid (buys), 1 ask (sells). */

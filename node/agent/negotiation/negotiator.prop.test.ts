@@ -2,7 +2,6 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ASK, BID } from '../../market/clearing/interface.ts';
 import { createRng, type Rng } from '../../util/rng.ts';
-import { quietUntil } from './dialogues.ts';
 import type { NegotiationEffect, NegotiationStrategy, Negotiator } from './interface.ts';
 import { type ContractTerms, contractKey, type NegotiationMessage } from './messages.ts';
 import { createNegotiator } from './negotiator.ts';
@@ -14,7 +13,6 @@ const sideOf = (account: number) => (account % 2 === 1 ? ASK : BID);
 const QUANTITY_WH = [0, 1_000, 700, 450, 900];
 /** Tight in every second run. */
 const budgetOf = (seed: bigint) => (seed % 2n === 0n ? 40 : 13);
-const LIFE_BLOCKS = 3;
 const END_MS = 6_000;
 
 /** Makes arbitrary valid moves, and occasionally invalid ones. */
@@ -60,15 +58,14 @@ function createModel(seed: bigint) {
   let nowMs = 0;
   let height = 10;
 
-  const start = (account: number, quietUntilHeight: number) => {
+  const start = (account: number, isQuiet: boolean) => {
     const options = optionsFor(account, {
       side: sideOf(account),
       quantityWh: QUANTITY_WH[account]!,
       limitMicroEurPerKwh: sideOf(account) === ASK ? 189_990 : 190_010,
       strategy: erratic,
       messageBudget: budgetOf(seed),
-      contractLifeBlocks: LIFE_BLOCKS,
-      quietUntilHeight,
+      isQuiet,
       answerMs: 400,
       startMs: 0,
       endMs: END_MS,
@@ -114,12 +111,11 @@ function createModel(seed: bigint) {
   };
   const crash = (account: number) => {
     if (!dead.delete(account)) return void dead.add(account);
-    const until = quietUntil({ height, contractLifeBlocks: LIFE_BLOCKS, releaseDepth: 0 });
-    const negotiator = start(account, until);
+    const negotiator = start(account, true);
     for (const terms of chain.values()) negotiator.step({ type: 'included', nowMs, terms });
     perform(account, negotiator.step({ type: 'tick', nowMs, height }));
   };
-  for (const account of ACCOUNTS) start(account, 0);
+  for (const account of ACCOUNTS) start(account, false);
   tick(0);
   return {
     budget: budgetOf(seed),
@@ -240,15 +236,15 @@ describe('any interleaving of deliveries, losses, duplicates, forgeries, blocks 
     expect(contracts).toBeGreaterThan(100);
   });
 
-  it('releases everything that the chain did not include once the expiry heights have passed', () => {
+  it('releases everything that the chain did not include once the order window has closed', () => {
     fc.assert(
       fc.property(fc.bigInt({ min: 0n, max: 2n ** 32n }), actions, (seed, list) => {
         const model = createModel(seed);
         for (const { kind, at } of list) act(model, kind, at);
         model.tick(END_MS);
-        for (let block = 0; block < LIFE_BLOCKS + 4; block++) model.mine(0);
         for (const account of ACCOUNTS) {
           if (model.dead.has(account)) continue;
+          model.members.get(account)!.step({ type: 'closed', nowMs: model.nowMs() });
           const own = [...model.chain.values()].filter(
             ({ seller, buyer }) => seller === account || buyer === account,
           );

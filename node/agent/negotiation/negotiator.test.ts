@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { quietUntil } from './dialogues.ts';
 import type { NegotiationStrategy, NegotiatorOptions } from './interface.ts';
 import type { AcceptMessage, ContractTerms, NegotiationMessage, OfferMessage } from './messages.ts';
 import { contractTerms } from './messages.ts';
@@ -86,7 +85,7 @@ describe('intents', () => {
 describe('a dialogue that ends in a contract', () => {
   it('proposes, countersigns an accept and submits with both signatures', () => {
     const { driver, proposal } = proposing();
-    expect(proposal).toMatchObject({ type: 'propose', round: 1, energyWh: 600, expiryHeight: 14 });
+    expect(proposal).toMatchObject({ type: 'propose', round: 1, energyWh: 600, expiryHeight: 0xffff_ffff });
     expect(driver.negotiator.freeWh()).toBe(400);
     expect(driver.negotiator.remainingWh()).toBe(1_000);
     const effects = driver.receive(acceptOf(proposal));
@@ -98,7 +97,7 @@ describe('a dialogue that ends in a contract', () => {
       buyerSequence: 5,
       energyWh: 600,
       priceMicroEurPerKwh: 190_000,
-      expiryHeight: 14,
+      expiryHeight: 0xffff_ffff,
     };
     expect(submittedOf(effects)).toEqual([
       {
@@ -189,15 +188,29 @@ describe('a failing dialogue', () => {
     expect(sentOf(effects)[0]!.message).toMatchObject({ type: 'reject', reason: 'filled' });
   });
 
-  it('countersigns only while a block remains before the expiry', () => {
-    const at = (height: number) => {
+  it('countersigns after any number of blocks, but not once the negotiation is over', () => {
+    const at = (nowMs: number) => {
       const { driver, proposal } = proposing();
-      driver.height = height;
+      driver.height = 1_000;
       driver.tick(1);
+      driver.nowMs = nowMs;
       return submittedOf(driver.receive(acceptOf(proposal))).length;
     };
-    expect(at(13)).toBe(1);
-    expect(at(14)).toBe(0);
+    expect(at(9_999)).toBe(1);
+    expect(at(10_000)).toBe(0);
+  });
+
+  it('keeps the expiry height of a proposal in its counter-offer, and countersigns only below it', () => {
+    const at = (height: number) => {
+      const driver = seller();
+      const counter = sentOf(driver.receive(proposalOf({ energyWh: 2_000 })))[0]!.message as OfferMessage;
+      expect(counter).toMatchObject({ type: 'counter', expiryHeight: 13 });
+      driver.height = height;
+      driver.tick(1);
+      return submittedOf(driver.receive(acceptOf(counter))).length;
+    };
+    expect(at(12)).toBe(1);
+    expect(at(13)).toBe(0);
   });
 
   it('frees the energy when the stream breaks', () => {
@@ -208,7 +221,7 @@ describe('a failing dialogue', () => {
     expect(driver.negotiator.freeWh()).toBe(1_000);
   });
 
-  it('reserves what it signed until the expiry height has passed, whatever the partner sends', () => {
+  it("reserves what it signed until the partner's expiry height has passed, whatever the partner sends", () => {
     const driver = seller();
     const accept = sentOf(driver.receive(proposalOf()))[0]!.message;
     driver.receive({ ...accept, type: 'reject', reason: 'late' } as NegotiationMessage);
@@ -322,15 +335,12 @@ describe('unexpected messages', () => {
     expect(reasonsOf(short.driver.receive(cut))[0]).toMatch(/malformed: signature is not 64 bytes/);
   });
 
-  it('rejects an expiry that leaves no block or too many', () => {
+  it('rejects an expiry that leaves no block', () => {
     const reasonAt = (expiryHeight: number) =>
       (sentOf(seller().receive(proposalOf({ expiryHeight })))[0]!.message as { reason?: string }).reason;
     expect(reasonAt(10)).toBe('expiry');
     expect(reasonAt(11)).toBeUndefined();
-    expect(reasonAt(16)).toBeUndefined();
-    expect(reasonAt(17)).toBe('expiry');
-    const late = seller({ lastHeight: 12 });
-    expect(sentOf(late.receive(proposalOf()))[0]!.message).toMatchObject({ reason: 'expiry' });
+    expect(reasonAt(0xffff_ffff)).toBeUndefined();
   });
 
   it('rejects messages outside the negotiation window', () => {
@@ -400,15 +410,12 @@ describe('bounds', () => {
     expect(rest.negotiator.remainingWh()).toBe(1_000);
   });
 
-  it('sends nothing after a restart until everything signed before is decided', () => {
-    const until = quietUntil({ height: 10, contractLifeBlocks: 4, releaseDepth: 0 });
-    const driver = seller({ quietUntilHeight: until });
-    expect(driver.negotiator.decisions()).toEqual([]);
-    expect(sentOf(driver.receive(proposalOf()))[0]!.message).toMatchObject({ reason: 'busy' });
-    driver.height = until;
-    driver.tick();
-    const [sent] = sentOf(driver.receive(proposalOf({ number: 1, expiryHeight: until + 1 })));
-    expect(sent!.message.type).toBe('accept');
+  it('signs nothing for a step that was open at a restart', () => {
+    const driver = seller({ isQuiet: true });
+    driver.height = 1_000;
+    expect(sentOf(driver.tick())).toEqual([]);
+    const [sent] = sentOf(driver.receive(proposalOf({ expiryHeight: 0xffff_ffff })));
+    expect(sent!.message).toMatchObject({ reason: 'busy' });
   });
 
   it('counts contracts from before a restart, and withdraws what they leave no room for', () => {

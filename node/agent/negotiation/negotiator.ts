@@ -11,17 +11,19 @@
  *                                  <-       counter (round 4)
  *     accept + signature           ->       countersigns, submits      or the other way round, after any round; or reject
  *
- * **Handshake.** Every offer carries its author's sequence and an expiry height, so that an accept completes the terms:
+ * **Handshake.** Every offer carries its author's sequence, so that an accept completes the terms:
  * the accepting party adds its sequence and its signature over the contract, and is bound from then on. The author of the
  * offer countersigns and submits the contract transaction with both signatures. There is no third message; the answer is
  * the chain.
  *
+ * **Contract life.** A contract is valid until its step's order window closes, however many blocks that takes. Only a
+ * partner's proposal can limit it to a height.
+ *
  * **Crash recovery.** Before the accept nothing is signed or binding, and an unanswered dialogue lapses. Between accept
- * and inclusion one or both signatures exist. Each signer keeps the energy reserved until a block includes the contract
- * or the expiry height (plus `releaseDepth`) passes, which voids it and frees the energy. No message from the other
- * side shortens this, because it cannot revoke a signature on the chain. A restarted member has lost its record of
- * signed contracts: it signs nothing for the same period (`quietUntilHeight`) and recovers its contracts from blocks. A
- * party that withholds its countersignature gains only a free option for a few blocks.
+ * and inclusion one or both signatures exist. Each signer keeps the energy reserved while the contract is valid. No
+ * message from the other side shortens this, because it cannot revoke a signature. A restarted member has lost its
+ * record of signed contracts, so it signs nothing for the steps that were open (`isQuiet`). A party that withholds its
+ * countersignature gains a free option until the window closes.
  *
  * **Bounds.** Held by offers + signed + included <= imbalance, always; one side only; no price beyond the member's limit;
  * at most `messageBudget` messages sent and read. An offer reserves budget for its response and the reply; an intent or
@@ -131,6 +133,8 @@ function handle(session: Session, pace: Pace, event: NegotiationEvent): void {
       return;
     case 'included':
       return handleIncluded(session, event.terms);
+    case 'closed':
+      return voidContracts(session, Number.POSITIVE_INFINITY);
     case 'excluded':
       if (session.commitments.exclude(contractKey(event.terms)))
         decide(session, {
@@ -222,17 +226,24 @@ function handleIncluded(session: Session, terms: ContractTerms): void {
   });
 }
 
-function handleTick(session: Session, pace: Pace): void {
-  const { options, commitments, intents } = session;
-  for (const terms of commitments.expire(session.height)) {
+/** Releases the signed contracts that no block from `height` on can include. */
+function voidContracts(session: Session, height: number): void {
+  for (const terms of session.commitments.expire(height)) {
     decide(session, {
       kind: 'void',
       account: otherParty(session, terms),
       energyWh: terms.energyWh,
       priceMicroEurPerKwh: terms.priceMicroEurPerKwh,
-      reason: `not on the chain by height ${terms.expiryHeight}: void, the energy is free`,
+      reason: Number.isFinite(height)
+        ? `not on the chain by height ${terms.expiryHeight}: void, the energy is free`
+        : 'not on the chain when the order window closed: void',
     });
   }
+}
+
+function handleTick(session: Session, pace: Pace): void {
+  const { options, commitments, intents } = session;
+  voidContracts(session, session.height);
   for (const dialogue of session.dialogues.values()) {
     if (dialogue.phase === 'open' && session.nowMs >= dialogue.deadlineMs)
       lapse(session, dialogue, `no response within ${options.answerMs} ms`);
@@ -298,7 +309,6 @@ function attempt(session: Session, pace: Pace): void {
   const { options, commitments, budget, nowMs } = session;
   if (nowMs < pace.nextAttemptMs || !pace.published) return;
   if (commitments.freeWh() < options.minWh) return;
-  if (options.lastHeight <= session.height) return;
   if ([...session.dialogues.values()].some(({ phase }) => phase === 'open')) return;
   const unit = Math.max(1, Math.floor(((options.endMs - options.startMs) * PACE_BPS) / 10_000));
   pace.nextAttemptMs = nowMs + unit + options.rng.below(2 * unit + 1);

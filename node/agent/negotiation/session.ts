@@ -114,6 +114,6 @@ export function send(session: Session, to: number, message: NegotiationMessage):
 
 /** Whether contracts may still be agreed on. */
 export function isNegotiating(session: Session): boolean {
-  const { options, nowMs, height } = session;
-  return nowMs >= options.startMs && nowMs < options.endMs && height >= options.quietUntilHeight;
+  const { options, nowMs } = session;
+  return nowMs >= options.startMs && nowMs < options.endMs && !options.isQuiet;
 }

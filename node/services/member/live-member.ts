@@ -142,7 +142,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
     model: options.model,
     sealed: options.sealed,
     core: () => core,
-    startHeight: core.chain.tip().height,
+    isRestart: core.chain.tip().height > 0,
     submit,
     ...threads,
     metering: options.metering ?? undefined,

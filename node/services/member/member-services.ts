@@ -96,7 +96,8 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
     ? createFeederMeter(options, (body) => options.submit([sign(keys.feeder!, body)]))
     : null;
   let household: Household | null = null;
-  let bornAt = options.startHeight ?? 0;
+  const nowMs = () => Math.max(ports.nowMs(), options.core().clockMs());
+  let restartedMs = options.isRestart ? nowMs() : null;
 
   const signOwn = (body: TransactionBody) => sign(keys.account!, body);
   const signAll = (effects: readonly AgentEffect[]): Transaction[] =>
@@ -112,14 +113,14 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
       household.meter.stop?.();
       household = null;
       // The replacement agent will not know what this one has signed.
-      bornAt = options.core().chain.tip().height;
+      restartedMs = nowMs();
     }
     if (account === null) return null;
     if (household !== null) return household;
     household = openHousehold(options, {
       root,
       account,
-      bornAt,
+      restartedMs,
       onEffects(effects) {
         const transactions = signAll(effects);
         if (transactions.length > 0) options.submit(transactions);
@@ -197,7 +198,7 @@ export function intentTopics(genesis: Genesis, neighbourhood: number): string[] 
 interface Opening {
   readonly root: Uint8Array;
   readonly account: number;
-  readonly bornAt: number;
+  readonly restartedMs: number | null;
   readonly onEffects: (effects: AgentEffect[]) => void;
   readonly onReading: (body: TransactionBody) => void;
 }
@@ -247,7 +248,7 @@ function openMeter(
 }
 
 function openHousehold(options: MemberServicesOptions, opening: Opening): Household | null {
-  const { root, account, bornAt, onEffects } = opening;
+  const { root, account, restartedMs, onEffects } = opening;
   const { config, genesis, keys, verifier, core, ports } = options;
   const { household } = config;
   if (household === null || keys.account === null || keys.meter === null) return null;
@@ -284,7 +285,7 @@ function openHousehold(options: MemberServicesOptions, opening: Opening): Househ
               const { status, neighbourhood } = held.member(other);
               return status === 0 ? neighbourhood : null;
             },
-            quietUntilHeight: bornAt === 0 ? 0 : bornAt + QUIET_BLOCKS,
+            restartedMs,
           },
     rng: createRng(deriveSeed(BigInt(household.seed), 'agent')),
   });
@@ -309,9 +310,6 @@ function openHousehold(options: MemberServicesOptions, opening: Opening): Househ
 function stateOf({ chain }: Core): StateStore {
   return chain.execution(chain.tip()).state;
 }
-
-/** Within this many blocks, anything signed before a restart is either included or expired. */
-const QUIET_BLOCKS = 7;
 
 function contractSigner(
   { verifier, core }: MemberServicesOptions,

@@ -39,8 +39,8 @@ export interface MemberServicesOptions {
   strategy?: NegotiationStrategy | undefined;
   /** How its agent forecasts wholesale prices; absent: with the shipped weights. */
   forecastPrices?: OutlookOptions['forecastPrices'];
-  /** Tip height at start-up; the node does not remember what it signed earlier. Absent on the first start. */
-  startHeight?: number;
+  /** Whether the node has run before; it does not remember what it signed then. */
+  isRestart?: boolean;
   /** Receives transactions not triggered by a tip change: responses to peers and incoming readings. */
   submit: (transactions: Transaction[]) => void;
   /** The oracle's data source; default: the configured price file and seeded feeds. */

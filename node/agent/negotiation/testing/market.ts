@@ -17,7 +17,6 @@ const ZONES = 5;
 const LEG_FEE = 1_900;
 const WINDOW_MS = 30_000;
 const BLOCK_MS = 2_000;
-const LIFE_BLOCKS = 4;
 const TICK_MS = 200;
 
 interface Prosumer {
@@ -67,8 +66,6 @@ export interface Outcome {
   meanMessages: number;
   dropped: number;
   contracts: number;
-  /** Contracts that were accepted but never included. */
-  voided: number;
 }
 
 /** Values and costs uniform in the tariff, 50..2 000 Wh, as in the reference measurements of the other rules. */
@@ -186,7 +183,6 @@ function mineBlock(world: World): void {
   world.height++;
   for (const [key, terms] of world.pool) {
     world.pool.delete(key);
-    if (world.height > terms.expiryHeight) continue;
     world.chain.set(key, terms);
     for (const [account, negotiator] of world.negotiators.entries()) {
       if (world.scenario.readsBlocks || account === terms.seller || account === terms.buyer)
@@ -216,13 +212,11 @@ function optionsOf(world: World, account: number, expected: readonly number[]): 
     startMs: 0,
     endMs: WINDOW_MS,
     answerMs: 1_500,
-    contractLifeBlocks: LIFE_BLOCKS,
-    lastHeight: 1_000,
     releaseDepth: 0,
     firstSequence: 0,
     sequenceCount: 32,
     messageBudget: MESSAGE_BUDGET,
-    quietUntilHeight: 0,
+    isQuiet: false,
     strategy: scenario.strategy,
     signer: fakeSigner(account),
     rng: createRng(deriveSeed(scenario.seed, `member-${account}`)),
@@ -251,7 +245,7 @@ export function runMarket(scenario: Scenario): Outcome {
   };
   for (const account of prosumers.keys())
     world.negotiators.push(createNegotiator(optionsOf(world, account, expected)));
-  const endMs = WINDOW_MS + (LIFE_BLOCKS + 2) * BLOCK_MS;
+  const endMs = WINDOW_MS + 6 * BLOCK_MS;
   for (const account of prosumers.keys()) {
     for (let atMs = rng.below(TICK_MS); atMs < endMs; atMs += TICK_MS) {
       scheduler.after(atMs, () => {
@@ -283,9 +277,6 @@ function measure(world: World): Outcome {
     welfare += energyWh * (bid.limitMicroEurPerKwh - ask.limitMicroEurPerKwh - fee);
   }
   const optimum = clear(prosumers).welfare;
-  const voided = negotiators.flatMap((negotiator) =>
-    negotiator.decisions().filter(({ kind }) => kind === 'void'),
-  );
   return {
     negotiated: welfare / optimum,
     withAuction: (welfare + clear(rest).welfare) / optimum,
@@ -293,6 +284,5 @@ function measure(world: World): Outcome {
     meanMessages: world.messages.reduce((sum, count) => sum + count, 0) / prosumers.length,
     dropped: negotiators.reduce((sum, negotiator) => sum + negotiator.messages().dropped, 0),
     contracts: chain.size,
-    voided: voided.length,
   };
 }
