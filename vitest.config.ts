@@ -48,7 +48,6 @@ const SLOW = [
   'scripts/fuzz/fuzz.test.ts',
   'scripts/mining/*.test.ts',
   'scripts/mutants/mutants.test.ts',
-  'scripts/random-markets/run.test.ts',
   'testnet/checks/stale.test.ts',
 ];
 /** Slow, and run in isolation. */

@@ -7,7 +7,7 @@ import { announce, BlockAnnouncement } from '../protocol/announcement.ts';
 import { decode, encode } from '../protocol/codec.ts';
 import { Status } from '../protocol/wire.ts';
 import { readChain } from '../services/chain/open-chain.ts';
-import { createMemoryStore } from '../storage/memory-store.ts';
+import { createMemoryStore } from '../storage/testing/memory-store.ts';
 import type { CoreEvent } from './events.ts';
 
 const { rules, genesisNode, genesisState } = createTestChain({ members: 4, miners: 3 });

@@ -6,7 +6,7 @@ import type { Store } from './interface.ts';
 import { blockKey, familyRange, metaKey } from './layout.ts';
 import { checkTable } from './table-check.ts';
 import { openForTest, withFolder, withRawLevel } from './testing/folder.ts';
-import { verifyRecords } from './verify.ts';
+import { verifyRecords } from './testing/verify.ts';
 
 const BLOCKS = 40;
 const BLOCK_BYTES = 6000;

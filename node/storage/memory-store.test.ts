@@ -1,5 +1,5 @@
 import { fromHex, toHex } from '../util/bytes.ts';
-import { createMemoryStore } from './memory-store.ts';
+import { createMemoryStore } from './testing/memory-store.ts';
 import { describeStoreContract } from './testing/store-contract.ts';
 
 describeStoreContract('memory', async () => {

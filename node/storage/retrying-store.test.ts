@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { toHex } from '../util/bytes.ts';
 import type { Store, StoreOp } from './interface.ts';
-import { createMemoryStore } from './memory-store.ts';
 import { createRetryingStore, type PatienceParts } from './retrying-store.ts';
 import { storeError, writesStoppedError } from './store-errors.ts';
+import { createMemoryStore } from './testing/memory-store.ts';
 import { describeStoreContract } from './testing/store-contract.ts';
 
 const put = (key: number, value: number): StoreOp => ({

@@ -1,14 +1,11 @@
 /** Measures block and transaction propagation on a real testnet, and the effect of external requests. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { dataFolder } from '../../node/config/data-folder.ts';
 import { clientOf } from '../../node/rpc/client-pool.ts';
 import { nearestRankQuantile } from '../../node/util/statistics.ts';
 import { createLineReader, parseLogLine } from '../../testnet/launcher/log-lines.ts';
-import { measureFlood } from './flood.ts';
 import { type Benchmark, round } from './interface.ts';
 import { load } from './load.ts';
 import { type BenchNode, withTestnet } from './testnet.ts';
@@ -128,26 +125,10 @@ export async function benchCommunity(
   wattmesh: string,
   wanted: (...names: string[]) => boolean,
 ): Promise<Benchmark[]> {
-  const benchmarks: Benchmark[] = [];
-  const few = ['propagation-12', 'inclusion-12', 'rpc-requests', 'flooded-hash-rate'];
-  if (wanted(...few)) {
-    await withTestnet(wattmesh, [], async (nodes) => {
-      if (wanted('propagation-12', 'inclusion-12')) benchmarks.push(...(await measureTravel(nodes)));
-      if (wanted('rpc-requests')) benchmarks.push(await measureRequests(nodes));
-      if (wanted('flooded-hash-rate')) benchmarks.push(await measureFlood(nodes));
-    });
-  }
-  if (wanted('propagation-30', 'inclusion-30')) {
-    const options = (dir: string) => {
-      const path = join(dir, 'community.json');
-      writeFileSync(path, JSON.stringify({ community: { num_prosumers: 30 } }));
-      return ['--config', path];
-    };
-    await withTestnet(
-      wattmesh,
-      options,
-      async (nodes) => void benchmarks.push(...(await measureTravel(nodes))),
-    );
-  }
-  return benchmarks;
+  if (!wanted('propagation-12', 'inclusion-12', 'rpc-requests')) return [];
+  return withTestnet(wattmesh, async (nodes) => {
+    const benchmarks = wanted('propagation-12', 'inclusion-12') ? await measureTravel(nodes) : [];
+    if (wanted('rpc-requests')) benchmarks.push(await measureRequests(nodes));
+    return benchmarks;
+  });
 }

@@ -1,15 +1,11 @@
 /** RPC load generator on raw sockets: a client library would cost as much as the server under test. */
 import { connect, type Socket } from 'node:net';
-import { setTimeout as delay } from 'node:timers/promises';
 import { nearestRankQuantile } from '../../node/util/statistics.ts';
 
 export interface LoadResult {
   /** Responses per second. */
   perSecond: number;
-  p50Ms: number;
   p99Ms: number;
-  /** Connections that the server closed or refused. */
-  ended: number;
 }
 
 interface LoadOptions {
@@ -17,8 +13,6 @@ interface LoadOptions {
   method: string;
   connections: number;
   durationMs: number;
-  /** Requests per second over all connections. By default each sends its next request on a response. */
-  perSecond?: number;
 }
 
 const HEADER_END = Buffer.from('\r\n\r\n');
@@ -44,32 +38,22 @@ export async function load(options: LoadOptions): Promise<LoadResult> {
   const latencies: number[] = [];
   const fromMs = performance.now();
   const endMs = fromMs + options.durationMs;
-  const pauseMs = options.perSecond === undefined ? 0 : (1000 * options.connections) / options.perSecond;
-  let ended = 0;
-  const client = async (index: number): Promise<void> => {
+  const client = async (): Promise<void> => {
     const socket = connect(Number(url.port), url.hostname);
     const answers = answersOf(socket);
-    let dueMs = fromMs + (pauseMs * index) / options.connections;
     while (performance.now() < endMs) {
-      if (dueMs > performance.now()) await delay(dueMs - performance.now());
       const askedMs = performance.now();
       socket.write(request);
-      if (!(await answers())) {
-        ended++;
-        break;
-      }
+      if (!(await answers())) break;
       latencies.push(performance.now() - askedMs);
-      dueMs += pauseMs;
     }
     socket.destroy();
   };
-  await Promise.all(Array.from({ length: options.connections }, (_, index) => client(index)));
+  await Promise.all(Array.from({ length: options.connections }, client));
   const seconds = (performance.now() - fromMs) / 1000;
   return {
     perSecond: latencies.length / seconds,
-    p50Ms: nearestRankQuantile(latencies, 0.5),
     p99Ms: nearestRankQuantile(latencies, 0.99),
-    ended,
   };
 }
 
@@ -98,28 +82,4 @@ function answersOf(socket: Socket): () => Promise<boolean> {
       resolve = done;
       if (!isOpen) done(false);
     });
-}
-
-/** Opens connections that send a request byte by byte and reconnect when closed. Returns a stop function. */
-export function holdSlowly(address: string, connections: number): () => void {
-  const url = new URL(address);
-  const request = requestOf(url, 'chain_getInfo');
-  const sockets = new Map<Socket, number>();
-  const open = (): void => {
-    const socket = connect(Number(url.port), url.hostname);
-    sockets.set(socket, 0);
-    socket.on('error', () => {});
-    socket.on('close', () => sockets.delete(socket));
-  };
-  const timer = setInterval(() => {
-    for (const [socket, sent] of sockets) {
-      socket.write(request.subarray(sent, sent + 1));
-      sockets.set(socket, sent + 1);
-    }
-    while (sockets.size < connections) open();
-  }, 1000);
-  return () => {
-    clearInterval(timer);
-    for (const socket of sockets.keys()) socket.destroy();
-  };
 }

@@ -8,11 +8,8 @@ import { benchBilling } from './billing.ts';
 import { benchCatchUp } from './catch-up.ts';
 import { benchClearing } from './clearing.ts';
 import { benchCommunity } from './community.ts';
-import { benchDashboard } from './dashboard.ts';
-import { benchDashboardTestnet } from './dashboard-testnet.ts';
 import { benchDifficulty } from './difficulty.ts';
 import { benchFiveYears } from './five-years.ts';
-import { benchFullNodes } from './full-nodes.ts';
 import { benchHashRate } from './hashing.ts';
 import { type Benchmark, cpuTimeMs, round } from './interface.ts';
 import { benchMetering } from './metering.ts';
@@ -73,17 +70,10 @@ export async function main(options: {
   if (wanted('billing-close', 'billing-memory')) report(...benchBilling(options.wattmesh));
   if (wanted('process-start')) report(await benchProcessStart(options.wattmesh, options.node));
   if (wanted('process-rss', 'demo-cpu')) report(...(await benchDemo(options.wattmesh)));
-  // These take minutes and need a browser, so they run only on request.
-  if (options.only.startsWith('dashboard')) {
-    if (wanted('dashboard-interaction', 'dashboard-meter')) report(...(await benchDashboard(wanted)));
-    if (wanted('dashboard-first', 'dashboard-kill')) report(...(await benchDashboardTestnet(wanted)));
-  }
   report(...(await benchCommunity(options.wattmesh, wanted)));
   if (wanted('transactions')) report(await benchThroughput(options.node, options.minutes));
   report(...benchSimulation(options.wattmesh, wanted));
   if (options.only.startsWith('ageing')) report(...(await benchAgeing(options)));
-  // The largest size takes minutes.
-  if (options.only.startsWith('full-nodes')) report(...(await benchFullNodes(wanted)));
   if (options.json) {
     process.stdout.write(`${JSON.stringify({ benchmarks })}\n`);
     return;

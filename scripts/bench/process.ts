@@ -77,7 +77,7 @@ export async function benchProcessStart(wattmesh: string, node: string): Promise
 
 /** A demo testnet of real processes: memory of its largest node, and its share of two cores. */
 export async function benchDemo(wattmesh: string): Promise<Benchmark[]> {
-  return withTestnet(wattmesh, [], async (nodes) => {
+  return withTestnet(wattmesh, async (nodes) => {
     const cpu = () => nodes.reduce((sum, { pid }) => sum + cpuMsOf(pid), 0);
     const from = { cpuMs: cpu(), wallMs: performance.now() };
     await delay(DEMO_MEASURE_MS);

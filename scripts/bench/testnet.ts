@@ -12,10 +12,9 @@ const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
 export type BenchNode = Pick<UpNode, 'name' | 'pid' | 'rpc' | 'roles' | 'dataDir'>;
 
-/** Starts and warms up a testnet, and always stops it, even on an interrupt. `more`: `testnet up` options. */
+/** Starts and warms up a testnet, and always stops it, even on an interrupt. */
 export async function withTestnet<T>(
   wattmesh: string,
-  more: readonly string[] | ((dir: string) => readonly string[]),
   measure: (nodes: BenchNode[]) => Promise<T>,
 ): Promise<T> {
   const root = mkdtempSync(join(tmpdir(), 'wattmesh-bench-testnet-'));
@@ -32,10 +31,9 @@ export async function withTestnet<T>(
     remove();
     process.exit(1);
   };
-  const options = typeof more === 'function' ? more(root) : more;
   for (const signal of SIGNALS) process.once(signal, interrupted);
   try {
-    const up = JSON.parse(verb('up', '--preset', 'demo', '--json', ...options)) as { nodes: BenchNode[] };
+    const up = JSON.parse(verb('up', '--preset', 'demo', '--json')) as { nodes: BenchNode[] };
     await delay(SETTLE_MS);
     return await measure(up.nodes);
   } finally {

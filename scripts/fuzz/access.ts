@@ -9,7 +9,7 @@ import { createChainStore } from '../../node/services/chain/chain-store.ts';
 import { createHistory } from '../../node/services/chain/history.ts';
 import { verifyChain } from '../../node/services/chain/verify-chain.ts';
 import type { NodeAccess } from '../../node/services/node-access.ts';
-import { createMemoryStore } from '../../node/storage/memory-store.ts';
+import { createMemoryStore } from '../../node/storage/testing/memory-store.ts';
 import { createRng } from '../../node/util/rng.ts';
 import type { World } from './world.ts';
 

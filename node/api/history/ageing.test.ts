@@ -26,7 +26,7 @@ import { makeLongChain, openFull, stalling, syncTo } from '../../services/chain/
 import type { NodeAccess } from '../../services/node-access.ts';
 import type { Regulator } from '../../services/policy/regulator.ts';
 import { milestoneKey, receiptsKey, snapshotKey } from '../../storage/layout.ts';
-import { createMemoryStore } from '../../storage/memory-store.ts';
+import { createMemoryStore } from '../../storage/testing/memory-store.ts';
 import { queriesOf } from '../queries.ts';
 import { followChain } from '../regulator/policy-follower.ts';
 import { simulatePolicy } from '../regulator/simulate-policy.ts';

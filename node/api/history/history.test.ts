@@ -20,7 +20,7 @@ import {
   receiptsKey,
   snapshotKey,
 } from '../../storage/layout.ts';
-import { createMemoryStore } from '../../storage/memory-store.ts';
+import { createMemoryStore } from '../../storage/testing/memory-store.ts';
 import { fromHex, toHex } from '../../util/bytes.ts';
 import { callersOf } from '../testing/access.ts';
 import { plannedChain } from '../testing/planned-chain.ts';

@@ -24,7 +24,7 @@ import type { NodeAccess } from '../../services/node-access.ts';
 import { createSimCommunity, type SimCommunity } from '../../simulation/engine/community.ts';
 import { GOOD_LINKS } from '../../simulation/engine/network.ts';
 import { createSimulation, type Simulation } from '../../simulation/engine/simulation.ts';
-import { createMemoryStore } from '../../storage/memory-store.ts';
+import { createMemoryStore } from '../../storage/testing/memory-store.ts';
 import { toHex } from '../../util/bytes.ts';
 import { createHandlers } from '../index.ts';
 

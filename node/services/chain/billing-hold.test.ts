@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { fakeNode } from '../../consensus/testing/helpers.ts';
 import { createSnapshots } from '../../core/snapshots.ts';
 import { createTestGenesis } from '../../market/testing/helpers.ts';
-import { createMemoryStore } from '../../storage/memory-store.ts';
+import { createMemoryStore } from '../../storage/testing/memory-store.ts';
 import { billingHold, pruningNotices } from './billing-hold.ts';
 import { inTurn, makeLongChain, openFull, syncTo } from './testing/long-chain.ts';
 

@@ -9,7 +9,7 @@ import { type Life, recordLife, type WorldBlock } from '../../host/testing/crash
 import { emptyReceipts } from '../../market/context.ts';
 import type { Store } from '../../storage/interface.ts';
 import { authoredKey, blockKey, headerKey, parseKey } from '../../storage/layout.ts';
-import { createMemoryStore } from '../../storage/memory-store.ts';
+import { createMemoryStore } from '../../storage/testing/memory-store.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
 import { createChainStore } from './chain-store.ts';
 import { loadChain, mayHaveLost } from './load-chain.ts';

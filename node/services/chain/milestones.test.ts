@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { familyRange, parseKey } from '../../storage/layout.ts';
-import { createMemoryStore } from '../../storage/memory-store.ts';
+import { createMemoryStore } from '../../storage/testing/memory-store.ts';
 import { createChainStore } from './chain-store.ts';
 
 it('keeps every 4,096th state after its snapshot is dropped, until its block is pruned', async () => {

@@ -6,7 +6,7 @@ import type { Core } from '../../core/node.ts';
 import { emptyReceipts } from '../../market/context.ts';
 import type { Store } from '../../storage/interface.ts';
 import { blockKey, receiptsKey } from '../../storage/layout.ts';
-import { createMemoryStore } from '../../storage/memory-store.ts';
+import { createMemoryStore } from '../../storage/testing/memory-store.ts';
 import { toHex } from '../../util/bytes.ts';
 import { type ChainStore, createChainStore } from './chain-store.ts';
 import { createRepair } from './repair.ts';

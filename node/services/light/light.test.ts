@@ -10,7 +10,7 @@ import { SILENT } from '../../host/testing/node.ts';
 import { decode, encode, transactionIdHex } from '../../protocol/codec.ts';
 import { FollowAnswer } from '../../protocol/follow-wire.ts';
 import { State } from '../../protocol/state.ts';
-import { createMemoryStore } from '../../storage/memory-store.ts';
+import { createMemoryStore } from '../../storage/testing/memory-store.ts';
 import { createRng } from '../../util/rng.ts';
 import { beginningOf } from '../chain/restore.ts';
 import { newsOf, viewOf } from '../member/market-events.ts';

@@ -16,8 +16,8 @@ import {
   snapshotKey,
   tipKey,
 } from '../../../storage/layout.ts';
-import { createMemoryStore } from '../../../storage/memory-store.ts';
 import { createRetryingStore } from '../../../storage/retrying-store.ts';
+import { createMemoryStore } from '../../../storage/testing/memory-store.ts';
 import { fromHex, toHex } from '../../../util/bytes.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { claimedWork } from '../../admission/roster.ts';

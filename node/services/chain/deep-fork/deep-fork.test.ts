@@ -7,7 +7,7 @@ import { BlocksAnswer, Status } from '../../../protocol/wire.ts';
 import { decodeCommit, encodeCommit } from '../../../storage/commit.ts';
 import type { Store } from '../../../storage/interface.ts';
 import { snapshotKey, tipKey } from '../../../storage/layout.ts';
-import { createMemoryStore } from '../../../storage/memory-store.ts';
+import { createMemoryStore } from '../../../storage/testing/memory-store.ts';
 import type { Ask } from '../ask-peers.ts';
 import { inTurn, makeLongChain, openFull, openLight, serving, syncTo } from '../testing/long-chain.ts';
 import { readAbandoned } from './records.ts';

@@ -9,7 +9,7 @@ import { violation } from '../../../market/violation.ts';
 import { encode, transactionIdHex } from '../../../protocol/codec.ts';
 import { Block } from '../../../protocol/types.ts';
 import { blockKey } from '../../../storage/layout.ts';
-import { createMemoryStore } from '../../../storage/memory-store.ts';
+import { createMemoryStore } from '../../../storage/testing/memory-store.ts';
 import { DAY_MS } from '../../../util/time.ts';
 import { abandonedReport } from '../../warnings/abandoned.ts';
 import { inTurn, makeLongChain, openFull, rules, syncTo } from '../testing/long-chain.ts';

@@ -1,8 +1,8 @@
-import { compareBytes, fromHex, toHex } from '../util/bytes.ts';
-import { assert } from '../util/errors.ts';
-import type { Store, StoreEntry, StoreOp } from './interface.ts';
-import { decodeRecord, encodeRecord } from './record.ts';
-import { closedError, recordDamagedError } from './store-errors.ts';
+import { compareBytes, fromHex, toHex } from '../../util/bytes.ts';
+import { assert } from '../../util/errors.ts';
+import type { Store, StoreEntry, StoreOp } from '../interface.ts';
+import { decodeRecord, encodeRecord } from '../record.ts';
+import { closedError, recordDamagedError } from '../store-errors.ts';
 
 /**
  * A store in memory for tests: framed records by key in hex. A map passed in survives `close`, as a disk does,

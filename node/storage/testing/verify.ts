@@ -1,5 +1,5 @@
-import { WattmeshError } from '../util/errors.ts';
-import type { Store } from './interface.ts';
+import { WattmeshError } from '../../util/errors.ts';
+import type { Store } from '../interface.ts';
 
 /** The result of verifying stored records. */
 export type VerifyReport = {
