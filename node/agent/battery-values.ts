@@ -156,7 +156,7 @@ function laterPrice(planning: Planning, { rates, demandWh }: StepForecast): numb
   return localIncome(rates, ask - laterOf(rates));
 }
 
-/** Of energy left at the end: below every price at which the battery would trade, so that it never hoards. */
+/** The value of energy left at the end: below every price at which the battery would trade, so it never hoards. */
 function finalPrice(planning: Planning, day: readonly StepForecast[]): number {
   const { battery, isTrading } = planning.options;
   let lowest = Number.POSITIVE_INFINITY;

@@ -40,7 +40,7 @@ export interface BatteryPlan {
   pooledWh(storedWh: number): number;
 }
 
-/** Moves the limit from the usual towards the keenest one only as far as needed to offer `wantedWh`. */
+/** Moves the limit from the usual towards the most aggressive one, only as far as needed to offer `wantedWh`. */
 function quoteOf(
   energyAt: (limit: number) => number,
   wantedWh: number,

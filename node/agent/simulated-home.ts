@@ -13,7 +13,7 @@ export interface SimulatedHome {
   news(news: ChainNews): void;
 }
 
-/** With `isAlone` this is the stand-alone baseline, which needs no news. A community of one behaves the same. */
+/** With `isAlone` this is the stand-alone baseline, which needs no market data. A community of one behaves the same. */
 export function createSimulatedHome(options: TraderOptions): SimulatedHome {
   const { genesis, battery, exportLimitW } = options;
   const equipment = { battery, exportLimitW, durationMs: genesis.params.stepNominalMs };

@@ -124,7 +124,7 @@ describe('the manifest of a testnet', () => {
     };
     expect(homes('42')).toHaveLength(100);
     expect(new Set(homes('42').map((home) => home.neighbourhood)).size).toBe(5);
-    // Of 400 roofs every number of panels is there.
+    // Every panel count occurs among 400 roofs.
     const panels = ['1', '2', '3', '4'].flatMap(homes).map((home) => home.pvWp / 250);
     expect([...new Set(panels)].sort((a, b) => a - b)).toEqual(Array.from({ length: 20 }, (_, i) => i));
   });

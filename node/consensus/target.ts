@@ -1,4 +1,4 @@
-/** Proof of work: the target, its retarget, and the work a block stands for. */
+/** Proof of work: the target, retargeting, and the work of a block. */
 
 /** Easiest target: a block hash always starts with at least three zeros in hex (4 096 hashes on average). */
 export const FLOOR_TARGET = 2n ** 244n - 1n;

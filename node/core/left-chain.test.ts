@@ -29,7 +29,7 @@ const order = signTransaction(rules, ask({ step: 0, account: MEMBER, energyWh: 1
 
 type Mined = ReturnType<typeof mineBlock>;
 
-/** Two blocks of one author, after which the market clock stands at `clockMs`. */
+/** Two blocks by one author that advance the market clock to `clockMs`. */
 function branch(clockMs: number, held: readonly Transaction[]): Mined[] {
   const first = mineBlock(
     rules,

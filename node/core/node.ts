@@ -1,5 +1,5 @@
 /**
- * The node's logic as a deterministic state machine: `step(event, now)` gives effects. Two hosts drive it: the daemon
+ * The node's logic as a deterministic state machine: `step(event, now)` returns effects. Two hosts drive it: the daemon
  * and the simulation. No I/O, no clock, no randomness of its own.
  */
 import type { ChainRules } from '../consensus/header.ts';

@@ -30,7 +30,7 @@ export interface AuthorOmissions {
 }
 
 export interface Omissions {
-  /** How long before a block's time a transaction must have been here, ms. */
+  /** The minimum age of a pending transaction at a block's time, ms. */
   readonly toleranceMs: number;
   /** Records a new main-chain block. Call it before the block's transactions leave the mempool. */
   note(

@@ -11,7 +11,7 @@ export interface SlowRequests {
   /** Request ids must increase. */
   sent(requestId: number, protocol: Protocol, monoMs: number): void;
   answered(requestId: number, monoMs: number): void;
-  /** It failed, or its peer is gone. */
+  /** The request failed, or its peer disconnected. */
   forget(requestId: number): void;
   /** The requests that have become slow since the last call. */
   take(monoMs: number): number[];

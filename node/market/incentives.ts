@@ -68,7 +68,7 @@ export function cappedRates(announced: IncentiveRates, caps: IncentiveCaps): Inc
 /** The parts of the state that a light node has too. */
 type PublicState = Pick<StateStore, 'announced' | 'market' | 'policy' | 'pendingPolicies'>;
 
-/** The policy and prices expected for a coming step. Without a known reference price, the last one stands in. */
+/** The policy and prices expected for a coming step. An unknown reference price falls back to the last one. */
 export function expectedTerms(
   genesis: Genesis,
   state: PublicState,

@@ -71,7 +71,7 @@ type Scenario = typeof scenario extends fc.Arbitrary<infer S> ? S : never;
 
 interface Submission {
   body: TransactionBody;
-  /** The clock range in which its block may lie, [from, until). */
+  /** The allowed clock range of its block, [from, until). */
   fromMs: number;
   untilMs: number;
 }
@@ -110,7 +110,7 @@ function submissions(market: TestMarket, given: Scenario): { first: Submission[]
   return { first, later };
 }
 
-/** Runs a scenario with one block every 3 s; `pick` says into which block of its window a transaction goes. */
+/** Runs a scenario with one block every 3 s; `pick` selects the block within each transaction's window. */
 function run(given: Scenario, pick: (count: number) => number) {
   const { zones, grantNanoEur, bonusBps, referencePrice } = given;
   const params = { referencePrice };

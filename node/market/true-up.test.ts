@@ -80,7 +80,7 @@ describe('substitution and true-up', () => {
       for (const [step, read] of own.entries()) settle(market, step, read);
       return balanceOf(market.state(), 0);
     };
-    // It bought 500 Wh at 100 000 and used none of them: the aggregator takes them back at 75 000, sooner or later.
+    // It bought 500 Wh at 100 000 and used none: the aggregator eventually buys them back at 75 000.
     expect(
       outcome(
         [

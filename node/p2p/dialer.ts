@@ -147,7 +147,7 @@ async function dial(parts: DialerParts, entry: BookEntry): Promise<void> {
     );
     book.reached(entry, connection.remotePeer.toString());
   } catch (error) {
-    // A seed without a peer id may turn out to be this very node.
+    // A seed without a peer id may turn out to be this node itself.
     if (error instanceof Error && error.message === 'Can not dial self') book.remove(entry);
     settings.log('debug', 'dial failed', { address, error });
   }

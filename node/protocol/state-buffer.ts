@@ -7,7 +7,7 @@ import type { Account, Balance, ClearedStep, PriceRow } from './state.ts';
 import { bufferedBooks } from './state-buffer-books.ts';
 import type { StateStore } from './state-interface.ts';
 
-/** Each writes what it holds to the tree and forgets it. */
+/** Each flushes its buffered values to the tree and clears them. */
 type Flushes = (() => void)[];
 
 /** One value, read on first use. */

@@ -63,7 +63,7 @@ function readIndex(file: Uint8Array): { entries: BlockEntry[]; metaindex: Handle
   const metaindex = readHandle(file, footerAt);
   const index = metaindex === null ? null : readHandle(file, metaindex.next);
   if (metaindex === null || index === null) return null;
-  // The footer has no checksum of its own, but the two blocks lie side by side before it.
+  // The footer has no checksum of its own, but the two blocks are adjacent and directly precede it.
   if (endOf(index.handle) !== footerAt || endOf(metaindex.handle) !== index.handle.offset) return null;
   const entries = readBlock(file, index.handle);
   return entries && { entries, metaindex: metaindex.handle };

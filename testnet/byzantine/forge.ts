@@ -65,7 +65,7 @@ export interface Forge {
   rightBody(parent: Tip): HeaderBody;
   /** That block as a `Tip` to build on; `timestampMs` overrides the current time. */
   next(parent: Tip, timestampMs?: number): Promise<Tip>;
-  /** An order of a step whose window is open; `change` overrides what a correct one holds. */
+  /** An order for a step whose window is open; `change` overrides fields of the valid order. */
   order(account: number, change?: Partial<Pick<TransactionBody, 'sequence' | 'step'>>): TransactionBody;
   /** Signed for this chain, or for the one with the given genesis root. */
   signed(body: TransactionBody, signer: Signer, root?: Uint8Array): Transaction;

@@ -32,7 +32,7 @@ const ALL: readonly Attack[] = [
   ...IDENTITY_ATTACKS,
 ];
 
-/** Every attack there is: its name, its row of the fault list, and what it sends. */
+/** All attacks, each with its name, its row in the fault list and its messages. */
 export const ATTACKS: readonly { name: string; row: number; describe: string }[] = ALL.map(
   ({ name, row, describe }) => ({ name, row, describe }),
 );

@@ -34,7 +34,7 @@ export interface ActionParts {
   log(text: string): void;
   /** Called when a node has exited unexpectedly. */
   onDeath(name: string): void;
-  /** The disk of a node is about to be damaged. */
+  /** Called before a node's database is corrupted. */
   onDamage(name: string): void;
 }
 

@@ -6,11 +6,11 @@ import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { nearestRankQuantile } from '../../node/util/statistics.ts';
 
 export interface Calibration {
-  /** Of 50 synced writes of 4 KiB in the folder of the testnet. */
+  /** Measured over 50 synced 4 KiB writes in the testnet's folder. */
   diskSyncP99Ms: number;
-  /** How late timers of this process were while the scenario ran. */
+  /** Timer lag of this process while the scenario ran. */
   timerLagP99Ms: number;
-  /** Processes of the whole machine that ran or waited for the processor, for each of its cores, in the last minute. */
+  /** The machine's one-minute load average per core. */
   loadPerCore: number;
   /** The machine was fast enough for timings to count. */
   sane: boolean;
@@ -23,7 +23,7 @@ const MAX_DISK_SYNC_MS = 250;
 const MAX_TIMER_LAG_MS = 250;
 const MAX_LOAD_PER_CORE = 4;
 
-/** The value below which the share `q` of the values lies, by nearest rank; 0 for none. */
+/** The `q` quantile by nearest rank; 0 for an empty list. */
 export function quantile(values: readonly number[], q: number): number {
   return values.length === 0 ? 0 : nearestRankQuantile(values, q);
 }

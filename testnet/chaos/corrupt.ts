@@ -1,4 +1,4 @@
-/** Damage to the database of a node that is down. */
+/** Corrupts the database of a stopped node. */
 import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeFolder } from '../../node/community/folder.ts';

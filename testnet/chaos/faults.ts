@@ -126,7 +126,7 @@ function badPartition(why: string): WattmeshError {
   });
 }
 
-/** Two halves with the same number of miners, as far as that goes. */
+/** Splits the nodes into two halves, with the miners divided as evenly as possible. */
 export function halves({ nodes }: Manifest): string[][] {
   const miners = nodes.filter((node) => node.roles.includes('miner'));
   const others = nodes.filter((node) => !node.roles.includes('miner'));
@@ -169,7 +169,7 @@ export async function partition(
   return { sets, silent: await imposeEverywhere(testnet) };
 }
 
-/** Ends every partition and makes every link fast again; clocks stay as they are. */
+/** Removes all partitions and link delays; clock skews remain. */
 export async function healLinks(testnet: Testnet): Promise<{ silent: string[] }> {
   writeFaults(testnet.dir, { ...readFaults(testnet.dir), links: {} });
   return { silent: await imposeEverywhere(testnet) };
@@ -216,7 +216,7 @@ export function pauseNode(testnet: Testnet, name: string): void {
   if (supervisor !== null) guardPaused(node, supervisor);
 }
 
-/** SIGCONT, and the faults that were imposed meanwhile. Throws NODE_UNKNOWN, NODE_NOT_RUNNING. */
+/** Sends SIGCONT and applies the faults set during the pause. Throws NODE_UNKNOWN, NODE_NOT_RUNNING. */
 export async function resumeNode(testnet: Testnet, name: string): Promise<void> {
   signal(testnet, name, 'SIGCONT');
   await imposeFaults(testnet, name);

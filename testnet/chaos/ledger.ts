@@ -42,7 +42,7 @@ interface NodeMemory {
 export interface ChainView {
   tip: BlockRef;
   finalHeight: number;
-  /** Ascending, without gaps, ending at the tip; it joins what is known of the node. */
+  /** Ascending and contiguous up to the tip; connects to the node's previously reported chain. */
   blocks: readonly BlockRef[];
 }
 
@@ -84,7 +84,7 @@ export interface Accounts {
 }
 
 export interface TransactionOutside extends SeenTransaction, Held {
-  /** It was in a block that some node had on its main chain. */
+  /** Whether it was ever in a block on some node's main chain. */
   wasIncluded: boolean;
 }
 
@@ -104,7 +104,7 @@ interface State {
   damaged: Set<string>;
 }
 
-/** `confirmationDepth` blocks, the tip counted, make a transaction confirmed. */
+/** A transaction is confirmed after `confirmationDepth` blocks, including the tip. */
 export function createLedger(confirmationDepth: number): Ledger {
   const state: State = {
     confirmationDepth,

@@ -7,7 +7,7 @@ import type { BlockRef, Ledger } from './ledger.ts';
 const PERIOD_MS = 600;
 const ANSWER_LIMIT_MS = 4000;
 const PAGE = 60;
-/** Pending transactions are asked for every so many rounds. */
+/** The number of rounds between polls of pending transactions. */
 const PENDING_EVERY = 4;
 
 export interface Observer {
@@ -87,7 +87,7 @@ async function readChain(call: RpcCall, node: string, ledger: Ledger): Promise<v
   }
   blocks.reverse();
   const tip = blocks.at(-1) ?? { height: info.height, hash: info.hash };
-  // The chain may have moved between the two answers; what was final then is final now.
+  // The chain may change between the two responses, but final blocks stay final.
   ledger.onView(node, { tip, finalHeight: Math.min(info.finalHeight, tip.height), blocks });
 }
 

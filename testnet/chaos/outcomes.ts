@@ -33,7 +33,7 @@ export async function outcomeAt({ url }: NodeAddress, id: string): Promise<Outco
   }
 }
 
-/** Asks the owner's node first, and where `anybody` is set all others as well until one knows. */
+/** Queries the owner's node first and, if `anybody` is set, the others until one knows the transaction. */
 export async function outcomeOf(
   transaction: TransactionOutside,
   parts: { addresses: readonly NodeAddress[]; nodes: readonly ManifestNode[]; anybody: boolean },

@@ -5,7 +5,7 @@ import type { Bar, Figures } from './scenario.ts';
 import type { Settled } from './settle.ts';
 
 interface JudgedBar extends Bar {
-  /** `inconclusive`: too slow on a machine that was too slow to judge. */
+  /** `inconclusive`: a timing target was missed on an overloaded machine. */
   verdict: 'ok' | 'failed' | 'inconclusive';
 }
 

@@ -24,7 +24,7 @@ import { settle } from './settle.ts';
 import { waitForOneTip } from './tips.ts';
 
 export interface ChaosOptions {
-  /** A running testnet is used and left running; else a new one is made there, or in a folder of its own. */
+  /** A running testnet here is reused and left running; otherwise one is created here, or in a new folder. */
   dir: string | undefined;
   seed: bigint;
   minutes: number;

@@ -67,7 +67,7 @@ export interface ChaosContext {
   waitOneTip(options: { names?: readonly string[]; limitMs: number }): Promise<Map<string, number>>;
   /** Height of the highest tip by RPC. */
   topHeight(): Promise<number>;
-  /** Until a transaction was seen confirmed: faults before that prove nothing. */
+  /** Waits until a transaction is confirmed: earlier faults would test nothing. */
   waitConfirmed(): Promise<void>;
   bar(bar: Bar): void;
   violate(violation: Violation): void;
@@ -76,7 +76,7 @@ export interface ChaosContext {
 export interface Scenario {
   name: string;
   describe: string;
-  /** Links are cut at some time: blocks of the losing side, however deep, may leave the chain. */
+  /** Whether the scenario partitions the network, which allows reorganisations of any depth on the losing side. */
   partitions: boolean;
   /**
    * Which node must report the status of a transaction outside the chain: its owner's, or any node in scenarios that

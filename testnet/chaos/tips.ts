@@ -20,7 +20,7 @@ export interface TipView {
 export function joined(views: readonly TipView[], reference: readonly BlockRef[]): Set<string> {
   const chain = new Map(reference.map(({ height, hash }) => [height, hash]));
   const top = reference[0]?.height ?? 0;
-  // The newest block may be one of two that compete; the one below settles it.
+  // The newest block may have a competitor, so its parent decides.
   const follows = ({ blocks }: TipView) =>
     blocks.length > 0 &&
     top - blocks[0]!.height <= MAX_LAG &&
@@ -43,7 +43,7 @@ async function lastBlocks({ url }: NodeAddress, limit: number): Promise<BlockRef
 export interface TipWait {
   /** By node: ms from the call until it converged permanently on the common tip. */
   times: Map<string, number>;
-  /** Those that do not share it at the limit, with the tip they have. */
+  /** The nodes that had not converged at the timeout, with their tips. */
   missing: { name: string; tip: BlockRef | null }[];
   /** The highest tip. */
   top: BlockRef | null;

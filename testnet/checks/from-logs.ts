@@ -8,11 +8,11 @@ import type { Expired } from './lost.ts';
 export interface LoggedRun {
   /** Mean time from the first node that held a block to each other full node; null: fewer than two held any. */
   propagationMs: number | null;
-  /** Transactions whose window closed before a block held them, as some node saw it. */
+  /** Transactions that some node saw expire before inclusion. */
   expired: Expired[];
 }
 
-/** Of the logs of full nodes, as text. */
+/** `logs` are the texts of the full nodes' logs. */
 export function propagationMsOf(logs: readonly string[]): number | null {
   const seen = new Map<string, number[]>();
   for (const line of logs.flatMap((log) => log.split('\n'))) {
@@ -39,7 +39,7 @@ export function expiredIn(logs: readonly string[]): Expired[] {
 
 export function readNodeLog(dir: string, name: string): string {
   try {
-    // A line that is being written is left out.
+    // Skip a partially written line.
     const text = readFileSync(dataFolder(nodeFolder(dir, name)).log, 'utf8');
     return text.slice(0, text.lastIndexOf('\n') + 1);
   } catch {

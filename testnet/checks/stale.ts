@@ -3,9 +3,9 @@
 import { staleRateAt } from '../../node/reports/chain/stale-rate.ts';
 import type { Check } from '../../node/reports/chain/verdict.ts';
 
-/** How far the rate may be from the one that the delay explains. */
+/** Allowed deviation from the rate that the delay predicts. */
 const TOLERANCE = 0.03;
-/** Standard errors that chance may add: a run at the very limit fails once in some hundreds. */
+/** Sampling tolerance in standard errors: a run exactly at the limit fails once in several hundred. */
 const STANDARD_ERRORS = 3;
 
 export interface StaleFigures {
@@ -18,7 +18,7 @@ export interface StaleFigures {
 
 /**
  * Whether the true rate p may be within [low, high]: `high` is the smaller of the limit and the explained rate plus 3
- * points, `low` the explained rate less 3 points. Of n blocks the share that is seen scatters around p with the standard
+ * points, `low` the explained rate less 3 points. Over n blocks the observed rate varies around p with standard
  * error sqrt(p (1 - p) / n), so three of them are added on either side.
  */
 export function staleCheck(

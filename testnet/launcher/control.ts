@@ -34,7 +34,7 @@ const KILL_LIMIT_MS = 5000;
 const POLL_MS = 100;
 const END_LIMIT_MS = 15_000;
 
-/** A node by name; throws NODE_UNKNOWN with the names there are. */
+/** Finds a node by name. Throws NODE_UNKNOWN, listing the valid names. */
 export function requireNode({ manifest }: Testnet, name: string): ManifestNode {
   const node = manifest.nodes.find((candidate) => candidate.name === name);
   if (node !== undefined) return node;
@@ -91,7 +91,7 @@ export async function killNode(testnet: Testnet, name: string): Promise<ProcessR
   return record;
 }
 
-/** Waits until the supervisor has started the node; it holds the pipe that ends the node with it. */
+/** Waits until the supervisor has started the node; the supervisor's pipe ends the node when it exits. */
 async function startBySupervisor(testnet: Testnet, name: string, options: StartOptions): Promise<string> {
   requestStart(testnet.dir, name);
   const root = nodeFolder(testnet.dir, name);
@@ -111,7 +111,7 @@ async function startBySupervisor(testnet: Testnet, name: string, options: StartO
   });
 }
 
-/** Starts a node that is down, with the identity it had; throws NODE_UNKNOWN, NODE_RUNNING, PORT_BUSY, NODE_CRASHED. */
+/** Restarts a stopped node with the same identity. Throws NODE_UNKNOWN, NODE_RUNNING, PORT_BUSY, NODE_CRASHED. */
 export async function startDownNode(testnet: Testnet, name: string, options: StartOptions): Promise<string> {
   if (name === METERS) return startDownMeters(testnet, options);
   const node = requireNode(testnet, name);

@@ -94,7 +94,7 @@ export async function startNode(
   return started!;
 }
 
-/** Where many nodes share a process, a small young heap would have them collect garbage a fifth of their time. */
+/** With many nodes in one process, a small young generation would spend a fifth of the time on garbage collection. */
 const SHARED_YOUNG_HEAP_MB = 32;
 /** In a large testnet V8's optimising compiler took up to a quarter of the CPU time. Less inlining reduces that. */
 const LARGE_TESTNET_FLAGS = ['--max-inlined-bytecode-size-cumulative=100'];
@@ -152,7 +152,7 @@ async function waitForAnswer(
   }
 }
 
-/** Starts nodes in waves of as many as there are cores, giving each its ports just before; stops at the first failure. */
+/** Starts nodes in batches of one per core, releasing each node's ports just before; stops at the first failure. */
 export async function startNodes(
   testnet: Testnet,
   nodes: readonly ManifestNode[],

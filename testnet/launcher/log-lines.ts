@@ -6,7 +6,7 @@ export type LogLevel = (typeof LOG_LEVELS)[number];
 
 export interface LogLine {
   node: string;
-  /** UTC ms; 0 for a line that is no JSON. */
+  /** UTC ms; 0 for a line that is not JSON. */
   timeMs: number;
   level: LogLevel;
   message: string;

@@ -27,7 +27,7 @@ export function newNodeName({ nodes }: Manifest): string {
 
 /**
  * Writes the folder of one more full node with a fresh identity that belongs to no member; it is not started. The
- * testnet given is out of date afterwards: the one returned has the node.
+ * given testnet is stale afterwards; use the returned one, which includes the node.
  */
 export async function addNode(testnet: Testnet): Promise<{ testnet: Testnet; node: ManifestNode }> {
   const { dir } = testnet;

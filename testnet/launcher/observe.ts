@@ -13,7 +13,7 @@ export interface NodeView {
     hash: string;
     finalHeight: number;
     peers: number;
-    /** Null: it mines nothing. */
+    /** Null if the node does not mine. */
     hashesPerSecond: number | null;
     blocksMined: number;
     blocksStale: number;
@@ -83,7 +83,7 @@ async function viewNode(address: NodeAddress): Promise<NodeView & { info: Result
   }
 }
 
-/** The step cleared last is the one that delivers. */
+/** The most recently cleared step is the one in delivery. */
 async function lastPrices(call: RpcCall, step: number): Promise<CommunityView['prices']> {
   if (step < 0) return null;
   const state = await call('market_getStep', { step });

@@ -24,7 +24,7 @@ setInterval(() => {
 }, 500);
 `;
 
-/** Watches over a node that was just paused, in a process that outlives both. */
+/** Guards a newly paused node from a separate, detached process. */
 export function guardPaused(node: ProcessRecord, supervisor: ProcessRecord): void {
   const args = ['-e', WATCH, String(supervisor.pid), String(node.pid)];
   const child = spawn(process.execPath, args, { detached: true, stdio: 'ignore' });

@@ -74,12 +74,12 @@ export function signalProcess(record: ProcessRecord, signal: NodeJS.Signals): bo
   }
 }
 
-/** Resumes those that are paused. */
+/** Resumes the paused processes. */
 export function resumeProcesses(records: readonly ProcessRecord[]): void {
   if (canPause()) for (const record of records) signalProcess(record, 'SIGCONT');
 }
 
-/** Waits until none of the processes runs; gives those that still do after the limit. */
+/** Waits for the processes to exit; returns those still running at the timeout. */
 export async function waitForExit(
   records: readonly ProcessRecord[],
   limitMs: number,

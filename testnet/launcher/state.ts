@@ -64,7 +64,7 @@ export function forgetNodeProcess(dir: string, name: string): void {
   rmSync(processPath(dir, name), { force: true });
 }
 
-/** Those processes of a testnet that run, by node. */
+/** The running processes of a testnet, by node. */
 export function runningNodes(dir: string, manifest: Manifest): Map<string, ProcessRecord> {
   const running = new Map<string, ProcessRecord>();
   for (const { name } of manifest.nodes) {

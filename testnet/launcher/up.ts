@@ -31,7 +31,7 @@ import {
 export const STOP_GRACE_MS = 10_000;
 
 export interface UpOptions extends PolicyChoice {
-  /** Undefined: the preset of the testnet that is there, or `demo`; with a configuration `polito-2025`. */
+  /** Default: the existing testnet's preset, or `demo`; `polito-2025` if a configuration is given. */
   preset: string | undefined;
   /** Text of a configuration file that overrides the preset; null or omitted: none. */
   config?: string | null;
@@ -143,7 +143,7 @@ async function reopenTestnet(dir: string, manifest: Manifest, options: UpOptions
   return { testnet: { dir, manifest }, ports, isNew: false };
 }
 
-/** Makes the testnet's files, or reads those that are there. */
+/** Creates the testnet's files, or reads the existing ones. */
 export async function openTestnet(options: UpOptions): Promise<Opened> {
   if (options.preset !== undefined) requirePreset(options.preset);
   if (options.dir === undefined) return createTestnet(options);
@@ -179,7 +179,7 @@ function upNodes({ dir, manifest }: Testnet, started: readonly StartedNode[]): U
 }
 
 /**
- * Starts every node that does not run and waits until all are ready; what was started is stopped again when that fails.
+ * Starts all stopped nodes and waits until all are ready; on failure, stops the nodes that it started.
  * Throws NODE_CRASHED, NODE_START_TIMEOUT, TESTNET_NOT_READY, PORT_BUSY.
  */
 export async function bringUp(

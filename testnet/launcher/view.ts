@@ -1,4 +1,4 @@
-/** The live view of a testnet: pure text from what was observed, and the terminal that shows it in place. */
+/** The live view of a testnet: pure text rendering of observations, and in-place terminal output. */
 import type pc from 'picocolors';
 import { currencyOf } from '../../node/protocol/locale.ts';
 import { kwhText, priceText } from '../../node/reports/format.ts';
@@ -95,7 +95,7 @@ export function progressBar(progress: number, remainingMs: number): string {
   return `[${'#'.repeat(done)}${'-'.repeat(BAR_CELLS - done)}] ${percent}  ${durationText(remainingMs)} left`;
 }
 
-/** The whole picture, one string per line. */
+/** The whole frame, one string per line. */
 export function renderFrame(frame: ViewFrame, colors: Colors): string[] {
   return [
     colors.bold(frame.title),
@@ -170,7 +170,7 @@ export interface Screen {
   end(): void;
 }
 
-/** Redraws in place: moves up over the last picture, then clears each line that it writes. */
+/** Redraws in place: moves the cursor up over the last frame, then clears each line that it writes. */
 export function createScreen(out: { write(text: string): unknown; columns?: number; rows?: number }): Screen {
   let drawn = 0;
   return {

@@ -190,7 +190,7 @@ async function calendarOf(data: ChainData): Promise<StepCalendar> {
   return askCalendar(nodeCall({ url: data.url }));
 }
 
-/** The homes' flows, with what they would have been alone. */
+/** The homes' flows, with their stand-alone baselines. */
 function baselineOf({ dir, manifest }: Watch['testnet'], data: ChainData, flowsOf: FlowsOf): FlowsOf {
   const nodes = manifest.nodes.map((node) => {
     const config = configOf(manifest, node, []);

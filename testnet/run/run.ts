@@ -56,8 +56,8 @@ export interface RunResult {
 }
 
 /**
- * How many steps to run so that `steps` of them can be traded in: on a slow machine the gates of the first ones may have
- * closed before all households of a new testnet were there.
+ * The number of steps to run so that `steps` of them are tradable: on a slow machine, the first order windows may
+ * close before all households of a new testnet are up.
  */
 function stepsToRun({ testnet, isNew }: Opened, steps: number, output: RunOutput): number {
   const passed = isNew ? openSteps(buildGenesis(testnet.manifest), Date.now()).first : 0;

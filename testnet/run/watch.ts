@@ -20,7 +20,7 @@ export interface RunOutput {
   /** Reports node startup progress. */
   progress(done: number, total: number, what: string): void;
   frame(frame: ViewFrame): void;
-  /** The live view is over. */
+  /** Called when the live view ends. */
   frameEnd(): void;
 }
 

@@ -21,7 +21,7 @@ const SEED_NODES = 3;
 /** A light node's peers: its seeds, and neighbours that relay trading intents. */
 const LIGHT_TARGET_PEERS = 6;
 
-/** Where a node of the testnet is dialled, with its peer id. */
+/** The dial address of a testnet node, with its peer id. */
 export async function peerAddress(manifest: Manifest, node: ManifestNode): Promise<string> {
   const { peerId } = identityFromSeed(keySeedsOf(manifest, node).peer);
   return `/ip4/127.0.0.1/tcp/${node.p2pPort}/p2p/${peerId}`;

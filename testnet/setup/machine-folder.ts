@@ -57,7 +57,7 @@ export interface MachineFolder {
   isNew: boolean;
 }
 
-/** The node of a name or position; throws NODE_UNKNOWN. */
+/** Finds a node by name or position. Throws NODE_UNKNOWN. */
 function requireNode({ nodes }: Manifest, given: string): ManifestNode {
   const node = nodes.find(({ name }, i) => name === given || String(i) === given);
   if (node !== undefined) return node;
@@ -68,7 +68,7 @@ function requireNode({ nodes }: Manifest, given: string): ManifestNode {
   });
 }
 
-/** Fills in a template of host names; throws USAGE for a name that no machine can have. */
+/** Expands a host name template. Throws USAGE for an invalid host name. */
 export function hostOf(template: string, name: string, index: number): string {
   const host = template
     .replaceAll('{name}', name)
@@ -82,13 +82,13 @@ export function hostOf(template: string, name: string, index: number): string {
   );
 }
 
-/** Where a node on another machine is dialled. */
+/** The dial address of a node on another machine. */
 export function dialAddress(host: string, port: number, peerId: string): string {
   const kind = ['dns4', '', '', '', 'ip4', '', 'ip6'][isIP(host)];
   return `/${kind}/${host}/tcp/${port}/p2p/${peerId}`;
 }
 
-/** Where the node dials its seeds: they are found by the names of their machines, the others through them. */
+/** The addresses of the node's seeds, by host name. Other peers are discovered through them. */
 function seedAddresses(manifest: Manifest, self: ManifestNode, options: MachineFolderOptions): string[] {
   return seedsOf(manifest, self).map((node) => {
     const { peerId } = identityFromSeed(keySeedsOf(manifest, node).peer);
@@ -121,7 +121,7 @@ function machineConfig(
   });
 }
 
-/** Writes what is missing of a folder that holds this very node; throws DATA_FOLDER_IN_USE for any other. */
+/** Adds the missing files to a folder of the same node. Throws DATA_FOLDER_IN_USE for another node's folder. */
 function complete(root: string, files: NodeFiles): void {
   const folder = dataFolder(root);
   const keys = `${JSON.stringify(files.keys, null, 2)}\n`;

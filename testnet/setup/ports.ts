@@ -4,14 +4,14 @@ import { createServer, type Server } from 'node:net';
 import { WattmeshError } from '../../node/util/errors.ts';
 
 const HOST = '127.0.0.1';
-/** Below the range from which systems take the ports of outgoing connections. */
+/** Below the ephemeral port range. */
 const FIRST_PORT = 20_000;
 const LAST_PORT = 31_999;
 const ATTEMPTS = 64;
 
 export interface PortRange {
   base: number;
-  /** Gives some ports back to the system, just before a node binds them. */
+  /** Releases some ports just before a node binds them. */
   release(ports: readonly number[]): Promise<void>;
   releaseAll(): Promise<void>;
 }

@@ -47,7 +47,7 @@ export function watch(page: Page, origin: string): Watch {
   return seen;
 }
 
-/** Opens a page of the dashboard and waits until it shows what it read. */
+/** Opens a dashboard page and waits until it has rendered its data. */
 export async function openPage(page: Page, origin: string, name: string): Promise<void> {
   await page.goto(`${origin}/${name}`);
   await page.locator('main h1').waitFor();

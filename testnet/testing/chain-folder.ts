@@ -92,7 +92,7 @@ function batchesOf(document: GenesisDocument, chain: MadeChain['blocks']): Persi
   });
 }
 
-/** A data folder of a node that does not mine. Batches before `tablesUntil` lie in a table, the others in the log. */
+/** The data folder of a non-mining node. Batches before `tablesUntil` are in a table, the rest in the log. */
 export async function writeChainFolder(
   root: string,
   made: MadeChain,
@@ -121,7 +121,7 @@ export async function writeChainFolder(
     },
   });
   let sequence = 0n;
-  // Every opening turns the log of the one before into a table.
+  // Each open converts the previous session's log into a table.
   for (const part of [made.batches.slice(0, tablesUntil), made.batches.slice(tablesUntil, batches)]) {
     const store = createChainStore(await openLevelStore(dataFolder(root).chain, { log: SILENT }), sequence);
     for (const batch of part) await store.persist(batch);
@@ -133,7 +133,7 @@ export async function writeChainFolder(
 /** Flips a bit in a key's stored record and returns the file. Throws unless the record occurs there exactly once. */
 export function flipRecord(root: string, key: Uint8Array, payload: Uint8Array): string {
   const record = encodeRecord(key, payload);
-  // Long enough to be unique, short enough to lie in one piece.
+  // Long enough to be unique, and short enough to be stored contiguously.
   const needle = record.subarray(5, Math.min(record.length, 45));
   const folder = join(dataFolder(root).chain, 'data');
   const found = readdirSync(folder)

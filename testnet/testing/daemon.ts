@@ -1,4 +1,4 @@
-/** For tests only: real daemons on data folders, and the command line beside them. */
+/** Test helpers that run real daemons and CLI commands on data folders. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import type { Writable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -48,7 +48,7 @@ export function spawnDaemon(
   const argv = [script, 'start', '--data-dir', dataDir, '--die-with-parent', ...given];
   const child = spawn(process.execPath, argv, { env, stdio: ['pipe', 'ignore', 'pipe', 'pipe'] });
   const descriptor = child.stdio[3] as Writable;
-  // A daemon that reads nothing there may end first.
+  // A daemon that does not read this descriptor may exit first.
   descriptor.on('error', () => {});
   descriptor.end(secret);
   const exit = new Promise<Exit>((resolve, reject) => {
@@ -103,7 +103,7 @@ export async function until(what: string, holds: () => Promise<boolean> | boolea
   }
 }
 
-/** The `wattmesh` command, its output whole. */
+/** Runs the `wattmesh` command and collects its output. */
 export async function wattmesh(...argv: string[]): Promise<{ code: number; out: string; err: string }> {
   try {
     const { stdout, stderr } = await promisify(execFile)(process.execPath, [COMMAND, ...argv], {
@@ -117,7 +117,7 @@ export async function wattmesh(...argv: string[]): Promise<{ code: number; out: 
   }
 }
 
-/** The `wattmesh` command while it runs; its output can be read. */
+/** Starts the `wattmesh` command; its output can be read while it runs. */
 export function launchWattmesh(...argv: string[]): { child: ChildProcess; exit: Promise<number | null> } {
   const child = spawn(process.execPath, [COMMAND, ...argv], {
     env: { ...process.env, NO_COLOR: '1' },

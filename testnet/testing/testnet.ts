@@ -7,7 +7,7 @@ import type { UpNode } from '../launcher/up.ts';
 import { wattmesh } from './daemon.ts';
 
 export interface TestnetHome {
-  /** Where the testnet goes. */
+  /** The testnet's folder. */
   readonly dir: string;
   /** Stops the testnet and deletes its folder. */
   remove(): Promise<void>;

@@ -112,7 +112,7 @@ export function participationWillingness(bills: readonly MemberBill[]): number |
 
 /**
  * The smallest saving that at least `shareBps` of the members do not exceed (the inverse of the empirical
- * distribution, type 1 of Hyndman and Fan 1996, American Statistician 50, 361-365): always a saving somebody had, so
+ * distribution, type 1 of Hyndman and Fan 1996, American Statistician 50, 361-365): always an observed saving, so
  * it stays exact. 0 gives the least, 10 000 the greatest; null without members.
  */
 export function savingsQuantileNanoEur(bills: readonly MemberBill[], shareBps: number): bigint | null {

@@ -48,7 +48,7 @@ export function jainIndex(amounts: readonly bigint[]): number | null {
 
 /**
  * Quality-of-experience fairness 1 - sigma / sigma_max = 1 - 2 sigma / (high - low) of prices that lie in low..high:
- * 1 when all are equal, 0 when half stand at each bound; below 0 where prices leave the bounds. Hossfeld, Skorin-Kapov,
+ * 1 when all are equal, 0 when half are at each bound; below 0 where prices leave the bounds. Hossfeld, Skorin-Kapov,
  * Heegaard, Varela (2017), IEEE Communications Letters 21(1), 184-187; used for communities by Moret and Pinson
  * (2019). Null without prices, and where the bounds coincide.
  */

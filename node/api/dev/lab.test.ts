@@ -40,7 +40,7 @@ describe('the nodes of a laboratory', () => {
     ]);
     isPaused = true;
     gone.add('n01');
-    // It would wait for ever if it waited for n02.
+    // Waiting for n02 would hang forever.
     expect(await states()).toEqual([
       ['down', null],
       ['up', 7],

@@ -150,7 +150,7 @@ export interface OpenCommunity {
   readonly today: LoadedCommunity;
   /** Whether the PV data of one of today's members are per kWp. */
   isScaled(member: number): boolean;
-  /** A variant of the file over today's period. A member that it leaves as it is keeps its model, without warnings. */
+  /** A variant of the file over the current period. Unchanged members keep their models, without warnings. */
   resolve(variant: CommunitySource): LoadedCommunity;
 }
 

@@ -4,7 +4,7 @@ import { tariffSchema } from '../../tariffs/schema.ts';
 import { amount, issueReporter, label } from './fields.ts';
 import { MemberSection } from './member-schema.ts';
 
-/** The name of the community as it is, in results and for `--variant`. */
+/** The name of the unchanged community, in results and for `--variant`. */
 export const TODAY = 'today';
 const MAX_VARIANTS = 200;
 /** Thirds may be written as 33.3. */

@@ -120,7 +120,7 @@ export function signHeader(rules: ChainRules, header: Header, author = header.bo
   return { header, signature: accountSigner(author).sign(headerMessage(rules.genesisRoot, header)) };
 }
 
-/** A mined and signed header on a parent; `change` overrides what a correct header holds, before the work is done. */
+/** A mined and signed header on a parent; `change` overrides fields of the valid header before mining. */
 export function mineHeader(
   rules: ChainRules,
   parent: HeaderNode,

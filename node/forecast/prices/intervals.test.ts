@@ -5,7 +5,7 @@ import { LEVELS } from './metrics.ts';
 
 const HOURS = 24;
 
-/** Errors whose size differs by hour and grows threefold in the middle of the time, with a bias. */
+/** Biased errors whose size varies by hour and triples halfway through the period. */
 function madeErrors(days: number, seed: bigint): number[][] {
   const rng = createRng(seed);
   return Array.from({ length: days }, (_, day) => {

@@ -10,7 +10,7 @@ const periods = madePrices(START, 24 * 130);
 const table = tableOfPrices(periods);
 const holidays = holidaysOf('italy');
 
-/** Small windows: what is tested does not depend on their length. */
+/** Small windows: the tested behaviour does not depend on their length. */
 const small = (options: readonly ModelOptions[]): ModelOptions[] =>
   options.map((one) => ({ ...one, ridgeWindows: [70], lassoWindows: [90], kernelWindows: [50] }));
 const [recent, steady] = small(DAY_AHEAD_OPTIONS) as [ModelOptions, ModelOptions];

@@ -159,7 +159,7 @@ describe.skipIf(!existsSync(PV_FILE))(
       const system = { ...SYSTEM, pvWp: 1_000_000 };
       const output = lines.map((line) => Math.round(Number(line.split(',')[3]) * system.pvWp));
       const first = Date.UTC(2021, 0, 1);
-      // The series shows the sun at ten past: a step around that instant.
+      // The series samples the sun at ten past the hour, so use a step centred on that instant.
       const startOf = (hour: number) => first + hour * HOUR_MS - 20 * 60_000;
       const forecaster = createPvForecaster({ system, stepMs: HOUR_MS });
       const squares = { next: 0, persistence: 0, day: 0, yesterday: 0 };

@@ -37,7 +37,7 @@ export function ratedThermal<Attributes>(
   return { heatingW: at(COLD_CENTI_C, 1).heatingW, coolingW: at(HOT_CENTI_C, 7).coolingW / COOLING_SHARE };
 }
 
-/** Instants at which a device starts lie `periodMs` apart; it then runs for its share of the period. */
+/** A device starts every `periodMs`, and then runs for its share of the period. */
 export interface Thermostat {
   readonly phaseMs: number;
   readonly periodMs: number;

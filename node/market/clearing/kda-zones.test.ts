@@ -58,7 +58,7 @@ describe('kda across zones', () => {
   });
 
   it('keeps the price gap of zones that clear alone within the fees', () => {
-    // Own midpoints 20 and 2 lie 18 apart, the legs cost 10: no energy moves, prices do.
+    // The zones' midpoints 20 and 2 differ by 18 and the legs cost 10: prices change, but no energy flows.
     const rows: RowTuple[] = [
       [0, BID, 10, 30],
       [0, ASK, 10, 10],

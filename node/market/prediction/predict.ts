@@ -102,7 +102,7 @@ function rememberStep(
   { price, demandWh, boughtWh }: { price: number; demandWh: number; boughtWh: number },
 ): PriceRow {
   const { observedMicroEurPerKwh, temperatureCentiC } = state.stepScalars(step);
-  // Without a purchase the price is a stand-in that says nothing about the share.
+  // Without a purchase the price is a placeholder and carries no information about the share.
   const isStandIn = boughtWh === 0 && rulesOfStep(state, step).predictsFromMarket;
   const shareBps = askedMicroEurPerKwh > 0 && !isStandIn ? shareBpsOf(price, askedMicroEurPerKwh) : 0;
   const row = {

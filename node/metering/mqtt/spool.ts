@@ -3,7 +3,7 @@ import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { appendFileAtomic, writeFileAtomic } from '../../files/atomic-write.ts';
 
-/** A reading as it is to be sent. */
+/** A reading ready to be sent. */
 export interface Entry {
   readonly sequence: number;
   readonly payload: string;

@@ -95,7 +95,7 @@ export async function closeStep(
   const reading = await readingAt(parts, meterId, untilMs);
   if (reading === null) return null;
   const before = lastClose ?? (await readingAt(parts, meterId, fromMs));
-  // A step never takes back what an earlier one reported.
+  // A step never reverts energy that an earlier step reported.
   const last = lastClose !== null && reading.sequence < lastClose.sequence ? lastClose : reading;
   const close: StepClose = {
     meterId,

@@ -96,7 +96,7 @@ export function callBody(method: string, params?: unknown, id: unknown = 1): Rec
   return { jsonrpc: '2.0', id, method, ...(params === undefined ? {} : { params }) };
 }
 
-/** For servers that are not to start. */
+/** For servers that are expected to fail at startup. */
 export const plainOptions = {
   host: '127.0.0.1',
   port: 0,

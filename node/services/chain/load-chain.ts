@@ -99,7 +99,7 @@ export async function loadChain(
   const root = archived?.top ?? linkHeader(null, genesis);
   const commitDamage: Damage[] = [];
   const commit = await readCommit(store, commitDamage);
-  // A torn batch may reach a little above the commit. Further up lie only other branches, which may be of any length.
+  // A torn batch may extend slightly above the commit. Higher records belong to other branches, of any length.
   const upTo = commit === null ? undefined : commit.tipHeight + HEADER_WINDOW;
   const records = await readHeaders(store, root.height, upTo);
   records.damage.push(...commitDamage);

@@ -35,7 +35,7 @@ export function createSolarLog(path: string, nowMs: () => number): (report: Sola
   return (report) => {
     const limitMs = nowMs() + MAX_AHEAD_MS;
     if (report.atMs > limitMs) return;
-    // Samples ahead of the clock block no report, but are kept: the clock may be what is wrong.
+    // Samples ahead of the clock block no report, but are kept: the clock itself may be wrong.
     if (lastMs === undefined || lastMs > limitMs || report.atMs - lastMs > DAY_MS)
       lastMs = readSolarLog(path).findLast(({ atMs }) => atMs <= limitMs)?.atMs;
     const startsNew = (periodMs: number): boolean =>

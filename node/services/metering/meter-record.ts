@@ -50,7 +50,7 @@ async function countedAnchor(context: StepContext, current: Anchor | null, end: 
   return anchor instanceof Error ? { ...current, ...(await newAnchor(context)) } : anchor;
 }
 
-/** How much of the jump from the closing to the opening register the gateway may have taken for consumption. */
+/** The part of the jump from the closing to the opening register that the gateway may have counted as consumption. */
 function overcountWh(record: MeterChange, name: keyof Registers, limitWh: number): number {
   if (!isReplacement(record)) return limitWh;
   const [closing, opening] = [record.closing[name], record.opening[name]];

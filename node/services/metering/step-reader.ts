@@ -72,7 +72,7 @@ function overConnection({ meter: { meterId }, settled, step }: StepContext): Wat
   });
 }
 
-/** A stale reading is used if it lies within the step; one from its very start only to end a run of substitutes. */
+/** A stale reading within the step is used; one at the step's start is used only to end a run of substitutes. */
 function isUsable({ genesis, store, meter, step }: StepContext, end: Boundary): boolean {
   if (end.basis !== 'stale') return true;
   const isUpToDate = store.lastClose(meter.meterId)?.step === step - 1;

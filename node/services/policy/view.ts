@@ -1,4 +1,4 @@
-/** Builds what a policy sees of a settled step. */
+/** Builds a policy's view of a settled step. */
 
 import { energyByTier, indexTrades, meteringOf, paymentsOf } from '../../accounting/member-step.ts';
 import { billedPrices } from '../../analytics/kpi/settled-step.ts';

@@ -1,4 +1,4 @@
-/** Warnings about readings that do not get as far as the chain. */
+/** Warnings about readings that do not reach the chain. */
 import type { Gateway } from '../../metering/mqtt/gateway.ts';
 import { OUTCOME_CAUSES } from '../../metering/mqtt/outcome-causes.ts';
 import type { Refusal } from '../../metering/mqtt/reading.ts';

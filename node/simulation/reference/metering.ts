@@ -31,7 +31,7 @@ export interface Metered {
   readonly change: Partial<ReferenceAccount>;
 }
 
-/** Where a step lies in the calendar. */
+/** A step's position in the calendar. */
 function calendar(progress: Progress, step: number) {
   const { calendarStartMs, stepNominalMs } = progress.genesis.params;
   const nominalMs = BigInt(stepNominalMs);

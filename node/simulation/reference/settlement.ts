@@ -192,7 +192,7 @@ function lineOf({ state }: Progress, step: number, settled: SettledLine, reasons
   };
 }
 
-/** Settles one step for every member that was there; docs/protocol.md, section 11. */
+/** Settles one step for all members of that step; docs/protocol.md, section 11. */
 export function settleStep(begun: Progress, step: number): Progress {
   const reference = bookOf(begun.state, step).wholesaleMicroEurPerKwh;
   const cleared = clearedStepOf(begun.state, step);

@@ -24,7 +24,7 @@ export interface DrawOptions {
 }
 
 /**
- * How fast a community lives. `lesson`: a market step every six blocks, and as many transactions as the blocks can use.
+ * The pace of a community. `lesson`: a market step every six blocks, and as many transactions as the blocks can use.
  * `pilot`: blocks every 10 s and steps of a quarter of an hour, as in the preset `pilot-15min`; a seed lasts six hours.
  * `founded`: a founded community's 30 s blocks and ten miners, with outages of hours to weeks.
  */

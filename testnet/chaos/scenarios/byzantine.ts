@@ -44,7 +44,7 @@ async function attackOne(context: ChaosContext): Promise<void> {
 export const byzantinePeer: Scenario = {
   name: 'byzantine-peer',
   describe: "a hostile peer with an admitted miner's key runs every attack against one node",
-  // A stolen key makes blocks that compete with honest ones; they may win for a moment, and nothing final may change.
+  // Blocks signed with a stolen key may briefly win against honest ones, but no final block may change.
   partitions: true,
   asked: 'owner',
   async run(context) {

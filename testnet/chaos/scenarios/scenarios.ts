@@ -20,7 +20,7 @@ export const SCENARIOS: readonly Scenario[] = [
   storm,
 ];
 
-/** Finds a scenario; throws SCENARIO_NOT_FOUND with the list of those there are. */
+/** Finds a scenario. Throws SCENARIO_NOT_FOUND, listing the available ones. */
 export function requireScenario(name: string): Scenario {
   const scenario = SCENARIOS.find((known) => known.name === name);
   if (scenario !== undefined) return scenario;

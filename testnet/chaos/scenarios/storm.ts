@@ -91,7 +91,7 @@ async function oneFault(storm: Storm): Promise<void> {
   await ON_NODES[fault]!(storm, name!);
 }
 
-/** Ends faults whose time has come; all of them once `nowMs` is infinite. */
+/** Ends the faults that are due; all of them if `nowMs` is infinite. */
 async function endDue({ standing }: Storm, nowMs: number): Promise<void> {
   const due = standing.filter(({ untilMs }) => untilMs <= nowMs);
   for (const entry of due) {

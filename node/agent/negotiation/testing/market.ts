@@ -42,7 +42,7 @@ export interface Scenario {
   otherZones: number;
   /** Whether members see other members' contracts in blocks; light nodes do not. */
   readsBlocks: boolean;
-  /** Limits spread over the tariff, or the tariff itself for everybody. */
+  /** Limits spread over the tariff range, or equal to the tariff for all members. */
   limits: 'spread' | 'tariff';
 }
 

@@ -89,7 +89,7 @@ export function createVictim(replay: Block[] = [], damagedHeights: number[] = []
       gossip('block', encode(BlockAnnouncement, announce(mined.block)), from),
     batch: (transactions: Transaction[], from?: string) =>
       gossip('tx', encode(TransactionBatch, transactions), from),
-    /** Takes the first `count` blocks of the trunk from an honest peer; time passes as they are mined. */
+    /** Receives the first `count` trunk blocks from an honest peer, advancing time as they are mined. */
     grow(count: number) {
       for (const mined of trunk.slice(core.chain.tip().height, count)) {
         clock.wallMs = mined.node.timestampMs;

@@ -8,7 +8,7 @@ import type { ReferenceState } from '../state.ts';
 import { createAdminTraffic } from './admin-traffic.ts';
 import { chance, pick } from './genesis.ts';
 
-/** An unsigned transaction: signatures are not what is compared. */
+/** An unsigned transaction: the comparison ignores signatures. */
 export function unsigned(body: TransactionBody): Transaction {
   return { body, signatures: [new Uint8Array(64)] };
 }

@@ -211,7 +211,7 @@ function headlineOf({ say, moneyRange }: Writer, { total, best }: Totals): strin
     : say('saves', { amount: moneyRange([low, high]) });
 }
 
-/** Each percentage stands beside the cost that it refers to. */
+/** Each percentage appears next to the cost that it refers to. */
 function shareSentences(writer: Writer, { total, best }: Totals): (string | false)[] {
   const { say, money, moneyRange } = writer;
   const termsOf = (row: Yearly) => ({ percent: percentText(writer, row), cost: money(Math.abs(row.cost)) });
