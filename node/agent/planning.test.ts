@@ -21,7 +21,7 @@ const OPTIONS: PlanOptions = {
 const planDay = (day: StepForecast[], options: Partial<PlanOptions> = {}) =>
   planBattery(valueBattery({ ...OPTIONS, ...options }, day), 0, day[0]);
 
-/** A day that is idle but for its first and last steps. */
+/** A day that is idle except for its first and last steps. */
 function planOf(
   now: Partial<StepForecast>,
   later: Partial<StepForecast>,
@@ -45,7 +45,7 @@ describe('a battery plan', () => {
 
   it('does not import to keep charge for a step that the sun is expected to cover', () => {
     const later = { loadWh: 1000, rates: ratesOf(400_000, 80_000) };
-    // The need of a bright day is sure; beyond it, a third of the days gain 0.10 and a third lose more.
+    // A bright day's need is certain; beyond it, a third of the days gain 0.10 and a third lose more.
     expect(planOf({ loadWh: 300 }, later).bounds.floorWh).toBe(550);
     expect(planOf({ loadWh: 300 }, { ...later, pvWh: 1000 }).bounds.floorWh).toBe(0);
   });

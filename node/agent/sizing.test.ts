@@ -62,7 +62,7 @@ describe('hedged sizing', () => {
   });
 
   it('orders the quantile of the critical ratio once earlier gains cover it', () => {
-    // Three fifths arrive in full, two fifths by half: at the middle of the tariff the median is the best order.
+    // Three fifths are delivered in full, two fifths by half: at the middle of the tariff the median is the best order.
     const share = (i: number) => (i % 5 < 2 ? 0.5 : 1);
     const poor = seen(share).order(2, DEFICIT, MARKET).energyWh;
     expect(poor).toBeLessThanOrEqual(500);

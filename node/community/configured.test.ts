@@ -162,7 +162,7 @@ describe('a testnet under a configuration', () => {
   it('continues into the next days, across a clock change', () => {
     const genesis = buildGenesis(createManifest({ ...OPTIONS, config: OTHER }));
     const hourOf = (step: number) => centralEuropeanTime(calendarMs(genesis, step)).hour;
-    // Of 30 March 2024, whose next day has 23 hours: quarter hours 96 to 103 are 0 and 1 o'clock, then comes 3.
+    // From 30 March 2024; the next day has 23 hours. Quarter-hours 96 to 103 are hours 0 and 1; hour 3 follows.
     expect([0, 95, 96, 103, 104].map(hourOf)).toEqual([0, 23, 0, 1, 3]);
     expect(new Date(calendarMs(genesis, 96)).toISOString()).toBe('2024-03-30T23:00:00.000Z');
   });

@@ -99,7 +99,7 @@ function isWhole(node: ReturnType<typeof startTestNode>, boundary: Boundary): bo
   return isThere && node.repair.damage().every(({ repaired }) => repaired);
 }
 
-/** No synced data is lost, and nothing announced becomes untrue. */
+/** No synced data is lost, and no announcement is invalidated. */
 async function checkPromises(chain: Omit<OpenChain, 'document'>, boundary: Boundary): Promise<void> {
   const { core, store } = chain;
   const { syncedTip, guards, announced } = boundary;
@@ -137,7 +137,7 @@ describe('a crash at any boundary', () => {
     expect(life.stats.reorganisations).toBeGreaterThanOrEqual(REORGANISATIONS);
     expect(life.stats.deepestReorganisation).toBe(8);
     expect(life.stats.blocksStale).toBeGreaterThan(0);
-    // One of them replaced eight blocks, every other one at least one.
+    // One reorganisation replaced eight blocks, and each other one at least one.
     expect(life.stats.blocksReplaced).toBeGreaterThanOrEqual(8 + life.stats.reorganisations - 1);
     expect(life.boundaries.at(-1)!.announced.length).toBeGreaterThanOrEqual(REORGANISATIONS);
     expect([...life.boundaries.at(-1)!.image.keys()].some((key) => key.startsWith('13'))).toBe(true);

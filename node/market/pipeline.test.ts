@@ -27,7 +27,7 @@ describe('phases', () => {
     market.accept(market.startMs(1) - 1, [order(1)]);
     market.accept(market.startMs(2) - 1, [reading(0, 0, 10)]);
     expect(progress(market)).toEqual([2, 0]);
-    // Step 0 settles when step 2 is due to clear: the older first.
+    // Step 0 settles when step 2 is due to clear; the older phase runs first.
     const receipts = market.accept(market.startMs(2), []);
     expect(receipts.settlements.map(({ step }) => step)).toEqual([0, 0, 0]);
     expect(progress(market)).toEqual([3, 1]);

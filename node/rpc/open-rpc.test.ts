@@ -33,7 +33,7 @@ describe('the OpenRPC document', () => {
       const names = method.params.map((param) => param.name);
       expect(new Set(names).size, method.name).toBe(names.length);
       for (const param of method.params) expect(param.schema).toBeTypeOf('object');
-      // Positional calls need the required ones in front.
+      // Positional calls need the required parameters first.
       const firstOptional = method.params.findIndex((param) => param.required !== true);
       const lastRequired = method.params.findLastIndex((param) => param.required === true);
       expect(firstOptional === -1 || lastRequired < firstOptional, method.name).toBe(true);

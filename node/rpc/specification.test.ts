@@ -37,7 +37,7 @@ const handlers = {
   get_data: () => ['hello', 5],
 } as never;
 
-/** Errors shortened to their code: messages and data are ours. */
+/** Errors are reduced to their code, because messages and data are implementation-specific. */
 const shorten = (value: unknown): unknown =>
   JSON.parse(JSON.stringify(value), (key, entry) => (key === 'error' ? { code: entry.code } : entry));
 

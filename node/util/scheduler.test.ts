@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { createRng } from './rng.ts';
 import { createScheduler, type Scheduler } from './scheduler.ts';
 
-/** The order and times of a thousand actions that are scheduled, cancelled and schedule others in turn. */
+/** The order and times of a thousand actions that are scheduled or cancelled, and that schedule further actions. */
 function course(usual: Scheduler['after'], scheduler: Scheduler): string[] {
   const rng = createRng(7n);
   const ran: string[] = [];

@@ -188,7 +188,7 @@ function act(model: Model, kind: string, at: number): void {
   if (kind !== 'lose') model.deliver(flight);
 }
 
-/** `expect` costs too much for a million checks. */
+/** `expect` is too slow for a million checks. */
 function must(holds: boolean, what: string): void {
   if (!holds) throw new Error(what);
 }

@@ -26,7 +26,7 @@ it('uses the cheapest legs, and none whose fee cancels the gain', () => {
     { member: 1, netWh: 60, zone: 1 },
     { member: 2, netWh: 60, zone: 2 },
   ];
-  // 200 a kWh: 40 are left in zone 1, nothing in zone 2.
+  // At 200 per kWh, 40 remain in zone 1 and nothing in zone 2.
   expect(bestWelfareNanoEur(plainStep([], { members, tariff }))).toBe(60n * 40n);
   tariff.feeMicroEurPerKwh[2] = 189;
   expect(bestWelfareNanoEur(plainStep([], { members, tariff }))).toBe(60n * 40n + 40n * 1n);

@@ -31,7 +31,7 @@ function start() {
   follow = followChain({ ...fixture.access, regulator }, objective);
 }
 
-/** Runs the chain and the follower until no transaction waits. */
+/** Runs the chain and the follower until no transaction is pending. */
 async function settle() {
   for (let i = 0; i < 40; i++) {
     await follow();

@@ -12,7 +12,7 @@ interface Market {
   fees: number[];
 }
 
-/** Few limits, fees and energies, so that plateaus, exact meetings and indifferent trades are common. */
+/** Few distinct limits, fees and energies, so that plateaus, exact matches and indifferent trades are common. */
 const markets = (maxRows: number): fc.Arbitrary<Market> =>
   fc.integer({ min: 1, max: 4 }).chain((zones) =>
     fc.record({

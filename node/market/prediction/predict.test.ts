@@ -141,7 +141,7 @@ describe('after a settled step', () => {
   it('targets with enough oracle reports use their median', () => {
     const { receipts } = run(4, { price: (step) => 100_000 + 10_000 * step });
     const { inputs } = issued(receipts, 1);
-    // In the block that settled step 1, reports of step 3 were in, those of step 4 not yet.
+    // When step 1 settled, the reports of step 3 were included, but not those of step 4.
     expect(inputs.reportedTargets).toBe(1);
     expect(inputs.referencesMicroEurPerKwh[0]).toBe(130_000);
     expect(inputs.newestStep).toBe(2);

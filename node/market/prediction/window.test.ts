@@ -41,7 +41,7 @@ describe('the usual value', () => {
     // Saturday: both days are workdays, so both weights shrink alike.
     const saturday = usualOf(windowOf(), series, { step: 5 * DAY, newest: 4 * DAY, prior: 0 });
     expect(saturday).toBe(Math.floor((100 * 1000 + 60 * 500) / 1500));
-    // Monday looks at Sunday first, which is of the other kind.
+    // Monday's most recent day is Sunday, which is a different day type.
     const weekend = (step: number) => (step === 6 * DAY ? 10 : step === 4 * DAY ? 100 : null);
     const monday = usualOf(windowOf(), weekend, { step: 7 * DAY, newest: 6 * DAY, prior: 0 });
     expect(monday).toBe(Math.floor((10 * 1000 + 100 * 2500) / 3500));

@@ -87,7 +87,7 @@ describe('the gateway', () => {
       expect([await arrive(0, 9000), await arrive(999, 9250)]).toEqual(['delayed', 'delayed']);
       expect(await arrive(1000, 8750)).toBe('restamped');
       expect(store.latest('m1')).toMatchObject({ atMs: T0 + 1000, importWh: 6 });
-      // Another lag may be a queue again.
+      // A different lag may again be caused by a queue.
       expect(await arrive(1100, 8749)).toBe('delayed');
       for (let n = 1; n <= 20; n++) expect(await arrive(1100 + 200 * n, 8749 - 251 * n)).toBe('delayed');
       expect(await arrive(6000, 500)).toBe('stored');

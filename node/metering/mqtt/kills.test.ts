@@ -42,7 +42,7 @@ interface Program extends Victim {
   newest(): string;
 }
 
-/** A program that is up once it has printed a line. */
+/** Starts a program that is ready once it has printed a line. */
 function createProgram(script: string, given: object): Program {
   let child: ChildProcess | null = null;
   let newest = '';

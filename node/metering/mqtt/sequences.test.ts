@@ -10,7 +10,7 @@ import { CHILD_SECRET, gatewayOf, openStore, silentLog, sourceOf } from './testi
 const announcement = '{"id":"meter","model":"SHEM","mac":"BCFF4D000001"}';
 const fullStatus = { ts: 0, sys: { uptime: 3 }, 'emdata:0': { id: 0, total_act: 1500, total_act_ret: 20 } };
 
-// After Tasmota's MqttConnected, Shelly's API documentation, DSMR-reader's broker.py, Zigbee2MQTT's mqtt.ts, ESPHome's
+// Based on Tasmota's MqttConnected, Shelly's API docs, DSMR-reader's broker.py, Zigbee2MQTT's mqtt.ts, ESPHome's
 // mqtt_client.cpp and the AMS reader's AmsMqttHandler.cpp. Only the last message of each has a register: 1500 Wh.
 const SEQUENCES = {
   tasmota: {

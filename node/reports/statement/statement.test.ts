@@ -43,7 +43,7 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
     return 'none';
   }
 
-  /** The example of the method, with one line of a purchase under a tariff besides. */
+  /** The method's example, plus one line for a purchase under a tariff. */
   function sample(change: Partial<Statement> = {}): Statement {
     const { result } = findMethod('prosumer_getStatement')!.example() as unknown as { result: Statement };
     const [line] = result.lines;

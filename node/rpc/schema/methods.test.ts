@@ -6,7 +6,7 @@ import { findMethod, METHOD_NAMES } from './methods.ts';
 import { TOPIC_DATA, TOPICS } from './rpc.ts';
 import { SAMPLE_REORGANISATION, SAMPLE_SUMMARY } from './samples.ts';
 
-/** Paths of integers without bounds and of numbers that are no integers. */
+/** Paths of unbounded integers and of non-integer numbers. */
 function looseNumbers(schema: unknown, path = ''): string[] {
   if (Array.isArray(schema)) return schema.flatMap((entry, i) => looseNumbers(entry, `${path}[${i}]`));
   if (typeof schema !== 'object' || schema === null) return [];

@@ -182,7 +182,7 @@ describe('a start with several branches', () => {
   }
 
   it('stays on the branch that justifies one of its own blocks, whatever work another has', async () => {
-    // Authors 2, 0 and 1 vote for the first block; on the other branch, 1 and 0 are no quorum.
+    // Authors 2, 0 and 1 vote for the first block; on the other branch, 1 and 0 are not a quorum.
     const { disk, committed } = await forked([2, 0, 1, 2], [1, 0, 1, 0, 1, 0]);
     expect((await disk.start()).tip).toBe(committed);
   });

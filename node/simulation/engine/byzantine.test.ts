@@ -333,7 +333,7 @@ describe('floods', () => {
       });
     }
     expect(victim.core.chain.sizes().sideHeaders).toBe(0);
-    // All have come due: those that were kept link, and their bodies are refused without harm.
+    // All are now due: the retained ones are linked, and their bodies are rejected harmlessly.
     victim.wait(1_000_000);
     expect(victim.core.chain.sizes().sideHeaders).toBeLessThanOrEqual(64);
     expect(victim.core.chain.tip().height).toBe(1);

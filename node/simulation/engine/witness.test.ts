@@ -28,7 +28,7 @@ function mineOn(base: Mined, authors: number[]): Mined[] {
 let shared: Mined[];
 let own: Mined[];
 let witness: Mined;
-/** Has most work, and lacks the justified block. */
+/** Has the most work, but lacks the justified block. */
 let rival: Mined[];
 beforeAll(() => {
   shared = mineOn(trunk[0]!, [0, 0, 1, 2, 3, 4, 5]);

@@ -29,7 +29,7 @@ import { unsigned } from './testing/traffic.ts';
 const MOST_WH = 41_666_666 * 24;
 const GREATEST_UINT53 = 2 ** 53 - 1;
 
-/** Six members of the largest connections under the highest fees and factors that the rules admit. */
+/** Six members with the largest connections, under the highest fees and factors that the rules allow. */
 function extremeGenesis(price: number, connectionW = 41_666_666): Genesis {
   const genesis = createTestGenesis({
     members: 6,
@@ -239,7 +239,7 @@ describe('node and reference where the regulator reaches a bound', () => {
   it.each([
     { members: 2729, params: { orderQuota: 1, contractQuota: 0 } },
     { members: 4, params: { orderQuota: 600, contractQuota: 1038 } },
-    // (1 + 8 + 3) entries of 341 members are the most for two steps in a block, which steps below 4 spacings need.
+    // 341 members at (1 + 8 + 3) entries are the maximum for two steps per block, as steps below 4 spacings need.
     { members: 340, params: { orderQuota: 1, contractQuota: 8, stepMs: 7999 } },
   ])('agree that $members members may become one more, and no further', ({ members, params }) => {
     const few = createTestGenesis({ members: 1, miners: 1, params });

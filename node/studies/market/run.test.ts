@@ -177,7 +177,7 @@ describe('a study of the market alone', () => {
   });
 
   it('matches its replica on the same books, rule by rule', async () => {
-    // Orders depend on earlier prices, so each rule has books of its own.
+    // Orders depend on earlier prices, so each rule produces different books.
     for (const rule of RULE_NAMES) {
       const { steps, genesis } = await study({ rule, sizing: 'point' });
       const replica = clearAgain(

@@ -17,10 +17,10 @@ import { verifyBundleFile } from '../audit/verify.ts';
 import { brokenSeedBlock, seedLedger } from './seed-ledger.ts';
 import { seedLesson } from './tamper.ts';
 
-/** A chain that has settled a step: the header of the block that did, and its receipts. */
+/** A chain that has settled a step: the settling block's header and receipts. */
 function settledChain(): { node: HeaderNode; receipts: Receipts; chain: ReturnType<typeof createTestChain> } {
   const chain = createTestChain({ members: 12, miners: 10 });
-  // Refused until their window opens, and once they are in.
+  // Rejected before their window opens, and after they are included.
   const readings = Array.from({ length: 12 }, (_, member) =>
     signTransaction(chain.rules, reading(0, member, 300 + member)),
   );

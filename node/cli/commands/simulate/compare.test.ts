@@ -80,7 +80,7 @@ describe('simulate compare', () => {
     expect(measure(document, 'baseline grid-only', 'communitySavingsNanoEur').summary.mean).toBe(0);
     // Without a policy, no member is promised anything.
     expect(measure(document, 'kda', 'bonusCoverageShare').summary.mean).toBeNull();
-    // A fund that began with nothing has only its first levies, which cover a part of the bonuses.
+    // An initially empty fund holds only its first levies, which cover part of the bonuses.
     const coverage = measure(document, 'kda + maximise-p2p', 'bonusCoverageShare').summary.mean;
     expect(coverage).toBeGreaterThan(0);
     expect(coverage).toBeLessThan(1);

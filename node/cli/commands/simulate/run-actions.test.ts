@@ -103,7 +103,7 @@ describe('the books of a simulation', () => {
       expect([simulation.residualWh, simulation.residualNanoEur]).toEqual([0, '0']);
       expect(blocks).toBeGreaterThan(12);
       expect(blocksMined).toBeGreaterThanOrEqual(blocks);
-      // A block at the floor takes 4 096 hashes on average; its search ends after one at the least.
+      // A block at the minimum difficulty takes 4 096 hashes on average, and at least one.
       expect(simulation.hashes).toBeGreaterThan(1000 * blocksMined);
       const rows = (name: string) =>
         files[name]!.trimEnd()

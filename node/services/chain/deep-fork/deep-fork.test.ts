@@ -37,7 +37,7 @@ async function storeOn({ nodes, peerAt }: Branch, keepBlocks: number | null = nu
 
 const peerOn = async (branch: Branch): Promise<Ask> => serving(await open(await storeOn(branch)));
 
-/** Meets the peer at several starts, as restarts would, and returns the chain of one more start. */
+/** Connects to the peer across several restarts, and returns the chain after one more start. */
 async function meet(store: Store, peer: Ask, keepBlocks: number | null = null) {
   for (let start = 0; start < 3; start++) await syncTo(await open(store, keepBlocks), ALL, peer);
   const { core, damage } = await open(store, keepBlocks);
