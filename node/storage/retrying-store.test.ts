@@ -171,6 +171,11 @@ describe('no retry', () => {
     await expect.poll(() => other.heard).toEqual(['STORE_NO_SPACE']);
     second.failure = 'EIO';
     await expect(held).rejects.toMatchObject({ code: 'STORE_IO_FAILED' });
+    // Later writes fail while the fault lasts and succeed after it, instead of waiting for ever.
+    await expect(other.store.write([put(2, 2)], SYNC)).rejects.toMatchObject({ code: 'STORE_IO_FAILED' });
+    second.failure = null;
+    await other.store.write([put(3, 3)], SYNC);
+    expect(second.order).toEqual(['03']);
   });
 
   it('happens once the process is shutting down', async () => {

@@ -239,6 +239,8 @@ async function look(state: RetryState): Promise<void> {
   } catch (error) {
     if (isLackOfSpace(error)) return lookLater(state);
     for (const held of state.queue.splice(0)) held.reject(error);
+    // Later writes are still queued, and only a retry resolves or rejects them.
+    lookLater(state);
   } finally {
     state.reopening = null;
   }
