@@ -23,6 +23,8 @@ export interface DataFolder {
   readonly running: string;
   /** JSON lines. */
   readonly log: string;
+  /** The log before its latest rotation. */
+  readonly previousLog: string;
   /** Registers and battery of the simulated household. */
   readonly household: string;
   /** Steps in which the meter's readings came from `meters simulate`. */
@@ -66,6 +68,7 @@ export function dataFolder(root: string): DataFolder {
     homePassword: join(root, 'home-password'),
     running: join(root, 'running.json'),
     log: join(root, 'node.log'),
+    previousLog: join(root, 'node.log.1'),
     household: join(root, 'household.json'),
     simulated: join(root, 'simulated-steps.json'),
     sealed: join(root, 'sealed-orders.json'),

@@ -1,13 +1,16 @@
 /** Lists and exports the contents of a data folder. */
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { DataFolder } from '../../config/data-folder.ts';
 import { readNodeConfig } from '../../config/layers.ts';
+import type { NodeConfig } from '../../config/node-config.ts';
 import { writeFileAtomic } from '../../files/atomic-write.ts';
+import { MAX_BYTES, readTextFile } from '../../files/read-file.ts';
 import type { StoredReading } from '../../metering/mqtt/reading.ts';
 import { openReadingStore } from '../../metering/mqtt/reading-store.ts';
 import { WattmeshError } from '../../util/errors.ts';
+import { readSolarLog } from '../member/solar-log.ts';
 import { meterSources } from '../metering/metering.ts';
 
 const CONTENT = [
@@ -27,6 +30,12 @@ const CONTENT = [
   ['billing', 'monthly statements with names', 'until deleted'],
   ['register', "members' names", 'until deleted'],
   ['lastBackup', 'path of the latest backup, and checksums of its files', 'until the next backup'],
+  ['previousLog', 'the node log before its latest rotation', 'until the next rotation'],
+  ['genesis', "the founders' keys and household attributes", 'until deleted'],
+  ['headers', "a light node's headers and proven data", 'until deleted'],
+  ['abandoned', 'transactions and readings of branches lost after an outage', 'until deleted'],
+  ['simulated', 'steps with simulated meter readings', 'until deleted'],
+  ['weather', "an oracle's cached weather data", 'until deleted'],
 ] as const satisfies readonly (readonly [keyof DataFolder, string, string])[];
 
 function bytesOf(path: string): number {
@@ -95,15 +104,37 @@ export function folderContents(folder: DataFolder) {
   }));
 }
 
-/** Writes the household's settings, state and readings to a new file; returns the number of readings. */
+/** Null if the file does not exist. */
+const jsonIfPresent = (path: string): unknown =>
+  existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : null;
+
+/** The text of the files that the settings name, such as the home's model and tariff, by that name. */
+function namedFilesOf(folder: DataFolder, { feeds, household }: NodeConfig, warn: (message: string) => void) {
+  const files: Record<string, string> = {};
+  for (const name of [feeds.homeModel, household?.tariffFile]) {
+    if (name === undefined) continue;
+    const path = resolve(folder.root, name);
+    if (existsSync(path)) files[name] = readTextFile(path, MAX_BYTES.records);
+    else warn(`${path} is not in the export: it is missing`);
+  }
+  return files;
+}
+
+/** Writes the household's own data, without secrets, to a new file; returns the number of meter readings. */
 export async function exportHousehold(
   folder: DataFolder,
   path: string,
   warn: (message: string) => void,
 ): Promise<number> {
   const { config } = readNodeConfig({ path: folder.config, env: {}, settings: [] });
-  const state = existsSync(folder.household) ? JSON.parse(readFileSync(folder.household, 'utf8')) : null;
   const readings = await readingsOf(folder, warn);
-  writeNewJson(path, { name: config.name, household: config.household, state, readings });
+  writeNewJson(path, {
+    name: config.name,
+    household: config.household,
+    state: jsonIfPresent(folder.household),
+    readings,
+    solar: readSolarLog(folder.solar),
+    files: namedFilesOf(folder, config, warn),
+  });
   return Object.values(readings).reduce((sum, list) => sum + list.length, 0);
 }

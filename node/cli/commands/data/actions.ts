@@ -59,7 +59,8 @@ export function deleteData(
       `add --yes to confirm${args.what === 'everything' ? '; back up the keys first: wattmesh data backup' : ''}`,
     );
   }
-  if (args.what !== 'log') {
+  if (args.what === 'log') rmSync(folder.previousLog, { force: true });
+  else {
     deleteReadings(folder.readings);
     rmSync(folder.solar, { force: true });
   }

@@ -20,7 +20,7 @@ function ownDataCommands(y: Argv): Argv {
     )
     .command(
       'export',
-      'Export household settings, state and readings as JSON (node must be stopped)',
+      'Export household settings, state, readings and solar output as JSON (node must be stopped)',
       (options) =>
         withFolder(options)
           .option('out', { type: 'string', demandOption: true, describe: 'Output file (must not exist)' })

@@ -82,6 +82,22 @@ it('exports every reading of the household, and deletes them after confirmation'
   expect([existsSync(path), existsSync(keys)]).toEqual([false, true]);
 });
 
+it('exports the solar output and the home model, and leaves no solar output or log after deletion', async () => {
+  const settings = JSON.parse(readFileSync(at('node/node.json'), 'utf8'));
+  writeFileSync(at('node/node.json'), JSON.stringify({ ...settings, feeds: { homeModel: 'model.json' } }));
+  writeFileSync(at('node/model.json'), '{"exportLimitW": 800}');
+  writeFileSync(at('node/solar.jsonl'), '[900000,12]\n');
+  for (const name of ['node.log', 'node.log.1']) writeFileSync(at(`node/${name}`), '{}\n');
+  await data('node', 'export', '--out', at('mine.json'));
+  expect(JSON.parse(readFileSync(at('mine.json'), 'utf8'))).toMatchObject({
+    solar: [{ atMs: 900_000, pvWh: 12 }],
+    files: { 'model.json': '{"exportLimitW": 800}' },
+  });
+  expect((await data('node', 'list')).out).toContain('node.log.1');
+  for (const what of ['readings', 'log']) await data('node', 'delete', what, '--yes');
+  expect(readdirSync(at('node')).sort()).toEqual(['genesis.json', 'keys.json', 'model.json', 'node.json']);
+});
+
 it('restores a node from a backup, into an empty folder only', async () => {
   expect(await data('node', 'backup', '--out', at('saved'))).toMatchObject({
     code: 0,
