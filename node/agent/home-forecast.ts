@@ -3,7 +3,7 @@ import { createLoadForecaster } from '../forecast/load-forecaster.ts';
 import { createPvForecaster } from '../forecast/pv/forecaster.ts';
 import { calendarMs } from '../market/windows.ts';
 import type { Genesis } from '../protocol/types.ts';
-import type { Home } from './interface.ts';
+import type { Home, PrivateTerms } from './interface.ts';
 import type { Outlook } from './outlook.ts';
 
 export interface HomeEnergy {
@@ -17,8 +17,10 @@ export interface HomeForecast {
   forecast(step: number): HomeEnergy;
 }
 
-export function createHomeForecast(given: { genesis: Genesis; home: Home; outlook: Outlook }): HomeForecast {
-  const { genesis, home, outlook } = given;
+export function createHomeForecast(
+  given: { genesis: Genesis; home: Home; outlook: Outlook } & Pick<PrivateTerms, 'hasNoLoad'>,
+): HomeForecast {
+  const { genesis, home, outlook, hasNoLoad } = given;
   const { stepNominalMs: stepMs, calendarStartMs } = genesis.params;
   const { latitudeMicroDeg, longitudeMicroDeg, pvWp } = home;
   const place = { latitudeMicroDeg, longitudeMicroDeg };
@@ -44,7 +46,9 @@ export function createHomeForecast(given: { genesis: Genesis; home: Home; outloo
     forecast(step) {
       const startMs = calendarMs(genesis, step);
       return {
-        loadWh: load.expectedWh({ startMs, temperatureCentiC: outlook.temperatureCentiC(step) }),
+        loadWh: hasNoLoad
+          ? 0
+          : load.expectedWh({ startMs, temperatureCentiC: outlook.temperatureCentiC(step) }),
         pvWh: pv.expectedWh(startMs),
       };
     },

@@ -27,6 +27,8 @@ export interface Home {
 export interface PrivateTerms {
   /** Cars and water heaters that follow the agent. */
   readonly flexible?: readonly FlexibleLoad[] | undefined;
+  /** A plant, or a battery on its own meter: the typical load of a home does not apply. */
+  readonly hasNoLoad?: boolean | undefined;
   /** The simulated period, UTC ms; a car's stay that it cuts is left out. */
   readonly period?: { readonly fromMs: number; readonly untilMs: number } | undefined;
   readonly exportLimitW?: number | undefined;

@@ -86,7 +86,7 @@ export function createProsumer(options: ProsumerOptions): Agent {
       wearMicroEurPerKwh: home.batteryWearMicroEurPerKwh ?? DEFAULT_WEAR_MICRO_EUR_PER_KWH,
       initialWh: home.batteryInitialWh ?? 0,
     },
-    forecast: createHomeForecast({ genesis, home, outlook }),
+    forecast: createHomeForecast({ genesis, home, outlook, hasNoLoad: options.hasNoLoad }),
   });
   const prosumer: Prosumer = {
     options,

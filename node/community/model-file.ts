@@ -50,6 +50,7 @@ const StoredModel = z
     exportLimitW: count,
     added: z.strictObject({ pvWp: count, heating: z.boolean() }),
     isNetMetered: z.boolean(),
+    hasNoLoad: z.boolean(),
     supplier: z.strictObject({ tariff: tariffSchema, timeZone: timeZoneSchema, currency: currencySchema }),
     scheme: incentiveSchema,
     climateShiftMs: z.int(),

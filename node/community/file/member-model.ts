@@ -28,6 +28,7 @@ interface Flows {
   loadWh: number[] | undefined;
   pvWh: number[] | undefined;
   isNetMetered?: boolean;
+  hasNoLoad?: boolean;
 }
 
 /** Highest output of a PV system as a share of its rating: usual, and the most that is plausible. */
@@ -83,9 +84,10 @@ function flowsOf(entry: MemberSection, energy: ChannelEnergy, steps: number, war
   const loadWh = energy.load ?? energy.import ?? (entry.load === null ? zeros() : undefined);
   if (loadWh === undefined && energy.pv && entry.home === undefined) {
     warn('has PV data but no load; confirm with load: null, or add home: {} for a synthetic load');
-    return { loadWh: zeros(), pvWh: energy.pv };
+    return { loadWh: zeros(), pvWh: energy.pv, hasNoLoad: true };
   }
-  return { loadWh, pvWh: energy.pv ?? (loadWh && !entry.pv?.kwp ? zeros() : undefined) };
+  const pvWh = energy.pv ?? (loadWh && !entry.pv?.kwp ? zeros() : undefined);
+  return { loadWh, pvWh, hasNoLoad: entry.load === null && energy.import === undefined };
 }
 
 const peakW = (wh: readonly number[], { stepMs }: StepGrid): number =>
@@ -124,7 +126,7 @@ export function resolveMember(
     const problem = `the data reach ${kw} kW, above the limit of ${MAX_KW} kW`;
     throw source.fail(['members', index, channel], problem, 'check "unit" and "cumulative"');
   }
-  const { isNetMetered, ...flows } = flowsOf(entry, energy, grid.steps, warnMember);
+  const { isNetMetered, hasNoLoad, ...flows } = flowsOf(entry, energy, grid.steps, warnMember);
   const battery = batteryOf(entry, source.file.currency);
   const home = registeredHome(source.file, index);
   const pvPeakW = peakW(flows.pvWh ?? [], grid);
@@ -153,6 +155,17 @@ export function resolveMember(
   const supplier = privateSupplierOf(source.file, index);
   return {
     home,
-    model: { ...site, series, battery, flexible, roof, isNetMetered, exportLimitW, supplier, added },
+    model: {
+      ...site,
+      series,
+      battery,
+      flexible,
+      roof,
+      isNetMetered,
+      exportLimitW,
+      supplier,
+      added,
+      ...(hasNoLoad && !added?.heating && { hasNoLoad }),
+    },
   };
 }

@@ -8,10 +8,11 @@ import { incentiveSchema } from '../../tariffs/schema.ts';
 import { supplierTermsForAgent } from '../../tariffs/supplier.ts';
 
 export function privateTermsOf(genesis: Genesis, model: HomeModel = {}): PrivateTerms {
-  const { flexible, exportLimitW, scheme } = model;
+  const { flexible, hasNoLoad, exportLimitW, scheme } = model;
   const startMsOf = (step: number) => calendarMs(genesis, step);
   return {
     flexible,
+    hasNoLoad,
     period: model.period ?? { fromMs: startMsOf(0), untilMs: Number.POSITIVE_INFINITY },
     exportLimitW,
     ...supplierTermsForAgent(model, genesis),

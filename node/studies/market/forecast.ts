@@ -10,12 +10,13 @@ export function createOwnForecast(given: {
   genesis: Genesis;
   member: Member;
   outlook: Outlook;
+  hasNoLoad?: boolean | undefined;
 }): HomeForecast {
-  const { genesis, member, outlook } = given;
+  const { genesis, member, outlook, hasNoLoad } = given;
   const first = genesis.members.find(({ neighbourhood }) => neighbourhood === member.neighbourhood)!;
   const { latitudeMicroDeg, longitudeMicroDeg } = first;
   const home = { ...homeOf(member), latitudeMicroDeg, longitudeMicroDeg };
-  return createHomeForecast({ genesis, home, outlook });
+  return createHomeForecast({ genesis, home, outlook, hasNoLoad });
 }
 
 /**

@@ -162,7 +162,7 @@ function createStudy(options: StudyOptions): Study {
     const own =
       forecast === 'perfect'
         ? createPerfectForecast(exogenous, home)
-        : createOwnForecast({ genesis, member, outlook });
+        : createOwnForecast({ genesis, member, outlook, hasNoLoad: models[home]?.hasNoLoad });
     const terms = privateTermsOf(options, home);
     const trader: TraderOptions = {
       ...terms,

@@ -77,7 +77,7 @@ function createHomes(run: FinishedRun) {
       account,
       neighbourhood: member.neighbourhood,
       connectionW: member.connectionW,
-      forecast: createHomeForecast({ genesis, home, outlook }),
+      forecast: createHomeForecast({ genesis, home, outlook, hasNoLoad: equipment.hasNoLoad }),
       past: household.knowsPast ? pastOf({ config, genesis, member, model }, 0) : [],
       pricing: PRICING[household.pricing],
       sizing: household.sizing,

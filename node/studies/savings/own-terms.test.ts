@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
 import { loadCommunity } from '../../community/file/load.ts';
 import { meterCsv, writeCommunity } from '../../community/file/testing/files.ts';
-import { studyCommunity } from '../market/community.ts';
+import { BID } from '../../market/clearing/interface.ts';
+import { knowledgeOf, pricingOf, studyCommunity } from '../market/community.ts';
+import { runStudy } from '../market/run.ts';
 import { summariseStudy } from '../market/summary.ts';
 
 it('prices a study under seasons, own tariffs, monthly charges and an export limit', async () => {
@@ -36,4 +38,25 @@ it('prices a study under seasons, own tariffs, monthly charges and an export lim
   expect(eur(savings.total.savingNanoEur)).toBe(9.6);
   expect(eur(savings.nettedCostNanoEur)).toBe(44.42);
   expect(savings.members.map((row) => row.curtailedWh)).toEqual([96_000, 0, 0]);
+});
+
+it('places no bid for a plant without consumption', async () => {
+  const series = (kwh: number) => meterCsv(new Array(24).fill(kwh), 60, '2024-06-30');
+  const members = [
+    { name: 'roof', load: null, pv: { kwp: 3 } },
+    { name: 'flat', load: { file: 'load.csv' } },
+  ];
+  const community = loadCommunity(writeCommunity(members, { 'load.csv': series(1) }));
+  const studied = studyCommunity({ preset: 'demo', config: null, seed: '1', steps: 24, community });
+  const bidders = new Set<number>();
+  await runStudy({
+    ...studied,
+    ...knowledgeOf(studied, { forecast: 'own', sizing: undefined, battery: undefined }),
+    pricing: pricingOf(studied, null),
+    replay: false,
+    onStep({ orders }) {
+      for (const { account, side } of orders) if (side === BID) bidders.add(account);
+    },
+  });
+  expect([...bidders]).toEqual([1]);
 });
