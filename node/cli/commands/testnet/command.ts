@@ -132,7 +132,7 @@ function killCommand(y: Argv): Argv {
     (options) =>
       withTestnetOptions(options)
         .positional('name', { type: 'string', demandOption: true, describe: 'Node name, such as n03' })
-        .example('$0 testnet kill n03', 'Then: $0 testnet start n03'),
+        .example('$0 testnet kill n03', 'Then: wattmesh testnet start n03'),
     async (args) => (await import('./actions.ts')).kill(args),
   );
 }
@@ -144,7 +144,7 @@ function startCommand(y: Argv): Argv {
     (options) =>
       withTestnetOptions(options)
         .positional('name', { type: 'string', demandOption: true, describe: 'Node name, such as n03' })
-        .example('$0 testnet start n03', 'After: $0 testnet kill n03'),
+        .example('$0 testnet start n03', 'After: wattmesh testnet kill n03'),
     async (args) => (await import('./actions.ts')).start(args),
   );
 }

@@ -25,13 +25,13 @@ function pauseCommands(y: Argv): Argv {
     .command(
       'pause <name>',
       'Pause a node, keeping its connections open (SIGSTOP)',
-      (options) => onNode(options).example('$0 testnet pause n03', 'Then: $0 testnet resume n03'),
+      (options) => onNode(options).example('$0 testnet pause n03', 'Then: wattmesh testnet resume n03'),
       async (args) => (await load()).pause(args),
     )
     .command(
       'resume <name>',
       'Resume a paused node (SIGCONT)',
-      (options) => onNode(options).example('$0 testnet resume n03', 'After: $0 testnet pause n03'),
+      (options) => onNode(options).example('$0 testnet resume n03', 'After: wattmesh testnet pause n03'),
       async (args) => (await load()).resume(args),
     );
 }
@@ -55,13 +55,13 @@ function partitionCommands(y: Argv): Argv {
             describe: 'Drop only traffic sent by the first set',
           })
           .example('$0 testnet partition n01,n02 n03', 'Create three sets: n01 and n02, n03, and the rest')
-          .example('$0 testnet partition --halves', 'Then: $0 testnet heal'),
+          .example('$0 testnet partition --halves', 'Then: wattmesh testnet heal'),
       async (args) => (await load()).cut({ ...args, sets: (args.sets ?? []).map(String) }),
     )
     .command(
       'heal',
       'Remove all partitions and link limits',
-      (options) => withJson(options).example('$0 testnet heal', 'After: $0 testnet partition --halves'),
+      (options) => withJson(options).example('$0 testnet heal', 'After: wattmesh testnet partition --halves'),
       async (args) => (await load()).heal(args),
     );
 }
@@ -75,7 +75,7 @@ function slowCommand(y: Argv): Argv {
         .option('delay', { type: 'number', demandOption: true, describe: 'Delay in ms' })
         .option('jitter', { type: 'number', default: 0, describe: 'Maximum additional random delay in ms' })
         .option('kbit', { type: 'number', describe: 'Bandwidth per peer in kbit/s (default: unlimited)' })
-        .example('$0 testnet slow n03 --delay 300 --jitter 50', 'Then: $0 testnet heal'),
+        .example('$0 testnet slow n03 --delay 300 --jitter 50', 'Then: wattmesh testnet heal'),
     async (args) => (await load()).slow(args),
   );
 }
@@ -110,7 +110,7 @@ function corruptCommand(y: Argv): Argv {
           describe: 'Random seed selecting the bits to flip',
         })
         .option('bytes', { type: 'number', default: 3, describe: 'Number of bytes to corrupt' })
-        .example('$0 testnet corrupt n03 --seed 7', 'Then: $0 chain verify --node n03'),
+        .example('$0 testnet corrupt n03 --seed 7', 'Then: wattmesh chain verify --node n03'),
     async (args) => (await load()).corrupt(args),
   );
 }
@@ -120,13 +120,13 @@ function membershipCommands(y: Argv): Argv {
     .command(
       'add',
       'Add a non-member full node with a new identity',
-      (options) => withJson(options).example('$0 testnet add', 'Then: $0 status --node x01'),
+      (options) => withJson(options).example('$0 testnet add', 'Then: wattmesh status --node x01'),
       async (args) => (await load()).add(args),
     )
     .command(
       'rm <name>',
       'Remove a node and delete its data',
-      (options) => onNode(options).example('$0 testnet rm x01', 'After: $0 testnet add'),
+      (options) => onNode(options).example('$0 testnet rm x01', 'After: wattmesh testnet add'),
       async (args) => (await load()).rm(args),
     );
 }

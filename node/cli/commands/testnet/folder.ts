@@ -141,7 +141,7 @@ export function folderCommand(y: Argv): Argv {
         .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
         .example(
           "$0 testnet folder --genesis-time 2026-06-01T10:00:00Z --node n03 --hosts 'n{nn}' --out ./data",
-          'Then: $0 start --data-dir ./data',
+          'Then: wattmesh start --data-dir ./data',
         ),
     async (args) => folder(args),
   );
